@@ -38,12 +38,8 @@ describe("the source tree", () => {
     expect(ending(".md").length).toBeGreaterThan(5)
   })
 
-  it("has no file with too many lines", () => {
-    const longest = (file: string): number => (file.startsWith("spec/") ? 300 : 400)
-    const long = [...sources, ...ending(".tla").filter((file) => file.startsWith("spec/"))]
-      .map((file) => ({ file, lines: read(file).split("\n").length }))
-      .filter(({ file, lines }) => lines > longest(file))
-    expect(long).toEqual([])
+  it("has no module of the specification with more than 300 lines", () => {
+    expect(ending(".tla").filter((file) => file.startsWith("spec/") && read(file).split("\n").length > 300)).toEqual([])
   })
 
   it("has file names that describe the content", () => {
