@@ -3,11 +3,11 @@ import { mutant, type SourceMutants } from "./edit.ts"
 
 export const recipesMutants: SourceMutants = {
   LostWriteBySync: mutant("a client that gets no reply to a transaction calls sync to find out if it was executed")`
-client/recipes/own-writes.ts
+client/recipes/retry.ts
 -if (client.multi === undefined) return
 +if (client.sync !== undefined) return`,
   LostWriteUnawaited: mutant("a client that gets no reply to a transaction asks the next server, which may not have it yet")`
-client/recipes/own-writes.ts
+client/recipes/retry.ts
 -  if (client.multi === undefined) return client.sync?.(path, options)
 -  await unless(NoAuth, unless(NoNode, client.multi([{ _tag: "check", path }], options)))`,
   TurnAfterPredecessor: mutant(
@@ -23,28 +23,28 @@ client/recipes/wait-queue.ts
 -    if (!isRecoverable(client, error)) throw error
 +    if (!isRecoverable(client, error)) throw error`,
   CacheNotRefreshed: mutant("a cache does not read its nodes again after a lost connection")`
-client/recipes/mirror.ts
+client/recipes/cache.ts
 -    if (type === "missed") return void refresh()
 +    if (type === "missed") return`,
   WatchesForgotten: mutant("after a reconnection, a client does not register its watches again")`
-client/protocol/watch-registrations.ts
+client/protocol/watches.ts
 -      if (requests.length === 0) return done()
 +      if (path === undefined || requests.length === 0) return done()`,
   ClaimsIgnored: mutant("take removes elements on which other clients work")`
-client/recipes/queue-tasks.ts
+client/recipes/queue-elements.ts
 -[{ _tag: "create", path: claim, ephemeral: true } as const, deletionOf(claim), deletionOf(element)]
 +[deletionOf(element)]
 client/recipes/queue-elements.ts
 -claims.size === 0 || !claims.has(claimOf(name))
 +claims.size >= 0`,
   ElementNeedsQueue: mutant("the element of an aborted take is put back only if the servers have not deleted the node of the empty queue")`
-client/recipes/queue-tasks.ts
+client/recipes/queue-elements.ts
 -undo: waysToRestore(path, name, data) }
 +undo: waysToRestore(path, name, data).slice(0, 1) }`,
   OnlyFirstWatches: mutant(
     "only the first client that waits for an element watches the queue, and the others do not notice when it leaves",
   )`
-client/recipes/queue-calls.ts
+client/recipes/queue.ts
 -    reasons.push(ahead.length === 0 ? next : next.then(() => pause(laterMs + ahead.length * stepMs)), watchLine(ahead.slice(-1)))
 +    if (ahead.length === 0) reasons.push(next)`,
   CounterUnchecked: mutant("a counter overwrites the changes of other clients")`

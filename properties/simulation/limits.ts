@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises"
 import { statusOf } from "../../src/audit/live/clients/status.ts"
 import { zero } from "../../src/base/zxid.ts"
-import { lengthBytes } from "../../src/client/protocol/request-frames.ts"
+import { lengthBytes } from "../../src/client/protocol/requests.ts"
 import { type ConnectResponse, readConnectResponse } from "../../src/request/connect.ts"
 import { errorCode } from "../../src/request/error-code.ts"
 import { readReplyHeader } from "../../src/request/reply.ts"

@@ -3,8 +3,8 @@ import type { OperationResult, Reply, ReplyTo } from "../request/reply.ts"
 import type { Request } from "../request/request.ts"
 import { BadArguments } from "./error.ts"
 import { errorOf, type ErrorContext, operationName } from "./failure.ts"
-import { isFailure, type Outcome } from "./protocol/exchange.ts"
 import { fromServer, pathProblem, toServer } from "./protocol/path.ts"
+import { isFailure, type Outcome } from "./protocol/requests.ts"
 import type { Session } from "./protocol/session-types.ts"
 
 /** Options of every operation. */

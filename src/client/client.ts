@@ -1,12 +1,67 @@
-/** The types of the client: operations, options and results. (Apache: ZooKeeper.) */
+/** The interface of a client: operations, options, results, and stats of nodes with JavaScript types. (Apache: ZooKeeper.) */
+import type { Zxid } from "../base/zxid.ts"
+import type { ClientStat } from "../request/reply.ts"
 import type { Acl } from "../tree/acl.ts"
 import type { Ask, Options } from "./ask.ts"
-import type { CreateOptions, Data, TransactionPart } from "./node.ts"
-import type { SessionFacts, SessionState } from "./protocol/session-types.ts"
-import type { WatchEvent } from "./protocol/watches.ts"
-import type { SaslOptions } from "./sasl.ts"
-import type { Stat } from "./stat.ts"
+import type { SaslOptions } from "./connect.ts"
+import { ConnectionLoss, SessionExpired } from "./error.ts"
+import type { CreateOptions, Data, TransactionPart } from "./operations.ts"
 import type { RemoveWatchesOptions, Watch, Watched, WatchOptions } from "./persistent-watches.ts"
+import { isOver, type SessionFacts, type SessionState } from "./protocol/session-types.ts"
+import type { WatchEvent } from "./protocol/watches.ts"
+
+/** The stat of a node. A zxid is the 64-bit id of a transaction; later transactions have greater ids. */
+export type Stat = {
+  /** The zxid of the transaction that created the node. */
+  readonly czxid: bigint
+  /** The zxid of the last transaction that set the data. */
+  readonly mzxid: bigint
+  /** The zxid of the last transaction that created or deleted a child. */
+  readonly pzxid: bigint
+  /** Creation time, by the leader's clock. */
+  readonly ctime: Date
+  /** Time of the last change of the data, by the leader's clock. */
+  readonly mtime: Date
+  /** The number of changes of the data. */
+  readonly version: number
+  /** The number of creations and deletions of children. */
+  readonly cversion: number
+  /** The number of changes of the access control list. */
+  readonly aversion: number
+  /** The id of the session that owns an ephemeral node; 0 for other nodes. */
+  readonly ephemeralOwner: bigint
+  /** The length of the data in bytes. */
+  readonly dataLength: number
+  readonly numChildren: number
+}
+
+/** A zxid as the signed 64-bit number of the protocol. */
+export const zxidNumber = ({ epoch, counter }: Zxid): bigint => (BigInt(epoch) << 32n) | BigInt(counter)
+
+const toJSON = {
+  value(this: object): object {
+    return Object.fromEntries(Object.entries(this).map(([key, value]) => [key, typeof value === "bigint" ? String(value) : value]))
+  },
+}
+
+/** Lets `JSON.stringify` write the bigint fields of an object as texts. Without this, it would throw an error. */
+export const withJson = <A extends object>(fields: A): A => Object.defineProperty(fields, "toJSON", toJSON)
+
+/** Converts the stat of a reply. */
+export const statOf = (stat: ClientStat): Stat =>
+  withJson({
+    czxid: zxidNumber(stat.czxid),
+    mzxid: zxidNumber(stat.mzxid),
+    pzxid: zxidNumber(stat.pzxid),
+    ctime: new Date(Number(stat.ctime)),
+    mtime: new Date(Number(stat.mtime)),
+    version: stat.version,
+    cversion: stat.cversion,
+    aversion: stat.aversion,
+    ephemeralOwner: stat.ephemeralOwner,
+    dataLength: stat.dataLength,
+    numChildren: stat.numChildren,
+  })
 
 /** The data and the stat of a node. `data` is empty for a node without data. */
 export type NodeData = { readonly data: Buffer; readonly stat: Stat }
@@ -128,3 +183,20 @@ export type SessionOptions = {
   /** Limit of a request in bytes. Set it to the servers' `jute.maxbuffer` if that is not the default. */
   readonly requestBytesMax?: number
 }
+
+// Clients that begin a new session when theirs has expired (`renewSession`). Waiting recipes continue in the new session.
+
+/** The property that marks a client. Copies and proxies of the client also have this property. */
+const renewsProperty = Symbol.for("zoocheck/renews")
+
+/** Marks a client that renews its session. */
+export const setRenewing = (client: object): void => void Object.assign(client, { [renewsProperty]: true })
+
+const renews = (client: object): boolean => renewsProperty in client
+
+/** True if the session has ended and the client will not begin another one. */
+export const hasEnded = (client: object, state: SessionState): boolean => isOver(state) && !(state === "expired" && renews(client))
+
+/** True if the client renews its session, and can therefore repeat the operation that failed with this error. */
+export const isRecoverable = (client: object, error: unknown): boolean =>
+  renews(client) && (error instanceof SessionExpired || error instanceof ConnectionLoss)

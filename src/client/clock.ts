@@ -5,7 +5,6 @@
 import { performance } from "node:perf_hooks"
 import { clearTimeout, setTimeout } from "node:timers"
 import { deferred } from "../base/deferred.ts"
-import { unlessAborted } from "./signal.ts"
 
 /** A monotonic clock and its timers. */
 export type Clock = {
@@ -57,4 +56,39 @@ export const sleep = async (client: object, ms: number, signal?: AbortSignal): P
   } finally {
     cancel()
   }
+}
+
+// Abort signals, which end a wait early.
+
+/** Waits for a promise. @throws the reason of the signal if the signal is aborted first */
+export const unlessAborted = async <A>(signal: AbortSignal | undefined, awaited: Promise<A>): Promise<A> => {
+  if (signal === undefined) return awaited
+  if (signal.aborted) {
+    awaited.catch(() => undefined)
+    throw signal.reason
+  }
+  const { promise, reject } = deferred<never>()
+  const abort = (): void => reject(signal.reason)
+  signal.addEventListener("abort", abort, { once: true })
+  try {
+    return await Promise.race([awaited, promise])
+  } finally {
+    signal.removeEventListener("abort", abort)
+  }
+}
+
+/** The signal of a controller. Reading `aborted` calls `check` first, which may abort the controller. */
+export const checkedSignal = ({ signal }: AbortController, check: () => void): AbortSignal => {
+  const isAborted = (): boolean => {
+    check()
+    return Reflect.get(AbortSignal.prototype, "aborted", signal)
+  }
+  return Object.defineProperties(signal, {
+    aborted: { get: isAborted },
+    throwIfAborted: {
+      value: () => {
+        if (isAborted()) throw signal.reason
+      },
+    },
+  })
 }

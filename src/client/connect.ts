@@ -1,30 +1,78 @@
-/** Creates clients. */
+/**
+ * Creates clients: checks the options, prepares the login by SASL DIGEST-MD5, and joins a session with its transport and its operations.
+ */
 import type { ConnectionOptions } from "node:tls"
 import { deferred } from "../base/deferred.ts"
+import { respondTo } from "../runtime/authentication/digest-md5.ts"
 import { askOf, type Options } from "./ask.ts"
-import { changesAt } from "./changes.ts"
-import type { Client, SessionOptions } from "./client.ts"
-import { clockOf, setClock } from "./clock.ts"
+import { type Client, hasEnded, type SessionOptions, setRenewing } from "./client.ts"
+import { clockOf, setClock, unlessAborted } from "./clock.ts"
 import { BadArguments, ConnectionLoss, NoWatcher } from "./error.ts"
-import { type ClientError, endingOf, errorOf, type ErrorContext, reasonsOf } from "./failure.ts"
-import { listenerOf } from "./listener.ts"
-import { bytesOf } from "./node.ts"
-import { operationsOf } from "./operations.ts"
-import { setReadOutsideChroot } from "./outside-chroot.ts"
-import { createParentsOf } from "./parents.ts"
+import { listenerOf } from "./events.ts"
+import { type ClientError, endingOf, type ErrorContext, errorOf, reasonsOf } from "./failure.ts"
+import { bytesOf, createParentsOf, operationsOf } from "./operations.ts"
+import { changesAt, persistentWatchesOf } from "./persistent-watches.ts"
 import { type ConnectString, parseConnectString } from "./protocol/connect-string.ts"
-import { isFailure, type Outcome } from "./protocol/exchange.ts"
 import { fromServer, toServer } from "./protocol/path.ts"
+import { isFailure, type Outcome } from "./protocol/requests.ts"
 import { sessionOf } from "./protocol/session.ts"
-import { isOver, type SessionKey, type SessionSettings, type SessionState } from "./protocol/session-types.ts"
-import { type Watcher, type WatchEvent, watchesOf } from "./protocol/watches.ts"
-import { readOf } from "./read.ts"
-import { hasEnded, setRenewing } from "./renewal.ts"
-import { loginWith } from "./sasl.ts"
-import { setServerList } from "./server-list.ts"
-import { unlessAborted } from "./signal.ts"
+import { isOver, type Login, type SessionKey, type SessionSettings, type SessionState } from "./protocol/session-types.ts"
+import { type Watcher, watchesOf, type WatchEvent } from "./protocol/watches.ts"
+import { readOf, setReadOutsideChroot } from "./read.ts"
 import { nodeTransport, type Transport } from "./transport.ts"
-import { persistentWatchesOf } from "./persistent-watches.ts"
+
+/** The user name and the password for the login by SASL. */
+export type SaslOptions = { readonly username: string; readonly password: string }
+
+/** Returns the function that begins a login. @throws BadArguments if the name or the password is missing */
+export const loginWith = ({ username, password }: SaslOptions): (() => Login) => {
+  if (typeof username !== "string" || typeof password !== "string" || username === "")
+    throw new BadArguments({ operation: "connect", path: undefined, detail: "the option sasl needs a username and a password" })
+  const refused = `the server refused the login of ${JSON.stringify(username)}: the name or the password is wrong`
+  return () => {
+    let step: "begin" | "respond" | "verify" = "begin"
+    let expected: Uint8Array = new Uint8Array(0)
+    return {
+      answer: (token) => {
+        if (step === "begin") {
+          step = "respond"
+          return new Uint8Array(0)
+        }
+        if (step === "verify") {
+          // The proof shows that the server knows the password.
+          if (token === null) return refused
+          return Buffer.compare(token, expected) === 0 ? undefined : "the server has not proved that it knows the password"
+        }
+        step = "verify"
+        const answer = token === null ? "the server has no users for a login by SASL" : respondTo(token, username, password)
+        if (typeof answer === "string") return answer
+        expected = answer.expected
+        return answer.response
+      },
+      refused,
+    }
+  }
+}
+
+/** The property with the function that changes the servers of a client. Copies and proxies of the client also have this property. */
+const serverListProperty = Symbol.for("zoocheck/server-list")
+
+/** Sets the function that changes the servers of a client. */
+const setServerList = (client: object, replace: (connectString: string) => void): void =>
+  void Object.assign(client, { [serverListProperty]: replace })
+
+/**
+ * Replaces the servers to which the client connects, for example after members of the ensemble were replaced. The session continues. The client
+ * moves to another server only if its present one is no longer in the list, or if there are more servers than before: then a part of all
+ * clients moves to the added servers, so that all servers have equally many clients. (Apache: ZooKeeper.updateServerList.)
+ * @throws BadArguments for an invalid connect string
+ */
+export const updateServerList = (client: Client, connectString: string): void => {
+  const replace = Reflect.get(client, serverListProperty) as ((list: string) => void) | undefined
+  if (replace === undefined)
+    throw new BadArguments({ operation: "updateServerList", path: undefined, detail: "this client was not created by `connect`" })
+  replace(connectString)
+}
 
 const defaults = { timeoutMs: 30_000, requestBytesMax: 0xf_ffff } as const
 

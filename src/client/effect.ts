@@ -10,7 +10,7 @@ import { connect, type ConnectOptions } from "./connect.ts"
 import { type ClientError, isClientError } from "./failure.ts"
 import type { WatchEvent } from "./protocol/watches.ts"
 import type { Lease } from "./recipes/lease.ts"
-import type { Stat } from "./stat.ts"
+import type { Stat } from "./client.ts"
 import type { WatchOptions } from "./persistent-watches.ts"
 
 /** The type of `F`, but with an effect instead of a promise as the result. Interrupting the effect aborts the request's signal. */

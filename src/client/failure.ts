@@ -2,7 +2,7 @@
 import { errorCode } from "../request/error-code.ts"
 import type { Request } from "../request/request.ts"
 import * as errors from "./error.ts"
-import { type Ending, type Failure, isRepeatable } from "./protocol/exchange.ts"
+import { type Ending, type Failure, isRepeatable } from "./protocol/requests.ts"
 
 /** Any error of the client. */
 export type ClientError = InstanceType<(typeof errors)[keyof typeof errors]>

@@ -9,20 +9,17 @@ export type {
   PartResult,
   ReadOptions,
   SessionOptions,
+  Stat,
   VersionOptions,
   WatchedReadOptions,
 } from "./client.ts"
-export { type ConnectOptions, connect } from "./connect.ts"
+export { connect, type ConnectOptions, type SaslOptions, updateServerList } from "./connect.ts"
 export * from "./error.ts"
 export { type ClientError, isClientError } from "./failure.ts"
-export type { CreateOptions, Data, TransactionPart } from "./node.ts"
+export { type CreateOptions, type Data, ensurePath, type TransactionPart } from "./operations.ts"
 export type { SessionFacts, SessionState } from "./protocol/session-types.ts"
 export type { WatchEvent } from "./protocol/watches.ts"
 export * from "./recipes/index.ts"
-export type { SaslOptions } from "./sasl.ts"
-export { updateServerList } from "./server-list.ts"
-export type { Stat } from "./stat.ts"
-export { ensurePath } from "./subtree.ts"
 export type { RemoveWatchesOptions, Watch, Watched, WatchOptions } from "./persistent-watches.ts"
 export { permission } from "../prepare/access.ts"
 export { type Acl, openAcl, readOnlyAcl } from "../tree/acl.ts"

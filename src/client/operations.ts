@@ -1,16 +1,236 @@
 /** Operations on nodes: converts arguments to requests, and replies to results. */
-import type { Ask } from "./ask.ts"
-import type { Client } from "./client.ts"
-import { NoNode } from "./error.ts"
-import { anyVersion, bytesOf, createRequest, operationOf } from "./node.ts"
-import type { CreateParents } from "./parents.ts"
-import type { WatchableOptions, Read } from "./read.ts"
-import { statOf } from "./stat.ts"
-import { deleteTree } from "./subtree.ts"
-import { partResultsOf } from "./transaction.ts"
+import { permission } from "../prepare/access.ts"
+import { errorCode } from "../request/error-code.ts"
+import type { OperationResult } from "../request/reply.ts"
+import type { CreateOp, Operation } from "../request/request.ts"
+import { type Acl, openAcl } from "../tree/acl.ts"
+import { type Ask, type Options, toServerNode } from "./ask.ts"
+import { type Client, type ParentOptions, type PartResult, statOf, type VersionOptions } from "./client.ts"
+import { BadArguments, NodeExists, NoNode, NotEmpty, Unimplemented } from "./error.ts"
+import { refusalOf } from "./failure.ts"
+import { childOf, fromServer, parentOf } from "./protocol/path.ts"
+import type { Read, WatchableOptions } from "./read.ts"
+
+// Converts arguments to requests that create and change nodes.
+
+/** The data of a node. Text is encoded as UTF-8. */
+export type Data = string | Uint8Array | null
+
+/** Options of a new node. */
+export type CreateOptions = {
+  /** Deletes the node when the session ends. */
+  readonly ephemeral?: boolean
+  /** Appends the parent's next sequence number to the path, with ten digits. */
+  readonly sequential?: boolean
+  /** Deletes the node some time after its last child was deleted. */
+  readonly container?: boolean
+  /** Deletes the node when it has no children and its data has not changed for this time. Servers need `extendedTypesEnabled=true`. */
+  readonly ttlMs?: number
+  /** The access control list. The default, `openAcl`, gives all permissions to everybody. */
+  readonly acl?: readonly Acl[] | undefined
+}
+
+/** A part of a transaction. A part with a `version` fails if the node has another version. */
+export type TransactionPart =
+  | ({ readonly _tag: "create"; readonly path: string; readonly data?: Data } & CreateOptions)
+  | { readonly _tag: "delete"; readonly path: string; readonly version?: number }
+  | { readonly _tag: "setData"; readonly path: string; readonly data: Data; readonly version?: number }
+  | { readonly _tag: "check"; readonly path: string; readonly version?: number }
+
+/** Create operations whose reply contains the stat of the new node. */
+type CreateOp2 = Exclude<CreateOp, "create">
+
+/** Matches every version of a node. */
+const anyVersion = -1
+const encoder = new TextEncoder()
+
+const refuse = (operation: string, detail: string): never => {
+  throw new BadArguments({ operation, path: undefined, detail })
+}
+
+/** Encodes data. @throws BadArguments if it is neither text nor bytes */
+export const bytesOf = (operation: string, data: Data): Uint8Array | null => {
+  if (data === null || data instanceof Uint8Array) return data
+  if (typeof data === "string") return encoder.encode(data)
+  return refuse(operation, `the data must be a string or a Uint8Array, not of type ${typeof data}`)
+}
+
+/** The operation that creates a node with these options, and the number of the node's mode in Apache's CreateMode. */
+const kindOf = ({ ephemeral = false, sequential = false, container = false, ttlMs }: CreateOptions): readonly [CreateOp2, number] => {
+  if ([ephemeral, container, ttlMs !== undefined].filter(Boolean).length > 1)
+    return refuse("create", "only one of ephemeral, container and ttlMs can be set")
+  if (container && sequential) return refuse("create", "a container cannot be sequential")
+  if (ttlMs !== undefined && !(Number.isSafeInteger(ttlMs) && ttlMs > 0))
+    return refuse("create", `ttlMs must be a positive integer, not ${ttlMs}`)
+  if (container) return ["createContainer", 4]
+  if (ttlMs !== undefined) return ["createTTL", sequential ? 6 : 5]
+  return ["create2", (ephemeral ? 1 : 0) + (sequential ? 2 : 0)]
+}
+
+/** The request that creates a node. @throws BadArguments for invalid data or options */
+export const createRequest = (
+  path: string,
+  data: Data,
+  options: CreateOptions,
+): Extract<Operation, { readonly _tag: CreateOp }> & { readonly _tag: CreateOp2 } => {
+  const [_tag, flags] = kindOf(options)
+  return { _tag, path, data: bytesOf("create", data), acl: options.acl ?? openAcl, flags, ttl: BigInt(options.ttlMs ?? -1) }
+}
+
+/** Converts a part of a transaction to the protocol's operation. @throws BadArguments for invalid data or options */
+const operationOf = (part: TransactionPart): Operation => {
+  switch (part._tag) {
+    case "create":
+      return createRequest(part.path, part.data === undefined ? "" : part.data, part)
+    case "setData":
+      return { _tag: "setData", path: part.path, data: bytesOf("setData", part.data), version: part.version ?? anyVersion }
+    case "delete":
+    case "check":
+      return { _tag: part._tag, path: part.path, version: part.version ?? anyVersion }
+    default:
+      return refuse("multi", `unknown part of a transaction: ${JSON.stringify(part)}`)
+  }
+}
+
+// Converts the results of a transaction, or finds the part that failed.
+
+/** True for parts that failed only because another part did. Their code is 0 before the failed part, and runtimeInconsistency after it. */
+const isConsequence = (err: number): boolean => err === errorCode.ok || err === errorCode.runtimeInconsistency
+
+/** The part that made the transaction fail, and its error code; undefined if the transaction succeeded. */
+const failedPart = (results: readonly OperationResult[]): { readonly index: number; readonly err: number } | undefined => {
+  const errors = results.flatMap((result, index) => (result._tag === "error" ? [{ index, err: result.err }] : []))
+  return errors.find(({ err }) => !isConsequence(err)) ?? errors[0]
+}
+
+/** The results of the parts. @throws the ClientError of the part that failed */
+const partResultsOf = (results: readonly OperationResult[], parts: readonly TransactionPart[]): readonly PartResult[] => {
+  const failed = failedPart(results)
+  if (failed !== undefined) {
+    const part = parts[failed.index]
+    throw refusalOf(failed.err, `multi, part ${failed.index + 1} of ${parts.length}: ${part?._tag}`, part?.path)
+  }
+  return results.map((result) => ({
+    ...("path" in result ? { path: result.path } : {}),
+    ...("stat" in result ? { stat: statOf(result.stat) } : {}),
+  }))
+}
+
+// Creates missing parents of a new node. Their access control lists let the client create and delete nodes below them.
+
+const ownChildren = permission.create | permission.delete
+const everything = permission.read | permission.write | permission.admin | ownChildren
+
+/** True if a client that sets this access control list can certainly create and delete children of the node. */
+const isUsable = (acl: readonly Acl[]): boolean =>
+  acl.some(({ perms, scheme }) => (scheme === "world" || scheme === "auth") && (perms & ownChildren) === ownChildren)
+
+const plainNode = (path: string, acl: readonly Acl[]): Operation => ({
+  _tag: "create",
+  path,
+  data: new Uint8Array(0),
+  acl,
+  flags: 0,
+  ttl: -1n,
+})
+
+/**
+ * Operations that create a node, delete it, and then fail on purpose, because the last one checks the deleted node. A transaction that ends
+ * with these operations changes nothing, but its result shows if the client has the permissions to create and delete nodes there.
+ */
+const trialAt = (path: string, acl: readonly Acl[]): readonly Operation[] => [
+  plainNode(path, acl),
+  { _tag: "delete", path, version: anyVersion },
+  { _tag: "check", path, version: anyVersion },
+]
+
+/** Creates the missing parents of the node in `request`. @throws the ClientError of the node that cannot be created */
+type CreateParents = (request: ReturnType<typeof createRequest>, options: Options & Pick<ParentOptions, "containers">) => Promise<void>
+
+/**
+ * Creates the function that creates missing parents, in one transaction. The parents get the node's access control list, if it lets the client
+ * create and delete nodes below them. Otherwise their lists also give all permissions to the client, or to everybody if the client is not
+ * authenticated. The client's root and the nodes above it can be missing too, so `askServer` takes paths that include the chroot. These nodes never
+ * become containers, because the client relies on its root.
+ */
+export const createParentsOf =
+  (askServer: Ask, chroot: string): CreateParents =>
+  async (request, { signal, containers = false }) => {
+    let hasContainers = containers
+    const parentNode = (path: string, acl: readonly Acl[]): Operation =>
+      hasContainers && (fromServer(chroot, path) ?? "/") !== "/" ? createRequest(path, "", { container: true, acl }) : plainNode(path, acl)
+    const node = toServerNode(chroot, request)
+    const wanted = request.acl ?? openAcl
+    const acls = [wanted, [...wanted, { perms: everything, scheme: "auth", id: "" }], openAcl]
+    let acl = wanted
+    let isTried = isUsable(wanted)
+    let missing = [parentOf(node)]
+    while (missing.length > 0) {
+      const parents = missing.map((path) => parentNode(path, acl))
+      const operations = isTried ? parents : [...parents, ...trialAt(childOf(parentOf(node), "trial"), wanted)]
+      const reply = await askServer({ _tag: "multi", operations }, { signal, describedAs: request }).catch((error: unknown) => {
+        // Some servers have no containers.
+        if (!(hasContainers && error instanceof Unimplemented)) throw error
+        hasContainers = false
+      })
+      if (reply === undefined) continue
+      const { results } = reply
+      const failed = failedPart(results)
+      if (failed === undefined) return
+      const { index, err } = failed
+      const path = missing[index] ?? node
+      const isParent = index < missing.length
+      if (!isTried && index === operations.length - 1) isTried = true
+      else if (err === errorCode.noNode && index === 0 && path !== "/") missing = [parentOf(path), ...missing]
+      // Another client has created this parent in the meantime.
+      else if (err === errorCode.nodeExists && isParent) missing = missing.slice(index + 1)
+      else if (!isTried && ((err === errorCode.noAuth && index > 0) || (err === errorCode.invalidACL && isParent))) {
+        acl = acls[acls.indexOf(acl) + 1] ?? openAcl
+        isTried = acl === openAcl
+      } else throw refusalOf(err, "create", fromServer(chroot, path) ?? path)
+    }
+  }
+
+// Operations on several nodes of a path or a subtree. They consist of several requests, so other clients can see intermediate
+// states. (Apache: ZKUtil.)
+
+/** Limit of children that are deleted in parallel. */
+const batchMax = 1000
+
+/** True if a request succeeds, false if it fails with the expected error. */
+const succeeds = async (request: Promise<unknown>, expected: abstract new (...of: never) => Error): Promise<boolean> => {
+  try {
+    await request
+    return true
+  } catch (error) {
+    if (error instanceof expected) return false
+    throw error
+  }
+}
+
+/** Creates a node without data, and its missing parents. Existing nodes stay as they are. (kazoo: ensure_path.) */
+export const ensurePath = async (
+  client: Pick<Client, "create">,
+  path: string,
+  { signal, ...others }: Pick<CreateOptions, "acl"> & Options = {},
+): Promise<void> => {
+  await succeeds(client.create(path, "", { ...others, signal, parents: true }), NodeExists)
+}
+
+/** Deletes a node and everything below it, including nodes that other clients create there during the deletion. */
+export const deleteTree = async (client: Pick<Client, "getChildren" | "delete">, path: string, options: VersionOptions): Promise<void> => {
+  const { signal } = options
+  while (!(await succeeds(client.delete(path, options), NotEmpty))) {
+    const { children } = await client.getChildren(path, { signal })
+    for (let from = 0; from < children.length; from += batchMax) {
+      const batch = children.slice(from, from + batchMax)
+      await Promise.all(batch.map((name) => succeeds(deleteTree(client, childOf(path, name), { signal }), NoNode)))
+    }
+  }
+}
 
 /** The operations of a client. */
-export type Operations = Pick<
+type Operations = Pick<
   Client,
   "create" | "delete" | "exists" | "getData" | "getChildren" | "setData" | "getACL" | "setACL" | "multi" | "sync"
 >

@@ -3,11 +3,14 @@
  * it. So a client with several watches at a path registers the mode that covers all of them.
  */
 import type { Ask, Options } from "./ask.ts"
-import { ConnectionLoss } from "./error.ts"
+import { type Client, type Stat, zxidNumber } from "./client.ts"
+import { unlessAborted } from "./clock.ts"
+import { ConnectionLoss, NoAuth } from "./error.ts"
+import { eventQueue } from "./events.ts"
 import type { ClientError } from "./failure.ts"
-import { isFailure, type Outcome } from "./protocol/exchange.ts"
-import type { Watcher, Watches, WatchKind } from "./protocol/watches.ts"
-import { unlessAborted } from "./signal.ts"
+import { isFailure, type Outcome } from "./protocol/requests.ts"
+import type { Watcher, Watches, WatchEvent, WatchKind } from "./protocol/watches.ts"
+import { retryOnLoss } from "./recipes/retry.ts"
 
 /** A persistent watch. */
 export type Watch = AsyncDisposable & {
@@ -32,7 +35,7 @@ export type RemoveWatchesOptions = Options & {
 }
 
 /** The persistent watches of one client. */
-export type PersistentWatches = {
+type PersistentWatches = {
   readonly watch: (path: string, watcher: Watcher, options: WatchOptions) => Promise<Watch>
   /**
    * True if there is a persistent watch at the path. A one-shot watch must not be registered then: on the server, it would
@@ -54,7 +57,7 @@ const kinds: Readonly<Record<Watched, readonly WatchKind[]>> = {
 
 const modes = { persistent: 0, recursive: 1 } as const
 type Mode = keyof typeof modes
-const types = { children: 1, data: 2, any: 3 } as const
+const watcherTypes = { children: 1, data: 2, any: 3 } as const
 
 /**
  * Creates the persistent watches of a client. `toServer` adds the chroot to a path. `restore` gets a path with the chroot, and registers
@@ -101,7 +104,7 @@ export const persistentWatchesOf = (
       onReply(isAccepted)
       if ((mode === undefined || !isAccepted) && !isPending(path)) restore(toServer(path))
     }
-    if (mode === undefined) await ask({ _tag: "removeWatches", path, type: types.any }, { onOutcome })
+    if (mode === undefined) await ask({ _tag: "removeWatches", path, type: watcherTypes.any }, { onOutcome })
     else await ask({ _tag: "addWatch", path, mode: modes[mode] }, { onOutcome })
   }
 
@@ -122,7 +125,7 @@ export const persistentWatchesOf = (
         if (!isPending(path)) restore(toServer(path))
       }
       try {
-        await ask({ _tag: "removeWatches", path, type: types[which] }, { signal, onOutcome })
+        await ask({ _tag: "removeWatches", path, type: watcherTypes[which] }, { signal, onOutcome })
       } catch (error) {
         if (!(local && error instanceof ConnectionLoss)) throw error
       }
@@ -171,4 +174,75 @@ export const persistentWatchesOf = (
       return { stop, [Symbol.asyncDispose]: stop }
     },
   }
+}
+
+// The changes that a persistent watch reports, as an async iterator.
+
+/** The types of the changes that a node's stat shows after the transaction `since`. */
+const changesAfter = (since: bigint, { czxid, mzxid, pzxid }: Stat): readonly WatchEvent["type"][] => {
+  const types: WatchEvent["type"][] = []
+  if (czxid > since) types.push("created")
+  if (mzxid > since && mzxid > czxid) types.push("dataChanged")
+  if (pzxid > since && pzxid > czxid) types.push("childrenChanged")
+  return types
+}
+
+/**
+ * Iterates over the changes at a path from this call on. If the signal is aborted, the iterator throws the signal's reason. If the session
+ * or the watch ends, or the client may not read the node, the iterator throws the error that describes why.
+ *
+ * The server can set the watch much later than the call: after the client's next connection, or after earlier writes of the client. `readsAtOnce`
+ * returns false then. The iterator begins with the changes of this time. The server does not report them, but the node's stat shows them. For a whole
+ * subtree, or if the node does not exist, the iterator begins with `missed`.
+ */
+export const changesAt = (
+  client: Pick<Client, "exists" | "onState" | "session" | "watch">,
+  readsAtOnce: () => boolean,
+  path: string,
+  { signal, ended, ...options }: WatchOptions,
+): AsyncGenerator<WatchEvent, never> => {
+  let watch: Watch | undefined
+  let isOver = false
+  const abort = (): void => queue.abort(signal?.reason)
+  const queue = eventQueue<WatchEvent>({ type: "missed", path }, () => {
+    isOver = true
+    signal?.removeEventListener("abort", abort)
+    void watch?.stop()
+  })
+  if (signal?.aborted === true) abort()
+  else signal?.addEventListener("abort", abort, { once: true })
+  if (isOver) return queue.events
+
+  const lastZxid = (): bigint => zxidNumber(client.session.lastZxid)
+  const since = lastZxid()
+  let isLate = !readsAtOnce()
+  const removeListener = client.onState(() => (isLate = true))
+  /** The types of the events that the watch has reported. */
+  const reported = new Set<WatchEvent["type"]>()
+  const report = (event: WatchEvent): void => {
+    reported.add(event.type)
+    queue.push(event)
+  }
+  const end: typeof ended = (error) => {
+    queue.fail(error)
+    ended?.(error)
+  }
+  /** Reads the stat of the node; null if the node does not exist, or after a temporary error. */
+  const readStat = (): Promise<Stat | null> =>
+    retryOnLoss(() => client.exists(path)).catch((error: unknown) => {
+      // Servers report no changes of a node that the client may not read.
+      if (error instanceof NoAuth) throw error
+      return null
+    })
+  const begin = async (): Promise<void> => {
+    watch = await retryOnLoss(() => client.watch(path, report, { ...options, ended: end })).finally(removeListener)
+    if (isOver) return void watch.stop()
+    // Below a node that the client may not read, there can be readable ones.
+    const stat = options.recursive === true ? null : await readStat()
+    if (!isLate || lastZxid() === since) return
+    const types = stat === null || since === 0n ? (["missed"] as const) : changesAfter(since, stat)
+    for (const type of types) if (!reported.has(type)) queue.push({ type, path })
+  }
+  begin().catch(queue.fail)
+  return queue.events
 }

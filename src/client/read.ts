@@ -3,9 +3,9 @@ import { deferred } from "../base/deferred.ts"
 import { errorCode } from "../request/error-code.ts"
 import type { Reply } from "../request/reply.ts"
 import type { Ask, Options } from "./ask.ts"
+import { listenerOf } from "./events.ts"
 import type { ClientError } from "./failure.ts"
-import { listenerOf } from "./listener.ts"
-import { isFailure, type Outcome } from "./protocol/exchange.ts"
+import { isFailure, type Outcome } from "./protocol/requests.ts"
 import type { Watcher, Watches, WatchEvent, WatchKind } from "./protocol/watches.ts"
 
 /** The read operations that can set a watch. */
@@ -15,7 +15,7 @@ type Operation = "exists" | "getData" | "getChildren2"
 export type WatchableOptions = Options & { readonly watch?: true | ((event: WatchEvent) => void) | undefined }
 
 /** The reply, and the next change after it. `changed` is settled only if the read sets a watch. */
-export type Reading<Tag extends Operation> = {
+type Reading<Tag extends Operation> = {
   readonly reply: Promise<Extract<Reply, { readonly _tag: Tag }>>
   readonly changed: Promise<WatchEvent>
   readonly unwatch: () => void
@@ -100,4 +100,18 @@ export const readOf = (ask: Ask, { watches, covers, isConnected, restore, toServ
     const reply = ask({ _tag, path, watch: watch !== undefined && !isCovered }, { signal, onOutcome })
     return { reply: reply as Promise<Extract<Reply, { readonly _tag: Tag }>>, changed: change.promise, unwatch }
   }
+}
+
+// Reads of nodes outside a client's chroot. ZooKeeper's clients read the configuration of the ensemble in this way. (Apache: ZooKeeper.getConfig.)
+
+const reads = new WeakMap<object, Read>()
+
+/** Stores the function that sends the reads of a client without its chroot. */
+export const setReadOutsideChroot = (client: object, read: Read): void => void reads.set(client, read)
+
+/** The function that sends reads whose paths do not depend on the chroot of the client. */
+export const readOutsideChroot = (client: object): Read => {
+  const read = reads.get(client)
+  if (read === undefined) throw new Error("the client was not created by connect or clientAt")
+  return read
 }

@@ -1,12 +1,29 @@
 /** Sockets, clock and timers of a session in a Node.js process. */
 import { connect as connectPlain, isIP, type LookupFunction, Socket } from "node:net"
-import { connect as connectTls, type ConnectionOptions } from "node:tls"
+import { checkServerIdentity, connect as connectTls, type ConnectionOptions, createSecureContext } from "node:tls"
 import { receiveBuffer } from "../runtime/election-port/receive-buffer.ts"
-import { findAddresses } from "../runtime/host-addresses.ts"
+import { findAddresses, withoutFinalDot } from "../runtime/host-addresses.ts"
 import { type Clock, processClock } from "./clock.ts"
-import { lengthBytes } from "./protocol/request-frames.ts"
+import { lengthBytes } from "./protocol/requests.ts"
 import type { Endpoint, Session, SessionDependencies } from "./protocol/session-types.ts"
-import { checkedOptions, namedOptions } from "./tls-options.ts"
+
+/** Parses keys and certificates once for all connections. @throws the error of Node.js for invalid ones */
+const checkedOptions = (tls: ConnectionOptions): ConnectionOptions => ({
+  ...tls,
+  secureContext: tls.secureContext ?? createSecureContext(tls),
+})
+
+/**
+ * Adds the name that the server's certificate must contain: `servername`, or else the host of the connect string. A host name is
+ * also sent to the server (SNI). IP addresses must not be sent (RFC 6066), and Node.js 26 throws an error for them.
+ */
+const namedOptions = (host: string, tls: ConnectionOptions): ConnectionOptions => {
+  const { servername = withoutFinalDot(host), checkServerIdentity: check = checkServerIdentity } = tls
+  if (isIP(servername) === 0) return { ...tls, servername }
+  // Certificates contain an address without its network interface, such as %eth0 in fe80::1%eth0.
+  const [address = servername] = servername.split("%")
+  return { ...tls, servername: "", checkServerIdentity: (_host, certificate) => check(address, certificate) }
+}
 
 /** The connections of a session, and its clock. */
 export type Transport = Omit<SessionDependencies, "changed" | "orphaned"> &
@@ -146,7 +163,7 @@ const canWrite = (endpoint: Endpoint, tls: ConnectionOptions | undefined): Promi
   })
 
 /** Settings of a transport. */
-export type TransportOptions = {
+type TransportOptions = {
   /** False if sockets and timers must not keep the process running. */
   readonly holdsProcess?: boolean
   /** Finds the addresses of a host. The default is the option `lookup` of the TLS options, or else `dns.lookup`. */

@@ -1,6 +1,6 @@
 /** The requests that the client repeats after a lost connection. */
 import { expect, it } from "vitest"
-import { afterLoss, type Exchange } from "../../src/client/protocol/exchange.ts"
+import { afterLoss, type Exchange } from "../../src/client/protocol/requests.ts"
 import type { Request } from "../../src/request/request.ts"
 
 const repeated = (...requests: readonly Request[]): readonly string[] =>

@@ -2,8 +2,8 @@
 import { describe, expect, it } from "vitest"
 import type { Client } from "../../src/client/client.ts"
 import { NoWatcher } from "../../src/client/error.ts"
-import { inQueueOrder } from "../../src/client/recipes/contender-names.ts"
 import { barrier, counter, enter, lead, lock, queue, semaphore } from "../../src/client/recipes/index.ts"
+import { inQueueOrder } from "../../src/client/recipes/wait-queue.ts"
 import { connected, sessionTimeoutMs, type World, worldOf } from "./world.ts"
 
 const failure = (asked: Promise<unknown>): Promise<unknown> =>

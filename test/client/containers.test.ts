@@ -3,8 +3,7 @@ import { describe, expect, it } from "vitest"
 import type { Ask } from "../../src/client/ask.ts"
 import type { Client } from "../../src/client/client.ts"
 import { Unimplemented } from "../../src/client/error.ts"
-import { createRequest, type TransactionPart } from "../../src/client/node.ts"
-import { createParentsOf } from "../../src/client/parents.ts"
+import { createParentsOf, createRequest, type TransactionPart } from "../../src/client/operations.ts"
 import {
   barrier,
   contendersOf,

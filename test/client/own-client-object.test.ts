@@ -3,7 +3,7 @@
  * `unwatch`.
  */
 import { expect, it } from "vitest"
-import type { Children, Client, NodeData, ReadOptions, WatchedReadOptions } from "../../src/client/client.ts"
+import type { Children, Client, NodeData, ReadOptions, Stat, WatchedReadOptions } from "../../src/client/client.ts"
 import { setClock } from "../../src/client/clock.ts"
 import { NoNode } from "../../src/client/error.ts"
 import type { WatchEvent } from "../../src/client/protocol/watches.ts"
@@ -21,7 +21,6 @@ import {
   semaphore,
   writeLock,
 } from "../../src/client/recipes/index.ts"
-import type { Stat } from "../../src/client/stat.ts"
 import { type World, worldOf } from "./world.ts"
 
 type Changed = { readonly changed: Promise<WatchEvent> }

@@ -1,12 +1,12 @@
 /** Connect strings, paths, the order of connection attempts, and queues. */
 import * as fc from "fast-check"
 import { describe, expect, it, vi } from "vitest"
+import { credentialsOf } from "../../src/client/protocol/authentication.ts"
 import { parseConnectString } from "../../src/client/protocol/connect-string.ts"
-import { credentialsOf } from "../../src/client/protocol/credentials.ts"
 import { hostProviderOf } from "../../src/client/protocol/host-provider.ts"
 import { fifoOf } from "../../src/client/protocol/fifo.ts"
 import { childOf, fromServer, nameOf, parentOf, pathProblem, toServer } from "../../src/client/protocol/path.ts"
-import { inQueueOrder } from "../../src/client/recipes/contender-names.ts"
+import { inQueueOrder } from "../../src/client/recipes/wait-queue.ts"
 import { isPath } from "../../src/prepare/path.ts"
 
 describe("a connect string", () => {

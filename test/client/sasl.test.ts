@@ -1,8 +1,8 @@
 /** The login by SASL in simulated sessions: it precedes all other requests at each server. */
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
+import { loginWith } from "../../src/client/connect.ts"
 import { AuthFailed, BadArguments, ConnectionLoss, SessionClosedRequireSaslAuth, SessionExpired } from "../../src/client/error.ts"
-import { loginWith } from "../../src/client/sasl.ts"
 import { challengeOf, newNonce, verifyResponse } from "../../src/runtime/authentication/digest-md5.ts"
 import { sessionTimeoutMs, worldOf } from "./world.ts"
 

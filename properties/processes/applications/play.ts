@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { setTimeout as pause } from "node:timers/promises"
-import { unlessAborted } from "../../../src/client/signal.ts"
+import { unlessAborted } from "../../../src/client/clock.ts"
 import { temporaryFolder } from "../../../src/testing/cleanup.ts"
 import { type Configuration, ensemble, type TestEnsemble } from "../../../src/testing/index.ts"
 import type { Application } from "./application.ts"

@@ -1,11 +1,11 @@
 /** A connection between a client and a server whose messages a liar can change. */
+import { lengthBytes, requestFrames } from "../../../src/client/protocol/requests.ts"
 import { readConnectResponse, writeConnectResponse } from "../../../src/request/connect.ts"
 import { readWatchEvent, writeWatchEvent } from "../../../src/request/event.ts"
 import { readRequest } from "../../../src/request/reading.ts"
 import { readReply, readReplyHeader, writeReply, writeReplyHeader } from "../../../src/request/reply.ts"
 import type { Request } from "../../../src/request/request.ts"
 import { special } from "../../../src/client/protocol/reply-handler.ts"
-import { lengthBytes, requestFrames } from "../../../src/client/protocol/request-frames.ts"
 import * as Jute from "../../../src/wire/jute.ts"
 import * as Write from "../../../src/wire/jute-writer.ts"
 import type { Answer, Asked, Connection, Instead, Liar, Told } from "./lie.ts"

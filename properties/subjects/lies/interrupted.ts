@@ -4,7 +4,7 @@
  */
 import type { Random } from "../../../src/base/random.ts"
 import { special } from "../../../src/client/protocol/reply-handler.ts"
-import { lengthBytes } from "../../../src/client/protocol/request-frames.ts"
+import { lengthBytes } from "../../../src/client/protocol/requests.ts"
 import type { Sides } from "./conversation.ts"
 
 /** The shares of packets after which the connection is closed, within which it is closed, and which are delayed or delivered in pieces. */

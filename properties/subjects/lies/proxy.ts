@@ -1,6 +1,6 @@
 /** A TCP proxy between clients and a server that tells lies. It works between processes and in simulations. */
 import { type AddressInfo, connect, createServer, type Socket } from "node:net"
-import { lengthBytes } from "../../../src/client/protocol/request-frames.ts"
+import { lengthBytes } from "../../../src/client/protocol/requests.ts"
 import { type Conversation, conversationOf, type Sides } from "./conversation.ts"
 import type { Answer, Instead, Liar, Lie, Told } from "./lie.ts"
 import { memoryOf } from "./memory.ts"

@@ -1,7 +1,7 @@
 /** A minimal client that sends given requests, and returns all received frames. */
 import { connect } from "node:net"
 import { zero } from "../../base/zxid.ts"
-import { lengthBytes, requestFrames } from "../../client/protocol/request-frames.ts"
+import { lengthBytes, requestFrames } from "../../client/protocol/requests.ts"
 import { readConnectResponse } from "../../request/connect.ts"
 import type { Request } from "../../request/request.ts"
 import { type Address, formatAddress } from "../../wire/address.ts"

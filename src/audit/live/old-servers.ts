@@ -2,8 +2,8 @@
  * Lets clients use servers that lack some requests, such as those before 3.5. Instead of create2, they get the request create. Its reply lacks
  * the stat of the new node, which is added here. Instead of getACL and sync, they get a read.
  */
+import { requestFrames } from "../../client/protocol/requests.ts"
 import type { Transport } from "../../client/transport.ts"
-import { requestFrames } from "../../client/protocol/request-frames.ts"
 import { readConnectResponse } from "../../request/connect.ts"
 import { errorCode } from "../../request/error-code.ts"
 import { readRequest } from "../../request/reading.ts"

@@ -1,8 +1,8 @@
 /** One round of an audit: clients and faults for some time, then the final tree and the judgement. */
 import { setTimeout as sleep } from "node:timers/promises"
 import { Random } from "../../base/random.ts"
+import { unlessAborted } from "../../client/clock.ts"
 import { NoAuth } from "../../client/error.ts"
-import { unlessAborted } from "../../client/signal.ts"
 import { NotAudited } from "../not-audited.ts"
 import { type Access, authenticate, replyTo, type Server, transportOf } from "./access.ts"
 import type { History } from "./clients/history.ts"

@@ -1,7 +1,7 @@
 /** Commands for the members of the ensemble and for the connection. */
 import { readFile } from "node:fs/promises"
-import { readOutsideChroot } from "../../client/outside-chroot.ts"
-import { statOf } from "../../client/stat.ts"
+import { statOf } from "../../client/client.ts"
+import { readOutsideChroot } from "../../client/read.ts"
 import { versionText } from "../../runtime/administration/version.ts"
 import { type Call, UsageError, type ShellCommand } from "./shell-command.ts"
 import { statLines } from "./text.ts"

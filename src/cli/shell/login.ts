@@ -1,5 +1,5 @@
 /** Reads the login of the shell by SASL from zkCli's Java properties. (Apache: client.ZooKeeperSaslClient.) */
-import type { SaslOptions } from "../../client/sasl.ts"
+import type { SaslOptions } from "../../client/connect.ts"
 import { readNamed } from "../../runtime/config/files.ts"
 import { clientVariables, type Environment, propertiesOf } from "../../runtime/config/java-properties.ts"
 import { loginFile, readClientLogin } from "../../runtime/config/login-config.ts"

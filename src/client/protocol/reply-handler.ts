@@ -4,12 +4,10 @@ import { errorCode } from "../../request/error-code.ts"
 import { readWatchEvent } from "../../request/event.ts"
 import { readReply, readReplyHeader } from "../../request/reply.ts"
 import * as Jute from "../../wire/jute.ts"
-import type { Credentials } from "./credentials.ts"
-import type { Ending } from "./exchange.ts"
-import type { Liveness } from "./liveness.ts"
-import type { Requests } from "./requests.ts"
-import type { WatchRegistrations } from "./watch-registrations.ts"
-import type { Watches } from "./watches.ts"
+import type { Credentials } from "./authentication.ts"
+import type { Ending, Requests } from "./requests.ts"
+import type { Liveness } from "./session.ts"
+import type { Watches, WatchRegistrations } from "./watches.ts"
 
 /** Reserved xids, which mark messages that are not requests of the application. */
 export const special = { event: -1, ping: -2, auth: -4, setWatches: -8, sasl: -102 } as const

@@ -2,7 +2,7 @@
 import type { Zxid } from "../../base/zxid.ts"
 import type { Request } from "../../request/request.ts"
 import type { Address } from "../../wire/address.ts"
-import type { Ending, Outcome } from "./exchange.ts"
+import type { Ending, Outcome } from "./requests.ts"
 
 /**
  * The state of a session, as far as the client knows it. "connecting": the client has no connection, and no reason to assume that its

@@ -7,7 +7,10 @@
  * trigger the client's one-shot watches at this path. For recursive watches, the server sends events for created and deleted nodes, but no
  * childrenChanged. From these events, the client derives childrenChanged for its other watches at the parent.
  */
+import type { Zxid } from "../../base/zxid.ts"
 import { eventType } from "../../request/event.ts"
+import type { Request } from "../../request/request.ts"
+import { fifoOf } from "./fifo.ts"
 import { parentOf, upwards } from "./path.ts"
 
 /** A change of a node. "missed": the client may have missed changes, for example while the connection was lost, so read the nodes again. */
@@ -143,6 +146,97 @@ export const watchesOf = (): Watches => {
       const watchers = kinds.flatMap((kind) => [...table(kind).values()].flatMap((found) => [...found.values()]))
       for (const kind of kinds) table(kind).clear()
       for (const watcher of watchers) watcher.end()
+    },
+  }
+}
+
+// Registers a client's watches at a new server. (Apache: ClientCnxn.SendThread.primeConnection.)
+
+type SetWatches = Extract<Request, { readonly _tag: "setWatches" }>
+type List = "data" | "exist" | "child" | "persistent" | "persistentRecursive"
+
+/** The size of the paths in a request, in bytes, from which further paths go into another request. Servers allow much longer requests. */
+const pathBytesMax = 128 * 1024
+/** The maximum size of an encoded path, in bytes: three for each UTF-16 code unit, and four for the length. */
+const bytesOf = (path: string): number => 3 * path.length + 4
+
+const lists = [
+  ["data", "data"],
+  ["exist", "exist"],
+  ["child", "child"],
+  // Recursive watches come last, because servers before 3.9 keep only the last registration of a path, and a recursive watch reports the
+  // most events.
+  ["persistent", "persistent"],
+  ["recursive", "persistentRecursive"],
+] as const
+
+const emptyAt = (relativeZxid: Zxid): SetWatches & Record<List, string[]> => ({
+  _tag: "setWatches",
+  relativeZxid,
+  data: [],
+  exist: [],
+  child: [],
+  persistent: [],
+  persistentRecursive: [],
+})
+
+/**
+ * Creates the requests that register all watches, or those of one path. For one-shot watches, the server then reports the changes after
+ * `relativeZxid`, the zxid up to which the client has seen all changes. For persistent watches, the server does not report them.
+ */
+export const setWatchesOf = (watches: Pick<Watches, "paths">, relativeZxid: Zxid, only?: string): readonly SetWatches[] => {
+  const requests: SetWatches[] = []
+  let request = emptyAt(relativeZxid)
+  let bytes = 0
+  for (const [kind, list] of lists)
+    for (const path of watches.paths(kind)) {
+      if (only !== undefined && path !== only) continue
+      if (bytes === 0) requests.push(request)
+      request[list].push(path)
+      bytes += bytesOf(path)
+      if (bytes < pathBytesMax) continue
+      request = emptyAt(relativeZxid)
+      bytes = 0
+    }
+  return requests
+}
+
+// Registers the client's watches at a server, and keeps the zxid from which on changes may be unreported.
+
+/** The setWatches requests of one client. */
+export type WatchRegistrations = {
+  /**
+   * Registers the watches of one path, or all watches. `reportedZxid` is the zxid up to which the client has all watch events. `done` is
+   * called after the last reply.
+   */
+  readonly register: (path: string | undefined, reportedZxid: Zxid, done: () => void) => void
+  /** Handles the next reply. */
+  readonly accepted: () => void
+  /** Handles the loss of the connection: no replies will follow. */
+  readonly disconnect: () => void
+}
+
+/** Creates the registrations for these watches. */
+export const watchRegistrationsOf = (watches: Watches, send: (request: Request) => void): WatchRegistrations => {
+  /** The requests without a reply. For each of them, the server reports the changes of the watched nodes after the zxid `since`. */
+  const sent = fifoOf<{ readonly since: Zxid; readonly done: () => void }>()
+  /** `since` of the oldest request that had no reply when the last connection ended. Changes after this zxid may be unreported. */
+  let unreportedSince: Zxid | undefined
+  return {
+    register: (path, reportedZxid, done) => {
+      const since = unreportedSince ?? reportedZxid
+      unreportedSince = undefined
+      const requests = setWatchesOf(watches, since, path)
+      if (requests.length === 0) return done()
+      for (const [index, request] of requests.entries()) {
+        sent.push({ since, done: index === requests.length - 1 ? done : () => undefined })
+        send(request)
+      }
+    },
+    accepted: () => sent.shift()?.done(),
+    disconnect: () => {
+      const [unfinished] = sent.takeAll()
+      unreportedSince ??= unfinished?.since
     },
   }
 }

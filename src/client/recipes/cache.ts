@@ -1,13 +1,217 @@
-/**
- * Local copies of a node, of its children or of a subtree, which are kept up to date. (Curator: CuratorCache, NodeCache,
- * PathChildrenCache, TreeCache; kazoo: DataWatch, ChildrenWatch, TreeCache.)
- */
+/** Local copies of nodes: the mirror that keeps them up to date, and the caches that applications read. */
 import type { Options } from "../ask.ts"
-import type { NoAuth } from "../error.ts"
-import { type EventQueue, eventQueue } from "../event-queue.ts"
-import { listenerOf } from "../listener.ts"
-import { unlessAborted } from "../signal.ts"
-import { type CachedNode, mirror, type MirrorClient, type Scope } from "./mirror.ts"
+import { type Client, hasEnded, type NodeData, type Stat } from "../client.ts"
+import { clockOf, sleep, unlessAborted } from "../clock.ts"
+import { NoAuth, NoNode } from "../error.ts"
+import { type EventQueue, eventQueue, listenerOf } from "../events.ts"
+import type { ClientError } from "../failure.ts"
+import type { Watch } from "../persistent-watches.ts"
+import { childOf, parentOf } from "../protocol/path.ts"
+import type { WatchEvent } from "../protocol/watches.ts"
+import { retryOnLoss, unless, untilCurrent } from "./retry.ts"
+
+// Keeps a local copy of nodes up to date. The mirror sets a persistent watch before it reads the nodes, so that it misses no change.
+// After a lost connection it reads everything again, because servers do not report changes that a persistent watch has missed.
+//
+// A node that this client may not read is not missing. The mirror keeps its last known state, and tries again. Servers report neither the changes of
+// such a node nor those of access control lists.
+
+/** The operations of the client that are needed here. */
+type MirrorClient = Pick<Client, "getChildren" | "getData" | "state" | "watch"> & Partial<Pick<Client, "exists" | "sync">>
+
+/** A copy of a node. `stat` is from the last change of its data, so `numChildren` may be outdated. */
+export type CachedNode = NodeData & { readonly path: string }
+
+/** The copied part of the tree: one node, the node and its children, or the whole subtree. */
+type Scope = "node" | "children" | "tree"
+
+/** The copied nodes, and the errors of the nodes that exist but that this client may not read. Both by path. */
+type MirroredNodes = { readonly nodes: Map<string, CachedNode>; readonly unreadable: Map<string, NoAuth> }
+
+/** Listeners of a mirror. */
+type MirrorListener = {
+  readonly changed: (path: string, before: CachedNode | undefined, node: CachedNode | undefined) => void
+  readonly ended: (error: ClientError) => void
+}
+
+/** Limit of nodes that are read in parallel. */
+const readsMax = 256
+/** The longest pause before everything is read again after a failure. */
+const retryMs = 1000
+
+/** Interval at which permissions are checked. */
+const checkMs = 10_000
+/** Limit of unreadable nodes that are checked in one second. */
+const checkedMax = 10
+
+/** The result of a read; undefined if the node does not exist, and the error if this client may not read it. */
+const readable = async <A>(request: () => Promise<A>): Promise<A | NoAuth | undefined> => {
+  try {
+    return await unless(NoNode, retryOnLoss(request))
+  } catch (error) {
+    if (error instanceof NoAuth) return error
+    throw error
+  }
+}
+
+/**
+ * Copies nodes, keeps the copies up to date, and resolves when all nodes have been read. Returns a handle that stops the updates.
+ * @throws NoAuth if this client may not read the root
+ */
+const mirror = async (
+  client: MirrorClient,
+  root: string,
+  scope: Scope,
+  { nodes, unreadable }: MirroredNodes,
+  { changed, ended }: MirrorListener,
+): Promise<Watch> => {
+  /** True if the children of a node are copied. */
+  const descends = (path: string): boolean => scope === "tree" || (scope === "children" && path === root)
+  const includes = (path: string): boolean => path === root || descends(parentOf(path))
+  /** The latest unfinished read of each path. Results of earlier reads are ignored. */
+  const reads = new Map<string, symbol>()
+  let isOutdated = false
+  let isReading = false
+  const stopped = new AbortController()
+  const isStopped = (): boolean => stopped.signal.aborted
+  const pause = (ms: number): Promise<void> => sleep(client, ms * (0.5 + clockOf(client).random() / 2), stopped.signal)
+  /** The root's stat of the last read. */
+  let rootStat: Stat | undefined
+
+  const set = (path: string, node: CachedNode | undefined): void => {
+    const before = nodes.get(path)
+    if (before?.stat.mzxid === node?.stat.mzxid) return
+    if (node === undefined) nodes.delete(path)
+    else nodes.set(path, node)
+    changed(path, before, node)
+  }
+  const remove = (path: string): void => {
+    unreadable.delete(path)
+    set(path, undefined)
+  }
+  /** Reads a node; undefined if it is missing or unreadable. */
+  const read = async (path: string): Promise<NodeData | undefined> => {
+    const own = Symbol(path)
+    reads.set(path, own)
+    try {
+      const found = await readable(() => client.getData(path))
+      const node = found instanceof NoAuth ? undefined : found
+      if (reads.get(path) !== own || isStopped()) return node
+      if (path === root) rootStat = node?.stat
+      // The node becomes the last one that is checked again.
+      unreadable.delete(path)
+      if (found instanceof NoAuth) unreadable.set(path, found)
+      else set(path, node && { path, data: node.data, stat: node.stat })
+      return node
+    } finally {
+      if (reads.get(path) === own) reads.delete(path)
+    }
+  }
+  /** Reads a node, and returns the paths of its children. Children that are created later are reported by watch events. */
+  const visit = async (path: string): Promise<readonly string[]> => {
+    const found = await read(path)
+    if (!descends(path) || found === undefined || found.stat.numChildren === 0) return []
+    const listed = await readable(() => client.getChildren(path))
+    if (listed instanceof NoAuth) unreadable.set(path, listed)
+    return listed === undefined || listed instanceof NoAuth ? [] : listed.children.map((name) => childOf(path, name))
+  }
+  const readAll = async (): Promise<void> => {
+    const before = new Map<string, CachedNode | undefined>([
+      ...Array.from(unreadable.keys(), (path) => [path, undefined] as const),
+      ...nodes,
+    ])
+    let paths: readonly string[] = [root]
+    while (paths.length > 0 && !isStopped()) {
+      const batch = paths.slice(0, readsMax)
+      for (const path of batch) before.delete(path)
+      paths = [...(await Promise.all(batch.map(visit))).flat(), ...paths.slice(readsMax)]
+    }
+    /** True for a node below an unreadable one, whose children are unknown. */
+    const isHidden = (path: string): boolean => path !== root && (unreadable.has(parentOf(path)) || isHidden(parentOf(path)))
+    // The nodes that are still in `before` were deleted while there was no connection. In reverse order, children are removed before their
+    // parents.
+    for (const [path, node] of [...before].toReversed())
+      if (nodes.get(path) === node && !reads.has(path) && !isStopped() && !isHidden(path)) remove(path)
+  }
+  /** Reads all nodes again. Starts over after a failure, and if the connection was lost during the reads. */
+  const refresh = async (): Promise<void> => {
+    isOutdated = true
+    if (isReading) return
+    isReading = true
+    while (isOutdated && !isStopped() && !hasEnded(client, client.state)) {
+      isOutdated = false
+      try {
+        await readAll()
+      } catch {
+        isOutdated = true
+        await pause(retryMs).catch(() => undefined)
+      }
+    }
+    isReading = false
+  }
+  const notify = ({ type, path }: WatchEvent): void => {
+    if (type === "missed") return void refresh()
+    if (type === "childrenChanged" || !includes(path)) return
+    if (type !== "deleted") return void read(path).catch(refresh)
+    reads.delete(path)
+    remove(path)
+  }
+  /** True if the client may now read the node, or if it was deleted. */
+  const isReadable = async (path: string): Promise<boolean> => {
+    const found = await readable(() => client.getData(path))
+    if (!(found instanceof NoAuth)) return true
+    if (unreadable.delete(path)) unreadable.set(path, found)
+    return false
+  }
+  /** True if the root has changed without an event. */
+  const isRootOutdated = async (): Promise<boolean> => {
+    if (client.exists === undefined) return false
+    const stat = await client.exists(root)
+    return stat?.mzxid !== rootStat?.mzxid || stat?.aversion !== rootStat?.aversion
+  }
+  /** Looks for changed permissions until the mirror is stopped. */
+  const check = async (): Promise<void> => {
+    while (!isStopped()) {
+      await pause(unreadable.size > 0 ? retryMs : checkMs)
+      const denied = [...unreadable.keys()].slice(0, checkedMax)
+      try {
+        const changes = await Promise.all(denied.length > 0 ? denied.map(isReadable) : [isRootOutdated()])
+        if (changes.includes(true)) await refresh()
+      } catch (error) {
+        if (error instanceof NoAuth) await refresh()
+      }
+    }
+  }
+
+  const watch = await client.watch(root, notify, {
+    recursive: scope !== "node",
+    ended: (error) => {
+      stopped.abort()
+      ended(error)
+    },
+  })
+  const stop = async (): Promise<void> => {
+    stopped.abort()
+    await watch.stop()
+  }
+  isReading = true
+  try {
+    await untilCurrent(client, root)
+    await readAll()
+    const denied = unreadable.get(root)
+    if (denied !== undefined) throw denied
+  } catch (error) {
+    await stop()
+    throw error
+  }
+  isReading = false
+  if (isOutdated) await refresh()
+  check().catch(() => undefined)
+  return { stop, [Symbol.asyncDispose]: stop }
+}
+
+// Local copies of a node, of its children or of a subtree, which are kept up to date. (Curator: CuratorCache, NodeCache,
+// PathChildrenCache, TreeCache; kazoo: DataWatch, ChildrenWatch, TreeCache.)
 
 /**
  * A change of the cache. If a loop reads the changes too slowly, a single "reset" replaces the unread ones. Then read the current state

@@ -3,12 +3,11 @@
  * the same data format.)
  */
 import type { Options } from "../ask.ts"
+import { withJson } from "../client.ts"
 import { BadArguments, BadVersion, NoNode } from "../error.ts"
-import type { TransactionPart } from "../node.ts"
-import { withJson } from "../stat.ts"
-import { inBatch, type MakeChanges } from "./batches.ts"
-import { transactOnce, type TransactionClient } from "./idempotent-transaction.ts"
+import type { TransactionPart } from "../operations.ts"
 import { provideNode, retryOnLoss, unless } from "./retry.ts"
+import { inBatch, type MakeChanges, type TransactionClient, transactOnce } from "./transactions.ts"
 
 /** The values before and after a change. */
 export type CounterChange = { readonly before: bigint; readonly after: bigint }

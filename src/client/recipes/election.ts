@@ -4,17 +4,14 @@
  */
 import type { Options } from "../ask.ts"
 import type { Client } from "../client.ts"
-import { clockOf, sleep } from "../clock.ts"
+import { checkedSignal, clockOf, sleep, unlessAborted } from "../clock.ts"
 import { NoNode, SessionClosed } from "../error.ts"
-import { eventQueue } from "../event-queue.ts"
+import { eventQueue } from "../events.ts"
 import { childOf } from "../protocol/path.ts"
-import { checkedSignal, unlessAborted } from "../signal.ts"
-import { contenderKinds, inQueueOrder } from "./contender-names.ts"
-import { named } from "./error-context.ts"
+import { endWatch, named, type Reads, type RecipeClient } from "./recipe-client.ts"
+import { contenderKinds, contenderNames, inQueueOrder, waitForTurn } from "./wait-queue.ts"
 import { type Lease, leaseOf } from "./lease.ts"
 import { retry, retryAcquiring, retryOnLoss, unless, untilDeleted } from "./retry.ts"
-import { contenderNames, waitForTurn } from "./wait-queue.ts"
-import { endWatch, type Reads, type RecipeClient } from "./watched-reads.ts"
 
 type ReadingClient = Pick<Reads, "getChildren" | "getData">
 

@@ -1,12 +1,19 @@
-/** Group membership. (Curator: GroupMember; kazoo: Party.) */
-import type { Options } from "../ask.ts"
-import type { Client } from "../client.ts"
-import { NoNode } from "../error.ts"
-import type { Data } from "../node.ts"
-import { childOf } from "../protocol/path.ts"
+/** Groups of clients: their members, and the division of shards among them. */
+import { deferred } from "../../base/deferred.ts"
+import { checkPath, type Options } from "../ask.ts"
+import { type Client, hasEnded } from "../client.ts"
+import { checkedSignal, sleep } from "../clock.ts"
+import { BadArguments, NoNode, SessionClosed } from "../error.ts"
+import { endingOf } from "../failure.ts"
+import type { Data } from "../operations.ts"
+import { childOf, nameOf } from "../protocol/path.ts"
+import { isOver } from "../protocol/session-types.ts"
 import { type Cache, childrenCache } from "./cache.ts"
+import { lock } from "./lock.ts"
 import { type PersistentNode, persistentNode, type PersistentNodeOptions } from "./persistent-node.ts"
-import { retryOnLoss, unless } from "./retry.ts"
+import { retryAcquiring, retryOnLoss, unless } from "./retry.ts"
+
+// Group membership. (Curator: GroupMember; kazoo: Party.)
 
 /** A group of clients. */
 export type Group = {
@@ -34,3 +41,115 @@ export const group = (client: Client, path: string): Group => ({
   },
   cache: (options) => childrenCache(client, path, options),
 })
+
+// Divides shards among the members of a group. (kazoo: SetPartitioner.)
+
+/**
+ * Works on a shard. Must return soon after `stop` is aborted. `stop` is aborted when the shard moves to another member, when this client
+ * may have lost its lock on the shard, and when `partition` ends. If the function returns earlier, it is called again after a pause of 1 s.
+ */
+export type ShardWork = (shard: string, stop: AbortSignal) => Promise<void>
+
+/** The pause between two calls of the work on a shard. Without it, work that returns at once would run in an endless loop. */
+const workPauseMs = 1000
+
+const forever = { tries: Number.POSITIVE_INFINITY, delayMaxMs: 1000 }
+
+/** The name of the group's node. */
+const membersName = "members"
+
+/** True if the shard with this index belongs to the member `name`. The numbers of shards per member differ by at most one. */
+const isAssigned = (members: Cache, root: string, index: number, name: string): boolean => {
+  const names = [...members.nodes.keys()].filter((path) => path !== root).map(nameOf)
+  return names.toSorted((a, b) => (a < b ? -1 : 1))[index % names.length] === name
+}
+
+/**
+ * Joins the group at the node `path`, and calls `work` for each shard that is assigned to this client. Shards are assigned again
+ * whenever the members change. `name` must be unique in the group. All members must pass the same shards, which must be valid
+ * node names other than `members`. A member keeps a shard locked until the shard moves to another member and the work has returned, so no two clients
+ * work on it at the same time. Resolves after the signal was aborted or the client was closed, as soon as all work has returned.
+ * @throws the error of `work`, unless `stop` was aborted before; also SessionExpired (without `renewSession`), AuthFailed, and BadArguments
+ * for a shard with the name `members`
+ */
+export const partition = async (
+  client: Client,
+  path: string,
+  shards: readonly string[],
+  work: ShardWork,
+  { name, signal }: Options & { readonly name: string },
+): Promise<void> => {
+  checkPath("partition", path)
+  // The lock of this shard would be at the group's node, so each client that waits for the lock would count as a member.
+  if (shards.includes(membersName))
+    throw new BadArguments({ operation: "partition", path, detail: `a shard cannot have the name "${membersName}"` })
+  const root = childOf(path, membersName)
+  const ended = new AbortController()
+  const end = (): void => ended.abort()
+  signal?.addEventListener("abort", end, { once: true })
+  if (signal?.aborted === true) end()
+  // A member without a shard sends no requests, so it learns only from the client's state that the session has ended.
+  const removeListener = client.onState((state) => (hasEnded(client, state) ? end() : undefined))
+  const waiting = { ...forever, signal: ended.signal }
+
+  const serve = async (members: Cache, shard: string, index: number): Promise<void> => {
+    const isOwn = (): boolean => !ended.signal.aborted && isAssigned(members, root, index, name)
+    while (!ended.signal.aborted) {
+      const stop = new AbortController()
+      const { promise: changed, resolve } = deferred<void>()
+      const check = (): void => {
+        if (isOwn()) return resolve()
+        stop.abort()
+        if (ended.signal.aborted) resolve()
+      }
+      const forget = members.onChange(check)
+      ended.signal.addEventListener("abort", check, { once: true })
+      try {
+        check()
+        await changed
+        if (stop.signal.aborted) continue
+        const hold = await retryAcquiring(client, () => lock(client, childOf(path, shard), stop), { ...forever, signal: stop.signal })
+        hold.lost.addEventListener("abort", () => stop.abort(), { once: true })
+        const checked = checkedSignal(stop, () => (hold.lost.aborted ? stop.abort() : undefined))
+        try {
+          while (!checked.aborted) {
+            await work(shard, checked)
+            await sleep(client, workPauseMs, checked)
+          }
+        } finally {
+          await hold.release()
+        }
+      } catch (error) {
+        if (stop.signal.aborted) continue
+        end()
+        throw error
+      } finally {
+        forget()
+        ended.signal.removeEventListener("abort", check)
+      }
+    }
+  }
+
+  let failed: PromiseRejectedResult | undefined
+  try {
+    const member = await retryAcquiring(client, () => group(client, root).join(name, "", { replace: true, signal: ended.signal }), waiting)
+    try {
+      const members = await retryAcquiring(client, () => group(client, root).cache(ended), waiting)
+      const sorted = shards.toSorted((a, b) => (a < b ? -1 : 1))
+      const served = await Promise.allSettled(sorted.map((shard, index) => serve(members, shard, index)))
+      await members.close()
+      failed = served.find((one) => one.status === "rejected")
+    } finally {
+      await member.release()
+    }
+  } catch (error) {
+    if (signal?.aborted !== true && !hasEnded(client, client.state) && !(error instanceof SessionClosed)) throw error
+  } finally {
+    signal?.removeEventListener("abort", end)
+    removeListener()
+  }
+  if (failed !== undefined && !(failed.reason instanceof SessionClosed)) throw failed.reason
+  const { state } = client
+  if (signal?.aborted !== true && isOver(state) && state !== "closed" && hasEnded(client, state))
+    throw endingOf(state, { operation: "partition", path })
+}

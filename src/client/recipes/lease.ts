@@ -1,13 +1,11 @@
 /** Leases: locks, leaderships and permits of a semaphore. A client has a lease until it releases or loses it. */
 import type { Options } from "../ask.ts"
-import { sleep } from "../clock.ts"
+import type { Stat } from "../client.ts"
+import { checkedSignal, sleep } from "../clock.ts"
 import { nameOf } from "../protocol/path.ts"
-import { checkedSignal } from "../signal.ts"
-import type { Stat } from "../stat.ts"
-import { cleanUp } from "./clean-up.ts"
-import { retry, untilDeleted } from "./retry.ts"
+import { type RecipeClient, reportsChanges } from "./recipe-client.ts"
+import { cleanUp, retry, untilDeleted } from "./retry.ts"
 import { type Contender, deleteNodes, nodesOf } from "./wait-queue.ts"
-import { type RecipeClient, reportsChanges } from "./watched-reads.ts"
 
 /** A lock, a leadership or a permit of a semaphore. */
 export type Lease = AsyncDisposable & {

@@ -1,10 +1,28 @@
-/** Locks and read-write locks. Clients with Curator's InterProcessMutex and InterProcessReadWriteLock can use the same locks. */
+/** Locks and semaphores. Their clients wait in a queue, and get a lease when it is their turn. */
 import type { Options } from "../ask.ts"
-import { contenderKinds, isWriter } from "./contender-names.ts"
-import { named } from "./error-context.ts"
+import { isRecoverable } from "../client.ts"
+import { unlessAborted } from "../clock.ts"
+import { BadArguments, NoNode } from "../error.ts"
+import { childOf, nameOf } from "../protocol/path.ts"
 import { type Lease, leaseOf } from "./lease.ts"
-import { type Blocker, contenderNames, waitForTurn, tryTurn, type TurnOptions } from "./wait-queue.ts"
-import type { Reads, RecipeClient } from "./watched-reads.ts"
+import { endWatch, named, type Reads, type RecipeClient } from "./recipe-client.ts"
+import { retryOnLoss, unless } from "./retry.ts"
+import {
+  type Blocker,
+  type Contender,
+  contenderKinds,
+  contenderNames,
+  createContender,
+  inQueueOrder,
+  isWriter,
+  leave,
+  tryTurn,
+  type TurnOptions,
+  waitForTurn,
+  withToken,
+} from "./wait-queue.ts"
+
+// Locks and read-write locks. Clients with Curator's InterProcessMutex and InterProcessReadWriteLock can use the same locks.
 
 /** Options of a lock. */
 export type LockOptions = Options & {
@@ -47,3 +65,50 @@ export const contendersOf = (
   path: string,
   options: Options = {},
 ): Promise<readonly string[]> => named("contendersOf", path, () => contenderNames(client, path, options))
+
+// A semaphore. Clients with Curator's InterProcessSemaphoreV2 can use the same semaphore.
+
+/** Waits until at most `count` clients, including this one, have a lease. False if the client's own node was deleted. */
+const untilFree = async (client: RecipeClient, path: string, count: number, own: Contender, { signal }: Options): Promise<boolean> => {
+  while (true) {
+    const found = await unless(
+      NoNode,
+      retryOnLoss(() => client.getChildren(path, { watch: true, signal })),
+    )
+    if (found === undefined) return false
+    try {
+      const names = inQueueOrder(found.children)
+      if (!names.includes(nameOf(own.path))) return false
+      if (names.length <= count) return true
+      await unlessAborted(signal, found.changed)
+    } finally {
+      endWatch(found)
+    }
+  }
+}
+
+const acquire = async (client: RecipeClient, path: string, count: number, options: Options): Promise<Lease> => {
+  const leases = childOf(path, "leases")
+  // Waiting clients form a queue, and only the first client watches the leases. So a released lease wakes only one client.
+  const { signal } = options
+  const turn = await waitForTurn(client, childOf(path, "locks"), { signal, kind: "lock-", blocker: (before) => before.at(-1) })
+  const joined = createContender(client, leases, { kind: "lease-" })
+  try {
+    const nodes = await unlessAborted(options.signal, joined)
+    const own = await withToken(client, nodes, options)
+    if (own !== undefined && (await untilFree(client, leases, count, own, options))) return leaseOf(client, own)
+  } catch (error) {
+    void joined.then((own) => leave(client, own)).catch(() => undefined)
+    if (!isRecoverable(client, error)) throw error
+  } finally {
+    void leave(client, turn).catch(() => undefined)
+  }
+  return acquire(client, path, count, options)
+}
+
+/** Waits for one of `count` leases. Clients get them in the order of their requests. All clients must pass the same count. */
+export const semaphore = async (client: RecipeClient, path: string, count: number, options: Options = {}): Promise<Lease> => {
+  if (!Number.isInteger(count) || count < 1)
+    throw new BadArguments({ operation: "semaphore", path, detail: `the count must be a positive integer: ${count}` })
+  return named("semaphore", path, () => acquire(client, path, count, options))
+}

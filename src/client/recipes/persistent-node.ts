@@ -1,14 +1,12 @@
 /** An ephemeral node that is created again after a deletion or an expired session. (Curator: PersistentNode.) */
 import { deferred } from "../../base/deferred.ts"
 import type { Options } from "../ask.ts"
-import type { Client } from "../client.ts"
+import { type Client, hasEnded } from "../client.ts"
+import { unlessAborted } from "../clock.ts"
 import { NodeExists, NoNode } from "../error.ts"
-import type { CreateOptions, Data } from "../node.ts"
+import type { CreateOptions, Data } from "../operations.ts"
 import { nameOf, parentOf } from "../protocol/path.ts"
-import { hasEnded } from "../renewal.ts"
-import { unlessAborted } from "../signal.ts"
-import { cleanUp, removeOwn } from "./clean-up.ts"
-import { inContainers, retryOnLoss, retry, unless, untilDeleted } from "./retry.ts"
+import { cleanUp, inContainers, removeOwn, retry, retryOnLoss, unless, untilDeleted } from "./retry.ts"
 import { createContender, leave } from "./wait-queue.ts"
 
 /** Options of a persistent node. */

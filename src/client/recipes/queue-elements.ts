@@ -4,6 +4,18 @@
  *
  * Clients of release 9f1394c ignore claims. If there are such clients, a leased element gets another name, which they do not know.
  */
+import { randomUUID } from "node:crypto"
+import type { Options } from "../ask.ts"
+import { type Client, isRecoverable, type NodeData } from "../client.ts"
+import { unlessAborted } from "../clock.ts"
+import { ConnectionLoss, SessionClosed, SessionExpired, SessionMoved, ThrottledOp } from "../error.ts"
+import { isClientError } from "../failure.ts"
+import type { TransactionPart } from "../operations.ts"
+import { childOf, nameOf, upwards } from "../protocol/path.ts"
+import { type Lease, leaseOf } from "./lease.ts"
+import type { RecipeClient } from "./recipe-client.ts"
+import { cleanUp, retryOnLoss } from "./retry.ts"
+import { type TransactionClient, transactOnce } from "./transactions.ts"
 
 /** Priorities of elements. Elements with a smaller number are taken first. */
 export const priorities = { min: 0, default: 500, max: 999 } as const
@@ -18,16 +30,16 @@ const waitingPattern = /^_c_[0-9a-f-]{36}-take(\d{10})$/
 export const elementPrefix = (priority: number): string => `element-${String(priority).padStart(3, "0")}-`
 
 /** The prefix for an element with the same priority as the named one. */
-export const samePrefix = (element: string): string => elementPrefix(Number(elementPattern.exec(element)?.[1]))
+const samePrefix = (element: string): string => elementPrefix(Number(elementPattern.exec(element)?.[1]))
 
 /** The name of the claim on an element. */
-export const claimOf = (element: string): string => `${claimPrefix}${element}`
+const claimOf = (element: string): string => `${claimPrefix}${element}`
 
 /** The name that hides a leased element from clients of release 9f1394c. */
-export const leasedName = (element: string): string => element.replace(/^element/, "leased")
+const leasedName = (element: string): string => element.replace(/^element/, "leased")
 
 /** True if a client of release 9f1394c uses the queue. These clients have receipts there. */
-export const hasOldClients = (children: readonly string[]): boolean => children.some((name) => name.startsWith("_r_"))
+export const showsOldClients = (children: readonly string[]): boolean => children.some((name) => name.startsWith("_r_"))
 
 /** The names of the elements, in the order in which they are taken. */
 export const elementsIn = (children: readonly string[]): readonly string[] =>
@@ -53,3 +65,153 @@ export const waitingIn = (children: readonly string[]): readonly string[] => {
 
 /** True for the node of a waiting client of any release. */
 export const isWaiting = (name: string): boolean => name.startsWith("_c_")
+
+// Takes or leases a named element of a queue.
+
+/**
+ * An element that this client works on. If it is released before `done`, it goes to the end of the elements with its priority, and other clients
+ * get it first. If the client's session ends, the element keeps its place.
+ */
+export type Task = Lease & {
+  readonly data: Buffer
+  /** Removes the element from the queue. @throws SessionExpired if another client may already have taken it */
+  readonly done: (options?: Options) => Promise<void>
+  /**
+   * The changes that `done` makes, as parts of a transaction for `client.multi`. Call it again for each attempt. @throws SessionExpired if another client
+   * may already have taken the element
+   */
+  readonly doneParts: () => readonly TransactionPart[]
+}
+
+/** The operations of the client that a queue needs. */
+export type QueueClient = RecipeClient & TransactionClient & Partial<Pick<Client, "session">>
+
+/** The name of an element, and true if clients of release 9f1394c use the queue, too. */
+export type Element = { readonly name: string; readonly hasOldClients: boolean }
+
+/** Takes or leases an element. If another client was faster, throws NodeExists or NoNode, or returns undefined. */
+export type Take<A> = (element: Element, options: Options) => Promise<A | undefined>
+
+const deletionOf = (path: string): TransactionPart => ({ _tag: "delete", path })
+
+/**
+ * Different ways to put back the element that an aborted call has taken. If it was the last one, the servers may have deleted the queue's node and its
+ * parents, and another client may have created them again, with an element of the same name.
+ */
+const waysToRestore = (path: string, name: string, data: Buffer): readonly (readonly TransactionPart[])[] => {
+  const element = { _tag: "create", path: childOf(path, name), data } as const
+  const containers = upwards(path)
+    .slice(0, -1)
+    .map((missing) => ({ _tag: "create", path: missing, container: true }) as const)
+  return [
+    [element],
+    ...containers.map((_, index) => [...containers.slice(0, index + 1).toReversed(), element]),
+    [{ ...element, path: childOf(path, samePrefix(name)), sequential: true }],
+  ]
+}
+
+/** Creates the function that removes an element of the queue at `path`, and returns its data. */
+export const takeFrom =
+  (client: QueueClient, path: string): Take<Buffer> =>
+  async ({ name }, options) => {
+    const [element, claim] = [childOf(path, name), childOf(path, claimOf(name))]
+    const { data } = await retryOnLoss(() => client.getData(element, options))
+    // The first part fails if another client works on the element.
+    const parts = [{ _tag: "create", path: claim, ephemeral: true } as const, deletionOf(claim), deletionOf(element)]
+    await transactOnce(client, path, parts, { ...options, undo: waysToRestore(path, name, data) })
+    return data
+  }
+
+/** True if `cleanUp` handles the error: the request can be repeated, or the session has ended. */
+const isHandled = (error: unknown): boolean =>
+  [ConnectionLoss, SessionClosed, SessionExpired, SessionMoved, ThrottledOp].some((one) => error instanceof one)
+
+/**
+ * Creates the function that claims an element of the queue at `path`. `returned` is called with the new name of an element that this client has
+ * returned to the queue.
+ */
+export const leaseFrom =
+  (client: QueueClient, path: string, returned: (name: string) => void): Take<Task> =>
+  async ({ name, hasOldClients }, options) => {
+    const leased = hasOldClients ? leasedName(name) : name
+    const [element, claim] = [childOf(path, leased), childOf(path, claimOf(leased))]
+    const id = randomUUID()
+    const isOwn = ({ data }: NodeData): boolean => data.toString() === id
+    /** The transaction parts that rename the element, and those that undo it. */
+    const renaming = async (): Promise<readonly [readonly TransactionPart[], readonly TransactionPart[]]> => {
+      if (leased === name) return [[{ _tag: "check", path: element }], []]
+      const known = childOf(path, name)
+      const { data } = await retryOnLoss(() => client.getData(known, options))
+      const created = (at: string): TransactionPart => ({ _tag: "create", path: at, data })
+      return [
+        [deletionOf(known), created(element)],
+        [deletionOf(element), created(known)],
+      ]
+    }
+    const [prepare, undo] = await renaming()
+    const removeClaim = async (): Promise<void> => {
+      if (isOwn(await client.getData(claim))) await client.multi([...undo, deletionOf(claim)])
+    }
+    const claimed = transactOnce(client, path, [...prepare, { _tag: "create", path: claim, data: id, ephemeral: true }])
+    try {
+      await unlessAborted(options.signal, claimed)
+      const [{ data }, own] = await retryOnLoss(() => Promise.all([client.getData(element, options), client.getData(claim, options)]))
+      if (!isOwn(own)) return undefined
+      const session = client.session?.id
+      let [isEnding, isReleased, hasParts] = [false, false, false]
+      /** True if this client finishes the task. A transaction with `doneParts` can fail, so the element shows if the task is finished. */
+      const isFinishing = async (): Promise<boolean> => isEnding || (hasParts && (await client.exists(element)) === null)
+      /** Moves the element to the end, so that an element whose work always fails does not block the others. */
+      const giveBack = async (): Promise<void> => {
+        if (!isOwn(await client.getData(claim))) return
+        const last = { _tag: "create", path: childOf(path, samePrefix(leased)), data, sequential: true } as const
+        try {
+          const [created] = await client.multi([last, deletionOf(element), deletionOf(claim)])
+          if (created?.path !== undefined) returned(nameOf(created.path))
+        } catch (error) {
+          if (isHandled(error)) throw error
+          // The transaction exceeds a limit, or somebody has deleted the element. An existing element keeps its place.
+          await client.delete(claim)
+        }
+      }
+      const claimLease = leaseOf(client, { path: claim, token: own.stat.czxid }, { remove: giveBack, isEnding: isFinishing })
+      const check = (): void => {
+        if (isReleased || claimLease.lost.aborted || client.session?.id !== session)
+          throw new SessionExpired({ operation: "finish a task", path: element, detail: "another client may have taken the task" })
+      }
+      const parts = [element, claim].map(deletionOf)
+      const doneParts = (): readonly TransactionPart[] => {
+        check()
+        hasParts = true
+        return parts
+      }
+      const done = async ({ signal }: Options = {}): Promise<void> => {
+        isEnding = true
+        try {
+          await transactOnce(client, path, parts, { signal, check })
+        } catch (error) {
+          isEnding = false
+          // The lease was doubtful, so the worker must not finish the task. If its session still exists, only this client can return the element.
+          if (error instanceof SessionExpired && !error.mayBeDone) void release().catch(() => undefined)
+          throw error
+        }
+        await release()
+      }
+      const release = async (ending?: Options): Promise<void> => {
+        isReleased = true
+        await claimLease.release(ending)
+      }
+      return { ...claimLease, data, done, doneParts, release, [Symbol.asyncDispose]: () => release() }
+    } catch (error) {
+      const isUnknown = isClientError(error) && error.mayBeDone
+      void claimed
+        .then(
+          () => cleanUp(client, removeClaim),
+          () => (isUnknown ? cleanUp(client, removeClaim) : undefined),
+        )
+        .catch(() => undefined)
+      // The session has ended, and the servers have deleted its claim. The client continues with the next element.
+      if (isUnknown && isRecoverable(client, error)) return undefined
+      throw error
+    }
+  }

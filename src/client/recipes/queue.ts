@@ -2,19 +2,331 @@
  * A distributed queue with priorities. (ZooKeeper's recipes: Queues, Priority Queues; Curator: DistributedQueue; kazoo: Queue,
  * LockingQueue.)
  */
+import { deferred } from "../../base/deferred.ts"
 import type { Options } from "../ask.ts"
-import { BadArguments, NoNode } from "../error.ts"
-import { bytesOf, type Data, type TransactionPart } from "../node.ts"
-import { childOf } from "../protocol/path.ts"
-import { inBatch, type MakeChanges } from "./batches.ts"
-import { transactOnce } from "./idempotent-transaction.ts"
-import { nextElement, noteReturned } from "./queue-calls.ts"
-import { elementPrefix, elementsIn, priorities } from "./queue-elements.ts"
-import { leaseFrom, type QueueClient, type Take, takeFrom, type Task } from "./queue-tasks.ts"
-import { untilCurrent } from "./own-writes.ts"
-import { provideContainer, retryOnLoss, unless } from "./retry.ts"
+import { type Children, isRecoverable } from "../client.ts"
+import { clockOf, sleep } from "../clock.ts"
+import { BadArguments, NodeExists, NoNode, NoWatcher } from "../error.ts"
+import { isClientError } from "../failure.ts"
+import { bytesOf, type Data, type TransactionPart } from "../operations.ts"
+import { childOf, nameOf } from "../protocol/path.ts"
+import {
+  type Element,
+  elementPrefix,
+  elementsIn,
+  freeElementsIn,
+  showsOldClients,
+  isWaiting,
+  leaseFrom,
+  priorities,
+  type QueueClient,
+  type Take,
+  takeFrom,
+  type Task,
+  waitingIn,
+  waitingKind,
+} from "./queue-elements.ts"
+import { endWatch, type Watching } from "./recipe-client.ts"
+import { provideContainer, retryOnLoss, unless, untilChanged, untilCurrent } from "./retry.ts"
+import { inBatch, type MakeChanges, transactOnce } from "./transactions.ts"
+import { type ContenderNodes, createContender, leave } from "./wait-queue.ts"
 
-export type { Task } from "./queue-tasks.ts"
+// Finds elements for a client's calls of `take`, `poll` and `lease`. All calls at a queue share one loop, so that they read the queue together, and
+// do not try the same element.
+//
+// Clients without an element form a line. The first ones watch the queue. New elements are shared among the clients in the order of the line, and an
+// element that its client leaves for a moment is free for the others. So a busy or paused client does not hold it back.
+
+/** The number of waiting clients that watch the queue. */
+const watchersMax = 10
+/**
+ * Normally the first client takes a new element and leaves the line, which wakes the second one. In case the first one is paused, the others look at
+ * the queue after this time, and one after the other. So one look can show many changes.
+ */
+const laterMs = 80
+const stepMs = 10
+/** Time in which a new element is reserved for one client in the line, and a returned one for all clients but the one that has returned it. */
+const reservedMs = 250
+/**
+ * In case the watching clients are paused, the other clients check if the queue has changed. The first of them does so at this interval, the second
+ * one at twice the interval, and so on.
+ */
+const lookMs = 1000
+
+/** A call of `take`, `poll` or `lease` without a result. */
+type Call = {
+  /** False for `poll`. */
+  readonly waits: boolean
+  /** Tries to get an element. True if the call has ended. */
+  readonly attempt: (element: Element) => Promise<boolean>
+  /** Ends the call with an error, or without an element. */
+  readonly end: (...error: readonly [unknown?]) => void
+}
+
+/** The calls of one client at a queue. */
+type Calls = {
+  readonly open: Set<Call>
+  /** Makes the loop look at the queue again. */
+  wake: () => void
+}
+
+/** A client's calls at queues, by path. There is an entry while the loop of a queue runs. */
+const running = new WeakMap<object, Map<string, Calls>>()
+
+/** The elements that a client has returned to queues, by path, with the time. The oldest comes first. */
+const returns = new WeakMap<object, Map<string, number>>()
+
+/** The elements that a client has returned recently. */
+const returnedBy = (client: object): Map<string, number> => {
+  const returned = returns.get(client) ?? new Map<string, number>()
+  returns.set(client, returned)
+  const nowMs = clockOf(client).elapsedMs()
+  for (const [path, atMs] of returned) {
+    if (nowMs - atMs < reservedMs) break
+    returned.delete(path)
+  }
+  return returned
+}
+
+/** Notes that the client has returned an element to a queue. */
+const noteReturned = (client: object, element: string): void => void returnedBy(client).set(element, clockOf(client).elapsedMs())
+
+/** An element without a claim. `poll` also takes those that are reserved for other clients. */
+type FreeElement = Element & { readonly isReserved: boolean }
+
+/** Lets calls try elements, each element once, and removes the tried ones from the set. True if a call has ended that could have waited. */
+const offer = async (calls: readonly Call[], elements: Set<FreeElement>): Promise<boolean> => {
+  const serve = async (call: Call): Promise<boolean> => {
+    for (const element of elements) {
+      if (call.waits && element.isReserved) continue
+      elements.delete(element)
+      if (await call.attempt(element)) return call.waits
+    }
+    if (!call.waits) call.end()
+    return false
+  }
+  return (await Promise.all(calls.map(serve))).includes(true)
+}
+
+/** The nodes below a queue, and the next change if the client watches them. There is no `stat` if the queue's node does not exist. */
+type Listed = Pick<Children, "children"> & Partial<Children & Watching>
+
+/** Watches the nodes of other clients in the line. Returns a promise that resolves when one of them leaves. */
+type WatchLine = (names: readonly string[]) => Promise<void>
+
+/**
+ * Creates a `WatchLine`. Each watch stays until the client leaves, or is missing in a later call. A watch can last for days, so it settles only the
+ * promise of the last call, and does not keep the earlier ones in memory.
+ */
+const lineWatches = (client: QueueClient, path: string): WatchLine => {
+  const watched = new Map<string, AbortController>()
+  let next = deferred<void>()
+  const watch = (name: string): void => {
+    const stop = new AbortController()
+    watched.set(name, stop)
+    const end = (settle: () => void): void => {
+      if (watched.get(name) !== stop) return
+      // If the client is still in the line, the next call watches it again.
+      watched.delete(name)
+      settle()
+    }
+    untilChanged(client, childOf(path, name), stop).then(
+      () => end(next.resolve),
+      (error: unknown) => end(() => next.reject(error)),
+    )
+  }
+  return (names) => {
+    next = deferred()
+    // The watches can fail while nobody waits.
+    next.promise.catch(() => undefined)
+    for (const [name, stop] of watched)
+      if (!names.includes(name)) {
+        watched.delete(name)
+        stop.abort()
+      }
+    for (const name of names) if (!watched.has(name)) watch(name)
+    return next.promise
+  }
+}
+
+/** The place of a client in the line, and the state of the queue. */
+type Waiting = {
+  readonly ahead: readonly string[]
+  readonly hasElements: boolean
+  /** Resolves when the client's calls have changed. */
+  readonly woken: Promise<void>
+  readonly watchLine: WatchLine
+}
+
+/** Waits until a client that has found no element should look at the queue again. */
+const untilNextLook = async (
+  client: QueueClient,
+  path: string,
+  { changed, stat }: Listed,
+  { ahead, hasElements, woken, watchLine }: Waiting,
+): Promise<void> => {
+  const ended = new AbortController()
+  const pause = (ms: number): Promise<void> => sleep(client, ms, ended.signal)
+  const untilDifferent = async (everyMs: number): Promise<void> => {
+    do await pause(everyMs)
+    while ((await client.exists(path))?.cversion === stat?.cversion)
+  }
+  const reasons: Promise<unknown>[] = [woken]
+  if (hasElements) reasons.push(pause(reservedMs + stepMs))
+  if (changed === undefined || ahead.length >= watchersMax) {
+    // One of these clients must leave before this one is among the first.
+    reasons.push(watchLine(ahead.slice(-watchersMax)))
+    reasons.push(untilDifferent((ahead.length - watchersMax + 1) * lookMs))
+  } else {
+    const next = unless(NoWatcher, changed)
+    reasons.push(ahead.length === 0 ? next : next.then(() => pause(laterMs + ahead.length * stepMs)), watchLine(ahead.slice(-1)))
+  }
+  try {
+    await Promise.race(reasons)
+  } finally {
+    ended.abort()
+  }
+}
+
+/** Serves the calls until none is left. */
+const serveAll = async (client: QueueClient, path: string, calls: Calls): Promise<void> => {
+  const { open } = calls
+  const { elapsedMs } = clockOf(client)
+  /** This client's place in the line. */
+  let own: ContenderNodes | undefined
+  let watches = false
+  const watchLine = lineWatches(client, path)
+  /** The free elements, and the time at which this client first saw them. */
+  let seen: ReadonlyMap<string, number> = new Map()
+  /** True for the first look, in which a client takes any element, as it does with `poll`. */
+  let isFirst = true
+  const leaveLine = (): void => {
+    if (own !== undefined) void leave(client, own).catch(() => undefined)
+    own = undefined
+    watches = false
+    void watchLine([])
+  }
+  const list = async (): Promise<Listed> => {
+    const listed = retryOnLoss<Listed>(() => (watches ? client.getChildren(path, { watch: true }) : client.getChildren(path)))
+    return (await unless(NoNode, listed)) ?? { children: [] }
+  }
+
+  /** Finds the free elements. `place` is this client's index in the line, or -1. */
+  const freeElements = (children: readonly string[], line: readonly string[], place: number): Set<FreeElement> => {
+    const nowMs = elapsedMs()
+    const names = freeElementsIn(children)
+    seen = new Map(names.map((name) => [name, seen.get(name) ?? nowMs]))
+    const returned = returnedBy(client)
+    const isAlone = !children.some((name) => isWaiting(name) && name !== line[place])
+    const [turn, clients] = place === -1 ? [line.length, line.length + 1] : [place, line.length]
+    const share = Math.ceil(names.length / clients)
+    const isReserved = (name: string, index: number): boolean =>
+      (!isAlone && returned.has(childOf(path, name))) ||
+      (!isFirst && Math.floor(index / share) !== turn && nowMs - (seen.get(name) ?? nowMs) < reservedMs)
+    const isShared = showsOldClients(children)
+    return new Set(names.map((name, index) => ({ name, hasOldClients: isShared, isReserved: isReserved(name, index) })))
+  }
+
+  /** Looks at the queue once, and waits for the next time. */
+  const look = async (listed: Listed, present: readonly Call[], woken: Promise<void>): Promise<void> => {
+    const { children } = listed
+    const line = waitingIn(children)
+    const place = own === undefined ? -1 : line.indexOf(nameOf(own.path))
+    // The node was deleted by somebody, or with the last session.
+    if (place === -1) own = undefined
+    const ahead = place === -1 ? line : line.slice(0, place)
+
+    const elements = freeElements(children, line, place)
+    isFirst = false
+    const isFound = await offer(
+      present.filter((call) => open.has(call)),
+      elements,
+    )
+
+    if (isFound || open.size === 0) return leaveLine()
+    const [isNear, hasWatched] = [ahead.length < watchersMax, watches]
+    watches = isNear
+    if (own === undefined) own = await createContender(client, path, { kind: waitingKind })
+    else if (hasWatched || !isNear) await untilNextLook(client, path, listed, { ahead, hasElements: elements.size > 0, woken, watchLine })
+  }
+
+  while (open.size > 0) {
+    const woken = new Promise<void>((resolve) => (calls.wake = resolve))
+    // Calls of the same turn of the event loop begin together.
+    await Promise.resolve()
+    const present = [...open]
+    let listed: Listed | undefined
+    try {
+      listed = await list()
+      await look(listed, present, woken)
+    } catch (error) {
+      for (const call of present) if (!call.waits || !isRecoverable(client, error)) call.end(error)
+    } finally {
+      if (listed !== undefined) endWatch(listed)
+    }
+  }
+  leaveLine()
+  running.get(client)?.delete(path)
+}
+
+/**
+ * Gets an element with `take`. If there is none, waits, or returns undefined if `waits` is false.
+ * @throws the reason of the signal; then the client has no element
+ */
+const nextElement = async <A>(
+  client: QueueClient,
+  path: string,
+  take: Take<A>,
+  { waits, signal }: Options & { readonly waits: boolean },
+): Promise<A | undefined> => {
+  signal?.throwIfAborted()
+  const ofClient = running.get(client) ?? new Map<string, Calls>()
+  running.set(client, ofClient)
+  const present = ofClient.get(path)
+  const calls = present ?? { open: new Set(), wake: () => undefined }
+  const { promise, resolve, reject } = deferred<A | undefined>()
+  let isTrying = false
+  const abort = (): void => {
+    // `take` itself ends after an abort, and knows if the client has the element.
+    if (!isTrying) call.end(signal?.reason)
+  }
+  const finish = (settle: () => void): void => {
+    calls.open.delete(call)
+    signal?.removeEventListener("abort", abort)
+    settle()
+    if (calls.open.size === 0) calls.wake()
+  }
+  const call: Call = {
+    waits,
+    end: (...error) => finish(() => (error.length === 0 ? resolve(undefined) : reject(error[0]))),
+    attempt: async (element) => {
+      isTrying = true
+      try {
+        const found = await unless(NodeExists, unless(NoNode, take(element, { signal })))
+        if (found !== undefined) finish(() => resolve(found))
+      } catch (error) {
+        // The caller must know that an element may have been taken.
+        const isUnknown = isClientError(error) && error.mayBeDone
+        if (!waits || isUnknown || !isRecoverable(client, error)) finish(() => reject(error))
+        // The element may still be free, and no change would report it to the other calls.
+        calls.wake()
+      }
+      isTrying = false
+      if (signal?.aborted === true && calls.open.has(call)) abort()
+      return !calls.open.has(call)
+    },
+  }
+  signal?.addEventListener("abort", abort, { once: true })
+  calls.open.add(call)
+  if (present !== undefined) present.wake()
+  else {
+    ofClient.set(path, calls)
+    void serveAll(client, path, calls)
+  }
+  return promise
+}
+
+export type { Task } from "./queue-elements.ts"
 
 /** A queue below a node. */
 export type Queue = {

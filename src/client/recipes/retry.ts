@@ -1,13 +1,22 @@
-/** Repeats requests after lost connections, and handles expected errors. */
+/** Helps recipes through lost connections: repeats requests, handles expected errors, waits for earlier changes, and deletes own nodes. */
+import { deferred } from "../../base/deferred.ts"
 import type { Options } from "../ask.ts"
-import type { Client } from "../client.ts"
-import { clockOf, sleep } from "../clock.ts"
-import { ConnectionLoss, NodeExists, NoNode, SessionMoved, ThrottledOp, Unimplemented } from "../error.ts"
+import { type Client, isRecoverable, type NodeData, type Stat } from "../client.ts"
+import { clockOf, sleep, unlessAborted } from "../clock.ts"
+import {
+  ConnectionLoss,
+  NoAuth,
+  NodeExists,
+  NoNode,
+  NotReadOnly,
+  SessionClosed,
+  SessionExpired,
+  SessionMoved,
+  ThrottledOp,
+  Unimplemented,
+} from "../error.ts"
 import { detailOf, isClientError, withDetails } from "../failure.ts"
-import { isRecoverable } from "../renewal.ts"
-import { unlessAborted } from "../signal.ts"
-import type { Stat } from "../stat.ts"
-import { endWatch, type Reads } from "./watched-reads.ts"
+import { endWatch, type Reads } from "./recipe-client.ts"
 
 /** Options of `retry`. */
 export type RetryOptions = Options & {
@@ -177,4 +186,80 @@ export const untilChanged = async (
 /** Waits until a node does not exist, or `isSame` returns false for it. */
 export const untilDeleted = async (...watched: Parameters<typeof untilChanged>): Promise<void> => {
   while (await untilChanged(...watched));
+}
+
+/**
+ * Waits until the client's server has all earlier changes of this client, also those without a reply. `sync` does not guarantee that: a leader
+ * answers it at once, although it may have proposed a change that it commits later. A transaction is executed after all earlier ones, even if it
+ * changes nothing. Client objects of applications that have no `multi` use `sync`.
+ */
+export const untilWritten = async (client: Partial<Pick<Client, "multi" | "sync">>, path: string, options: Options = {}): Promise<void> => {
+  if (client.multi === undefined) return client.sync?.(path, options)
+  await unless(NoAuth, unless(NoNode, client.multi([{ _tag: "check", path }], options)))
+}
+
+/** Waits until the client's server has all changes that were made before the call. Servers without a quorum refuse `sync`; then this has no effect. */
+export const untilCurrent = async (client: Partial<Pick<Client, "sync">>, path: string, options: Options = {}): Promise<void> => {
+  const synced = retryOnLoss(async () => client.sync?.(path, options))
+  await unless(NotReadOnly, synced)
+}
+
+// Deletes a client's own nodes. If there is no connection, continues in the background.
+
+/**
+ * Deletes a node if it belongs to this client. After the client's session has ended, another client may have created a node at
+ * the same path.
+ */
+export const removeOwn = async (
+  client: Pick<Client, "delete"> & Pick<Reads, "getData">,
+  path: string,
+  isOwn: (node: NodeData) => boolean,
+): Promise<void> => {
+  if (isOwn(await client.getData(path))) await client.delete(path)
+}
+
+/** Limit of the wait for a server that does not reply. */
+const silenceMs = 2000
+
+/**
+ * Waits for a promise. Returns early if the client has no connection, or after `silenceMs`; the work then continues in the background.
+ */
+const whileConnected = async (client: Pick<Client, "onState" | "state">, done: Promise<unknown>): Promise<void> => {
+  const { promise: offline, resolve } = deferred<void>()
+  const check = (state: Client["state"]): void => {
+    if (state !== "connected" && state !== "read-only") resolve()
+  }
+  const forget = client.onState(check)
+  const cancel = clockOf(client).after(silenceMs, resolve)
+  check(client.state)
+  try {
+    await Promise.race([done, offline])
+  } finally {
+    forget()
+    cancel()
+    done.catch(() => undefined)
+  }
+}
+
+/**
+ * Deletes ephemeral nodes of this client. Repeats `remove` if the connection is lost or the server is overloaded. Stops when `remove`
+ * succeeds, or when the session has ended, because the servers then delete the nodes. Without a connection, resolves at once. If the server
+ * does not reply, resolves after `silenceMs`. In both cases, the deletion continues in the background.
+ */
+export const cleanUp = (
+  client: Pick<Client, "onState" | "state">,
+  remove: () => Promise<unknown>,
+  { signal }: Options = {},
+): Promise<void> => {
+  const untilRemoved = async (): Promise<void> => {
+    while (true) {
+      try {
+        return void (await retryOnOverload(client, remove))
+      } catch (error) {
+        if (error instanceof NoNode || error instanceof SessionExpired || error instanceof SessionClosed) return
+        if (!(error instanceof ConnectionLoss)) throw error
+      }
+    }
+  }
+  return unlessAborted(signal, whileConnected(client, untilRemoved()))
 }

@@ -1,6 +1,6 @@
 /** Simulates the clients of the TLA+ module Sessions, which use ZooKeeper's real protocol. Each one has at most one watch. */
 import * as Zxid from "../../../src/base/zxid.ts"
-import { lengthBytes } from "../../../src/client/protocol/request-frames.ts"
+import { lengthBytes } from "../../../src/client/protocol/requests.ts"
 import { readConnectResponse } from "../../../src/request/connect.ts"
 import { errorCode } from "../../../src/request/error-code.ts"
 import { readReplyHeader } from "../../../src/request/reply.ts"

@@ -3,7 +3,7 @@
  * request at any time, and they record everything. They use the codecs of `src/request`. (Apache: ClientCnxn.)
  */
 import * as Zxid from "../../../../src/base/zxid.ts"
-import { setWatchesOf } from "../../../../src/client/protocol/set-watches.ts"
+import { setWatchesOf } from "../../../../src/client/protocol/watches.ts"
 import { readConnectResponse } from "../../../../src/request/connect.ts"
 import { errorCode } from "../../../../src/request/error-code.ts"
 import { readWatchEvent } from "../../../../src/request/event.ts"

@@ -2,7 +2,7 @@
 import { connect } from "node:net"
 import { setTimeout as sleep } from "node:timers/promises"
 import type { Zxid } from "../../../../src/base/zxid.ts"
-import { lengthBytes, requestFrames } from "../../../../src/client/protocol/request-frames.ts"
+import { lengthBytes, requestFrames } from "../../../../src/client/protocol/requests.ts"
 import type { Request } from "../../../../src/request/request.ts"
 
 /** A session id and its password. */

@@ -4,9 +4,8 @@
  */
 import { setTimeout as sleep } from "node:timers/promises"
 import type { Client } from "../../../client/client.ts"
-import { clientAt } from "../../../client/connect.ts"
-import type { SaslOptions } from "../../../client/sasl.ts"
-import { unlessAborted } from "../../../client/signal.ts"
+import { unlessAborted } from "../../../client/clock.ts"
+import { clientAt, type SaslOptions } from "../../../client/connect.ts"
 import { isOver } from "../../../client/protocol/session-types.ts"
 import { nodeTransport, type Transport } from "../../../client/transport.ts"
 import { Random } from "../../../base/random.ts"

@@ -14,8 +14,8 @@
  */
 import type { Client } from "../../../client/client.ts"
 import { ConnectionLoss, NodeExists, SessionMoved } from "../../../client/error.ts"
-import type { TransactionPart } from "../../../client/node.ts"
 import type { Random } from "../../../base/random.ts"
+import type { TransactionPart } from "../../../client/operations.ts"
 
 /** A client and its state. */
 export type Worker = {

@@ -1,10 +1,11 @@
-/**
- * The reads that recipes use. Applications pass their own client objects to recipes, for example in unit tests. Objects that were written for
- * release 9f1394c return no `unwatch`, so recipes end a watch only with `endWatch`.
- */
-import type { Children, Client, NodeData, ReadOptions, WatchedReadOptions } from "../client.ts"
+/** The border between recipes and the application: the client object that a recipe gets, and the errors that it throws. */
+import { checkPath } from "../ask.ts"
+import type { Children, Client, NodeData, ReadOptions, Stat, WatchedReadOptions } from "../client.ts"
+import { type ClientError, detailOf, isClientError, withDetails } from "../failure.ts"
 import type { WatchEvent } from "../protocol/watches.ts"
-import type { Stat } from "../stat.ts"
+
+// The reads that recipes use. Applications pass their own client objects to recipes, for example in unit tests. Objects that were written for
+// release 9f1394c return no `unwatch`, so recipes end a watch only with `endWatch`.
 
 /** The watch that a read has set. */
 export type Watching = { readonly changed: Promise<WatchEvent>; readonly unwatch?: () => void }
@@ -45,3 +46,23 @@ export const reportsChanges = async (client: Pick<Reads, "getData">, path: strin
 
 /** Ends the watch of a read. */
 export const endWatch = (watching: Partial<Watching>): void => watching.unwatch?.()
+
+// Errors of recipes. They name the recipe and the path that the application has passed to it, not an internal request.
+
+/** The same error for another operation. The original error is the cause. */
+const renamed = (error: ClientError, operation: string, path: string): ClientError => {
+  const detail = detailOf(error)
+  // Nodes below the path belong to the recipe. Another node, such as a parent without permission, helps to find the reason.
+  const isOwn = error.path === undefined || error.path === path || error.path.startsWith(`${path}/`)
+  return withDetails(error, { operation, path, detail: isOwn ? detail : `${error.operation} ${error.path}: ${detail}` })
+}
+
+/** Runs a recipe at a path, and names both in its errors. @throws BadArguments if the path is invalid */
+export const named = async <A>(operation: string, path: string, run: () => Promise<A>): Promise<A> => {
+  checkPath(operation, path)
+  try {
+    return await run()
+  } catch (error) {
+    throw isClientError(error) ? renamed(error, operation, path) : error
+  }
+}

@@ -1,5 +1,21 @@
-/** A queue of events between a listener and an async iterator. */
+/** Delivers events to the application: to listeners, or through a queue to an async iterator. */
 import { fifoOf } from "./protocol/fifo.ts"
+
+/**
+ * Wraps a listener of the application, so that its errors do not disturb the session. They become uncaught exceptions, like
+ * errors in Node.js event listeners.
+ */
+export const listenerOf =
+  <A>(listener: (value: A) => void): ((value: A) => void) =>
+  (value) => {
+    try {
+      listener(value)
+    } catch (error) {
+      queueMicrotask(() => {
+        throw error
+      })
+    }
+  }
 
 /** Functions for the writer, and the iterator for the reader. */
 export type EventQueue<A> = {
