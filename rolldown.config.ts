@@ -25,7 +25,7 @@ const commands: Plugin = {
 }
 
 /** Entry points of the library, with the folders of their types. */
-const library = { index: "", client: "client/", testing: "testing/", audit: "audit/", protocol: "protocol/", tla: "tla/api/" }
+const library = { index: "", client: "client/", testing: "testing/", audit: "audit/", protocol: "protocol/", tla: "tla/" }
 
 const { engines } = JSON.parse(readFileSync(`${root}/package.json`, "utf8")) as { readonly engines: { readonly node: string } }
 const least = engines.node.replace(">=", "")
@@ -51,11 +51,13 @@ let written: Promise<unknown> = Promise.resolve()
 const types: Plugin = {
   name: "types",
   buildStart: () => {
-    written = promisify(execFile)("tsc", ["-p", "tsconfig.build.json"], { cwd: root }).catch(
-      (error: Error & { readonly stdout: string }) => {
-        throw new Error(error.stdout || error.message)
-      },
-    )
+    const compile = (...args: readonly string[]) => promisify(execFile)("tsc", args, { cwd: root })
+    written = Promise.all([
+      compile("-p", "tsconfig.build.json"),
+      compile("-p", "packages/tla/tsconfig.build.json", "--outDir", "dist/types/tla"),
+    ]).catch((error: Error & { readonly stdout: string }) => {
+      throw new Error(error.stdout || error.message)
+    })
     // The error is reported at the end.
     written.catch(() => undefined)
   },
@@ -88,9 +90,9 @@ export default defineConfig([
       testing: "src/testing/index.ts",
       audit: "src/audit/index.ts",
       protocol: "src/protocol/index.ts",
-      tla: "src/tla/api/index.ts",
+      tla: "packages/tla/src/index.ts",
       zoocheck: "src/cli/zoocheck/main.ts",
-      "tla-command": "src/cli/tla/main.ts",
+      "tla-command": "packages/tla/cli/main.ts",
       "check-model": "src/cli/check-model/main.ts",
       "setup-apache": "src/cli/setup-apache/main.ts",
       "setup-tlc": "src/cli/setup-tlc/main.ts",

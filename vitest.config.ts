@@ -52,11 +52,13 @@ const setupFiles = ["test/setup.ts"]
  * These tests change no global state, so many files can share one process with its compiled modules. Most of them take less time than the start of a
  * process that compiles the same modules again. `log-resume` replaces a module, and `lifecycle` counts all sockets of its process.
  */
-const sharing =
-  "test/{audit,base,bench,cli,election,prepare,request,runtime,server,service,simulation,storage,tla,tree,wire,zab}/**/!(log-resume|lifecycle).test.ts"
+const sharing = [
+  "packages/tla/test/**/*.test.ts",
+  "test/{audit,base,bench,cli,election,prepare,request,runtime,server,service,simulation,storage,tree,wire,zab}/**/!(log-resume|lifecycle).test.ts",
+]
 
 const inOtherProjects = [
-  "test/**/differential/**",
+  "**/differential/**",
   "test/tidy*.test.ts",
   "test/runtime/server/**",
   "test/apache/**",
@@ -91,7 +93,7 @@ export default defineConfig({
           ...timeouts,
           setupFiles,
           isolate: false,
-          include: [sharing],
+          include: sharing,
           exclude: [...slow, ...inOtherProjects],
         },
       },
@@ -102,14 +104,14 @@ export default defineConfig({
           ...timeouts,
           setupFiles,
           include: ["test/**/*.test.ts"],
-          exclude: [...slow, ...inOtherProjects, sharing],
+          exclude: [...slow, ...inOtherProjects, ...sharing],
         },
       },
       {
         test: {
           name: "differential",
           maxWorkers,
-          include: ["test/differential/**/*.test.ts", "test/**/differential/**/*.test.ts"],
+          include: ["{test,packages/tla/test}/**/differential/**/*.test.ts"],
           ...timeouts,
           setupFiles,
         },

@@ -90,7 +90,7 @@ const campaigns: ReadonlyMap<string, Run> = new Map<string, Run>([
   ["replacement", async (args) => (await import("./processes/replacement/main.ts")).replacement(args)],
   ["all", async (args) => (await import("./campaign/all.ts")).allCampaigns(process.argv[1] ?? "", storing, others, args)],
   ["faults", async (args) => (await import("./mutation-testing/list.ts")).listFaults(args)],
-  ["differential", async (args) => (await import("./differential/main.ts")).differential(args)],
+  ["differential", async (args) => (await import("../packages/tla/differential/main.ts")).differential(args)],
 ])
 
 /** The campaigns that store violating runs in the corpus, and draw them with `--html`. */

@@ -1,6 +1,6 @@
 /** Command lines of the programs in `properties` and `bench`: options, help texts and usage errors. */
 import { parseArgs } from "node:util"
-import { suggestion } from "../src/tla/resolve/nearest.ts"
+import { suggestion } from "../src/base/typos.ts"
 
 /** An invalid command line, or a missing program that the command needs. */
 export class UsageError extends Error {}

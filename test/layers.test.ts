@@ -13,7 +13,12 @@ const root = fileURLToPath(new URL("..", import.meta.url))
 /** The imports that a layer may have, and some that it must not have. */
 type Layer = { readonly from: string; readonly may: readonly string[]; readonly mustNot: readonly string[] }
 
-const outsideOfCore = ["effect/Effect", "node:fs", "fast-check", "../runtime/x.ts", "../cli/x.ts", "../tla/x.ts", "../../properties/x.ts"]
+const checker = "../../packages/tla/src/index.ts"
+const insideOfChecker = ["src/files.ts", "src/inspector.ts", "cli/x.ts", "differential/x.ts", "test/x.ts"].map(
+  (file) => `../../packages/tla/${file}`,
+)
+
+const outsideOfCore = ["effect/Effect", "node:fs", "fast-check", "../runtime/x.ts", "../cli/x.ts", checker, "../../properties/x.ts"]
 
 const layers: readonly Layer[] = [
   { from: "src/base", may: ["./x.ts"], mustNot: [...outsideOfCore, "../election/x.ts", "../wire/x.ts"] },
@@ -75,40 +80,42 @@ const layers: readonly Layer[] = [
   {
     from: "src/runtime/part",
     may: ["./x.ts", "../../base/x.ts", "../../server/x.ts", "../../trace/x.ts", "effect/Effect", "node:net"],
-    mustNot: ["../../cli/x.ts", "../../tla/x.ts", "../../../properties/x.ts", "../../../test/x.ts"],
+    mustNot: ["../../cli/x.ts", checker, "../../../properties/x.ts", "../../../test/x.ts"],
   },
   {
     from: "src/audit",
     may: ["./x.ts", "../base/x.ts", "../storage/x.ts", "../runtime/x.ts", "../client/x.ts", "node:fs"],
-    mustNot: ["../cli/x.ts", "../tla/x.ts", "../../properties/x.ts", "../../test/x.ts"],
+    mustNot: ["../cli/x.ts", checker, "../../properties/x.ts", "../../test/x.ts"],
   },
   {
     from: "src/cli/part",
-    may: ["../../tla/x.ts", "../../runtime/x.ts", "effect/Effect"],
-    mustNot: ["../../../properties/x.ts", "../../../test/x.ts"],
+    may: [checker, "../../runtime/x.ts", "effect/Effect"],
+    mustNot: ["../../../properties/x.ts", "../../../test/x.ts", ...insideOfChecker],
   },
   {
-    from: "src/tla",
+    from: "packages/tla/src",
     may: ["./x.ts"],
-    mustNot: ["effect/Effect", "node:fs", "../base/x.ts", "../election/x.ts", "../runtime/x.ts", "../cli/x.ts"],
+    mustNot: ["effect/Effect", "node:fs", "../../../src/base/x.ts", "../../../properties/x.ts", "../cli/x.ts"],
   },
+  { from: "packages/tla/cli", may: ["../src/x.ts", "../../../src/page/x.ts"], mustNot: ["../../../src/runtime/x.ts", "../test/x.ts"] },
+  ...["src/page", "test/part", "bench/part"].map((from) => ({ from, may: [checker], mustNot: insideOfChecker })),
   {
     from: "properties/part",
     may: [
       "../world/x.ts",
       "../../src/server/x.ts",
-      "../../src/tla/x.ts",
+      checker,
       "../../src/client/x.ts",
       "../../src/cli/engines/x.ts",
       "fast-check",
       "node:fs",
     ],
-    mustNot: ["../../src/runtime/x.ts", "../../src/cli/server/x.ts", "../../src/cli/setup-tlc/x.ts", "../../test/x.ts"],
+    mustNot: ["../../src/runtime/x.ts", "../../src/cli/server/x.ts", "../../src/cli/setup-tlc/x.ts", "../../test/x.ts", ...insideOfChecker],
   },
   ...["simulation", "subjects/disk", "subjects/lives"].map((folder) => ({
     from: `properties/${folder}`,
     may: ["./x.ts", "../../src/storage/x.ts", "../../src/runtime/x.ts", "node:fs"],
-    mustNot: ["../../test/x.ts", "../../src/cli/check-model/x.ts"],
+    mustNot: ["../../test/x.ts", "../../src/cli/check-model/x.ts", ...insideOfChecker],
   })),
   ...["subjects/election/world", "subjects/election/abstraction", "mutants"].map((folder) => ({
     from: `properties/${folder}`,
@@ -125,7 +132,7 @@ const determined = [
   "src/trace",
   "src/storage",
   "src/tree",
-  "src/tla",
+  "packages/tla/src",
   "src/client/protocol",
 ]
 

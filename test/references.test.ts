@@ -15,7 +15,7 @@ import { variables as zabVariables } from "../properties/subjects/zab/world/abst
 import type { Action as ZabWorldAction } from "../properties/subjects/zab/world/step.ts"
 import { protocol } from "../properties/subjects/zab/world/world.ts"
 import { effects } from "../src/page/effects.ts"
-import { loadFiles } from "../src/tla/files.ts"
+import { loadFiles } from "../packages/tla/src/index.ts"
 import { actions as zabActions } from "../src/zab/state.ts"
 
 const root = fileURLToPath(new URL("..", import.meta.url))

@@ -42,7 +42,7 @@ const server = loadedFrom(fromDisk, "src/cli/server/fast-start.ts")
 const client = loadedFrom(fromDisk, "src/client/index.ts")
 
 /** These parts of src/ check or show results. They are not simulated. */
-const isCheck = (module: string): boolean => /^src\/(?:tla|audit|page|cli\/engines)\//.test(module)
+const isCheck = (module: string): boolean => /^(?:packages|src\/(?:audit|page|cli\/engines))\//.test(module)
 
 /** Functions that prepare a simulation or read its result. No server needs them. */
 const instruments = new Set([

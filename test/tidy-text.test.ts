@@ -20,7 +20,7 @@ const pages = [
   "CHANGELOG.md",
   ...filesIn(["docs", "spec", "test", "examples", "packages", "bench"], ".md").filter((page) => !page.includes("node_modules")),
 ]
-const sources = filesIn(["src", "properties", "bench", "test"], ".ts")
+const sources = filesIn(["src", "properties", "bench", "test", "packages"], ".ts").filter((file) => !/\/(?:node_modules|dist)\//.test(file))
 
 const withoutCode = (text: string): string => text.replaceAll(/^```.*?^```/gms, "")
 

@@ -50,7 +50,7 @@ describe("the source tree", () => {
 
   it("has a comment at the beginning of every source file", () => {
     const silent = sources.filter(
-      (file) => !/^(?:#!.*\n)?(?:\/\*\*|\/\/|import \{? ?defineConfig)/.test(read(file)) && !file.startsWith("test/"),
+      (file) => !/^(?:#!.*\n)?(?:\/\*\*|\/\/|import \{? ?defineConfig)/.test(read(file)) && !/^(?:packages\/tla\/)?test\//.test(file),
     )
     expect(silent).toEqual([])
   })
@@ -58,7 +58,7 @@ describe("the source tree", () => {
   it("has a comment for every function and class that src exports", () => {
     const declaration = /^export (?:(?:async )?function\*? (\w+)|(?:abstract )?class (\w+)|const (\w+)(?:: .*)? = (?:async )?(?:<.*>)?\()/
     const problems = sources
-      .filter((file) => file.startsWith("src/"))
+      .filter((file) => /^(?:src|packages\/tla\/(?:src|cli))\//.test(file))
       .flatMap((file) => {
         const lines = read(file).split("\n")
         return lines.flatMap((line, index) => {

@@ -4,7 +4,7 @@ import { once } from "node:events"
 import { connect, type Socket } from "node:net"
 import { cpus, loadavg } from "node:os"
 import { fileURLToPath } from "node:url"
-import { median } from "../tla/measurement.ts"
+import { median } from "../statistics.ts"
 
 export type ClientPortBench = { readonly rounds: number; readonly json: boolean }
 

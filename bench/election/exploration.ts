@@ -3,7 +3,7 @@ import type { BoundName } from "../../properties/subjects/election/bounds/bounds
 import { search } from "../../properties/explorer/search.ts"
 import { alone } from "../../properties/explorer/team.ts"
 import { prepare } from "../../properties/subjects/election/explorer/exploration.ts"
-import { median } from "../tla/measurement.ts"
+import { median } from "../statistics.ts"
 import { cpuSecondsOf, type Rate } from "./rate.ts"
 
 /** The measured bounds. Each limits the states of an exploration, for example by the number of faults. The first search is slower than the others, because Node.js compiles the code meanwhile. */

@@ -3,7 +3,7 @@
  * leader was killed, and after it has returned.
  */
 import { availableParallelism, cpus, loadavg } from "node:os"
-import { median } from "../tla/measurement.ts"
+import { median } from "../statistics.ts"
 import { agreedLeader, realEnsemble, type RealServer } from "./real-ensemble.ts"
 
 /** The times of one round, in milliseconds. */

@@ -3,7 +3,7 @@ import { membersOf } from "../../properties/campaign/ensembles.ts"
 import { runSeed } from "../../properties/campaign/walk/walk.ts"
 import { electionWalk } from "../../properties/subjects/election/campaign/walk.ts"
 import type { Event } from "../../properties/subjects/election/world/step.ts"
-import { median } from "../tla/measurement.ts"
+import { median } from "../statistics.ts"
 import { cpuSecondsOf, type Rate } from "./rate.ts"
 
 /** The targets for one thread, in steps per second: without checks, and with the checks of a campaign. */

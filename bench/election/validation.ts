@@ -7,7 +7,7 @@ import { enabled } from "../../properties/subjects/election/world/enabled.ts"
 import { type Event, applyEvent } from "../../properties/subjects/election/world/step.ts"
 import { dark, protocol, type Stage, stageOf, unbounded } from "../../properties/subjects/election/world/world.ts"
 import { majority } from "../../src/base/ensemble.ts"
-import { median } from "../tla/measurement.ts"
+import { median } from "../statistics.ts"
 import { cpuSecondsOf, type Rate } from "./rate.ts"
 
 /** The target for one thread, in events per second. */

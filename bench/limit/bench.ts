@@ -11,7 +11,7 @@ import { linesOf, shown, type Table, writeTable } from "../page.ts"
 import { startCluster } from "../service/cluster.ts"
 import { latencies, prepare } from "../service/load.ts"
 import { zoocheck } from "../service/product.ts"
-import { median } from "../tla/measurement.ts"
+import { median } from "../statistics.ts"
 
 export type LimitBench = {
   /** The number of writes of each kind in a round. */

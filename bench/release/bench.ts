@@ -6,7 +6,7 @@ import { measurePart } from "../service/measurements.ts"
 import { zoocheckIn } from "../service/product.ts"
 import { nameOf, rowsOf, standardParts } from "../service/rows.ts"
 import { isRepeated, measureInTurns } from "../service/turns.ts"
-import { median } from "../tla/measurement.ts"
+import { median } from "../statistics.ts"
 import { buildRelease, release, root } from "./released.ts"
 
 /** No figure may be more than a tenth worse. */

@@ -1,7 +1,7 @@
 /** The large loads of the benchmark `service`: many sessions, servers, bytes or znodes. */
 import { readFileSync, writeFileSync } from "node:fs"
 import { setTimeout as sleep } from "node:timers/promises"
-import { percentile } from "../tla/measurement.ts"
+import { percentile } from "../statistics.ts"
 import { type Cluster, type Reconfigure, startCluster, startMixed } from "./cluster.ts"
 import { sendWord } from "./connection.ts"
 import { latencies, measure, prepare } from "./load.ts"

@@ -1,5 +1,5 @@
 /** The result of a part of the benchmark `service`, and the loads that several parts have. */
-import { percentile } from "../tla/measurement.ts"
+import { percentile } from "../statistics.ts"
 import type { Cluster, LoadPause } from "./cluster.ts"
 import { latencies, measure, prepare } from "./load.ts"
 import type { Figures } from "./rows.ts"

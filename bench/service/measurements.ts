@@ -1,5 +1,5 @@
 /** Measures the parts of the benchmark `service`. */
-import { percentile } from "../tla/measurement.ts"
+import { percentile } from "../statistics.ts"
 import { startCluster } from "./cluster.ts"
 import { measureLargePart } from "./large-loads.ts"
 import { failOver, fanOut, newSessions, prepare } from "./load.ts"

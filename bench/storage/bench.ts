@@ -4,7 +4,7 @@ import { defaultRecovery, recover } from "../../src/storage/recovery.ts"
 import { directoryOf, oneDirectory, refusalText } from "../../src/storage/directory.ts"
 import { treeReplica } from "../../src/storage/tree-replica.ts"
 import { nodeCount } from "../../src/tree/content.ts"
-import { median } from "../tla/measurement.ts"
+import { median } from "../statistics.ts"
 import { largeSnapshot, smallTransactions } from "./generated.ts"
 
 export type StorageBench = {

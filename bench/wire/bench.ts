@@ -9,7 +9,7 @@ import { freePortsInRow } from "../../properties/processes/real/ports.ts"
 import { cpuOf, type Reconfigure, startMixed } from "../service/cluster.ts"
 import { measure, prepare } from "../service/load.ts"
 import { apache, type Product, zoocheck } from "../service/product.ts"
-import { median } from "../tla/measurement.ts"
+import { median } from "../statistics.ts"
 
 export type WireBench = { readonly rounds: number; readonly requests: number; readonly json: boolean }
 

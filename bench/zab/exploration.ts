@@ -2,7 +2,7 @@
 import type { BoundName } from "../../properties/subjects/zab/explorer/bounds.ts"
 import { explore as exploreBound } from "../../properties/subjects/zab/explorer/exploration.ts"
 import { cpuSecondsOf, type Rate } from "../election/rate.ts"
-import { median } from "../tla/measurement.ts"
+import { median } from "../statistics.ts"
 
 /** The measured bounds. Each limits the states of an exploration, for example by the number of faults. The first search is slower than the others, because Node.js compiles the code meanwhile. */
 const measured: readonly { readonly bound: BoundName; readonly properties: readonly string[] | undefined; readonly remark: string }[] = [

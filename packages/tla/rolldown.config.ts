@@ -21,7 +21,7 @@ const library: Plugin = {
     const file = bundle["index.js"]
     if (file?.type !== "chunk") throw new Error("there is no index.js")
     this.emitFile({ type: "asset", fileName: "index.mjs", source: `export { ${file.exports.join(", ")} } from "./index.js"\n` })
-    this.emitFile({ type: "asset", fileName: "types/api/index.d.mts", source: 'export * from "./index.js"\n' })
+    this.emitFile({ type: "asset", fileName: "types/index.d.mts", source: 'export * from "./index.js"\n' })
     this.emitFile({ type: "asset", fileName: "LICENSE", source: readFileSync(`${root}/LICENSE`, "utf8") })
   },
 }
@@ -29,7 +29,7 @@ const library: Plugin = {
 export default defineConfig([
   view(root),
   {
-    input: { index: `${root}/src/tla/api/index.ts`, command: `${root}/src/cli/tla/main.ts` },
+    input: { index: "src/index.ts", command: "cli/main.ts" },
     platform: "node",
     external: ["z3-solver"],
     resolve: { alias: { "web-tree-sitter": find("web-tree-sitter") } },

@@ -1,10 +1,7 @@
 /** Explains violated properties: the false part of the formula in the specification, with its values. */
 import type { Violation } from "../../src/page/run.ts"
 import { formulaOf } from "../../src/page/formula.ts"
-import { causeLines } from "../../src/tla/explanation/cause-text.ts"
-import type { Cause } from "../../src/tla/explanation/cause.ts"
-import type { PlainState } from "../../src/tla/oracle.ts"
-import type { Spec } from "../../src/tla/index.ts"
+import { type Cause, causeLines, type PlainState, type Spec } from "../../packages/tla/src/index.ts"
 
 /** The cause of a violation in the last of these states, or in the step to it. Null if the specification does not define the property. */
 export const causeIn = (spec: Spec, name: string, states: readonly PlainState[]): Cause | null => {

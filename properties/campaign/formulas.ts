@@ -2,8 +2,7 @@
  * Evaluates the formulas of a specification, each only once for the same values. A formula always reads the same variable first, and the
  * values read so far determine the next variable. So the known results of a formula form a tree with a variable at each node.
  */
-import type { Fetch, Finding, Inspection, Inspector, Read } from "../../src/tla/inspector.ts"
-import type { PlainData } from "../../src/tla/index.ts"
+import type { Fetch, Finding, Inspection, Inspector, PlainData, Read } from "../../packages/tla/src/index.ts"
 
 type Key = number | string
 

@@ -13,7 +13,7 @@ import type { Found, Limits, SearchCallbacks } from "./search.ts"
 import { helpOfSubject, readSubjectOptions, type SubjectNames, type SubjectOptions, type SubjectTask } from "./options.ts"
 import { collisionProbability } from "./visited.ts"
 import { count } from "../report/table.ts"
-import type { Cause } from "../../src/tla/explanation/cause.ts"
+import type { Cause } from "../../packages/tla/src/index.ts"
 import { causeText, withCause } from "../campaign/cause.ts"
 
 /** A counterexample: its lines for people, its steps as data, and its picture for a page. */

@@ -1,6 +1,6 @@
 /** Shared by the abstraction functions, which map simulated ensembles to states of the specification as plain data. */
 import type { Ensemble } from "../../src/base/ensemble.ts"
-import type { PlainData } from "../../src/tla/value/plain.ts"
+import type { PlainData } from "../../packages/tla/src/index.ts"
 import { pairBit } from "./pairs.ts"
 
 type Stage = { readonly ensemble: Ensemble }

@@ -1,6 +1,6 @@
 /** `npm run check:trace`: checks if the specification allows recorded traces. */
 import { tlcEngine } from "../../src/cli/engines/tlc.ts"
-import { TlaError } from "../../src/tla/index.ts"
+import { TlaError } from "../../packages/tla/src/index.ts"
 import { flag, helpOf, integer, readWords, runWithHelp, someOf, UsageError } from "../options.ts"
 import { diagnose } from "./diagnosis.ts"
 import { checkEmbedded } from "./embedded.ts"

@@ -1,7 +1,6 @@
 /** Explains a rejected event: lists the steps that the specification allows for the same server, and their differences from the event. */
 import { nobody } from "../../src/base/ensemble.ts"
-import { loadFiles } from "../../src/tla/files.ts"
-import type { PlainState, Successor } from "../../src/tla/index.ts"
+import { loadFiles, type PlainState, type Successor } from "../../packages/tla/src/index.ts"
 import { specFolder } from "./embedded.ts"
 import type { Recorded, TraceFile } from "./reading.ts"
 

@@ -1,7 +1,6 @@
 /** Checks traces with the embedded engine. It calculates the set of possible states after each event. The trace is rejected when that set is empty. */
 import { fileURLToPath } from "node:url"
-import { loadFiles } from "../../src/tla/files.ts"
-import type { NativeState, Oracle, PlainState, Spec } from "../../src/tla/index.ts"
+import { loadFiles, type NativeState, type Oracle, type PlainState, type Spec } from "../../packages/tla/src/index.ts"
 import type { Recorded, TraceFile } from "./reading.ts"
 
 export const specFolder = fileURLToPath(new URL("../../spec/", import.meta.url))

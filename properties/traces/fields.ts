@@ -1,7 +1,7 @@
 /** Reads typed fields of JSON objects. Errors name the field and the expected value. */
 import * as Zxid from "../../src/base/zxid.ts"
 import { nobody } from "../../src/base/ensemble.ts"
-import type { PlainData } from "../../src/tla/index.ts"
+import type { PlainData } from "../../packages/tla/src/index.ts"
 
 /** An invalid value, without its position in the file. */
 export class FieldError extends Error {

@@ -6,7 +6,7 @@ import * as Effect from "effect/Effect"
 import type { Model } from "../../src/cli/check-model/manifest.ts"
 import type { Engine } from "../../src/cli/engines/engine.ts"
 import { defaultMemoryMiB } from "../../src/cli/check-model/run.ts"
-import { canonical } from "../differential/value.ts"
+import { dataText } from "../../packages/tla/src/index.ts"
 import { specFolder } from "./embedded.ts"
 import type { TraceFile } from "./reading.ts"
 
@@ -21,8 +21,8 @@ const moduleName = "RecordedTrace"
 const textsOf = (trace: TraceFile, missing: number): { readonly module: string; readonly config: string; readonly events: number } => {
   const events = [...trace.events()].map(({ record }) => record)
   const constants = { ...trace.constants, Open: trace.observed !== null, Missing: missing }
-  const definitions = Object.entries(constants).map(([name, value]) => `Recorded${name} == ${canonical(value)}`)
-  const sequence = `RecordedTrace_ == <<\n${events.map(canonical).join(",\n")}\n>>`
+  const definitions = Object.entries(constants).map(([name, value]) => `Recorded${name} == ${dataText(value)}`)
+  const sequence = `RecordedTrace_ == <<\n${events.map(dataText).join(",\n")}\n>>`
   const module = [`---- MODULE ${moduleName} ----`, "EXTENDS ElectionTrace, TLC", ...definitions, sequence, "====", ""].join("\n")
   const config = [
     "SPECIFICATION TraceSpec",

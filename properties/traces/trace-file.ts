@@ -1,5 +1,5 @@
 /** Reads traces of elections: converts the header and the events to constants and records of module ElectionTrace. */
-import type { PlainData } from "../../src/tla/index.ts"
+import type { PlainData } from "../../packages/tla/src/index.ts"
 import { ownSteps, receiveActions } from "../../src/trace/event.ts"
 import { type Renaming, renamingOf } from "./counters.ts"
 import * as Read from "./fields.ts"

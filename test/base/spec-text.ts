@@ -2,8 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import type { Ensemble } from "../../src/base/ensemble.ts"
-import { grammarWasm } from "../../src/tla/files.ts"
-import { type ConstantValues, initGrammar, loadSpec, type PlainData, type Spec } from "../../src/tla/index.ts"
+import { type ConstantValues, loadGrammar, loadSpec, type PlainData, type Spec } from "../../packages/tla/src/index.ts"
 
 const folder = fileURLToPath(new URL("../../spec/", import.meta.url))
 
@@ -49,7 +48,7 @@ export const ask = async (
   text?: string,
   constants: ConstantValues = {},
 ): Promise<Spec> => {
-  await initGrammar(grammarWasm())
+  await loadGrammar()
   const asked = `---- MODULE Asked ----\nEXTENDS ${extended}, TLC\n${definitions}\n====\n`
   const added: readonly (readonly [string, string])[] = text === undefined ? [] : [[extended, text]]
   return loadSpec({ modules: new Map([...modules, ...added, ["Asked", asked]]), root: "Asked", config, constants })

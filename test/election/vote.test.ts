@@ -7,7 +7,7 @@ import * as Zxid from "../../src/base/zxid.ts"
 import type { Notification, Vote } from "../../src/election/notification.ts"
 import { rules } from "../../src/election/rules.ts"
 import { beats, equal, mayLead, notificationOf, noVote, sameVote, sameVoteInRound, voteIn } from "../../src/election/vote.ts"
-import type { PlainData, Spec } from "../../src/tla/index.ts"
+import type { PlainData, Spec } from "../../packages/tla/src/index.ts"
 import { ask, quorumConstants } from "../base/spec-text.ts"
 import { longs, notifications, votes } from "./arbitrary-notifications.ts"
 

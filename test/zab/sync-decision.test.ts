@@ -1,6 +1,6 @@
 /** The leader's decision between DIFF, TRUNC and SNAP, compared with the specification for every leader and learner of a small model. */
 import { beforeAll, describe, expect, it } from "vitest"
-import type { Oracle } from "../../src/tla/index.ts"
+import type { Oracle } from "../../packages/tla/src/index.ts"
 import * as Zxid from "../../src/base/zxid.ts"
 import type { Txn } from "../../src/zab/packet.ts"
 import { decide, isBeforeWindow, type LeaderHistory, withOlder } from "../../src/zab/sync-decision.ts"

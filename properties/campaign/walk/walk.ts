@@ -4,7 +4,7 @@
  */
 import { Random } from "../../../src/base/random.ts"
 import type { Run as Picture } from "../../../src/page/run.ts"
-import type { Cause } from "../../../src/tla/explanation/cause.ts"
+import type { Cause } from "../../../packages/tla/src/index.ts"
 import { LatestSteps } from "../../host/subject-error.ts"
 import type { CampaignOptions, Summary } from "../campaign.ts"
 import { anySafety, type Rejection } from "../conformance.ts"

@@ -2,7 +2,7 @@
  * The abstraction function of complete servers: maps a state to a state of module Composition, as plain data. The ids of the servers must
  * be 1, 2, …
  */
-import type { PlainData } from "../../../src/tla/value/plain.ts"
+import type { PlainData } from "../../../packages/tla/src/index.ts"
 import { noVote } from "../../../src/election/vote.ts"
 import { plainNotification, plainVote, unheard } from "../election/abstraction/state.ts"
 import { abstraction as zabAbstraction } from "../zab/world/abstraction.ts"

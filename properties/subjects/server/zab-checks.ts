@@ -1,5 +1,5 @@
 /** Checks states of complete servers with the properties of Zab: each state corresponds to a state of the simulation of Zab. */
-import type { Inspector } from "../../../src/tla/inspector.ts"
+import type { Inspector } from "../../../packages/tla/src/index.ts"
 import { withoutRole } from "../../../src/zab/state.ts"
 import type { RowChecks } from "../../explorer/subject.ts"
 import { Memo } from "../../explorer/memo.ts"

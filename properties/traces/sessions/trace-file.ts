@@ -4,7 +4,7 @@
  * log instead of zxids.
  */
 import * as Zxid from "../../../src/base/zxid.ts"
-import type { PlainData } from "../../../src/tla/index.ts"
+import type { PlainData } from "../../../packages/tla/src/index.ts"
 import * as Read from "../fields.ts"
 import { type EventReader, type Header, headerFields, traceFrom, type TraceFile } from "../reading.ts"
 

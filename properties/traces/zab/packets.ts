@@ -1,5 +1,5 @@
 /** Reads packets in traces of Zab. */
-import type { PlainData } from "../../../src/tla/index.ts"
+import type { PlainData } from "../../../packages/tla/src/index.ts"
 import * as Read from "../fields.ts"
 
 /** The types of packets, with their fields. */

@@ -1,6 +1,6 @@
 /** Reads the trace in which one server has recorded its steps of Zab. (Spec: module ServerTrace.) */
 import type * as Zxid from "../../../src/base/zxid.ts"
-import type { PlainData } from "../../../src/tla/index.ts"
+import type { PlainData } from "../../../packages/tla/src/index.ts"
 import * as Read from "../fields.ts"
 import { linesOf, readBytes } from "../lines.ts"
 import {

@@ -3,8 +3,7 @@ import { fileURLToPath } from "node:url"
 import type { Ensemble } from "../../base/ensemble.ts"
 import type { ObservedRun, Passed } from "../../audit/wire/observed-run.ts"
 import { type SpecifiedRun, specifiedRun } from "../../audit/wire/run-events.ts"
-import { loadFiles } from "../../tla/files.ts"
-import type { NativeState, Oracle, PlainData, PlainState, Spec } from "../../tla/index.ts"
+import { loadFiles, type NativeState, type Oracle, type PlainData, type PlainState, type Spec } from "../../../packages/tla/src/index.ts"
 
 const specFolder = fileURLToPath(new URL("../../../spec/", import.meta.url))
 

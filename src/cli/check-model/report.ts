@@ -3,7 +3,7 @@ import type { Outcome, Judgement } from "./judge.ts"
 import { differencesFromManifest } from "./judge.ts"
 import { spaceTimeDiagram } from "./diagram.ts"
 import { counted, table } from "./table.ts"
-import { causeLines } from "../../tla/explanation/cause-text.ts"
+import { causeLines } from "../../../packages/tla/src/index.ts"
 
 export type ReportOptions = {
   readonly width: number

@@ -1,6 +1,6 @@
 /** Selects models and engines by the flags of the command line. */
 import type { EngineName } from "../engines/engine.ts"
-import { nearest } from "../../tla/resolve/nearest.ts"
+import { nearest } from "../../base/typos.ts"
 import type { Model } from "./manifest.ts"
 
 /** The flags that select models. An empty list does not restrict the selection. */

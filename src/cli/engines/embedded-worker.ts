@@ -4,8 +4,7 @@
  */
 import { parentPort } from "node:worker_threads"
 import { withoutSearch, type Progress, type RunResult } from "./engine.ts"
-import type { CheckOptions, CheckOutcome } from "../../tla/index.ts"
-import type { ExplainedResult } from "../../tla/files.ts"
+import type { CheckOptions, CheckOutcome, ExplainedResult } from "../../../packages/tla/src/index.ts"
 
 /** A message to the thread: one model to check. */
 export type EmbeddedInput = {

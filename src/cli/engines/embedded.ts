@@ -5,7 +5,7 @@ import * as Effect from "effect/Effect"
 import { withoutSearch, type Engine, type Job, type Progress, type RunResult } from "./engine.ts"
 import type { EmbeddedInput, EmbeddedMessage } from "./embedded-worker.ts"
 
-const evaluatorUrl = new URL("../../tla/files.ts", import.meta.url).href
+const evaluatorUrl = new URL("../../../packages/tla/src/index.ts", import.meta.url).href
 const workerUrl = new URL("./embedded-worker.ts", import.meta.url)
 
 const failure = (error: Error & { readonly code?: string }): RunResult =>

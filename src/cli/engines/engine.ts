@@ -5,7 +5,7 @@
 import type { Effect } from "effect/Effect"
 import type { Model } from "../check-model/manifest.ts"
 import type { Step } from "../check-model/trace.ts"
-import type { Cause } from "../../tla/explanation/cause.ts"
+import type { Cause } from "../../../packages/tla/src/index.ts"
 
 /** The names of the engines on the command line. */
 export const engineNames = ["embedded", "tlc", "docker"] as const

@@ -1,10 +1,16 @@
 /** Checks the entries of the vacuity plan. States and steps are evaluated directly; actions and antecedents need a search. */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
-import { type Config, parseConfig } from "../../tla/config.ts"
-import { loadFiles } from "../../tla/files.ts"
-import type { Oracle, ReplacementChecks, PlainState, Spec } from "../../tla/index.ts"
-import { TlaError } from "../../tla/index.ts"
+import {
+  type Config,
+  loadFiles,
+  type Oracle,
+  parseConfig,
+  type PlainState,
+  type ReplacementChecks,
+  type Spec,
+  TlaError,
+} from "../../../packages/tla/src/index.ts"
 import type { Plan } from "./plan.ts"
 
 /** The result of one entry. */

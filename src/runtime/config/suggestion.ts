@@ -1,20 +1,5 @@
 /** Suggests the nearest known key for a typo. */
-
-/** The number of letters that must be changed, inserted, deleted, or swapped with their neighbour to convert one text to the other. */
-const editDistance = (a: string, b: string): number => {
-  const rows: number[][] = [Array.from({ length: b.length + 1 }, (_, j) => j)]
-  for (let i = 1; i <= a.length; i++) {
-    const row = [i]
-    for (let j = 1; j <= b.length; j++) {
-      const above = rows[i - 1] ?? []
-      let least = Math.min((above[j - 1] ?? 0) + (a[i - 1] === b[j - 1] ? 0 : 1), (above[j] ?? 0) + 1, (row[j - 1] ?? 0) + 1)
-      if (i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1]) least = Math.min(least, (rows[i - 2]?.[j - 2] ?? 0) + 1)
-      row.push(least)
-    }
-    rows.push(row)
-  }
-  return rows[a.length]?.[b.length] ?? 0
-}
+import { editDistance } from "../../base/typos.ts"
 
 /** There are no suggestions for longer keys, because all keys of ZooKeeper are shorter. */
 const lengthMax = 100

@@ -12,7 +12,7 @@
 import { nobody } from "../../../../src/base/ensemble.ts"
 import type * as Zxid from "../../../../src/base/zxid.ts"
 import type { Notification, Vote } from "../../../../src/election/notification.ts"
-import type { PlainData } from "../../../../src/tla/value/plain.ts"
+import type { PlainData } from "../../../../packages/tla/src/index.ts"
 import type { Part } from "../../../campaign/formulas.ts"
 import { cutPairs, ofEachServer, once, overPairs, overServers } from "../../plain.ts"
 import type { Server, Stage, World } from "../world/world.ts"

@@ -1,6 +1,5 @@
 /** Checks states and steps of simulated elections by the text of the specification. */
-import type { Inspector } from "../../../../src/tla/inspector.ts"
-import type { Spec } from "../../../../src/tla/index.ts"
+import type { Inspector, Spec } from "../../../../packages/tla/src/index.ts"
 import { Formulas, type State } from "../../../campaign/formulas.ts"
 import { Fingerprints } from "../abstraction/fingerprint.ts"
 import { finals, partsOf, variables } from "../abstraction/state.ts"

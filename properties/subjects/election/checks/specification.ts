@@ -1,16 +1,15 @@
 /** Loads specifications, and sets their constants for simulated ensembles. */
 import { readFileSync } from "node:fs"
 import type { Ensemble } from "../../../../src/base/ensemble.ts"
-import { grammarWasm } from "../../../../src/tla/files.ts"
 import {
+  type Cause,
   type ConstantValues,
-  initGrammar,
+  loadGrammar,
   loadSource,
   type PlainData,
   type ReplacementChecks,
   type Spec,
-} from "../../../../src/tla/index.ts"
-import type { Cause } from "../../../../src/tla/explanation/cause.ts"
+} from "../../../../packages/tla/src/index.ts"
 import { causeIn } from "../../../campaign/cause.ts"
 import { abstraction, zxidNumber } from "../abstraction/state.ts"
 import type { Stage, World } from "../world/world.ts"
@@ -56,7 +55,7 @@ const parsed = new WeakMap<Template, Promise<Spec>>()
 export const loadWith = (template: Template, constants: ConstantValues): Promise<Spec> => {
   const { root, config, checks: checked } = template
   const load = async (): Promise<Spec> => {
-    await initGrammar(grammarWasm())
+    await loadGrammar()
     return loadSource(root, specSource, { file: "Stage.cfg", text: `${config}\nCHECK_DEADLOCK FALSE\n` }, checked, constants)
   }
   const key = JSON.stringify([root.text, config, checked, constants])

@@ -2,8 +2,7 @@
  * Checks encoded states, called rows, by the text of the specification. A formula is evaluated once for each combination of the values that
  * it reads. Most formulas read only variables of the servers, so their results are also stored for each combination of servers.
  */
-import type { PlainData } from "../../../../src/tla/index.ts"
-import type { Inspection, Inspector } from "../../../../src/tla/inspector.ts"
+import type { Inspection, Inspector, PlainData } from "../../../../packages/tla/src/index.ts"
 import { finals, variables } from "../abstraction/state.ts"
 import { dark, type Server, type Wire, type World } from "../world/world.ts"
 import { Cached, type Reader, Store, whole } from "../../../explorer/cached.ts"

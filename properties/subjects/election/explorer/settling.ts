@@ -4,7 +4,7 @@
  * without such a run violates Settles under any fairness assumption. The specification's own text decides which states are quiet and
  * settled.
  */
-import type { Oracle } from "../../../../src/tla/index.ts"
+import type { Oracle } from "../../../../packages/tla/src/index.ts"
 import { abstraction } from "../abstraction/state.ts"
 import { enabled, variantsOf } from "../world/enabled.ts"
 import { type Event, applyEvent } from "../world/step.ts"

@@ -1,7 +1,6 @@
 /** Loads module SyncProperties with the constants and the initial state of a simulated ensemble, and checks states and steps by its formulas. */
 import { readFileSync } from "node:fs"
-import type { ConstantValues, Spec } from "../../../../src/tla/index.ts"
-import type { Cause } from "../../../../src/tla/explanation/cause.ts"
+import type { Cause, ConstantValues, Spec } from "../../../../packages/tla/src/index.ts"
 import type { Txn } from "../../../../src/zab/packet.ts"
 import { causeIn } from "../../../campaign/cause.ts"
 import { zxidNumber } from "../../election/abstraction/state.ts"

@@ -1,5 +1,5 @@
 /** Checks encoded states, called rows, with the invariants. A violation is reported only if the formulas of the specification confirm it. */
-import type { Inspector } from "../../../../src/tla/inspector.ts"
+import type { Inspector } from "../../../../packages/tla/src/index.ts"
 import { Formulas } from "../../../campaign/formulas.ts"
 import type { RowChecks } from "../../../explorer/subject.ts"
 import { stateNames, type Twin, twins } from "../checks/invariants.ts"

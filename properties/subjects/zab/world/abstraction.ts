@@ -5,7 +5,7 @@
 import * as Zxid from "../../../../src/base/zxid.ts"
 import type { Packet, Txn } from "../../../../src/zab/packet.ts"
 import type { LearnerState } from "../../../../src/zab/state.ts"
-import type { PlainData } from "../../../../src/tla/value/plain.ts"
+import type { PlainData } from "../../../../packages/tla/src/index.ts"
 import { zxidNumber } from "../../election/abstraction/state.ts"
 import { cutPairs, ofEachServer, once, overPairs, overServers } from "../../plain.ts"
 import type { Task } from "./machine.ts"

@@ -5,7 +5,7 @@ import { zxidNumber } from "../../../../properties/subjects/election/abstraction
 import { type BoundName, boundNamed, boundNames, settingOf } from "../../../../properties/subjects/election/bounds/bounds.ts"
 import { mutantNamed, mutantNames } from "../../../../properties/mutants/registry.ts"
 import { protocol } from "../../../../properties/subjects/election/world/world.ts"
-import type { PlainData, Spec } from "../../../../src/tla/index.ts"
+import type { PlainData, Spec } from "../../../../packages/tla/src/index.ts"
 import { isDeep } from "../../../deep.ts"
 import { quietly } from "../../../explorer/quietly.ts"
 import { modelOf } from "./spec-graph.ts"

@@ -9,7 +9,7 @@ import type { RowChecks } from "../../../../properties/explorer/subject.ts"
 import { enabled } from "../../../../properties/subjects/election/world/enabled.ts"
 import { applyEvent } from "../../../../properties/subjects/election/world/step.ts"
 import { protocol, type World } from "../../../../properties/subjects/election/world/world.ts"
-import { Inspector } from "../../../../src/tla/inspector.ts"
+import { Inspector } from "../../../../packages/tla/src/index.ts"
 
 /** The checks for one formula: that a variable does not change. */
 const unchanging = async (packing: Packing, first: World, variable: string): Promise<RowChecks> => {

@@ -7,8 +7,7 @@ import type { Action, Event } from "../../../../properties/subjects/election/wor
 import { type World, protocol } from "../../../../properties/subjects/election/world/world.ts"
 import { leaderOf } from "../../../../properties/subjects/election/world/terms.ts"
 import type { Rules } from "../../../../properties/subjects/election/world/quorum-peer.ts"
-import { loadFiles } from "../../../../src/tla/files.ts"
-import type { Oracle, Spec } from "../../../../src/tla/index.ts"
+import { loadFiles, type Oracle, type Spec } from "../../../../packages/tla/src/index.ts"
 
 const folder = fileURLToPath(new URL("../../../../spec/", import.meta.url))
 

@@ -4,7 +4,7 @@ import { beforeAll, describe, expect, it } from "vitest"
 import { plainNotification, unheard } from "../../../../properties/subjects/election/abstraction/state.ts"
 import { extended, repeated } from "../../../../properties/subjects/election/world/links.ts"
 import { majority, nobody } from "../../../../src/base/ensemble.ts"
-import type { PlainData, Spec } from "../../../../src/tla/index.ts"
+import type { PlainData, Spec } from "../../../../packages/tla/src/index.ts"
 import { ask, quorumConstants } from "../../../base/spec-text.ts"
 import { notifications } from "../../../election/arbitrary-notifications.ts"
 

@@ -6,7 +6,7 @@ import { type Event, applyEvent } from "../../../../properties/subjects/election
 import { dark, protocol, type Stage, stageOf, type World } from "../../../../properties/subjects/election/world/world.ts"
 import { ensembleOf, type Member } from "../../../../src/base/ensemble.ts"
 import type { Disk } from "../../../../properties/subjects/election/world/quorum-peer.ts"
-import type { ConstantValues, Spec } from "../../../../src/tla/index.ts"
+import type { ConstantValues, Spec } from "../../../../packages/tla/src/index.ts"
 import { ask } from "../../../base/spec-text.ts"
 
 const disks: fc.Arbitrary<Disk> = fc

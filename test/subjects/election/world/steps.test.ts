@@ -6,7 +6,7 @@ import { type Event, applyEvent } from "../../../../properties/subjects/election
 import { dark, protocol, type Stage, stageOf, type World } from "../../../../properties/subjects/election/world/world.ts"
 import { majority } from "../../../../src/base/ensemble.ts"
 import { actions } from "../../../../properties/subjects/election/world/quorum-peer.ts"
-import type { Oracle } from "../../../../src/tla/index.ts"
+import type { Oracle } from "../../../../packages/tla/src/index.ts"
 import { askAbout, choices, possibilities, stages, walk } from "./random-worlds.ts"
 
 /** The possible steps of a state, each with its action and its next state. */

@@ -14,7 +14,7 @@ import {
 import { type Event, applyEvent } from "../../../../properties/subjects/election/world/step.ts"
 import { dark, isCut, isUp, type Position, protocol, stageOf, type World } from "../../../../properties/subjects/election/world/world.ts"
 import { majority } from "../../../../src/base/ensemble.ts"
-import type { Oracle, PlainData } from "../../../../src/tla/index.ts"
+import type { Oracle, PlainData } from "../../../../packages/tla/src/index.ts"
 import { elementsOf } from "../../../base/spec-text.ts"
 import { askAbout, choices, stages, walk } from "./random-worlds.ts"
 

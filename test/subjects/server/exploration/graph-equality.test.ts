@@ -12,8 +12,7 @@ import { beginningOf } from "../../../../properties/subjects/server/exploration.
 import { Packing } from "../../../../properties/subjects/server/packing.ts"
 import { after, possible } from "../../../../properties/subjects/server/running.ts"
 import { partOf, type World } from "../../../../properties/subjects/server/world.ts"
-import { loadFiles } from "../../../../src/tla/files.ts"
-import type { Oracle } from "../../../../src/tla/index.ts"
+import { loadFiles, type Oracle } from "../../../../packages/tla/src/index.ts"
 import { deep } from "../../../deep.ts"
 import { missing } from "../../zab/explorer/spec-graph.ts"
 

@@ -1,4 +1,5 @@
 /** Compares runs of the code with module ZabCore: by the code of the campaigns, and by the TLA+ engine. */
+import { join } from "node:path"
 import { describe, expect, it } from "vitest"
 import { runSeed } from "../../../../properties/campaign/walk/walk.ts"
 import { runSeedOf } from "../../../../properties/campaign/run-seed.ts"
@@ -8,11 +9,7 @@ import { CoreRun, type CoreRule } from "../../../../properties/subjects/zab/chec
 import type { World } from "../../../../properties/subjects/zab/world/world.ts"
 import type { Txn } from "../../../../src/zab/packet.ts"
 import { isQuorum } from "../../../../src/base/ensemble.ts"
-import { loadGrammar, moduleFinder } from "../../../../src/tla/files.ts"
-import { loadSource, type Spec } from "../../../../src/tla/spec.ts"
-import type { PlainState } from "../../../../src/tla/oracle.ts"
-import type { PlainData } from "../../../../src/tla/value/plain.ts"
-import { spec } from "../../../tla/prove/proving.ts"
+import { loadGrammar, loadSource, moduleFinder, type PlainData, type PlainState, type Spec } from "../../../../packages/tla/src/index.ts"
 
 const options = (mutant?: string): Options => ({ about: "zab", formulas: 0, mutant, only: "none", validate: 0 })
 
@@ -82,12 +79,18 @@ const specificationOf = async (
   )
   const quorums = Array.from({ length: 2 ** servers.length }, (_, bits) => servers.filter((at) => (bits & (1 << at)) !== 0))
   await loadGrammar()
-  return loadSource({ file: "CoreOfRun.tla", text: module }, moduleFinder([spec]), { file: "CoreOfRun.cfg", text: config }, undefined, {
-    Server: setOf(servers),
-    Epoch: setOf(numbers),
-    Quorum: setOf(quorums.filter((quorum) => isQuorum(ensemble, (at) => quorum.includes(at))).map(setOf)),
-    History: setOf([...histories.values()]),
-  })
+  return loadSource(
+    { file: "CoreOfRun.tla", text: module },
+    moduleFinder([join(import.meta.dirname, "../../../../spec")]),
+    { file: "CoreOfRun.cfg", text: config },
+    undefined,
+    {
+      Server: setOf(servers),
+      Epoch: setOf(numbers),
+      Quorum: setOf(quorums.filter((quorum) => isQuorum(ensemble, (at) => quorum.includes(at))).map(setOf)),
+      History: setOf([...histories.values()]),
+    },
+  )
 }
 
 /** Mutants that break rules for packets, epoch files and starts, and take only steps of ZabCore. */

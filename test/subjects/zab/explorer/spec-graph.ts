@@ -5,8 +5,7 @@ import { abstraction } from "../../../../properties/subjects/zab/world/abstracti
 import type { Rules, World } from "../../../../properties/subjects/zab/world/world.ts"
 import { type BoundName, boundNamed, firstWorld } from "../../../../properties/subjects/zab/explorer/bounds.ts"
 import { graphOf } from "./graph.ts"
-import { loadFiles } from "../../../../src/tla/files.ts"
-import type { Oracle, Spec } from "../../../../src/tla/index.ts"
+import { loadFiles, type Oracle, type Spec } from "../../../../packages/tla/src/index.ts"
 
 const folder = fileURLToPath(new URL("../../../../spec/", import.meta.url))
 

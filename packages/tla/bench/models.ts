@@ -1,0 +1,38 @@
+/** The models of the benchmark. Their specifications have different styles, and each has more than 100,000 distinct states. */
+import { fileURLToPath } from "node:url"
+
+const file = (path: string): string => fileURLToPath(new URL(`../../../${path}`, import.meta.url))
+
+/** A model for which both engines must have the same counts. */
+export type BenchModel = {
+  readonly name: string
+  readonly kind: string
+  readonly module: string
+  readonly config: string
+  /** Folders with imported modules. */
+  readonly searchPath: readonly string[]
+}
+
+export const benchModels: readonly BenchModel[] = [
+  {
+    name: "election",
+    kind: "zoocheck's election: 15 variables, queues, faults, 8 invariants, step properties",
+    module: file("packages/tla/bench/specs/BenchElection.tla"),
+    config: file("packages/tla/bench/specs/BenchElection.cfg"),
+    searchPath: [file("spec/models"), file("spec")],
+  },
+  {
+    name: "broadcast",
+    kind: "atomic broadcast: 13 variables, queues, records, 7 invariants",
+    module: file("packages/tla/bench/specs/Broadcast.tla"),
+    config: file("packages/tla/bench/specs/Broadcast.cfg"),
+    searchPath: [],
+  },
+  {
+    name: "register",
+    kind: "a quorum register: 4 variables, one set of all messages, 4 invariants",
+    module: file("packages/tla/bench/specs/Register.tla"),
+    config: file("packages/tla/bench/specs/Register.cfg"),
+    searchPath: [],
+  },
+]

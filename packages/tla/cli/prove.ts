@@ -1,0 +1,139 @@
+/** Proves the theorems of a specification: the command `zoocheck tla -prove Spec.tla`. */
+import { dirname, resolve } from "node:path"
+import { formatLocation, TlaError } from "../src/error.ts"
+import { loadGrammar, moduleFinder, readSource } from "../src/files.ts"
+import { dataText } from "../src/formats/data-text.ts"
+import { loadModules } from "../src/model/load.ts"
+import type { TraceStep } from "../src/explore/result.ts"
+import { findModule } from "../src/model-files.ts"
+import { commentAbove } from "../src/prove/promise.ts"
+import { prove, type Gap, type Proof } from "../src/prove/prove.ts"
+import type { Source } from "../src/syntax/ast.ts"
+import { exitCodes, loadingExitCode } from "./exit-code.ts"
+import type { CheckArguments } from "./options.ts"
+import { errorJson } from "./output/json.ts"
+import { codes, printerTo, severities, silentPrinter, type Printer } from "./output/message.ts"
+import { resultPage } from "./output/page.ts"
+import { errorText } from "./output/report.ts"
+import { standardError, standardOutput } from "./output/stream.ts"
+import { actionText, stateText } from "./output/trace-text.ts"
+import { MissingSolver, startSolver } from "./solver.ts"
+
+/** A gap in one sentence. */
+const gapText = ({ step, conjunct, example }: Gap): string => {
+  if (step === null) return `${conjunct.name} ${example === null ? "is not proved to follow" : "does not follow"} from the invariant`
+  return example === null ? `${step.name} is not proved to preserve ${conjunct.name}` : `${step.name} can violate ${conjunct.name}`
+}
+
+const printGap = (gap: Gap, printer: Printer): void => {
+  const { step, conjunct, example } = gap
+  const places = [step === null ? null : { name: step.name, at: step.at }, conjunct]
+  const lines = places.flatMap((place) => (place === null ? [] : [`  ${formatLocation(place.at)}: ${place.name}`]))
+  printer.message(codes.invariantViolated, [`${gapText(gap)}.`, ...lines].join("\n"), severities.error)
+  if (example === null) {
+    printer.line("There is no counterexample with up to three elements in each constant set. The proof may need another conjunct.\n")
+    return
+  }
+  const { constants, trace } = example
+  const textOf = ({ state }: TraceStep, isShown: (name: string) => boolean): string =>
+    stateText(
+      [...state].flatMap(([name, { text }]) => (isShown(name) ? [[name, text] as const] : [])),
+      printer,
+    )
+  const [before, after] = trace.length === 1 && step !== null ? [undefined, trace[0]] : trace
+  if (before !== undefined) {
+    printer.line("This state satisfies the invariant. If it cannot be reached, the invariant needs a conjunct that excludes it.")
+    printer.line(`${textOf(before, () => true)}\n`)
+  }
+  if (after !== undefined) {
+    printer.line(`${printer.strong(actionText({ ...after, action: step?.name ?? null }))} leads to`)
+    printer.line(`${textOf(after, (name) => before === undefined || after.changed.includes(name))}\n`)
+  }
+  const values = Object.entries(constants).map(([name, data]) => [name, dataText(data)] as const)
+  printer.line(`The constants are\n${stateText(values, printer)}\n`)
+}
+
+const exitCodeOf = ({ gaps }: Proof): number =>
+  gaps.length === 0 ? exitCodes.success : gaps.some(({ example }) => example !== null) ? exitCodes.safety : exitCodes.general
+
+/** The proved conjuncts with their sentences: those of the last theorem, because the others only help to prove it. */
+const provedParts = ({ theory: { promises } }: Proof, sources: readonly Source[]): readonly (readonly [string, string | null])[] =>
+  promises.map(({ name, at }) => [name, commentAbove(sources, at)] as const)
+
+const printProof = (proof: Proof, sources: readonly Source[], printer: Printer): void => {
+  const { gaps, proved, theory } = proof
+  for (const gap of gaps) printGap(gap, printer)
+  for (const at of theory.theorems.skipped) printer.message(codes.general, `${at}: this theorem is not checked`, severities.warning)
+  if (gaps.length > 0) return
+  if (!proof.isPossible)
+    printer.message(
+      codes.general,
+      "No constant sets with up to three elements satisfy the assumptions and Init. If these contradict each other, the proof says nothing.",
+      severities.warning,
+    )
+  for (const [name, text] of provedParts(proof, sources)) printer.line(`${printer.strong(name)}${text === null ? "" : `: ${text}`}`)
+  const sorts = [...theory.translator.constants.sorts.keys()].join(", ")
+  const scope = sorts === "" ? "" : ` for any size above 0 of ${sorts}`
+  printer.message(codes.success, printer.strong(`Proved${scope}. The solver confirmed ${proved} formulas.`))
+}
+
+const gapJson = (gap: Gap): { readonly [key: string]: unknown } => ({
+  action: gap.step?.name ?? null,
+  conjunct: gap.conjunct.name,
+  constants: gap.example?.constants ?? null,
+  trace:
+    gap.example?.trace.map(({ action, parameters, values }) => ({
+      action,
+      parameters: Object.fromEntries(parameters.map(({ name, data }) => [name, data])),
+      state: values,
+    })) ?? [],
+})
+
+/** The page with the first gap that has an example. */
+const pageFor = (module: string, { gaps }: Proof): string => {
+  const gap = gaps.find(({ example }) => example !== null) ?? gaps[0]
+  const outcome = gap === undefined ? ({ _tag: "Holds" } as const) : ({ _tag: "InvariantViolated", name: gap.conjunct.name } as const)
+  return resultPage(
+    module,
+    { outcome, trace: gap?.example?.trace ?? [], loopsTo: null, actions: new Map(), distinct: null, diameter: null },
+    null,
+  )
+}
+
+/** Runs the command. Returns the exit code. */
+export const runProof = async (given: CheckArguments, module: string): Promise<number> => {
+  const printer = given.isJson || given.isHtml ? silentPrinter(standardError()) : printerTo(standardOutput(), given.isTool)
+  try {
+    const root = readSource(findModule(module))
+    await loadGrammar()
+    const spec = await loadModules(root, moduleFinder([dirname(resolve(root.file)), ...given.searchPath]))
+    const solver = await startSolver()
+    const proof = await prove(spec, solver.solve).finally(solver.stop)
+    const sources = [spec.root, ...spec.modules.values()].map(({ source }) => source)
+    if (!given.isJson && !given.isHtml) printProof(proof, sources, printer)
+    const exitCode = exitCodeOf(proof)
+    const { gaps, proved, isPossible, theory } = proof
+    if (given.isJson)
+      standardOutput().write(
+        `${JSON.stringify({
+          verdict: gaps.length === 0 ? "proved" : "not proved",
+          exitCode,
+          proved,
+          gaps: gaps.map(gapJson),
+          skipped: theory.theorems.skipped,
+          isPossible,
+        })}\n`,
+      )
+    if (given.isHtml) standardOutput().write(pageFor(module, proof))
+    return exitCode
+  } catch (error) {
+    if (error instanceof MissingSolver) {
+      standardError().write(`${error.message}\n`)
+      return exitCodes.general
+    }
+    if (!(error instanceof TlaError)) throw error
+    printer.message(codes.configuration, errorText(error, given.isTool), severities.error)
+    if (given.isJson) standardOutput().write(`${JSON.stringify({ ...errorJson(error), exitCode: loadingExitCode(error) })}\n`)
+    return loadingExitCode(error)
+  }
+}
