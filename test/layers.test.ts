@@ -30,7 +30,7 @@ const layers: readonly Layer[] = [
   {
     from: "src/storage",
     may: ["./x.ts", "../base/x.ts", "../tree/x.ts", "../wire/jute.ts"],
-    mustNot: [...outsideOfCore, "../election/x.ts", "../wire/frame.ts", "../trace/x.ts", "../server/x.ts"],
+    mustNot: [...outsideOfCore, "../election/x.ts", "../wire/notification.ts", "../trace/x.ts", "../server/x.ts"],
   },
   {
     from: "src/wire",
@@ -40,7 +40,7 @@ const layers: readonly Layer[] = [
   {
     from: "src/tree",
     may: ["./x.ts", "../base/x.ts", "../wire/jute.ts", "../wire/jute-writer.ts"],
-    mustNot: [...outsideOfCore, "../election/x.ts", "../wire/frame.ts", "../storage/x.ts", "../server/x.ts"],
+    mustNot: [...outsideOfCore, "../election/x.ts", "../wire/notification.ts", "../storage/x.ts", "../server/x.ts"],
   },
   {
     from: "src/zab",

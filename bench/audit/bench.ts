@@ -4,11 +4,10 @@ import { existsSync, linkSync, mkdirSync, mkdtempSync, rmSync, statSync, writeFi
 import { cpus, tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
-import { directoryOf, oneDirectory } from "../../src/storage/directory.ts"
-import { snapshotName } from "../../src/storage/file-name.ts"
+import { directoryOf, oneDirectory, snapshotName } from "../../src/storage/directory.ts"
 import { recover } from "../../src/storage/recovery.ts"
+import { treeReplica } from "../../src/storage/replica.ts"
 import { snapshotBytes } from "../../src/storage/snapshot-frame.ts"
-import { treeReplica } from "../../src/storage/tree-replica.ts"
 import { smallTransactions } from "../storage/generated.ts"
 import type { Measurement } from "./audited.ts"
 

@@ -2,7 +2,7 @@
 import { cpus, loadavg } from "node:os"
 import { defaultRecovery, recover } from "../../src/storage/recovery.ts"
 import { directoryOf, oneDirectory, refusalText } from "../../src/storage/directory.ts"
-import { treeReplica } from "../../src/storage/tree-replica.ts"
+import { treeReplica } from "../../src/storage/replica.ts"
 import { nodeCount } from "../../src/tree/content.ts"
 import { median } from "../statistics.ts"
 import { largeSnapshot, smallTransactions } from "./generated.ts"

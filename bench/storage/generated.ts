@@ -1,13 +1,13 @@
 /** Generates the data of the benchmark: a long log of small transactions, and a snapshot with many znodes. */
 import type { Zxid } from "../../src/base/zxid.ts"
+import { logName, snapshotName } from "../../src/storage/directory.ts"
 import { numberBytes } from "../../src/storage/number-file.ts"
-import { logName, snapshotName } from "../../src/storage/file-name.ts"
 import { entryFrameBytes, headerBytes, logHeader, writeEntry } from "../../src/storage/log-entry.ts"
+import { treeReplica } from "../../src/storage/replica.ts"
 import { snapshotBytes } from "../../src/storage/snapshot-frame.ts"
-import { treeReplica } from "../../src/storage/tree-replica.ts"
 import { openAcl } from "../../src/tree/acl.ts"
 import { applyBytes } from "../../src/tree/apply.ts"
-import { emptyTree } from "../../src/tree/empty-tree.ts"
+import { emptyTree } from "../../src/tree/tree.ts"
 import { encodeTxn } from "../../src/tree/txn-codec.ts"
 import type { Txn } from "../../src/tree/txn.ts"
 

@@ -115,7 +115,7 @@ server/serving.ts
 -  const serves = state.election.state === "LOOKING"
 +  const serves = true`,
   ConnectionLimitExceeded: mutant("a server accepts one connection more than maxClientCnxns allows")`
-runtime/client-port/admission.ts
+runtime/client-port/limits.ts
 -connectionsPerAddressMax > 0 && count >= connectionsPerAddressMax
 +connectionsPerAddressMax > 0 && count > connectionsPerAddressMax`,
   BlockReused: mutant("a buffer is reused before the operating system has sent the answers in it")`

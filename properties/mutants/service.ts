@@ -47,8 +47,8 @@ service/ordering.ts
 +sessions.tracker().stateOf(session) === "unknown"`,
   ChecksApplied: mutant("a leader accepts the creation of a node that another client is already creating")`
 prepare/creating.ts
--import { crcOfPath, type NodeState } from "../tree/node-state.ts"
-+import { crcOfPath, type NodeState, stateAt } from "../tree/node-state.ts"
+-import { crcOfPath, type NodeState } from "../tree/reading.ts"
++import { crcOfPath, type NodeState, stateAt } from "../tree/reading.ts"
 prepare/creating.ts
 -if (nodeAt(draft, path) !== undefined)
 +if (stateAt(draft.tree, path) !== undefined)`,
@@ -161,14 +161,14 @@ service/connecting.ts
 -Math.min(Math.max(request.timeOut, minSessionTimeoutMs), maxSessionTimeoutMs)
 +Math.max(request.timeOut, Math.min(minSessionTimeoutMs, maxSessionTimeoutMs))`,
   QuotaAllowsOneMore: mutant("a hard quota allows one node more than it should")`
-prepare/quota-check.ts
+prepare/limits.ts
 -used.count + count > limits.count
 +used.count >= limits.count + count`,
   UnusedNodesStay: mutant("a leader searches only once for containers and TTL nodes to remove")`
-service/containers.ts
+service/node-removal.ts
 -let from: number | undefined
 +let from: number | undefined = 0
-service/containers.ts
+service/node-removal.ts
 -      from ??= 0
 -      pathsMax
 +      pathsMax`,

@@ -26,7 +26,7 @@ storage/recovery-rules.ts
 +    return { _tag: "Wrong", what: "currentEpoch is below the epoch of the last transaction", remedy: "nothing" }
 +  const most = Math.max(accepted ?? 0, current ?? 0, lastEpoch)`,
   SnapKeepsLogTail: mutant("a received snapshot leaves the log as it was", { issues: [2832] })`
-storage/installation.ts
+storage/snapshot-writing.ts
 -    create(marker),
 -    syncDirectory("data"),
 -    rename(temporary, name),
@@ -35,17 +35,17 @@ storage/installation.ts
 -    unlink(marker),
 +    rename(temporary, name),`,
   InstallRemovesFirst: mutant("old snapshots and logs are removed before the received snapshot has its final name")`
-storage/installation.ts
+storage/snapshot-writing.ts
 -    ...removeReplaced(directories, name),
-storage/installation.ts
+storage/snapshot-writing.ts
 -    create(marker),
 +    ...removeReplaced(directories, name),
 +    create(marker),`,
   ReplacesWithoutMark: mutant("a received snapshot is installed without a mark that it replaces the other files", { kind: "damage" })`
-storage/installation.ts
+storage/snapshot-writing.ts
 -    create(marker),
 -    syncDirectory("data"),
-storage/installation.ts
+storage/snapshot-writing.ts
 -    unlink(marker),`,
   UnsyncedSnap: mutant("a snapshot gets its final name before its bytes are durable", { isInApache: true })`
 runtime/disk/file-steps.ts
@@ -61,10 +61,10 @@ runtime/disk/snapshots.ts
 runtime/disk/snapshots.ts
 -if (await until(() => Zxid.compare(log().flushed, through) >= 0, isAbandoned)) {
 +if (!isAbandoned()) {
-storage/periodic-snapshot.ts
+storage/snapshot-writing.ts
 -assert(isFlushed(log, through)
 +assert(isFlushed(log, through) || true
-storage/periodic-snapshot.ts
+storage/snapshot-writing.ts
 -snapshotTrailer(written, digest)
 +snapshotTrailer(written, undefined)`,
   TruncateKeepsSnapshotAbove: mutant("snapshots of later states stay when the log is truncated", { isInApache: true })`

@@ -1,6 +1,5 @@
 /** The mutants of the tree: historic faults in applying transactions and replaying a log. Each one replaces functions. */
-import { type Applied, apply } from "../../src/tree/apply.ts"
-import { errorCode } from "../../src/tree/changes.ts"
+import { type Applied, apply, errorCode } from "../../src/tree/apply.ts"
 import { decodeTxn, encodeTxn } from "../../src/tree/txn-codec.ts"
 import type { Tree } from "../../src/tree/tree.ts"
 import { isMalformed, type Malformed, readerOf } from "../../src/wire/jute.ts"

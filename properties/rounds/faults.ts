@@ -2,8 +2,8 @@
 import { existsSync, readdirSync, statSync } from "node:fs"
 import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
-import { logsIn } from "../../src/storage/file-name.ts"
 import type { Random } from "../../src/base/random.ts"
+import { logsIn } from "../../src/storage/directory.ts"
 import { type Ensemble, type LinkState, type Member, noFaults, type Proxy } from "./ensemble.ts"
 import { changeMembers } from "./members.ts"
 

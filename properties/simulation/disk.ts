@@ -2,8 +2,8 @@
  * Files and folders in memory, as a disk behind a page cache. The written state is what processes see. The durable state survives every
  * power loss. Changes that are not durable yet can survive completely, partly, or not at all.
  */
-import { sectorBytes } from "../../src/storage/torn-tail.ts"
 import type { Random } from "../../src/base/random.ts"
+import { sectorBytes } from "../../src/storage/log-scan.ts"
 
 /** Writes of up to this size are complete or not done at all when a process is killed. src/storage/file-step.ts states this assumption. */
 export const indivisibleBytes = 8

@@ -32,7 +32,7 @@ type Scene = { readonly world: World; readonly network: Network }
  * streams again.
  */
 class SimulatedSocket extends Duplex {
-  /** The connection. The server moves it from one socket to another, see `src/runtime/client-port/adopted-socket.ts`. */
+  /** The connection. The server moves it from one socket to another, see `src/runtime/client-port/client-port.ts`. */
   _handle: Endpoint | null = null
   connecting = false
   /** Called once when the socket is destroyed. */

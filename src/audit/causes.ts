@@ -1,7 +1,7 @@
 /** Finds the transactions that caused the differences between two trees. */
 import * as Zxid from "../base/zxid.ts"
-import { adjacent } from "../storage/contiguity.ts"
-import { logsIn } from "../storage/file-name.ts"
+import { logsIn } from "../storage/directory.ts"
+import { adjacent } from "../storage/log-entry.ts"
 import { znodeAt } from "../tree/content.ts"
 import type { NodeDifference } from "../tree/difference.ts"
 import type { Tree } from "../tree/tree.ts"

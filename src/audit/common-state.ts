@@ -1,9 +1,8 @@
 /** Compares the trees of several servers after the last transaction that they have in common. */
 import * as Zxid from "../base/zxid.ts"
-import type { FileReading } from "../storage/file-input.ts"
-import { logsIn, snapshotsIn } from "../storage/file-name.ts"
+import { type FileReading, logsIn, snapshotsIn } from "../storage/directory.ts"
+import { type ReplayedTree, treeReplica } from "../storage/replica.ts"
 import { readSnapshotFile } from "../storage/snapshot-file.ts"
-import { type ReplayedTree, treeReplica } from "../storage/tree-replica.ts"
 import { differencesOf, fingerprintOf } from "../tree/difference.ts"
 import { causesOf, earliestOf } from "./causes.ts"
 import { advance, type Difference, differenceOf } from "./snapshot-facts.ts"

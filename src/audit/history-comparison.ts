@@ -1,10 +1,10 @@
 /** Finds the first transaction in which the logs of two servers differ. */
 import * as Zxid from "../base/zxid.ts"
-import { adjacent } from "../storage/contiguity.ts"
-import { type FileReading, fileInput, Unreadable } from "../storage/file-input.ts"
+import { type FileReading, fileInput, Unreadable } from "../storage/directory.ts"
 import { inLog } from "../storage/file-step.ts"
+import { adjacent } from "../storage/log-entry.ts"
+import { hashOf } from "../storage/log-order.ts"
 import { scanEntries } from "../storage/log-scan.ts"
-import { hashOf } from "../storage/txn-hash.ts"
 import { emptyLayout, locate } from "../tree/txn-layout.ts"
 import * as Jute from "../wire/jute.ts"
 import { type Block, blockBegin, type Segment } from "./history.ts"

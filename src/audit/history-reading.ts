@@ -1,6 +1,6 @@
 /** `zoocheck audit history`: reads the transactions of a server that match a filter. */
 import * as Zxid from "../base/zxid.ts"
-import { logsIn, snapshotsIn } from "../storage/file-name.ts"
+import { logsIn, snapshotsIn } from "../storage/directory.ts"
 import { findServer } from "./data-folders.ts"
 import type { HistoryEnd } from "./history-format.ts"
 import { type HistorySummary, nodeSummary, sessionSummary } from "./history-summary.ts"

@@ -3,9 +3,9 @@
  * session began and ended.
  */
 import * as Zxid from "../base/zxid.ts"
+import { snapshotsIn } from "../storage/directory.ts"
+import { treeReplica } from "../storage/replica.ts"
 import { readSnapshotFile } from "../storage/snapshot-file.ts"
-import { snapshotsIn } from "../storage/file-name.ts"
-import { treeReplica } from "../storage/tree-replica.ts"
 import { type Znode, znodeAt } from "../tree/content.ts"
 import type { Source } from "./source.ts"
 import { timeText } from "./time-text.ts"

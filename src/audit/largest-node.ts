@@ -1,7 +1,6 @@
 /** Finds the node with the most data. */
-import { pathTextAt } from "../tree/reading.ts"
+import { nextBelow, pathTextAt } from "../tree/reading.ts"
 import * as Row from "../tree/row.ts"
-import { nextBelow } from "../tree/subtree.ts"
 import type { Tree } from "../tree/tree.ts"
 
 /** A node, and the length of its data. */

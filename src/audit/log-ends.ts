@@ -1,6 +1,6 @@
 /** Finds out if damaged or unreadable logs can contain more transactions. */
 import * as Zxid from "../base/zxid.ts"
-import { isNextInEpoch } from "../storage/contiguity.ts"
+import { isNextInEpoch } from "../storage/log-entry.ts"
 import type { LogFacts } from "./log-facts.ts"
 
 /**

@@ -2,19 +2,26 @@
 import * as Zxid from "../base/zxid.ts"
 import type { Membership } from "../runtime/config/membership.ts"
 import { membershipOfTree } from "../runtime/server/members.ts"
-import { type FileNames, refusalText } from "../storage/directory.ts"
-import { type FileReading, fileInput, Unreadable } from "../storage/file-input.ts"
-import { isTemporary, logsIn, snapshotsIn, unfinishedReplacements } from "../storage/file-name.ts"
+import {
+  fileInput,
+  type FileNames,
+  type FileReading,
+  isTemporary,
+  logsIn,
+  refusalText,
+  snapshotsIn,
+  unfinishedReplacements,
+  Unreadable,
+} from "../storage/directory.ts"
 import { inData } from "../storage/file-step.ts"
 import { noMark } from "../storage/log-entry.ts"
 import { type NumberRead, numberBytesMax, readEpoch } from "../storage/number-file.ts"
 import { recovery } from "../storage/recovery.ts"
 import { recoveryRules } from "../storage/recovery-rules.ts"
-import type { Replica } from "../storage/replica.ts"
-import { type ReplayedTree, treeReplica } from "../storage/tree-replica.ts"
+import { type ReplayedTree, type Replica, treeReplica } from "../storage/replica.ts"
 import { nodeCount } from "../tree/content.ts"
 import { fingerprintOf } from "../tree/difference.ts"
-import { ephemeralPathsOf } from "../tree/listing.ts"
+import { ephemeralPathsOf } from "../tree/reading.ts"
 import { type LogsFacts, readLogs } from "./log-facts.ts"
 import { type DigestFacts, readSnapshots, type SnapshotFacts } from "./snapshot-facts.ts"
 import { type ApacheRelease, apacheReleases, apacheStart, type EpochFacts, findHidden, type Hidden, type Start } from "./start.ts"

@@ -1,7 +1,6 @@
 /** Read-only access to the files of one server, which may be running. */
 import type { Ensemble } from "../base/ensemble.ts"
-import type { FileNames } from "../storage/directory.ts"
-import type { FileReading } from "../storage/file-input.ts"
+import type { FileNames, FileReading } from "../storage/directory.ts"
 import type { ServerFacts } from "./server-facts.ts"
 
 /** The members in the configuration of a server. */

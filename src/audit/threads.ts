@@ -2,7 +2,7 @@
 import { statSync } from "node:fs"
 import { availableParallelism } from "node:os"
 import { Worker } from "node:worker_threads"
-import { logsIn, snapshotsIn } from "../storage/file-name.ts"
+import { logsIn, snapshotsIn } from "../storage/directory.ts"
 import type { ServerFacts } from "./server-facts.ts"
 import type { Source } from "./source.ts"
 

@@ -1,9 +1,8 @@
 /** Reads the transactions of a server that match a filter, in order. Does not keep them in memory. */
 import * as Zxid from "../base/zxid.ts"
-import { adjacent } from "../storage/contiguity.ts"
-import { type FileReading, fileInput, Unreadable } from "../storage/file-input.ts"
-import { type LogName, logsAfter } from "../storage/file-name.ts"
+import { fileInput, type FileReading, type LogName, logsAfter, Unreadable } from "../storage/directory.ts"
 import { inLog } from "../storage/file-step.ts"
+import { adjacent } from "../storage/log-entry.ts"
 import { latest, orderOf, Selection } from "../storage/log-order.ts"
 import { scanEntries } from "../storage/log-scan.ts"
 import type { SubTxn, Txn, TxnRecord } from "../tree/txn.ts"

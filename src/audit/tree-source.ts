@@ -3,14 +3,20 @@ import { statSync } from "node:fs"
 import { basename, dirname } from "node:path"
 import * as Zxid from "../base/zxid.ts"
 import { readInParts } from "../runtime/disk/file-reading.ts"
-import { type FileNames, refusalText } from "../storage/directory.ts"
-import type { FileReading } from "../storage/file-input.ts"
-import { type LogName, logsIn, type SnapshotName, snapshotsIn } from "../storage/file-name.ts"
+import {
+  type FileNames,
+  type FileReading,
+  type LogName,
+  logsIn,
+  refusalText,
+  type SnapshotName,
+  snapshotsIn,
+} from "../storage/directory.ts"
 import { recovery } from "../storage/recovery.ts"
 import { newestBase } from "../storage/recovery-base.ts"
 import { recoveryRules } from "../storage/recovery-rules.ts"
+import { treeReplica } from "../storage/replica.ts"
 import { readSnapshotFile } from "../storage/snapshot-file.ts"
-import { treeReplica } from "../storage/tree-replica.ts"
 import { newestZxid } from "../tree/difference.ts"
 import type { Tree } from "../tree/tree.ts"
 import { findServer } from "./data-folders.ts"

@@ -1,10 +1,121 @@
-/** Access checks for nodes. (Apache: ZooKeeperServer.checkACL, and `matches` of its AuthenticationProviders.) */
-import type { Acl } from "../tree/acl.ts"
-import type { ParsedAcl } from "../tree/acl-cache.ts"
+/** Access control: the identities of clients, the permissions that they have for a node, and the validation of new access control lists. */
+import { type Acl, openAcl } from "../tree/acl.ts"
+import { type ParsedAcl, parsedAcl } from "../tree/acl-cache.ts"
 import { parsedAclAt } from "../tree/reading.ts"
 import type { Tree } from "../tree/tree.ts"
-import type { Identity } from "./identity.ts"
-import { matches, type SchemeSettings } from "./schemes.ts"
+
+/** An authenticated identity of a client. (zookeeper.jute: Id.) An identity with the scheme "super" has all permissions. */
+export type Identity = { readonly scheme: string; readonly id: string }
+
+/**
+ * The public part of an identity: the user name for digest, nothing for super, the whole id otherwise. (Apache:
+ * AuthenticationProvider.getUserName.)
+ */
+export const userOf = ({ scheme, id }: Identity): string => (scheme === "digest" ? (id.split(":")[0] ?? "") : scheme === "super" ? "" : id)
+
+// Address ranges in access control lists: ids of the scheme ip. (Apache: IPAuthenticationProvider.)
+
+/** Parses an IPv4 address. Returns undefined for any other text. */
+const bytesOfV4 = (text: string): readonly number[] | undefined => {
+  const parts = text.split(".")
+  return parts.length === 4 && parts.every((part) => /^\d{1,9}$/.test(part) && Number(part) < 256) ? parts.map(Number) : undefined
+}
+
+const groupCount = 8
+
+/** Parses an IPv6 address without an embedded IPv4 address. Returns undefined for any other text. */
+const bytesOfV6 = (text: string): readonly number[] | undefined => {
+  const sides = text.split("::").map((side) => (side === "" ? [] : side.split(":")))
+  const [before = [], after = []] = sides
+  const missing = groupCount - before.length - after.length
+  if (sides.length > 2 || (sides.length === 2 ? missing < 1 : missing !== 0)) return undefined
+  const groups = [...before, ...Array.from({ length: missing }, () => "0"), ...after]
+  if (!groups.every((group) => /^[\da-f]{1,4}$/i.test(group))) return undefined
+  return groups.flatMap((group) => [Number.parseInt(group, 16) >> 8, Number.parseInt(group, 16) & 0xff])
+}
+
+const bytesOf = (text: string): readonly number[] | undefined => (text.includes(":") ? bytesOfV6(text) : bytesOfV4(text))
+
+type Range = { readonly bytes: readonly number[]; readonly bits: number }
+
+/** Parses an address, or an address and the number of bits to compare. Returns undefined for an invalid id. */
+const rangeOf = (id: string): Range | undefined => {
+  const slash = id.indexOf("/")
+  const bytes = bytesOf(slash === -1 ? id : id.slice(0, slash))
+  if (bytes === undefined) return undefined
+  const all = bytes.length * 8
+  const length = slash === -1 ? `${all}` : id.slice(slash + 1)
+  const bits = /^\d{1,9}$/.test(length) ? Number(length) : all + 1
+  return bits > all ? undefined : { bytes, bits }
+}
+
+/** True if the id is valid in an access control list. */
+const isRange = (id: string): boolean => rangeOf(id) !== undefined
+
+/** True if the address of a client belongs to the range. An IPv4 address never belongs to a range of IPv6 addresses, and the reverse. */
+const isInRange = (address: string, id: string): boolean => {
+  const [client, range] = [bytesOf(address), rangeOf(id)]
+  if (client === undefined || range === undefined || client.length !== range.bytes.length) return false
+  return client.every((byte, index) => {
+    const bits = Math.min(Math.max(range.bits - 8 * index, 0), 8)
+    return byte >> (8 - bits) === (range.bytes[index] as number) >> (8 - bits)
+  })
+}
+
+// Authentication schemes: the valid ids of access control lists, and the clients that they match. (Apache: the
+// AuthenticationProviders.)
+
+/** Schemes that access control lists can use, in addition to "world". */
+type Scheme = "ip" | "digest" | "sasl" | "x509" | "key"
+
+/** The configuration of the schemes. */
+type SchemeSettings = {
+  /** The enabled schemes: ip and digest by default. */
+  readonly schemes: readonly Scheme[]
+  /** An id of the scheme sasl that matches every SASL user (zookeeper.letAnySaslUserDoX). */
+  readonly anySaslUser: string | undefined
+  /** The certificate subject of clients that match every x509 id (zookeeper.X509AuthenticationProvider.superUser). */
+  readonly x509SuperUser: string | undefined
+}
+
+const isKnown = (scheme: string, { schemes }: SchemeSettings): scheme is Scheme => schemes.some((known) => known === scheme)
+
+/** True if an entry of a list matches the identity. */
+const matches = ({ scheme, id }: Identity, entry: Acl, settings: SchemeSettings): boolean => {
+  if (scheme !== entry.scheme || !isKnown(scheme, settings)) return false
+  switch (scheme) {
+    case "ip":
+      return isInRange(id, entry.id)
+    case "digest":
+    case "key":
+      return id === entry.id
+    case "sasl":
+      return id === entry.id || id === "super" || entry.id === settings.anySaslUser
+    case "x509":
+      return id === entry.id || id === settings.x509SuperUser
+  }
+}
+
+/** True if the id is valid in an access control list. (Apache: AuthenticationProvider.isValid.) */
+const isValidId = (scheme: string, id: string, settings: SchemeSettings): boolean => {
+  if (scheme === "world") return id === "anyone"
+  if (!isKnown(scheme, settings)) return false
+  switch (scheme) {
+    case "ip":
+      return isRange(id)
+    case "key":
+      return true
+    case "digest":
+      // A valid id has two parts with a colon between them. Colons at the end of the id are ignored.
+      return id.split(":").findLastIndex((part) => part !== "") === 1
+    case "sasl":
+      return !id.includes("@") || /^[^/@]*(?:\/[^/@]*)?@[^/@]*$/.test(id)
+    case "x509":
+      return /^\s*(?:[\w.]+\s*=(?:[^,;+"\\]|\\.|"(?:[^"\\]|\\.)*")*(?:[,;+]\s*|$))*$/.test(id)
+  }
+}
+
+// Access checks for nodes. (Apache: ZooKeeperServer.checkACL, and `matches` of its AuthenticationProviders.)
 
 /** The permission bits of access control lists. (Apache: ZooDefs.Perms.) */
 export const permission = { read: 1, write: 2, create: 4, delete: 8, admin: 16 } as const
@@ -41,3 +152,54 @@ export const hasPermissionAt = (
 /** Hides the password hashes of a list from clients without ADMIN permission. (Apache: FinalRequestProcessor.) */
 export const maskedAcl = (acl: readonly Acl[]): readonly Acl[] =>
   acl.map((entry) => (entry.scheme === "digest" ? { ...entry, id: entry.id.replace(/:.*/s, ":x") } : entry))
+
+// Validates the access control lists of requests, and replaces "auth" entries. (Apache: PrepRequestProcessor.fixupACL.)
+
+const open = parsedAcl(openAcl)
+
+const isOpen = (acl: readonly Acl[]): boolean => {
+  const [entry] = acl
+  return acl.length === 1 && entry?.perms === 31 && entry.scheme === "world" && entry.id === "anyone"
+}
+
+/** Removes duplicate entries. */
+const unique = (acl: readonly Acl[]): readonly Acl[] => [
+  ...new Map(acl.map((entry) => [`${entry.perms} ${entry.scheme.length} ${entry.scheme}${entry.id}`, entry])).values(),
+]
+
+/** The maximum number of entries in a list. Each "auth" entry can become many entries. */
+const entriesMax = 100_000
+
+/** Schemes that authenticate a client. The scheme ip does not. */
+const authenticating: readonly Scheme[] = ["digest", "sasl", "x509", "key"]
+
+/**
+ * Replaces an "auth" entry by one entry for each authenticated identity of the client. Returns any other valid entry unchanged, and an
+ * empty list for an invalid entry.
+ */
+const resolved = (entry: Acl, identities: readonly Identity[], settings: SchemeSettings): readonly Acl[] => {
+  if (entry.scheme !== "auth") return isValidId(entry.scheme, entry.id, settings) ? [entry] : []
+  return identities
+    .filter(({ scheme }) => authenticating.some((known) => known === scheme && settings.schemes.includes(known)))
+    .map(({ scheme, id }) => ({ perms: entry.perms, scheme, id }))
+}
+
+/**
+ * The access control list for a node. Undefined if the requested list is empty or too long, or has an invalid entry. The request then fails
+ * with INVALIDACL.
+ */
+export const requestedAcl = (
+  acl: readonly Acl[] | null,
+  identities: readonly Identity[],
+  settings: SchemeSettings,
+): ParsedAcl | undefined => {
+  if (acl === null || acl.length === 0) return undefined
+  if (isOpen(acl)) return open
+  const entries: Acl[] = []
+  for (const entry of unique(acl)) {
+    const replacements = resolved(entry, identities, settings)
+    if (replacements.length === 0 || entries.length + replacements.length > entriesMax) return undefined
+    for (const one of replacements) entries.push(one)
+  }
+  return parsedAcl(entries)
+}

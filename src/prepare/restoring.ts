@@ -3,14 +3,12 @@
  * so that all servers, also those of Apache ZooKeeper, get the same tree. (Apache: ZooKeeperServer.restoreFromSnapshot replaces the tree of one
  * server.)
  */
-import { opCode } from "../request/op-code.ts"
-import type { Operation } from "../request/request.ts"
+import { opCode, type Operation } from "../request/request.ts"
 import type { RestoringRequest } from "../request/restoring.ts"
 import { isEqualAcl } from "../tree/difference.ts"
 import { kind, ttlOf } from "../tree/owner.ts"
-import { aclAt, findText, pathTextAt } from "../tree/reading.ts"
+import { aclAt, findText, nextBelow, pathTextAt } from "../tree/reading.ts"
 import * as Row from "../tree/row.ts"
-import { nextBelow } from "../tree/subtree.ts"
 import { dataView, type Tree } from "../tree/tree.ts"
 import { isBuiltIn, parentPath } from "./path.ts"
 

@@ -6,9 +6,7 @@ import type { Zxid } from "../base/zxid.ts"
 import { type Acl, readAcl, writeAcl } from "../tree/acl.ts"
 import * as Jute from "../wire/jute.ts"
 import * as Write from "../wire/jute-writer.ts"
-import { readParts, writePartHeader, writePartsEnd } from "./multi-parts.ts"
-import { opCode } from "./op-code.ts"
-import type { Request } from "./request.ts"
+import { opCode, readParts, type Request, writePartHeader, writePartsEnd } from "./request.ts"
 
 /** The header of a reply. If it contains an error, no body follows, except in a reply to sasl. */
 export type ReplyHeader = {
@@ -258,4 +256,29 @@ export const writeReply = (writer: Write.Writer, reply: Reply): void => {
       if ("children" in reply) Write.writeVector(writer, reply.children, Write.writeText)
       if ("stat" in reply) writeClientStat(writer, reply.stat)
   }
+}
+
+// Watch events. (zookeeper.jute: WatcherEvent. Apache: Watcher.Event.)
+
+/** The event types that servers send. */
+export const eventType = { created: 1, deleted: 2, dataChanged: 3, childrenChanged: 4 } as const
+
+/** An event. `state` is always 3 (SyncConnected) in events from servers. */
+export type WatchEvent = { readonly type: number; readonly state: number; readonly path: string }
+
+/** Writes the body of an event. The caller must write the header first: a reply header with xid -1. */
+export const writeWatchEvent = (writer: Write.Writer, event: WatchEvent): void => {
+  Write.writeInt(writer, event.type)
+  Write.writeInt(writer, event.state)
+  Write.writeText(writer, event.path)
+}
+
+/** Reads an event, or returns the reason why it is invalid. */
+export const readWatchEvent = (reader: Jute.Reader): WatchEvent | Jute.Malformed => {
+  const event = {
+    type: Jute.readInt(reader, "type"),
+    state: Jute.readInt(reader, "state"),
+    path: Jute.readPresentText(reader, "path"),
+  }
+  return reader.failure ?? event
 }

@@ -1,6 +1,49 @@
-/** Client requests as values. (zookeeper.jute: the records named …Request. Apache: ZooDefs.OpCode.) */
+/** Client requests: the numbers of their operations, their content as values, and the headers of the parts of a multi. */
 import type { Zxid } from "../base/zxid.ts"
 import type { Acl } from "../tree/acl.ts"
+import * as Jute from "../wire/jute.ts"
+import * as Write from "../wire/jute-writer.ts"
+
+/** The operation numbers of the client protocol. (Apache: ZooDefs.OpCode.) */
+export const opCode = {
+  create: 1,
+  delete: 2,
+  exists: 3,
+  getData: 4,
+  setData: 5,
+  getACL: 6,
+  setACL: 7,
+  getChildren: 8,
+  sync: 9,
+  ping: 11,
+  getChildren2: 12,
+  check: 13,
+  multi: 14,
+  create2: 15,
+  reconfig: 16,
+  checkWatches: 17,
+  removeWatches: 18,
+  createContainer: 19,
+  deleteContainer: 20,
+  createTTL: 21,
+  multiRead: 22,
+  auth: 100,
+  setWatches: 101,
+  sasl: 102,
+  getEphemerals: 103,
+  getAllChildrenNumber: 104,
+  setWatches2: 105,
+  addWatch: 106,
+  whoAmI: 107,
+  createSession: -10,
+  closeSession: -11,
+  error: -1,
+} as const
+
+/** The operation number of a request with which a learner restores a backup. Only leaders of zoocheck know it. */
+export const restoreOp = 1000
+
+// Client requests as values. (zookeeper.jute: the records named …Request. Apache: ZooDefs.OpCode.)
 
 /** The operations that create a node. The operation, not its flags, determines the type of the transaction. */
 export type CreateOp = "create" | "create2" | "createContainer" | "createTTL"
@@ -78,7 +121,7 @@ export type ReadRequest =
   | { readonly _tag: "whoAmI" }
 
 /** A request that neither reads nor changes nodes. */
-export type ConnectionRequest =
+type ConnectionRequest =
   | { readonly _tag: "ping" }
   | { readonly _tag: "sync"; readonly path: string }
   | { readonly _tag: "auth"; readonly scheme: string; readonly auth: Uint8Array }
@@ -86,3 +129,35 @@ export type ConnectionRequest =
 
 /** All requests of clients, and createSession, which learners send to the leader. */
 export type Request = Exclude<WriteRequest, { readonly _tag: "deleteContainer" }> | ReadRequest | ConnectionRequest
+
+// The parts of multi and multiRead, in requests and replies. Each part is a header and a record. (Apache: MultiHeader.)
+
+/** Reads parts up to the final header. `read` receives the type of each part, and returns undefined for an invalid type. */
+export const readParts = <A>(reader: Jute.Reader, read: (reader: Jute.Reader, type: number) => A | undefined): readonly A[] => {
+  const parts: A[] = []
+  while (reader.failure === null) {
+    const { at } = reader
+    const type = Jute.readInt(reader, "type")
+    const done = Jute.readBoolean(reader, "done")
+    Jute.readInt(reader, "err")
+    if (done) return parts
+    const part = read(reader, type)
+    if (part === undefined) Jute.fail(reader, at, "type", `a part cannot have the type ${type}`)
+    else parts.push(part)
+  }
+  return parts
+}
+
+/** Writes the header of a part. In requests, `err` is -1. */
+export const writePartHeader = (writer: Write.Writer, type: number, err: number): void => {
+  Write.writeInt(writer, type)
+  Write.writeBoolean(writer, false)
+  Write.writeInt(writer, err)
+}
+
+/** Writes the final header. */
+export const writePartsEnd = (writer: Write.Writer): void => {
+  Write.writeInt(writer, -1)
+  Write.writeBoolean(writer, true)
+  Write.writeInt(writer, -1)
+}

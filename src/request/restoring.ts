@@ -4,9 +4,8 @@
  */
 import * as Jute from "../wire/jute.ts"
 import * as Write from "../wire/jute-writer.ts"
-import { opCode } from "./op-code.ts"
+import { opCode, type Operation, type WriteRequest } from "./request.ts"
 import { readRequest } from "./reading.ts"
-import type { Operation, WriteRequest } from "./request.ts"
 import { opOf, writeRequest } from "./writing.ts"
 
 /** A request that restores a part of a backup. */

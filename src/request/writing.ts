@@ -1,9 +1,7 @@
 /** Writes requests in the format that `readRequest` reads. */
 import { writeAcl } from "../tree/acl.ts"
 import * as Write from "../wire/jute-writer.ts"
-import { writePartHeader, writePartsEnd } from "./multi-parts.ts"
-import { opCode } from "./op-code.ts"
-import type { Operation, ReadOperation, Request } from "./request.ts"
+import { opCode, type Operation, type ReadOperation, type Request, writePartHeader, writePartsEnd } from "./request.ts"
 
 /** The operation number for the request header. */
 export const opOf = (request: Request): number => {

@@ -1,4 +1,5 @@
 /** The audit log: a line for each write of a client, in ZooKeeper's format. (Apache: AuditHelper, AuditEvent.) */
+import { userOf } from "../prepare/access.ts"
 import { errorCode } from "../request/error-code.ts"
 import { readRequest } from "../request/reading.ts"
 import type { Operation, Request } from "../request/request.ts"
@@ -8,7 +9,6 @@ import { emptyBody, locateSub } from "../tree/txn-layout.ts"
 import { txnType } from "../tree/txn.ts"
 import * as Jute from "../wire/jute.ts"
 import { type Connection, type Pending, readerOfCopy } from "./connection.ts"
-import { userOf } from "./identity-names.ts"
 import type { ServiceContext } from "./service-context.ts"
 
 /** Appends a line to the audit log. */

@@ -1,7 +1,6 @@
 /** Responses to writes, from the transaction that was just applied. (Apache: FinalRequestProcessor.) */
 import { errorCode } from "../request/error-code.ts"
-import { writePartHeader, writePartsEnd } from "../request/multi-parts.ts"
-import { opCode } from "../request/op-code.ts"
+import { opCode, writePartHeader, writePartsEnd } from "../request/request.ts"
 import { findPath, writeDataAt, writeStatAt } from "../tree/reading.ts"
 import * as Row from "../tree/row.ts"
 import type { Tree } from "../tree/tree.ts"

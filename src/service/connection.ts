@@ -1,6 +1,6 @@
 /** The state of one client connection: session, identities, unanswered requests. (Apache: ServerCnxn, CommitProcessor's queues.) */
 import * as Zxid from "../base/zxid.ts"
-import type { Identity } from "../prepare/identity.ts"
+import type { Identity } from "../prepare/access.ts"
 import { type Reader, readerOf, rewind } from "../wire/jute.ts"
 import { type Writer, clear, writeInt, writerOf, writtenView } from "../wire/jute-writer.ts"
 import { type ConnectionStats, noLatency } from "./statistics.ts"

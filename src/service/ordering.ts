@@ -1,13 +1,42 @@
 /** Creates transactions from requests, on a leader or standalone server. (Apache: PrepRequestProcessor.pRequest, ZooKeeperServer.close.) */
 import { equal, type Zxid } from "../base/zxid.ts"
-import { isStep } from "../prepare/reconfiguring.ts"
+import type { Identity } from "../prepare/access.ts"
+import { isStep } from "../prepare/prepare.ts"
 import { errorCode } from "../request/error-code.ts"
-import { opCode } from "../request/op-code.ts"
 import { readRequest } from "../request/reading.ts"
-import type { WriteRequest } from "../request/request.ts"
+import { opCode, type WriteRequest } from "../request/request.ts"
 import * as Jute from "../wire/jute.ts"
-import type { MemberChange, SubmittedWrite, ParsedRequest } from "./submitted-write.ts"
 import type { ServiceContext } from "./service-context.ts"
+import type { Owner } from "./session-registry.ts"
+
+/** A parsed request; undefined for an operation that is not a write. */
+type ParsedRequest = WriteRequest | Jute.Malformed | undefined
+
+/** A write request with its origin. */
+type SubmittedWrite = {
+  readonly session: bigint
+  readonly cxid: number
+  /**
+   * The id of the server to which the client is connected. "server" for a request that this server makes itself. For such a request, no
+   * session needs to be open.
+   */
+  readonly owner: Owner | "server"
+  readonly identities: readonly Identity[]
+  readonly request: ParsedRequest
+}
+
+/** An unfinished reconfig request. It can need several transactions; the last one answers the client. */
+export type MemberChange = {
+  readonly write: SubmittedWrite
+  readonly request: Extract<WriteRequest, { readonly _tag: "reconfig" }>
+  /**
+   * The last transaction proposed for this request; undefined before the first. `isStep`: another transaction must follow. `isUnanswered`:
+   * the session has moved, so this transaction answers no client.
+   */
+  latest: { readonly zxid: Zxid; readonly isStep: boolean; readonly isUnanswered: boolean } | undefined
+  /** Later requests of the same session, which are proposed after this one is finished. */
+  readonly waiting: SubmittedWrite[]
+}
 
 /** The client operations that need a transaction. createSession is not included, because servers request it, not clients. */
 export const writes: ReadonlySet<number> = new Set([

@@ -1,6 +1,6 @@
 /** Requests that a server makes itself to restore a backup. On a learner, the leader orders them. */
 import { errorCode } from "../request/error-code.ts"
-import { opCode, restoreOp } from "../request/op-code.ts"
+import { opCode, restoreOp } from "../request/request.ts"
 import { readRestoring, type RestoringRequest, writeRestoring } from "../request/restoring.ts"
 import type { Body } from "../tree/txn-layout.ts"
 import { txnType } from "../tree/txn.ts"

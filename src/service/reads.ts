@@ -1,23 +1,29 @@
 /** Responses to reads, from this server's current tree. (Apache: FinalRequestProcessor.) */
-import { type AccessSettings, hasPermissionAt, maskedAcl, permission } from "../prepare/access.ts"
+import { type AccessSettings, hasPermissionAt, maskedAcl, permission, userOf } from "../prepare/access.ts"
 import { errorCode } from "../request/error-code.ts"
-import { writePartHeader, writePartsEnd } from "../request/multi-parts.ts"
-import { opCode } from "../request/op-code.ts"
+import { opCode, type ReadRequest, writePartHeader, writePartsEnd } from "../request/request.ts"
 import { readRequest } from "../request/reading.ts"
-import type { ReadRequest } from "../request/request.ts"
 import { writeAcl } from "../tree/acl.ts"
-import { descendantsAt, ephemeralPathsOf } from "../tree/listing.ts"
-import { aclAt, findPath, findText, pathTextAt, writeChildrenAt, writeDataAt, writeStatAt } from "../tree/reading.ts"
+import {
+  aclAt,
+  descendantsAt,
+  ephemeralPathsOf,
+  findPath,
+  findText,
+  pathTextAt,
+  writeChildrenAt,
+  writeDataAt,
+  writeStatAt,
+} from "../tree/reading.ts"
 import * as Row from "../tree/row.ts"
 import type { Tree } from "../tree/tree.ts"
+import { countTraffic } from "./statistics.ts"
 import type { WatchSelection } from "./watch/watches.ts"
 import * as Jute from "../wire/jute.ts"
 import { type Writer, writeInt, writeText, writeVector } from "../wire/jute-writer.ts"
 import { encodeUtf8 } from "../wire/utf8.ts"
 import type { Connection } from "./connection.ts"
-import { userOf } from "./identity-names.ts"
 import { beginReply, type ServiceContext, send } from "./service-context.ts"
-import { countTraffic } from "./traffic.ts"
 import { addWatch, setWatches } from "./watching.ts"
 
 /** Sends a response that consists only of a header. */

@@ -2,27 +2,58 @@
  * The order of requests. Each connection gets its responses in the order of its requests. A write waits for its
  * transaction, and requests after it wait for the write. (Apache: FollowerRequestProcessor, CommitProcessor.)
  */
-import { create2Parts, noParts } from "../request/create2-parts.ts"
 import { errorCode } from "../request/error-code.ts"
-import { opCode } from "../request/op-code.ts"
-import { readRequest } from "../request/reading.ts"
+import { create2Parts, noParts, readRequest } from "../request/reading.ts"
 import { writeReplyHeader } from "../request/reply.ts"
+import { opCode } from "../request/request.ts"
 import * as Jute from "../wire/jute.ts"
-import { writeBytes } from "../wire/jute-writer.ts"
+import { type Reader, readerOf, rewind } from "../wire/jute.ts"
+import { writeBytes, writerOf } from "../wire/jute-writer.ts"
 import { beginFrame, type Connection, firstPending, isIdle, type Pending, readerOfCopy, shiftPending } from "./connection.ts"
 import { createsEphemeral, orderRequest, parseWrite, writes } from "./ordering.ts"
 import { answerRead } from "./reads.ts"
 import {
-  beginReply,
   addOutstanding,
+  beginReply,
   closeConnection,
   countAnswer,
   ordersTransactions,
-  resumeReading,
-  type ServiceContext,
-  send,
   removeOutstanding,
+  resumeReading,
+  send,
+  type ServiceContext,
 } from "./service-context.ts"
+
+// Copies of requests that wait for their turn. The buffer in which a request arrives is reused for the next data. Many copies share a block
+// with one reader, because an array and a reader for each request would cost more than the answer to a read.
+
+const blockBytes = 16 * 1024
+
+/** A larger request gets an array of its own, so that a block has many requests. */
+const sharedMax = 1024
+
+/** Copies the rest of a request. Returns the reader of the block, at the start of the copy. Its next use moves it. */
+export type CopyRequest = (request: Reader) => Reader
+
+/** Creates a function that copies requests. `lengthMax` is the limit of strings and buffers in them. */
+export const requestCopies = (lengthMax: number): CopyRequest => {
+  let block = writerOf(blockBytes)
+  let reader = readerOf(block.bytes, 0, 0, lengthMax)
+  return ({ bytes, at, end }) => {
+    const size = end - at
+    if (size > sharedMax) return readerOf(bytes.slice(at, end), 0, size, lengthMax)
+    if (block.at + size > blockBytes) {
+      block = writerOf(blockBytes)
+      reader = readerOf(block.bytes, 0, 0, lengthMax)
+    }
+    const from = block.at
+    writeBytes(block, bytes, at, end)
+    rewind(reader, from, block.at)
+    return reader
+  }
+}
+
+// The queue of each connection.
 
 const reads: ReadonlySet<number> = new Set([
   opCode.exists,

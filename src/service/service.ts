@@ -8,30 +8,25 @@
  */
 import * as Zxid from "../base/zxid.ts"
 import { preparationOf } from "../prepare/prepare.ts"
-import { requestCopies } from "./request-copies.ts"
-import { shortNames } from "./short-names.ts"
+import { opCode, restoreOp } from "../request/request.ts"
+import { adoptTtlNodesOf353 } from "../tree/owner.ts"
+import { containerRemoval, ownerlessRemoval } from "./node-removal.ts"
+import { answerReady, dequeue, receiveRequest, requestCopies } from "./requests.ts"
+import { countChanges, type Mode, noCounters, type ServiceStatus, serviceStatusOf, shortNames } from "./statistics.ts"
 import { errorCode } from "../request/error-code.ts"
-import { opCode, restoreOp } from "../request/op-code.ts"
 import type { RestoringRequest } from "../request/restoring.ts"
 import { lastZxid } from "../tree/apply.ts"
-import { adoptTtlNodesOf353 } from "../tree/former-ttl.ts"
 import { txnType } from "../tree/txn.ts"
 import type { Tree } from "../tree/tree.ts"
 import { watchesOf } from "./watch/watches.ts"
 import * as Jute from "../wire/jute.ts"
 import type { ForwardedRequest, SessionTimeout } from "../wire/quorum-packet-data.ts"
-import { authenticate, authenticateSasl, isAdmitted } from "./authenticating.ts"
+import { authenticate, authenticateSasl, connect, isAdmitted, openSession, revalidated, takeOverSession } from "./connecting.ts"
 import { auditWrite } from "./auditing.ts"
 import { answerCommit, forgetPartStats, keepPartStat, noPartStats } from "./commits.ts"
-import { connect, openSession, takeOverSession, revalidated } from "./connecting.ts"
 import { type Connection, firstPending, newConnection } from "./connection.ts"
-import { type Mode, noCounters, type ServiceStatus } from "./statistics.ts"
-import { containerRemoval } from "./containers.ts"
-import { serviceStatusOf } from "./status.ts"
 import { continueMemberChange, orderRequest, parseWrite } from "./ordering.ts"
 import { endOwn, leaveOwn, orderForLearner, orderOwn, syncSelf } from "./own-requests.ts"
-import { ownerlessRemoval } from "./ownerless-nodes.ts"
-import { dequeue, answerReady, receiveRequest } from "./requests.ts"
 import {
   beginReply,
   closeConnection,
@@ -44,10 +39,8 @@ import {
   send,
 } from "./service-context.ts"
 import { sessionRegistryOf } from "./session-registry.ts"
-import type { Settings } from "./settings.ts"
-import type { ClientTransport, ServiceDependencies } from "./dependencies.ts"
+import type { ClientTransport, ServiceDependencies, Settings } from "./dependencies.ts"
 import { throttleOf } from "./throttle.ts"
-import { countChanges } from "./traffic.ts"
 import { observerOf } from "./watching.ts"
 
 /** The callbacks of one client's transport. */

@@ -2,6 +2,11 @@
  * Counters of the service and its connections, shown by srvr, stat, cons and mntr. (Apache: ServerStats, ServerCnxn.)
  * Times are in milliseconds; wall-clock times count from 1970.
  */
+import { opCode } from "../request/request.ts"
+import { txnType } from "../tree/txn.ts"
+import { type Body, emptyBody, locateSub } from "../tree/txn-layout.ts"
+import * as Jute from "../wire/jute.ts"
+import type { ServiceContext } from "./service-context.ts"
 
 /** The server's role towards clients. */
 export type Mode = "standalone" | "leader" | "follower" | "observer" | "read-only"
@@ -21,10 +26,10 @@ export type Latency = {
 }
 
 /** A child of the root: its name as bytes, and the sizes of the reads or changes of the nodes there. */
-export type ChildTraffic = { readonly name: Uint8Array; readonly sizes: Latency }
+type ChildTraffic = { readonly name: Uint8Array; readonly sizes: Latency }
 
 /** The sizes of reads or changes by child of the root. `latest` is the child of the last one. */
-export type Traffic = { readonly byName: Map<string, ChildTraffic>; latest: ChildTraffic | undefined }
+type Traffic = { readonly byName: Map<string, ChildTraffic>; latest: ChildTraffic | undefined }
 
 /** The statistics of one client connection. */
 export type ConnectionStats = {
@@ -102,7 +107,7 @@ export const countLatency = (latency: Latency, tookMs: number): void => {
 }
 
 /** Resets a record of response times. */
-export const resetLatency = (latency: Latency): void => void Object.assign(latency, { ...noLatency(), recent: latency.recent })
+const resetLatency = (latency: Latency): void => void Object.assign(latency, { ...noLatency(), recent: latency.recent })
 
 /** Records the size of a frame sent to a client, without the length prefix. */
 export const countResponse = (counters: Counters, bytes: number): void => {
@@ -142,7 +147,7 @@ export const noCounters = (): Counters => ({
 })
 
 /** Resets all counters except the numbers of closed connections, and the sizes by child of the root. */
-export const resetCounters = (counters: Counters): void => {
+const resetCounters = (counters: Counters): void => {
   const { closed, quotaErrors, latency, readLatency, updateLatency, readTraffic, writeTraffic } = counters
   for (const name of quotaErrors.keys()) quotaErrors.set(name, 0)
   for (const one of [latency, readLatency, updateLatency]) resetLatency(one)
@@ -182,3 +187,132 @@ export type ServiceStatus = {
   /** Resets the counters of all connections (crst). */
   readonly resetConnections: () => void
 }
+
+// The sizes of reads and changes by child of the root. (Apache: DataTree.updateReadStat, updateWriteStat.)
+
+/** Later children are not counted, because an application can create any number of them. */
+const childrenMax = 1000
+
+const slash = 0x2f
+
+const isAt = ({ name }: ChildTraffic, bytes: Uint8Array, from: number, to: number): boolean => {
+  if (name.length !== to - from) return false
+  for (let at = 0; at < name.length; at += 1) if (name[at] !== bytes[from + at]) return false
+  return true
+}
+
+/** Counts an access to the path in these bytes. The root itself does not count. */
+export const countTraffic = (traffic: Traffic, bytes: Uint8Array, from: number, to: number, size: number): void => {
+  let end = from + 1
+  while (end < to && bytes[end] !== slash) end += 1
+  if (end <= from + 1) return
+  // Most accesses are to the same child as the one before, so the name is seldom decoded.
+  let child = traffic.latest
+  if (child === undefined || !isAt(child, bytes, from + 1, end)) {
+    const name = Jute.textOf(bytes, from + 1, end)
+    if (typeof name !== "string") return
+    child = traffic.byName.get(name)
+    if (child === undefined) {
+      if (traffic.byName.size >= childrenMax) return
+      child = { name: bytes.slice(from + 1, end), sizes: noLatency() }
+      traffic.byName.set(name, child)
+    }
+    traffic.latest = child
+  }
+  countLatency(child.sizes, size + to - from)
+}
+
+const countChange = (traffic: Traffic, bytes: Uint8Array, { type, pathFrom, pathTo, dataFrom, dataTo }: Body): void => {
+  switch (type) {
+    case txnType.create:
+    case txnType.create2:
+    case txnType.createContainer:
+    case txnType.createTTL:
+    case txnType.setData:
+      return countTraffic(traffic, bytes, pathFrom, pathTo, dataFrom === -1 ? 0 : dataTo - dataFrom)
+    case txnType.delete:
+    case txnType.deleteContainer:
+      return countTraffic(traffic, bytes, pathFrom, pathTo, 0)
+    default:
+  }
+}
+
+const part = emptyBody()
+
+/** Counts the changes of a transaction. `failed` is true for a multi without effect. */
+export const countChanges = (traffic: Traffic, bytes: Uint8Array, body: Body, failed: boolean): void => {
+  if (body.type !== txnType.multi) return countChange(traffic, bytes, body)
+  if (failed) return
+  const reader = Jute.readerOf(bytes, body.listFrom)
+  for (let left = body.listCount; left > 0; left -= 1) {
+    locateSub(reader, part)
+    countChange(traffic, bytes, part)
+  }
+}
+
+// The names of operations in the output of cons and stat. (Apache: Request.op2String, shortened.)
+
+/** The name of each operation by its code. */
+export const shortNames: Readonly<Record<number, string>> = {
+  [opCode.create]: "CREA",
+  [opCode.create2]: "CRE2",
+  [opCode.createTTL]: "CRET",
+  [opCode.createContainer]: "CREC",
+  [opCode.delete]: "DELE",
+  [opCode.exists]: "EXIS",
+  [opCode.getData]: "GETD",
+  [opCode.setData]: "SETD",
+  [opCode.sync]: "SYNC",
+  [opCode.ping]: "PING",
+  [opCode.getChildren]: "GETC",
+  [opCode.getChildren2]: "GETC",
+  [opCode.getAllChildrenNumber]: "GETACN",
+  [opCode.getEphemerals]: "GETE",
+  [opCode.getACL]: "GETA",
+  [opCode.setACL]: "SETA",
+  [opCode.multi]: "MULT",
+  [opCode.multiRead]: "MLTR",
+  [opCode.reconfig]: "RECO",
+  [opCode.setWatches]: "SETW",
+  [opCode.setWatches2]: "STW2",
+  [opCode.addWatch]: "ADDW",
+  [opCode.checkWatches]: "CHKW",
+  [opCode.removeWatches]: "REMW",
+  [opCode.whoAmI]: "HOMI",
+  [opCode.closeSession]: "CLOS",
+}
+
+// The status of a running service, for commands, metrics and the admin server.
+
+/** Creates the status interface. Each call returns current values. */
+export const serviceStatusOf = (context: ServiceContext): ServiceStatus => ({
+  mode: () => context.mode,
+  counters: context.counters,
+  connections: () => Array.from(context.connections, ({ stats }) => stats),
+  outstanding: () => context.outstanding,
+  sessionBuckets: () => context.sessions.tracker().buckets(),
+  sessions: () => context.dependencies.tree().sessions,
+  localSessions: () => context.sessions.localTracker().size,
+  localSessionBuckets: () => context.sessions.localTracker().buckets(),
+  pendingSyncs: () => context.learnerSyncs.length,
+  watches: () => context.watches.counts(),
+  *watchesBySession() {
+    for (const [{ session }, paths] of context.watches.byWatcher()) yield [session, paths]
+  },
+  *watchesByPath() {
+    for (const [path, watchers] of context.watches.byPath()) yield [path, watchers.map(({ session }) => session)]
+  },
+  resetCounters: () => resetCounters(context.counters),
+  resetConnections: () => {
+    for (const { stats } of context.connections) {
+      stats.received = 0
+      stats.sent = 0
+      stats.lastOperation = "NA"
+      stats.lastCxid = -1
+      stats.lastZxidHigh = -1
+      stats.lastZxidLow = -1
+      stats.lastResponseAtMs = 0
+      resetLatency(stats.latency)
+    }
+  },
+})

@@ -3,8 +3,7 @@
  * (Apache: DataTree's watch managers, NIOServerCnxn.process.)
  */
 import { hasPermissionAt, permission } from "../prepare/access.ts"
-import { eventType, writeWatchEvent } from "../request/event.ts"
-import { writeReplyHeader } from "../request/reply.ts"
+import { eventType, writeReplyHeader, writeWatchEvent } from "../request/reply.ts"
 import type { ReadRequest } from "../request/request.ts"
 import type { WatchKind } from "./watch/watches.ts"
 import { findText, pathTextAt } from "../tree/reading.ts"

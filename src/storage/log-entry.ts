@@ -4,8 +4,8 @@
  * An entry consists of the transaction's Adler-32 as a 64-bit number, its length, its bytes, and "B".
  */
 import { assert } from "../base/assert.ts"
-import type { Zxid } from "../base/zxid.ts"
 import { intAt, setInt } from "../base/int-bytes.ts"
+import { firstCounter, type Zxid } from "../base/zxid.ts"
 import { adler32 } from "./adler32.ts"
 
 /** "ZKLG". */
@@ -124,3 +124,15 @@ export const zxidOf = (txn: Uint8Array): Zxid => {
 /** The high and low half of the zxid of a transaction that begins at `txn`. */
 export const zxidHighAt = (view: DataView, txn: number): number => view.getInt32(txn + zxidAt)
 export const zxidLowAt = (view: DataView, txn: number): number => view.getUint32(txn + zxidAt + 4)
+
+// The order of transactions in a log: counters are consecutive within an epoch, and each epoch begins with `firstCounter`. (Property: NoGaps.)
+
+/**
+ * True if `after` can directly follow `before` in a log. Epochs can be skipped, because an epoch without transactions is
+ * not in the log. `before` can also be the zxid of a snapshot, whose counter is 0 if its epoch had no transaction yet.
+ */
+export const adjacent = (before: Zxid, after: Zxid): boolean =>
+  after.epoch === before.epoch ? after.counter === before.counter + 1 : after.epoch > before.epoch && after.counter === firstCounter
+
+/** True if `after` has the next counter of the same epoch. Then no transaction can be missing between them. */
+export const isNextInEpoch = (before: Zxid, after: Zxid): boolean => after.epoch === before.epoch && after.counter === before.counter + 1

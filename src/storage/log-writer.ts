@@ -4,11 +4,31 @@
  */
 import { assert } from "../base/assert.ts"
 import * as Zxid from "../base/zxid.ts"
-import { adjacent } from "./contiguity.ts"
-import { logName } from "./file-name.ts"
+import { logName } from "./directory.ts"
 import { create, datasync, type FileName, type FileStep, inLog, syncDirectory, writeAt } from "./file-step.ts"
-import { durableMark, durableMarkAt, entryFrameBytes, headerBytes, linkOf, logHeader, writeEntry, zxidOf } from "./log-entry.ts"
-import { paddedSize, defaultPreallocBytes } from "./log-padding.ts"
+import { adjacent, durableMark, durableMarkAt, entryFrameBytes, headerBytes, linkOf, logHeader, writeEntry, zxidOf } from "./log-entry.ts"
+
+// Preallocation: a log grows in large steps, so that most appends do not change the file's size. (Apache: FilePadding.)
+
+/** A file grows when it has at most this number of unused bytes. */
+const unusedBytesMin = 4096
+
+/** ZooKeeper's default of zookeeper.preAllocSize, converted from KiB to bytes. */
+export const defaultPreallocBytes = 65536 * 1024
+
+/**
+ * Returns the file size that is needed before an entry is written at `position`; `size` is the current file size. `preallocBytes` is the
+ * size of a step; 0 or less disables preallocation. A file without entries has the size of its header, so it first grows to the size of the
+ * header plus one step. If `position` is beyond the end of the file, the new size is a multiple of the step.
+ */
+export const paddedSize = (position: number, size: number, preallocBytes: number): number => {
+  if (preallocBytes <= 0 || position + unusedBytesMin < size) return size
+  if (position <= size) return size + preallocBytes
+  const grown = position + preallocBytes
+  return grown - (grown % preallocBytes)
+}
+
+// The writer.
 
 export type LogSettings = {
   /** Size of a preallocation step, in bytes (zookeeper.preAllocSize, which is in KiB). */
@@ -23,7 +43,7 @@ export type LogSettings = {
 export const defaultLogSettings: LogSettings = { preallocBytes: defaultPreallocBytes, marks: true }
 
 /** The log file that is being appended to. */
-export type OpenLog = {
+type OpenLog = {
   readonly name: string
   /** The offset of the next entry; everything before it is durable. */
   readonly end: number

@@ -3,7 +3,7 @@
  * Epochs are replaced by renaming a temporary file, so that a crash leaves the old or the new number.
  */
 import { epochMax } from "../base/zxid.ts"
-import { temporaryName } from "./file-name.ts"
+import { temporaryName } from "./directory.ts"
 import { create, datasync, type FileStep, inData, rename, replaceFile, syncDirectory, writeAt } from "./file-step.ts"
 
 export const epochFiles = ["currentEpoch", "acceptedEpoch"] as const

@@ -1,8 +1,7 @@
 /** Removes snapshots and logs that recovery does not need. (Apache: PurgeTxnLog.) */
 import * as Zxid from "../base/zxid.ts"
 import { assert } from "../base/assert.ts"
-import type { FileReading } from "./file-input.ts"
-import { logsAfter, logsIn, snapshotsIn } from "./file-name.ts"
+import { type FileReading, logsAfter, logsIn, snapshotsIn } from "./directory.ts"
 import { type FileStep, inData, inLog, syncDirectory, unlink } from "./file-step.ts"
 import { exceeds, isOrdered, searchedMax } from "./log-order.ts"
 

@@ -3,9 +3,7 @@
  * FileTxnSnapLog.restore, which accepts everything that it can read.)
  */
 import * as Zxid from "../base/zxid.ts"
-import { type Refusal, restoreAdvice } from "./directory.ts"
-import type { FileReading } from "./file-input.ts"
-import { type LogName, type SnapshotName, unusedName } from "./file-name.ts"
+import { type FileReading, type LogName, type Refusal, restoreAdvice, type SnapshotName, unusedName } from "./directory.ts"
 import { type FileName, inData, inLog } from "./file-step.ts"
 import type { RecoveryRules } from "./recovery-rules.ts"
 import type { Replica } from "./replica.ts"

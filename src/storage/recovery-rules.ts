@@ -3,8 +3,7 @@
  * (properties/mutants/storage.ts).
  */
 import { firstCounter, isMarker, type Zxid } from "../base/zxid.ts"
-import { adjacent } from "./contiguity.ts"
-import { linkOf } from "./log-entry.ts"
+import { adjacent, linkOf } from "./log-entry.ts"
 
 /** The epochs in the epoch files; undefined for a file that is missing or invalid. */
 export type EpochsOnDisk = {

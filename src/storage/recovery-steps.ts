@@ -4,17 +4,17 @@
  * (Property: AdvertisedIsDurable.)
  */
 import * as Zxid from "../base/zxid.ts"
-import type { FileNames } from "./directory.ts"
 import {
+  type FileNames,
   logName,
   logsIn,
-  unfinishedReplacements,
   type SnapshotName,
   snapshotName,
   snapshotsIn,
   temporaryName,
+  unfinishedReplacements,
   unusedName,
-} from "./file-name.ts"
+} from "./directory.ts"
 import { datasync, datasyncAgain, type FileStep, inData, inLog, rename, replaceFile, syncDirectory, unlink } from "./file-step.ts"
 import { headerBytes } from "./log-entry.ts"
 import { seal } from "./log-writer.ts"

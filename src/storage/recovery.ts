@@ -5,7 +5,7 @@
  * Accepts everything that a crash can leave (property Restartable), and backups. Refuses files that lack acknowledged transactions, and
  * reports the position of the first defect:
  *
- * - An invalid entry at the end of a log is skipped if a crash explains it (torn-tail.ts), because it was never acknowledged. Everywhere else it is
+ * - An invalid entry at the end of a log is skipped if a crash explains it (`isTorn`), because it was never acknowledged. Everywhere else it is
  *   damage, and refused. So are missing transactions, and two different transactions with the same zxid.
  * - A newest log without transactions or a complete header is skipped: a crash has interrupted its creation.
  * - Transactions that occur twice are applied once, and logs whose names are out of order in the order of their transactions (log-order.ts).
@@ -18,18 +18,66 @@
  * epoch and a log of a later epoch; and in files of ZooKeeper 3.4 and 3.5, a missing log before the first transaction of an epoch.
  */
 import * as Zxid from "../base/zxid.ts"
-import { type Directories, type FileNames, type Refusal, restoreAdvice } from "./directory.ts"
-import { readEarlierLogs } from "./earlier-logs.ts"
-import { type FileReading, fileInput, type Gunzip, readFiles, Unreadable } from "./file-input.ts"
-import { isTemporary, logsIn, unfinishedReplacements, snapshotName, snapshotsIn, temporaryName } from "./file-name.ts"
-import { inData, inLog, type FileStep } from "./file-step.ts"
+import {
+  type Directories,
+  fileInput,
+  type FileNames,
+  type FileReading,
+  type Gunzip,
+  isTemporary,
+  type LogName,
+  logsIn,
+  readFiles,
+  type Refusal,
+  restoreAdvice,
+  snapshotName,
+  snapshotsIn,
+  temporaryName,
+  unfinishedReplacements,
+  Unreadable,
+} from "./directory.ts"
+import { type FileStep, inData, inLog } from "./file-step.ts"
+import { scanEntries } from "./log-scan.ts"
 import { numberBytesMax, readEpoch } from "./number-file.ts"
 import { isPartial, newestBase, refused } from "./recovery-base.ts"
 import { type Epochs, type EpochsOnDisk, type RecoveryRules, recoveryRules } from "./recovery-rules.ts"
-import type { Replica } from "./replica.ts"
-import type { Note } from "./replay.ts"
 import { recoverySteps } from "./recovery-steps.ts"
-import { type LoggedTxn, defaultWindow } from "./window.ts"
+import type { Note } from "./replay.ts"
+import type { Replica } from "./replica.ts"
+import { defaultWindow, type LoggedTxn } from "./window.ts"
+
+// Reads transactions that a snapshot already contains, to recover facts about its nodes that the snapshot does not store. For example, a
+// snapshot stores the ephemeral nodes of session 0 like persistent nodes.
+
+/**
+ * The maximum number of logs to read. Without purging, logs accumulate forever, and reading all of them would delay the start. With
+ * default settings, ten logs contain up to a million transactions.
+ */
+const logsMax = 10
+
+/** Reads the newest logs up to `label`, the zxid of the snapshot, if the state needs them. Skips unreadable logs. */
+function* readEarlierLogs<S>(
+  logs: readonly LogName[],
+  label: Zxid.Zxid,
+  replica: Pick<Replica<S>, "readEarlier">,
+  state: S,
+): FileReading<void> {
+  const readEarlier = replica.readEarlier?.(state)
+  if (readEarlier === undefined) return
+  for (const { name } of logs.filter(({ zxid }) => Zxid.compare(zxid, label) <= 0).slice(-logsMax)) {
+    try {
+      yield* scanEntries(fileInput(inLog(name)), (high, low, from, to, bytes) => {
+        if (high > label.epoch || (high === label.epoch && low > label.counter)) return false
+        readEarlier(bytes, from, to)
+        return true
+      })
+    } catch (error) {
+      if (!(error instanceof Unreadable)) throw error
+    }
+  }
+}
+
+// The recovery as a whole.
 
 export type RecoverySettings = {
   readonly gunzip: Gunzip

@@ -1,8 +1,6 @@
 /** Applies logged transactions to a state, and checks that none are missing. (Apache: FileTxnSnapLog.fastForwardFromEdits.) */
 import * as Zxid from "../base/zxid.ts"
-import { type Refusal, restoreAdvice } from "./directory.ts"
-import { type FileReading, fileInput, Unreadable } from "./file-input.ts"
-import { type LogName, logName } from "./file-name.ts"
+import { fileInput, type FileReading, type LogName, logName, type Refusal, restoreAdvice, Unreadable } from "./directory.ts"
 import { inLog } from "./file-step.ts"
 import { headerBytes, isFailedRequest, type LogMark, noMark, readMark } from "./log-entry.ts"
 import { type Conflict, latest, type LogOrder, type Logs, orderOf, Selection } from "./log-order.ts"

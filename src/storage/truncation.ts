@@ -3,11 +3,22 @@
  * ZKDatabase.truncateLog. Unlike Apache, removes all later entries and all snapshots that contain them.)
  */
 import * as Zxid from "../base/zxid.ts"
-import type { Directories, FileNames, Refusal } from "./directory.ts"
-import { restoreAdvice } from "./directory.ts"
-import { type LogName, logsIn, type SnapshotName, snapshotsIn } from "./file-name.ts"
+import {
+  type Directories,
+  fileInput,
+  type FileNames,
+  type FileReading,
+  type Gunzip,
+  type LogName,
+  logsIn,
+  readFiles,
+  type Refusal,
+  restoreAdvice,
+  type SnapshotName,
+  snapshotsIn,
+  Unreadable,
+} from "./directory.ts"
 import { datasync, type FileStep, inData, inLog, syncDirectory, truncateTo, unlink } from "./file-step.ts"
-import { type FileReading, fileInput, type Gunzip, readFiles, Unreadable } from "./file-input.ts"
 import { headerBytes, linkOf, readMark } from "./log-entry.ts"
 import { areSeparate, latest } from "./log-order.ts"
 import { scanEntries } from "./log-scan.ts"

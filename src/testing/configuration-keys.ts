@@ -1,8 +1,7 @@
 /** Checks the keys of a test's configuration. A server only logs a warning about an unknown key, and tests do not show that log. */
-import { knownKeys, supportOf } from "../runtime/config/keys.ts"
+import { knownKeys, suggestedKey, supportOf } from "../runtime/config/keys.ts"
 import { isMembershipKey } from "../runtime/config/membership.ts"
 import { parseProperties } from "../runtime/config/properties.ts"
-import { suggestedKey } from "../runtime/config/suggestion.ts"
 
 /** The key that a server reads from the line `key=value`. It can be shorter, because blanks around it do not count. */
 const writtenKey = (key: string): string => parseProperties(`${key}=1`).entries[0]?.key ?? ""

@@ -4,8 +4,8 @@ import { writeFileSync } from "node:fs"
 import { join, resolve } from "node:path"
 import { freePortsFrom, loopback } from "../cli/ensemble/layout.ts"
 import { reachableAddress } from "../runtime/administration/word-client.ts"
+import { makeFolder } from "../runtime/disk/folders.ts"
 import type { Address } from "../wire/address.ts"
-import { makeFolder } from "../runtime/disk/make-folder.ts"
 
 export type TestServerLayout = { readonly id: number; readonly folder: string; readonly configFile: string; readonly client: Address }
 

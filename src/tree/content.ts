@@ -1,5 +1,5 @@
 /** The content of a tree as immutable values, for tests and tools. */
-import type { Zxid } from "../base/zxid.ts"
+import { compare, equal, type Zxid } from "../base/zxid.ts"
 import { encodeUtf8 } from "../wire/utf8.ts"
 import type { Acl } from "./acl.ts"
 import { parsedAt } from "./acl-cache.ts"
@@ -10,7 +10,7 @@ import * as Row from "./row.ts"
 import { dataView, pathView, rowAt, type Tree } from "./tree.ts"
 
 /** A node's stat as it is stored (StatPersisted). */
-export type Stat = {
+type Stat = {
   readonly czxid: Zxid
   readonly mzxid: Zxid
   readonly ctime: bigint
@@ -37,7 +37,7 @@ export type Znode = {
 }
 
 /** All replicated state of a tree. Sessions and nodes are sorted. */
-export type Content = {
+type Content = {
   readonly zxid: Zxid
   readonly digest: bigint
   /** Session ids with their timeouts in ms. */
@@ -126,5 +126,49 @@ export const clientStat = ({ data, numChildren, stat }: Znode): Stat & { readonl
     ephemeralOwner: isOwned ? ephemeralOwner : 0n,
     dataLength: data?.length ?? 0,
     numChildren,
+  }
+}
+
+// Keeps earlier versions of nodes, so that a node can be read as it was after an earlier transaction.
+
+/** A node as it was before the transaction `until`; undefined if it did not exist. */
+type Version = { readonly until: Zxid; readonly node: Znode | undefined }
+
+/** The versions of all nodes since the call of `versionsOf`. */
+export type Versions = {
+  /**
+   * The node as it was after the transaction `zxid`; undefined if it did not exist. For a transaction before the call of `versionsOf`, the
+   * result is the node at that call.
+   */
+  readonly nodeAfter: (zxid: Zxid, path: string) => Znode | undefined
+  /** Forgets all versions, and stops keeping them. */
+  readonly end: () => void
+}
+
+/** Keeps the versions of nodes that change from now on. */
+export const versionsOf = (tree: Tree): Versions => {
+  const versions = new Map<string, Version[]>()
+  /** Called before a transaction changes a node, and once more for each further change by the same transaction. */
+  const keep = (row: number, node: () => Znode | undefined): void => {
+    const path = pathTextAt(tree, row)
+    const until = { epoch: tree.layout.zxidHigh, counter: tree.layout.zxidLow >>> 0 }
+    const kept = versions.get(path)
+    const last = kept?.at(-1)
+    if (last !== undefined && equal(last.until, until)) return
+    const version = { until, node: node() }
+    if (kept === undefined) versions.set(path, [version])
+    else kept.push(version)
+  }
+  const hook = { changes: (row: number) => keep(row, () => znodeOf(tree, row)), created: (row: number) => keep(row, () => undefined) }
+  tree.frozen.add(hook)
+  return {
+    nodeAfter: (zxid, path) => {
+      const version = versions.get(path)?.find(({ until }) => compare(until, zxid) > 0)
+      return version === undefined ? znodeAt(tree, path) : version.node
+    },
+    end: () => {
+      tree.frozen.delete(hook)
+      versions.clear()
+    },
   }
 }

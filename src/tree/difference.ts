@@ -5,10 +5,9 @@ import { type AclCache, parsedAt } from "./acl-cache.ts"
 import { digestOf } from "./apply.ts"
 import { crcBegin, crcEnd, crcOfBytes, crcOfInts } from "./crc32.ts"
 import { find } from "./node-table.ts"
-import { pathTextAt } from "./reading.ts"
+import { nextBelow, pathTextAt } from "./reading.ts"
 import * as Row from "./row.ts"
 import { encodeUtf8 } from "../wire/utf8.ts"
-import { nextBelow } from "./subtree.ts"
 import { pathView, type Tree } from "./tree.ts"
 
 /** The fields that are compared as numbers: the name of each field, its index in a row, and its length in 32-bit numbers. */

@@ -22,7 +22,7 @@ export type TreeLimits = {
  */
 export const largestTree: TreeLimits = { nodesMax: 66_000_000, nodeBytesMax: 32 * 2 ** 30, heapBytesMax: 2 ** 30 }
 
-/** Up to this number of nodes, the memory for rows grows without being copied (row-memory.ts). Half a million rows are a reserve. */
+/** Up to this number of nodes, the memory for rows grows without being copied (`growRows`). Half a million rows are a reserve. */
 export const nodesInPlaceMax = 33_000_000
 
 /** The memory of a row and its hash table entry, in bytes. */

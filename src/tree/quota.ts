@@ -3,9 +3,8 @@
  * defines a quota, and `zookeeper_stats` beside it contains the usage. Every server counts the usage itself, without transactions,
  * so the digest excludes these nodes. (Apache: Quotas, StatsTrack, DataTree.updateQuotaStat, setupQuota.)
  */
-import { findText, pathTextAt } from "./reading.ts"
+import { findText, nextBelow, pathTextAt } from "./reading.ts"
 import * as Row from "./row.ts"
-import { nextBelow } from "./subtree.ts"
 import { dataView, putData, type Tree, type Usage } from "./tree.ts"
 
 const top = "/zookeeper/quota"

@@ -1,15 +1,16 @@
-/**
- * Finds nodes by the bytes of a path, and writes their fields directly into responses. A node's row, which is its index in the tree's
- * table, is valid until the tree changes. (Apache: DataTree.getNode, DataNode.copyStat.)
- */
+/** Reads the tree: finds nodes, writes their fields into responses, lists them, and copies their state. */
 import * as Jute from "../wire/jute.ts"
-import { clear, type Writer, writeBytes, writeHalves, writeInt, writeText, writerOf } from "../wire/jute-writer.ts"
+import { clear, writeBytes, writeHalves, writeInt, type Writer, writerOf, writeText } from "../wire/jute-writer.ts"
 import type { Acl } from "./acl.ts"
 import { type ParsedAcl, parsedAt } from "./acl-cache.ts"
 import { chunkAt, offsetOf } from "./byte-heap.ts"
-import { kind } from "./owner.ts"
+import { crcBegin, crcEnd, crcOfBytes, crcOfInts } from "./crc32.ts"
+import { kind, type Kind, ttlOf } from "./owner.ts"
 import * as Row from "./row.ts"
 import { pathView, rowAt, type Tree } from "./tree.ts"
+
+// Finds nodes by the bytes of a path, and writes their fields directly into responses. A node's row, which is its index in the tree's
+// table, is valid until the tree changes. (Apache: DataTree.getNode, DataNode.copyStat.)
 
 const slash = 0x2f
 const lengthBytes = 4
@@ -90,3 +91,195 @@ export const parsedAclAt = (tree: Tree, row: number): ParsedAcl => parsedAt(tree
 
 /** The access control list of a node; empty if the list is unreadable. An unreadable list gives no permissions. */
 export const aclAt = (tree: Tree, row: number): readonly Acl[] => parsedAclAt(tree, row).list ?? []
+
+// Iterates over the descendants of a node without additional memory.
+
+/** The row after `row` in the subtree of `top`, or `none` after the last one. Parents precede their children. */
+export const nextBelow = (rows: Int32Array, top: number, row: number): number => {
+  const child = rows[row + Row.firstChild] as number
+  if (child !== Row.none) return child
+  for (let at = row; at !== top; at = rows[at + Row.parent] as number) {
+    const sibling = rows[at + Row.nextSibling] as number
+    if (sibling !== Row.none) return sibling
+  }
+  return Row.none
+}
+
+// Lists and counts nodes for the service: ephemeral nodes, expired nodes, totals.
+
+/** The paths of a session's ephemeral nodes. */
+export const ephemeralPathsOf = (tree: Tree, session: bigint): readonly string[] =>
+  Array.from(tree.ephemerals.get(session) ?? [], (row) => pathTextAt(tree, row))
+
+/** The paths of the ephemeral nodes of session 0 that have no children. */
+export const ownerlessPathsOf = (tree: Tree): readonly string[] =>
+  tree.ownerless.filter((row) => tree.table.rows[row + Row.childCount] === 0).map((row) => pathTextAt(tree, row))
+
+/** The paths of a session's ephemeral nodes, read one by one. Changes during the iteration may or may not be included. */
+export function* ephemeralPaths(tree: Tree, session: bigint): Generator<string> {
+  for (const row of tree.ephemerals.get(session) ?? []) yield pathTextAt(tree, row)
+}
+
+/** The number of descendants of a node. */
+export const descendantsAt = (tree: Tree, row: number): number => {
+  if (row === tree.root) return tree.table.count - 1
+  const { rows } = tree.table
+  let count = -1
+  for (let at = row; at !== Row.none; at = nextBelow(rows, row, at)) count += 1
+  return count
+}
+
+const modifiedAtMs = (rows: Int32Array, row: number): number =>
+  (rows[row + Row.mtime] as number) * 2 ** 32 + ((rows[row + Row.mtime + 1] as number) >>> 0)
+
+/**
+ * True for an empty container that has had children, or whose data has not changed for more than `neverUsedMs`. If
+ * `neverUsedMs` is 0, a container that never had children does not count as unused.
+ */
+const isUnused = (rows: Int32Array, row: number, nowMs: number, neverUsedMs: number): boolean =>
+  (rows[row + Row.cversion] as number) !== 0 || (neverUsedMs !== 0 && nowMs - modifiedAtMs(rows, row) > neverUsedMs)
+
+/** True for a TTL node whose data has not changed for longer than its time to live. */
+const isExpired = (rows: Int32Array, row: number, nowMs: number): boolean =>
+  nowMs - modifiedAtMs(rows, row) > ttlOf(rows[row + Row.owner] as number, rows[row + Row.owner + 1] as number)
+
+/** The result of one step of the search for removable nodes. */
+type Removable = {
+  readonly paths: readonly string[]
+  /** The start of the next step; undefined after the last one. */
+  readonly next: number | undefined
+}
+
+/**
+ * Finds unused containers and expired TTL nodes. Checks the next `rowsMax` candidates, and returns `pathsMax` paths at most. `nowMs`
+ * is Unix time. (Apache: ContainerManager.getCandidates.)
+ */
+export const removableNodes = (
+  tree: Tree,
+  { nowMs, neverUsedMs }: { readonly nowMs: number; readonly neverUsedMs: number },
+  { from, rowsMax, pathsMax }: { readonly from: number; readonly rowsMax: number; readonly pathsMax: number },
+): Removable => {
+  const { containers, timed } = tree
+  const { rows } = tree.table
+  const count = containers.length + timed.length
+  const paths: string[] = []
+  let at = from
+  for (; at < count && at < from + rowsMax && paths.length < pathsMax; at += 1) {
+    const isContainer = at < containers.length
+    const row = (isContainer ? containers[at] : timed[at - containers.length]) as number
+    if (rows[row + Row.childCount] !== 0) continue
+    if (isContainer ? isUnused(rows, row, nowMs, neverUsedMs) : isExpired(rows, row, nowMs)) paths.push(pathTextAt(tree, row))
+  }
+  return { paths, next: at < count ? at : undefined }
+}
+
+/** Totals of a tree, as `srvr` and `mntr` report them. */
+type TreeCounts = { readonly znodes: number; readonly ephemerals: number; readonly dataBytes: number }
+
+/**
+ * Counts the nodes, the ephemeral nodes, and the bytes of paths and data. ZooKeeper stores the root under two names, "" and "/",
+ * and counts both.
+ */
+export const countsOf = (tree: Tree): TreeCounts => {
+  let ephemerals = 0
+  for (const owned of tree.ephemerals.values()) ephemerals += owned.size
+  return { znodes: tree.table.count + 1, ephemerals, dataBytes: tree.bytes + 1 }
+}
+
+// The state of a node without its data, as an immutable value. The leader uses it to compute the results of outstanding requests
+// before they are applied.
+// (Apache: PrepRequestProcessor's ChangeRecord, StatPersisted.)
+
+/**
+ * A node. 64-bit numbers are split into two signed halves. The stat has the values that are stored. Clients see other values for `cversion`
+ * and the owner.
+ */
+export type NodeState = {
+  readonly path: string
+  readonly czxidHigh: number
+  readonly czxidLow: number
+  readonly mzxidHigh: number
+  readonly mzxidLow: number
+  readonly pzxidHigh: number
+  readonly pzxidLow: number
+  readonly ctimeHigh: number
+  readonly ctimeLow: number
+  readonly mtimeHigh: number
+  readonly mtimeLow: number
+  readonly version: number
+  readonly cversion: number
+  readonly aversion: number
+  readonly ownerHigh: number
+  readonly ownerLow: number
+  readonly kind: Kind
+  readonly childCount: number
+  readonly acl: ParsedAcl
+  /** The length of the data in bytes; 0 if the data is null. */
+  readonly dataLength: number
+  /** The CRC state after the path. */
+  readonly pathCrc: number
+  /** The CRC state after path and data. */
+  readonly dataCrc: number
+}
+
+/** The current state of the node at a path; undefined if it does not exist. */
+export const stateAt = (tree: Tree, path: string): NodeState | undefined => {
+  const row = findText(tree, path)
+  if (row === Row.none) return undefined
+  const { rows } = tree.table
+  return {
+    path,
+    czxidHigh: rows[row + Row.czxid] as number,
+    czxidLow: rows[row + Row.czxid + 1] as number,
+    mzxidHigh: rows[row + Row.mzxid] as number,
+    mzxidLow: rows[row + Row.mzxid + 1] as number,
+    pzxidHigh: rows[row + Row.pzxid] as number,
+    pzxidLow: rows[row + Row.pzxid + 1] as number,
+    ctimeHigh: rows[row + Row.ctime] as number,
+    ctimeLow: rows[row + Row.ctime + 1] as number,
+    mtimeHigh: rows[row + Row.mtime] as number,
+    mtimeLow: rows[row + Row.mtime + 1] as number,
+    version: rows[row + Row.version] as number,
+    cversion: rows[row + Row.cversion] as number,
+    aversion: rows[row + Row.aversion] as number,
+    ownerHigh: rows[row + Row.owner] as number,
+    ownerLow: rows[row + Row.owner + 1] as number,
+    kind: rows[row + Row.kind] as Kind,
+    childCount: rows[row + Row.childCount] as number,
+    acl: parsedAclAt(tree, row),
+    dataLength: Math.max(rows[row + Row.dataLength] as number, 0),
+    pathCrc: rows[row + Row.pathCrc] as number,
+    dataCrc: rows[row + Row.dataCrc] as number,
+  }
+}
+
+/** The CRC state after a path. The root counts as an empty path. */
+export const crcOfPath = (bytes: Uint8Array, from: number, to: number): number =>
+  to - from === 1 ? crcBegin : crcOfBytes(crcBegin, bytes, from, to)
+
+/** A node's part of the tree's digest, as stored in its row. Equal to `digestOfNode(stateAt(…))`. */
+export const digestAt = ({ table: { rows } }: Tree, row: number): number =>
+  rows[row + Row.isOutsideDigest] === 1 ? 0 : (rows[row + Row.digest] as number) >>> 0
+
+const stat = new Int32Array(Row.statEnd)
+
+/** Computes a node's part of the tree's digest, an unsigned 32-bit number. Nodes below /zookeeper do not count. */
+export const digestOfNode = (node: NodeState): number => {
+  if (node.path.startsWith("/zookeeper/")) return 0
+  stat[Row.czxid] = node.czxidHigh
+  stat[Row.czxid + 1] = node.czxidLow
+  stat[Row.mzxid] = node.mzxidHigh
+  stat[Row.mzxid + 1] = node.mzxidLow
+  stat[Row.pzxid] = node.pzxidHigh
+  stat[Row.pzxid + 1] = node.pzxidLow
+  stat[Row.ctime] = node.ctimeHigh
+  stat[Row.ctime + 1] = node.ctimeLow
+  stat[Row.mtime] = node.mtimeHigh
+  stat[Row.mtime + 1] = node.mtimeLow
+  stat[Row.version] = node.version
+  stat[Row.cversion] = node.cversion
+  stat[Row.aversion] = node.aversion
+  stat[Row.owner] = node.ownerHigh
+  stat[Row.owner + 1] = node.ownerLow
+  return crcEnd(crcOfInts(node.dataCrc, stat, 0, Row.statEnd))
+}

@@ -40,7 +40,7 @@ export const block = 19
 export const pathLength = 20
 /** -1 if the data is null. */
 export const dataLength = 21
-/** The index of the node in the array for its kind (`owned-rows.ts`). */
+/** The index of the node in the array for its kind (`OwnedRows`). */
 export const ownedIndex = 22
 /** The index of the access control list in the cache (`acl-cache.ts`). */
 export const acl = 24

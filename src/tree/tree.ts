@@ -9,11 +9,13 @@
  * keeps the bytes of paths that are not valid UTF-8, and the unknown bytes at the end of a transaction.
  */
 import type { Zxid } from "../base/zxid.ts"
+import { writerOf, written } from "../wire/jute-writer.ts"
+import { readOnlyAcl, writeAcl } from "./acl.ts"
 import * as Acl from "./acl-cache.ts"
 import { allocate, type ByteHeap, chunkAt, emptyHeap, fill, none as noBlock, offsetOf, release, sizeAt } from "./byte-heap.ts"
 import { crcBegin, crcEnd, crcOfBytes, crcOfInts } from "./crc32.ts"
-import { emptyTable, enter, find, freeRow, type NodeTable, remove, allocateRow } from "./node-table.ts"
-import { removeFromIndex, noOwnedRows, type OwnedRows } from "./owned-rows.ts"
+import { allocateRow, emptyTable, enter, find, freeRow, type NodeTable, remove } from "./node-table.ts"
+import { noOwnedRows, type OwnedRows, removeFromIndex } from "./owner.ts"
 import * as Row from "./row.ts"
 import { type Body, emptyBody, emptyLayout, type Layout } from "./txn-layout.ts"
 
@@ -21,7 +23,7 @@ import { type Body, emptyBody, emptyLayout, type Layout } from "./txn-layout.ts"
  * The digest that a snapshot contains, and the transaction after which the tree must have it. Until then, the tree can contain some
  * transactions only in part.
  */
-export type Awaited = {
+type Awaited = {
   readonly zxid: Zxid
   readonly treeDigest: bigint
   /**
@@ -61,9 +63,9 @@ export type Tree = OwnedRows & {
    * allocated the ids 1, 2 and so on again after each start. Snapshots do not contain this set.
    */
   readonly shared: Set<bigint>
-  /** True if the tree has had a session id that only earlier versions of zoocheck allocated (`small-sessions.ts`). */
+  /** True if the tree has had a session id that only earlier versions of zoocheck allocated (`noteSession`). */
   hasSmallSessions: boolean
-  /** The next row to check during a compaction of the heap (`compaction.ts`). */
+  /** The next row to check during a compaction of the heap (`compactChunks`). */
   compactionRow: number
   /** The number of bytes of all paths and data. */
   bytes: number
@@ -81,7 +83,7 @@ export type Tree = OwnedRows & {
   awaited: Awaited | null
   /** Null during recovery, when there are no watches. */
   observer: TreeObserver | null
-  /** The consistent snapshots in progress (`frozen-snapshot.ts`). `changes` is called before a node changes or is deleted. */
+  /** The consistent snapshots in progress (`freeze`). `changes` is called before a node changes or is deleted. */
   readonly frozen: Set<{ readonly changes: (row: number) => void; readonly created: (row: number) => void }>
   /** Reused for the field locations of each transaction, and of each part of a multi. */
   readonly layout: Layout
@@ -307,3 +309,52 @@ export const bareTree = (): Tree => ({
   layout: emptyLayout(),
   part: emptyBody(),
 })
+
+// The tree of a new server: the root and ZooKeeper's three system nodes. (Apache: DataTree's constructor.)
+
+const bytesOf = (text: string): Uint8Array => Uint8Array.from(text, (character) => character.charCodeAt(0))
+
+/** The node with the configuration of the ensemble. Every client may read it. */
+const configPath = bytesOf("/zookeeper/config")
+
+const nothing = new Uint8Array(0)
+
+const addEmpty = (tree: Tree, path: Uint8Array, acl: number): number => {
+  const end = path.length
+  const parent = end === 0 ? Row.none : rowAt(tree, path, 0, parentEnd(path, 0, end))
+  const row = addNode(tree, parent, path, 0, end, crcOfBytes(crcBegin, path, 0, end), acl)
+  putData(tree, row, nothing, 0, 0)
+  return row
+}
+
+/** Creates a tree at zxid 0. */
+export const emptyTree = (): Tree => {
+  const tree = bareTree()
+  tree.root = addEmpty(tree, nothing, Acl.openIndex)
+  const system = addEmpty(tree, bytesOf("/zookeeper"), Acl.openIndex)
+  addEmpty(tree, bytesOf("/zookeeper/quota"), Acl.openIndex)
+  const writer = writerOf()
+  writeAcl(writer, readOnlyAcl)
+  const config = addEmpty(tree, configPath, Acl.use(tree.acls, written(writer), 0, writer.at))
+  tree.table.rows[config + Row.aversion] = -1
+  updateDigest(tree, tree.root)
+  updateDigest(tree, system)
+  return tree
+}
+
+/**
+ * Sets the configuration of the ensemble, as every server does at its start, without a transaction. `zxid` is the version of the
+ * configuration. The node does not affect the digest. Returns false if the node does not exist. (Apache: initConfigInZKDatabase.)
+ */
+export const setConfiguration = (tree: Tree, text: Uint8Array, zxid: Zxid, time: bigint): boolean => {
+  const row = rowAt(tree, configPath, 0, configPath.length)
+  if (row === Row.none) return false
+  const { rows } = tree.table
+  putData(tree, row, text, 0, text.length)
+  rows[row + Row.version] = -1
+  rows[row + Row.mzxid] = zxid.epoch
+  rows[row + Row.mzxid + 1] = zxid.counter
+  rows[row + Row.mtime] = Number(time >> 32n)
+  rows[row + Row.mtime + 1] = Number(time & 0xffff_ffffn)
+  return true
+}

@@ -5,9 +5,20 @@
 import { assert } from "../base/assert.ts"
 import type { ServerId } from "../base/ensemble.ts"
 import { type Address, formatAddress, parseAddress } from "./address.ts"
-import { incomplete, type Refused, refused, taken, type StreamDecoding, viewOf } from "./decoding.ts"
-import { isLong, longText, readLong, writeLong } from "./long.ts"
-import { isTlsHandshake, tlsRefusal } from "./tls-handshake.ts"
+import {
+  incomplete,
+  isLong,
+  isTlsHandshake,
+  longText,
+  readLong,
+  type Refused,
+  refused,
+  type StreamDecoding,
+  taken,
+  tlsRefusal,
+  viewOf,
+  writeLong,
+} from "./decoding.ts"
 import { decodeUtf8, encodeUtf8 } from "./utf8.ts"
 
 /** The identity of the calling server. */

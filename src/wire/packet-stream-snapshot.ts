@@ -9,7 +9,7 @@
  *     nodes: path, data, id of the ACL (8) and stat (60) of each; after the last node only the path "/"
  *     signature
  */
-import { type Violated, violated } from "./quorum-packet-violation.ts"
+import { type Violated, violated } from "./quorum-packet.ts"
 
 /** The signature at the end of a snapshot on the wire. */
 const snapshotSignature = "BenWasHere"

@@ -4,13 +4,10 @@
  * small the pieces are. (Apache: LearnerHandler.run, Learner.syncWithLeader.)
  */
 import { assert } from "../base/assert.ts"
-import { frequentPacketAt } from "./frequent-packet.ts"
+import { frequentPacketAt, readContents, type WirePacket } from "./quorum-packet-contents.ts"
 import { snapshotScanner, type Scanned } from "./packet-stream-snapshot.ts"
-import type { PacketLimits } from "./quorum-packet.ts"
-import { readContents, type WirePacket } from "./quorum-packet-contents.ts"
-import { type Extent, extentOf, growExtent, type PacketSource } from "./quorum-packet-extent.ts"
-import { plain, readRawPacket } from "./quorum-packet-reading.ts"
-import { type Violated, violated } from "./quorum-packet-violation.ts"
+import { type PacketLimits, type Violated, violated } from "./quorum-packet.ts"
+import { type Extent, extentOf, growExtent, type PacketSource, plain, readRawPacket } from "./quorum-packet-reading.ts"
 
 /** One item of the stream. */
 export type Arrival =

@@ -1,7 +1,7 @@
 /** Tests the helpers of the other tests in this folder, with only Apache's servers. */
 import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
-import { configurationText } from "../../src/runtime/config/configuration-text.ts"
+import { configurationText } from "../../src/runtime/config/membership.ts"
 import { parseZooCfg } from "../../src/runtime/config/zoo-cfg.ts"
 import { isDeep } from "../deep.ts"
 import { agreedLeader, type Running, until, untilAgreed } from "./agreement.ts"

@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, truncat
 import { join } from "node:path"
 import { setTimeout as pause } from "node:timers/promises"
 import { describe, expect, it, type TestContext } from "vitest"
-import { logsIn } from "../../src/storage/file-name.ts"
+import { logsIn } from "../../src/storage/directory.ts"
 import { scanLog } from "../../src/storage/log-scan.ts"
 import { deep, isDeep, isRepetition } from "../deep.ts"
 import type { Client, ClientNode } from "./client.ts"

@@ -6,7 +6,7 @@ import { expect } from "vitest"
 import { format, type Zxid } from "../../src/base/zxid.ts"
 import { type Directories, oneDirectory, refusalText } from "../../src/storage/directory.ts"
 import { defaultRecovery, recover } from "../../src/storage/recovery.ts"
-import { treeReplica } from "../../src/storage/tree-replica.ts"
+import { treeReplica } from "../../src/storage/replica.ts"
 import { clientStat, contentOf, type Znode } from "../../src/tree/content.ts"
 import type { ClientNode } from "./client.ts"
 

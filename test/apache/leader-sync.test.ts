@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest"
 import { format, type Zxid } from "../../src/base/zxid.ts"
 import { leaderSync, type LeaderSync } from "../../src/runtime/server/leader-sync.ts"
-import { type ReplayedTree, treeReplica } from "../../src/storage/tree-replica.ts"
+import { type ReplayedTree, treeReplica } from "../../src/storage/replica.ts"
 import { openAcl } from "../../src/tree/acl.ts"
 import { contentOf, znodeAt } from "../../src/tree/content.ts"
 import { encodeTxn } from "../../src/tree/txn-codec.ts"

@@ -6,9 +6,8 @@ import { connect } from "node:net"
 import { nobody } from "../../src/base/ensemble.ts"
 import { none } from "../../src/base/zxid.ts"
 import type { Notification } from "../../src/election/notification.ts"
-import { frame, takeFrame } from "../../src/wire/frame.ts"
+import { decodeNotification, encodeNotification, frame, takeFrame } from "../../src/wire/notification.ts"
 import { encodeHandshake } from "../../src/wire/handshake.ts"
-import { decodeNotification, encodeNotification } from "../../src/wire/notification.ts"
 
 /**
  * The id of the next observer. It is higher than all server ids, so that the server keeps the connection instead of opening one itself. Each query

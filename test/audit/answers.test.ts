@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, it } from "vitest"
 import { runAnswers } from "../../src/cli/audit/answers.ts"
 import { connect } from "../../src/client/connect.ts"
 import { errorCode } from "../../src/request/error-code.ts"
-import { opCode } from "../../src/request/op-code.ts"
+import { opCode } from "../../src/request/request.ts"
 import { standalone, type TestEnsemble } from "../../src/testing/index.ts"
 import { closeProxies, lacking, listen } from "./live/lacking-proxy.ts"
 

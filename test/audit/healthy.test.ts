@@ -1,8 +1,8 @@
 /** The audit reports no problem for healthy directories, also after crashes, upgrades, fail-overs and purges. */
 import { describe, expect, it } from "vitest"
 import { contentOf, type Log, logs, logWith, withFiles } from "../../properties/subjects/audit/files.ts"
+import { treeReplica } from "../../src/storage/replica.ts"
 import { snapshotBytes } from "../../src/storage/snapshot-frame.ts"
-import { treeReplica } from "../../src/storage/tree-replica.ts"
 import { openAcl } from "../../src/tree/acl.ts"
 import { decodeTxn, encodeTxn } from "../../src/tree/txn-codec.ts"
 import { filesIn, recovered, recordings } from "../storage/recorded-directories.ts"

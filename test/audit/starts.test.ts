@@ -1,8 +1,8 @@
 /** The predicted start of Apache's servers, for logs that only some of its releases can read. */
 import { describe, expect, it } from "vitest"
 import { type Files, type Log, logs, logWith, withFiles } from "../../properties/subjects/audit/files.ts"
+import { treeReplica } from "../../src/storage/replica.ts"
 import { snapshotBytes } from "../../src/storage/snapshot-frame.ts"
-import { treeReplica } from "../../src/storage/tree-replica.ts"
 import type { Txn } from "../../src/tree/txn.ts"
 import { filesIn, recovered } from "../storage/recorded-directories.ts"
 import { auditedFiles } from "./directories.ts"

@@ -3,8 +3,8 @@ import { entryFrameBytes, headerBytes, logHeader, writeEntry } from "../../src/s
 import { snapshotBytes } from "../../src/storage/snapshot-frame.ts"
 import { openAcl } from "../../src/tree/acl.ts"
 import { applyBytes } from "../../src/tree/apply.ts"
-import { emptyTree } from "../../src/tree/empty-tree.ts"
-import { beginSnapshot } from "../../src/tree/snapshot-writing.ts"
+import { beginSnapshot } from "../../src/tree/snapshot.ts"
+import { emptyTree } from "../../src/tree/tree.ts"
 import type { Txn } from "../../src/tree/txn.ts"
 import { encodeTxn } from "../../src/tree/txn-codec.ts"
 

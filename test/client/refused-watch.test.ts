@@ -5,8 +5,7 @@ import { Unimplemented } from "../../src/client/error.ts"
 import type { Session } from "../../src/client/protocol/session-types.ts"
 import { writeConnectResponse } from "../../src/request/connect.ts"
 import { errorCode } from "../../src/request/error-code.ts"
-import { eventType, writeWatchEvent } from "../../src/request/event.ts"
-import { writeReplyHeader } from "../../src/request/reply.ts"
+import { eventType, writeReplyHeader, writeWatchEvent } from "../../src/request/reply.ts"
 import { type Writer, writeBytes, writerOf, written } from "../../src/wire/jute-writer.ts"
 
 const setWatchesXid = -8

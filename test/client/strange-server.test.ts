@@ -8,8 +8,7 @@ import { sessionOf } from "../../src/client/protocol/session.ts"
 import type { Session } from "../../src/client/protocol/session-types.ts"
 import { type Watches, type WatchEvent, watchesOf } from "../../src/client/protocol/watches.ts"
 import { writeConnectResponse } from "../../src/request/connect.ts"
-import { writeWatchEvent } from "../../src/request/event.ts"
-import { writeReplyHeader } from "../../src/request/reply.ts"
+import { writeReplyHeader, writeWatchEvent } from "../../src/request/reply.ts"
 import { type Writer, writerOf, written } from "../../src/wire/jute-writer.ts"
 
 const frame = (write: (writer: Writer) => void): Uint8Array => {

@@ -1,7 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { type AccessSettings, hasPermission, maskedAcl, permission } from "../../src/prepare/access.ts"
-import type { Identity } from "../../src/prepare/identity.ts"
-import { requestedAcl } from "../../src/prepare/requested-acl.ts"
+import { type AccessSettings, hasPermission, type Identity, maskedAcl, permission, requestedAcl } from "../../src/prepare/access.ts"
 import { type Acl, openAcl } from "../../src/tree/acl.ts"
 import { parsedAcl } from "../../src/tree/acl-cache.ts"
 import { entry } from "./leader.ts"

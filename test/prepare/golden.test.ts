@@ -1,10 +1,9 @@
 /** Derives the requests from the recorded log of an Apache server. They must lead to the same transactions, byte by byte, with the same digests. */
 import { describe, expect, it } from "vitest"
-import type { SubmittedRequest } from "../../src/prepare/prepare.ts"
-import { preparationOf } from "../../src/prepare/prepare.ts"
+import { preparationOf, type SubmittedRequest } from "../../src/prepare/prepare.ts"
 import type { Operation, WriteRequest } from "../../src/request/request.ts"
 import { applyBytes } from "../../src/tree/apply.ts"
-import { emptyTree } from "../../src/tree/empty-tree.ts"
+import { emptyTree } from "../../src/tree/tree.ts"
 import { decodeTxn, encodeTxn } from "../../src/tree/txn-codec.ts"
 import type { SubTxn, Txn, TxnRecord } from "../../src/tree/txn.ts"
 import { isMalformed } from "../../src/wire/jute.ts"

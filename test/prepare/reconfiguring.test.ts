@@ -1,9 +1,8 @@
 /** Reconfiguration: the transaction that changes the members, and the required permission. */
 import { describe, expect, it } from "vitest"
-import type { PrepareSettings } from "../../src/prepare/settings.ts"
-import type { ReconfigRequest } from "../../src/prepare/settings.ts"
+import type { PrepareSettings, ReconfigRequest } from "../../src/prepare/draft.ts"
 import { errorCode } from "../../src/request/error-code.ts"
-import { stateAt } from "../../src/tree/node-state.ts"
+import { stateAt } from "../../src/tree/reading.ts"
 import { leaderWith } from "./leader.ts"
 
 const request: ReconfigRequest = { _tag: "reconfig", joiningServers: null, leavingServers: "3", newMembers: null, curConfigId: -1n }

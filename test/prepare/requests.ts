@@ -1,8 +1,8 @@
 /** Random requests of several sessions on few paths, so that they conflict, and the settings of the leader. */
 import fc from "fast-check"
-import type { Identity } from "../../src/prepare/identity.ts"
+import type { Identity } from "../../src/prepare/access.ts"
+import type { PrepareSettings } from "../../src/prepare/draft.ts"
 import type { SubmittedRequest } from "../../src/prepare/prepare.ts"
-import type { PrepareSettings } from "../../src/prepare/settings.ts"
 import type { Operation, WriteRequest } from "../../src/request/request.ts"
 import { type Acl, openAcl, readOnlyAcl } from "../../src/tree/acl.ts"
 import { largestTree } from "../../src/tree/limits.ts"

@@ -8,10 +8,9 @@ import {
   writeConnectRequest,
   writeConnectResponse,
 } from "../../src/request/connect.ts"
-import { opCode } from "../../src/request/op-code.ts"
+import { opCode, type Request } from "../../src/request/request.ts"
 import { readRequest } from "../../src/request/reading.ts"
 import { readReply, type Reply, writeReply } from "../../src/request/reply.ts"
-import type { Request } from "../../src/request/request.ts"
 import { opOf, writeRequest } from "../../src/request/writing.ts"
 import * as Jute from "../../src/wire/jute.ts"
 import * as Write from "../../src/wire/jute-writer.ts"

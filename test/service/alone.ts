@@ -1,15 +1,13 @@
 /** A standalone server in memory, with simulated time. The test decides when transactions are applied. */
 import type { Zxid } from "../../src/base/zxid.ts"
-import type { Identity } from "../../src/prepare/identity.ts"
+import type { Identity } from "../../src/prepare/access.ts"
 import type { Mode } from "../../src/service/statistics.ts"
 import { type Client, type Service, serviceOf } from "../../src/service/service.ts"
-import type { Settings } from "../../src/service/settings.ts"
+import type { Authentication, ClientTransport, ServiceDependencies, Settings } from "../../src/service/dependencies.ts"
 import { noThrottle } from "../../src/service/throttle.ts"
-import type { Authentication, ClientTransport, ServiceDependencies } from "../../src/service/dependencies.ts"
 import { applyBytes, lastZxid } from "../../src/tree/apply.ts"
-import { emptyTree } from "../../src/tree/empty-tree.ts"
+import { emptyTree, type Tree } from "../../src/tree/tree.ts"
 import { largestTree } from "../../src/tree/limits.ts"
-import type { Tree } from "../../src/tree/tree.ts"
 
 export const settings: Settings = {
   serverId: 1,

@@ -1,7 +1,7 @@
 /** The stats of create2 operations in a multi. Their transactions have the type create, which Apache's servers of version 3.8.0 need. */
 import fc from "fast-check"
 import { expect, it } from "vitest"
-import { create2Parts } from "../../src/request/create2-parts.ts"
+import { create2Parts } from "../../src/request/reading.ts"
 import { readReply, readReplyHeader } from "../../src/request/reply.ts"
 import type { Operation } from "../../src/request/request.ts"
 import { writeRequest } from "../../src/request/writing.ts"

@@ -4,8 +4,8 @@
  */
 import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
-import type { Identity } from "../../src/prepare/identity.ts"
-import { passwordOf } from "../../src/service/session/password.ts"
+import type { Identity } from "../../src/prepare/access.ts"
+import { passwordOf } from "../../src/service/connecting.ts"
 import { alone, type Talk } from "./alone.ts"
 
 type Frame = { readonly dir: "C>S" | "S>C"; readonly len: number; readonly hex: string; readonly note: string }

@@ -1,7 +1,6 @@
 import { expect, it } from "vitest"
 import { errorCode } from "../../src/request/error-code.ts"
-import { opCode } from "../../src/request/op-code.ts"
-import type { Request } from "../../src/request/request.ts"
+import { opCode, type Request } from "../../src/request/request.ts"
 import { writeRequest } from "../../src/request/writing.ts"
 import { openAcl } from "../../src/tree/acl.ts"
 import { decodeTxn } from "../../src/tree/txn-codec.ts"

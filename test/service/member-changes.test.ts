@@ -1,9 +1,9 @@
 /** A reconfig request can need several transactions. It is answered after the last one, in the order of its session's requests. */
 import { describe, expect, it } from "vitest"
-import type { ReconfigRequest } from "../../src/prepare/settings.ts"
+import type { ReconfigRequest } from "../../src/prepare/draft.ts"
 import { errorCode } from "../../src/request/error-code.ts"
 import { openAcl } from "../../src/tree/acl.ts"
-import { stateAt } from "../../src/tree/node-state.ts"
+import { stateAt } from "../../src/tree/reading.ts"
 import { type Alone, alone, settings, type Talk } from "./alone.ts"
 import { lastZxid } from "../../src/tree/apply.ts"
 import { decodeTxn } from "../../src/tree/txn-codec.ts"

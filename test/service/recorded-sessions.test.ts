@@ -3,9 +3,8 @@ import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
 import { errorCode } from "../../src/request/error-code.ts"
 import { challengeOf, verifyResponse } from "../../src/runtime/authentication/digest-md5.ts"
-import { passwordOf } from "../../src/service/session/password.ts"
-import { emptyTree, setConfiguration } from "../../src/tree/empty-tree.ts"
-import type { Tree } from "../../src/tree/tree.ts"
+import { passwordOf } from "../../src/service/connecting.ts"
+import { emptyTree, setConfiguration, type Tree } from "../../src/tree/tree.ts"
 import { type Alone, alone, settings, type Talk } from "./alone.ts"
 
 type Frame = { readonly dir: "C>S" | "S>C"; readonly len: number; readonly hex: string }

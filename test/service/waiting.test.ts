@@ -1,6 +1,6 @@
 /** Backpressure: the server pauses reading from clients with too many outstanding requests. */
 import { expect, it } from "vitest"
-import { opCode } from "../../src/request/op-code.ts"
+import { opCode } from "../../src/request/request.ts"
 import { openAcl } from "../../src/tree/acl.ts"
 import { alone } from "./alone.ts"
 import { asking, begun, connecting } from "./talking.ts"

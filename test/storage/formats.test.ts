@@ -1,14 +1,12 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { format, parse, type Zxid, zero } from "../../src/base/zxid.ts"
-import { directoryOf, oneDirectory } from "../../src/storage/directory.ts"
-import { readFiles } from "../../src/storage/file-input.ts"
-import { logName, snapshotName } from "../../src/storage/file-name.ts"
+import { directoryOf, logName, oneDirectory, readFiles, snapshotName } from "../../src/storage/directory.ts"
 import { entryFrameBytes, headerBytes, linkOf, logHeader, readMark, writeEntry, zxidOf } from "../../src/storage/log-entry.ts"
-import { paddedSize } from "../../src/storage/log-padding.ts"
+import { append, appendAll, flush, type LogSettings, logWriter, paddedSize, roll } from "../../src/storage/log-writer.ts"
 import { scanLog } from "../../src/storage/log-scan.ts"
-import { append, appendAll, flush, type LogSettings, logWriter, roll } from "../../src/storage/log-writer.ts"
 import { readEpoch, readMyId } from "../../src/storage/number-file.ts"
+import { treeReplica } from "../../src/storage/replica.ts"
 import {
   readSnapshotFrom,
   type SnapshotDefect,
@@ -18,10 +16,7 @@ import {
   snapshotHeaderBytes,
   SummedInput,
 } from "../../src/storage/snapshot-frame.ts"
-import { readSnapshotFile, reachOf } from "../../src/storage/snapshot-file.ts"
-import { readSeals } from "../../src/storage/snapshot-seal.ts"
-import { decompressBlock } from "../../src/storage/snappy.ts"
-import { treeReplica } from "../../src/storage/tree-replica.ts"
+import { decompressBlock, reachOf, readSeals, readSnapshotFile } from "../../src/storage/snapshot-file.ts"
 import { decodeTxn, encodeTxn } from "../../src/tree/txn-codec.ts"
 import { readWith } from "../../src/wire/input.ts"
 import { filesIn, gunzip, recordedFile, recordings } from "./recorded-directories.ts"

@@ -1,8 +1,7 @@
 /** Positions in logs of more than 4 GiB are exact. The tests begin to read at such a position, so that no large file is necessary. */
 import { expect, it } from "vitest"
 import { durableMark, durableMarkAt, entryFrameBytes, headerBytes } from "../../src/storage/log-entry.ts"
-import { entriesAfter } from "../../src/storage/log-resume.ts"
-import { type LogEnd, scanEntries } from "../../src/storage/log-scan.ts"
+import { entriesAfter, type LogEnd, scanEntries } from "../../src/storage/log-scan.ts"
 import { type Input, inputFrom, type Reading, readWith } from "../../src/wire/input.ts"
 import { contentOf, logs, logWith } from "../../properties/subjects/audit/files.ts"
 import { filesIn } from "./recorded-directories.ts"

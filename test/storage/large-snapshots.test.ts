@@ -2,8 +2,7 @@
 import { describe, expect, it } from "vitest"
 import { zero } from "../../src/base/zxid.ts"
 import type { FileStep } from "../../src/storage/file-step.ts"
-import { install } from "../../src/storage/installation.ts"
-import { beginSnapshot, continueSnapshot } from "../../src/storage/periodic-snapshot.ts"
+import { beginSnapshot, continueSnapshot, install } from "../../src/storage/snapshot-writing.ts"
 
 const label = { epoch: 1, counter: 2 }
 const mebibyte = new Uint8Array(1024 * 1024)

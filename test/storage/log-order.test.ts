@@ -2,15 +2,23 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { format, type Zxid } from "../../src/base/zxid.ts"
-import { directoryOf, oneDirectory, refusalText } from "../../src/storage/directory.ts"
-import { readFiles } from "../../src/storage/file-input.ts"
-import { logName, logsAfter, logsIn, snapshotName, temporaryName } from "../../src/storage/file-name.ts"
+import {
+  directoryOf,
+  logName,
+  logsAfter,
+  logsIn,
+  oneDirectory,
+  readFiles,
+  refusalText,
+  snapshotName,
+  temporaryName,
+} from "../../src/storage/directory.ts"
 import { entryFrameBytes, headerBytes, linkOf, logHeader, writeEntry } from "../../src/storage/log-entry.ts"
 import { areSeparate } from "../../src/storage/log-order.ts"
 import { neededLogs, purge } from "../../src/storage/purge.ts"
 import { recover } from "../../src/storage/recovery.ts"
+import { treeReplica } from "../../src/storage/replica.ts"
 import { snapshotBytes } from "../../src/storage/snapshot-frame.ts"
-import { treeReplica } from "../../src/storage/tree-replica.ts"
 import { truncate } from "../../src/storage/truncation.ts"
 import { openAcl } from "../../src/tree/acl.ts"
 import { childrenOf } from "../../src/tree/content.ts"

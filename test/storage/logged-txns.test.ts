@@ -1,8 +1,8 @@
 /** The set of logged transactions stays fast if the logs of a damaged or hostile directory are not in order. */
 import fc from "fast-check"
 import { expect, it } from "vitest"
-import { logsIn } from "../../src/storage/file-name.ts"
-import { firstOf, LoggedTxns } from "../../src/storage/logged-txns.ts"
+import { logsIn } from "../../src/storage/directory.ts"
+import { firstOf, LoggedTxns } from "../../src/storage/log-order.ts"
 
 const [log] = logsIn(["log.1"])
 if (log === undefined) throw new Error("log.1 is a log")

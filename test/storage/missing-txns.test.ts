@@ -1,10 +1,9 @@
 /** The part of a leader's log that a learner lacks. */
 import { describe, expect, it } from "vitest"
 import type { Zxid } from "../../src/base/zxid.ts"
-import { readFiles } from "../../src/storage/file-input.ts"
-import { logName, snapshotName } from "../../src/storage/file-name.ts"
+import { logName, readFiles, snapshotName } from "../../src/storage/directory.ts"
 import { headerBytes, logHeader, writeEntry } from "../../src/storage/log-entry.ts"
-import { missingTxns } from "../../src/storage/missing-txns.ts"
+import { missingTxns } from "../../src/storage/window.ts"
 import { createOf } from "../runtime/disk/folder.ts"
 
 const zxid = (epoch: number, counter: number): Zxid => ({ epoch, counter })

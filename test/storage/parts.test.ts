@@ -1,11 +1,10 @@
 /** Files are read in parts. The result does not depend on the size of the parts. */
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { type Refusal, refusalText } from "../../src/storage/directory.ts"
-import { type FileReading, notGzip, Unreadable } from "../../src/storage/file-input.ts"
+import { type FileReading, notGzip, type Refusal, refusalText, Unreadable } from "../../src/storage/directory.ts"
 import { recovery, type Recovered } from "../../src/storage/recovery.ts"
 import { recoveryRules } from "../../src/storage/recovery-rules.ts"
-import { type ReplayedTree, treeReplica } from "../../src/storage/tree-replica.ts"
+import { type ReplayedTree, treeReplica } from "../../src/storage/replica.ts"
 import { planTruncation } from "../../src/storage/truncation.ts"
 import { contentText } from "../tree/content-text.ts"
 import { runs } from "../deep.ts"

@@ -2,10 +2,9 @@
 import { readdirSync, readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { crc32, gunzipSync } from "node:zlib"
-import { directoryOf, oneDirectory, type Refusal, refusalText } from "../../src/storage/directory.ts"
+import { directoryOf, type Gunzip, oneDirectory, type Refusal, refusalText } from "../../src/storage/directory.ts"
 import { defaultRecovery, recover, type Recovered } from "../../src/storage/recovery.ts"
-import type { Gunzip } from "../../src/storage/file-input.ts"
-import { type ReplayedTree, treeReplica } from "../../src/storage/tree-replica.ts"
+import { type ReplayedTree, treeReplica } from "../../src/storage/replica.ts"
 import { useNativeCrc } from "../../src/tree/crc32.ts"
 
 // As in a server.

@@ -3,7 +3,7 @@ import { adler32 } from "../../src/storage/adler32.ts"
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { equal, parse, type Zxid, zero } from "../../src/base/zxid.ts"
-import { logsAfter, logsIn, snapshotsIn } from "../../src/storage/file-name.ts"
+import { logsAfter, logsIn, snapshotsIn } from "../../src/storage/directory.ts"
 import { type LogEnd, scanLog } from "../../src/storage/log-scan.ts"
 import { filesOf } from "./golden-data.ts"
 

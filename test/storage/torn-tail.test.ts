@@ -1,7 +1,7 @@
 /** Comparisons with zeros, and the distinction of interrupted writes from damage. */
 import fc from "fast-check"
 import { expect, it } from "vitest"
-import { isTorn, isZero, sectorBytes } from "../../src/storage/torn-tail.ts"
+import { isTorn, isZero, sectorBytes } from "../../src/storage/log-scan.ts"
 
 it("isZero finds a byte that is not zero at every position, for every alignment of the range", () => {
   const offsets = fc.nat({ max: 40 })

@@ -1,10 +1,9 @@
-/** The rules for applying and replaying transactions, which src/tree/changes.ts lists. */
+/** The rules for applying and replaying transactions, which src/tree/apply.ts lists. */
 import { describe, expect, it } from "vitest"
 import { openAcl, readOnlyAcl } from "../../src/tree/acl.ts"
 import { type Applied, applyBytes, digestOf, lastZxid } from "../../src/tree/apply.ts"
 import { childrenOf, clientStat, nodeCount, znodeAt } from "../../src/tree/content.ts"
-import { emptyTree } from "../../src/tree/empty-tree.ts"
-import type { Tree } from "../../src/tree/tree.ts"
+import { emptyTree, type Tree } from "../../src/tree/tree.ts"
 import { encodeTxn } from "../../src/tree/txn-codec.ts"
 import type { Txn } from "../../src/tree/txn.ts"
 import { contentText } from "./content-text.ts"

@@ -2,7 +2,7 @@ import { expect, it } from "vitest"
 import { openAcl } from "../../src/tree/acl.ts"
 import { applyBytes } from "../../src/tree/apply.ts"
 import { znodeAt } from "../../src/tree/content.ts"
-import { emptyTree } from "../../src/tree/empty-tree.ts"
+import { emptyTree } from "../../src/tree/tree.ts"
 import { encodeTxn } from "../../src/tree/txn-codec.ts"
 import type { Txn } from "../../src/tree/txn.ts"
 

@@ -3,8 +3,7 @@ import { expect, it } from "vitest"
 import { type Acl, openAcl, readOnlyAcl } from "../../src/tree/acl.ts"
 import { applyBytes } from "../../src/tree/apply.ts"
 import { differencesOf, fingerprintOf } from "../../src/tree/difference.ts"
-import { emptyTree, setConfiguration } from "../../src/tree/empty-tree.ts"
-import type { Tree } from "../../src/tree/tree.ts"
+import { emptyTree, setConfiguration, type Tree } from "../../src/tree/tree.ts"
 import { encodeTxn } from "../../src/tree/txn-codec.ts"
 
 type Node = readonly [path: string, data: Uint8Array | null, acl: readonly Acl[]]

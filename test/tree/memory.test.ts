@@ -6,7 +6,7 @@ import { crcBegin, crcEnd, crcOfBytes, crcOfInts } from "../../src/tree/crc32.ts
 import { openAcl } from "../../src/tree/acl.ts"
 import { applyBytes, digestOf } from "../../src/tree/apply.ts"
 import { nodeCount, znodeAt } from "../../src/tree/content.ts"
-import { emptyTree } from "../../src/tree/empty-tree.ts"
+import { emptyTree } from "../../src/tree/tree.ts"
 import { encodeTxn } from "../../src/tree/txn-codec.ts"
 import type { Txn } from "../../src/tree/txn.ts"
 

@@ -3,11 +3,20 @@ import { describe, expect, it } from "vitest"
 import { readClientStat } from "../../src/request/reply.ts"
 import { applyBytes } from "../../src/tree/apply.ts"
 import { childrenOf, clientStat, contentOf, nodeCount } from "../../src/tree/content.ts"
-import { emptyTree } from "../../src/tree/empty-tree.ts"
-import { countsOf, descendantsAt, ephemeralPathsOf } from "../../src/tree/listing.ts"
-import { aclAt, findPath, findText, pathTextAt, writeChildrenAt, writeDataAt, writeStatAt } from "../../src/tree/reading.ts"
+import { emptyTree, type Tree } from "../../src/tree/tree.ts"
+import {
+  aclAt,
+  countsOf,
+  descendantsAt,
+  ephemeralPathsOf,
+  findPath,
+  findText,
+  pathTextAt,
+  writeChildrenAt,
+  writeDataAt,
+  writeStatAt,
+} from "../../src/tree/reading.ts"
 import * as Row from "../../src/tree/row.ts"
-import type { Tree } from "../../src/tree/tree.ts"
 import { readBuffer, readerOf, readPresentText, readVector } from "../../src/wire/jute.ts"
 import { writerOf, written } from "../../src/wire/jute-writer.ts"
 import { arbitraryChoices, historyOf } from "./histories.ts"

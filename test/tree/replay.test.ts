@@ -4,7 +4,7 @@ import { type TreeMutantName, treeMutants, treeRules, type TreeRules } from "../
 import { openAcl } from "../../src/tree/acl.ts"
 import { applyBytes, digestOf } from "../../src/tree/apply.ts"
 import { contentOf } from "../../src/tree/content.ts"
-import { emptyTree } from "../../src/tree/empty-tree.ts"
+import { emptyTree } from "../../src/tree/tree.ts"
 import type { Txn } from "../../src/tree/txn.ts"
 import { contentText } from "./content-text.ts"
 import { livedAndRecovered, type Schedule } from "./fuzzy-replay.ts"

@@ -1,6 +1,6 @@
 /** Decodes trees in snapshots. */
 import type { Zxid } from "../../src/base/zxid.ts"
-import { readTree } from "../../src/tree/snapshot-reading.ts"
+import { readTree } from "../../src/tree/snapshot.ts"
 import type { Tree } from "../../src/tree/tree.ts"
 import { readBytes } from "../../src/wire/input.ts"
 

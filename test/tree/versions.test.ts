@@ -2,11 +2,10 @@
 import { describe, expect, it } from "vitest"
 import { openAcl, readOnlyAcl } from "../../src/tree/acl.ts"
 import { applyBytes } from "../../src/tree/apply.ts"
-import { znodeAt } from "../../src/tree/content.ts"
-import { emptyTree } from "../../src/tree/empty-tree.ts"
+import { versionsOf, znodeAt } from "../../src/tree/content.ts"
+import { emptyTree } from "../../src/tree/tree.ts"
 import { encodeTxn } from "../../src/tree/txn-codec.ts"
 import type { SubTxn, Txn } from "../../src/tree/txn.ts"
-import { versionsOf } from "../../src/tree/versions.ts"
 
 const creates = (path: string, ephemeral = false): Extract<SubTxn, { readonly _tag: "create" | "create2" }> => ({
   _tag: "create",

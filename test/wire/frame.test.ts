@@ -1,7 +1,7 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { InvariantViolation } from "../../src/base/assert.ts"
-import { frame, messageBytesMax, takeFrame } from "../../src/wire/frame.ts"
+import { frame, messageBytesMax, takeFrame } from "../../src/wire/notification.ts"
 import { arbitraryLengths, cut, joined } from "./arbitrary-messages.ts"
 import { bytesOf } from "./golden-streams.ts"
 

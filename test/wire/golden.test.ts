@@ -1,8 +1,7 @@
 import { describe, expect, it } from "vitest"
 import { formatAddress } from "../../src/wire/address.ts"
-import { frame, takeFrame } from "../../src/wire/frame.ts"
+import { decodeNotification, encodeNotification, frame, takeFrame } from "../../src/wire/notification.ts"
 import { encodeHandshake, takeHandshake } from "../../src/wire/handshake.ts"
-import { decodeNotification, encodeNotification } from "../../src/wire/notification.ts"
 import { goldenConnections, goldenMessages, notificationOf, saslStreams } from "./golden-streams.ts"
 
 describe("the streams of Apache ZooKeeper 3.8.0", () => {

@@ -1,9 +1,8 @@
 /** Reads a whole stream of a quorum port that arrives in pieces. */
-import { defaultLimits, type RawPacket, type PacketSender } from "../../src/wire/quorum-packet.ts"
+import { defaultLimits, type PacketSender, type RawPacket, type Violated } from "../../src/wire/quorum-packet.ts"
 import { readContents, type WirePacket } from "../../src/wire/quorum-packet-contents.ts"
-import type { PacketSource } from "../../src/wire/quorum-packet-extent.ts"
-import type { Violated } from "../../src/wire/quorum-packet-violation.ts"
 import { packetStream } from "../../src/wire/packet-stream.ts"
+import type { PacketSource } from "../../src/wire/quorum-packet-reading.ts"
 
 /** The decoded form of a valid packet. */
 export const contentsOf = (raw: RawPacket): WirePacket => {

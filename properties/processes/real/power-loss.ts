@@ -1,8 +1,8 @@
 /** Simulates a power loss of a killed server, by removing bytes of the newest log that were never flushed. */
 import { closeSync, existsSync, openSync, readdirSync, readFileSync, truncateSync, writeSync } from "node:fs"
 import { join } from "node:path"
-import { logsIn } from "../../../src/storage/file-name.ts"
 import type { Random } from "../../../src/base/random.ts"
+import { logsIn } from "../../../src/storage/directory.ts"
 
 const sectorBytes = 512
 

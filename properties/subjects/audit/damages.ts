@@ -1,9 +1,8 @@
 /** All kinds of damage to the transaction logs, snapshots and epoch files of one server. */
 import { compare } from "../../../src/base/zxid.ts"
 import { adler32 } from "../../../src/storage/adler32.ts"
-import { adjacent } from "../../../src/storage/contiguity.ts"
-import { snapshotName, snapshotsIn } from "../../../src/storage/file-name.ts"
-import { endMark, entryHeadBytes, headerBytes, zxidOf } from "../../../src/storage/log-entry.ts"
+import { snapshotName, snapshotsIn } from "../../../src/storage/directory.ts"
+import { adjacent, endMark, entryHeadBytes, headerBytes, zxidOf } from "../../../src/storage/log-entry.ts"
 import { numberBytes } from "../../../src/storage/number-file.ts"
 import { txnType } from "../../../src/tree/txn.ts"
 import {

@@ -1,10 +1,9 @@
 /** Tests a server with damaged files, wrong writes and disk errors. It must keep everything that was flushed, or refuse to start. */
 import type { Random } from "../../../src/base/random.ts"
 import * as Zxid from "../../../src/base/zxid.ts"
-import { adjacent } from "../../../src/storage/contiguity.ts"
-import { isTemporary, logsAfter, logsIn, snapshotsIn } from "../../../src/storage/file-name.ts"
-import { headerBytes } from "../../../src/storage/log-entry.ts"
-import { isZero, lastUsed, sectorBytes } from "../../../src/storage/torn-tail.ts"
+import { isTemporary, logsAfter, logsIn, snapshotsIn } from "../../../src/storage/directory.ts"
+import { adjacent, headerBytes } from "../../../src/storage/log-entry.ts"
+import { isZero, lastUsed, sectorBytes } from "../../../src/storage/log-scan.ts"
 import { write } from "../../simulation/disk.ts"
 import type { EnterWorld } from "../../simulation/install.ts"
 import { type Attempt, attempt, recorded, recoveries, type Tried } from "./crashes.ts"

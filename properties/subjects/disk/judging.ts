@@ -1,7 +1,7 @@
 /** Checks the recovery of one server from its files, with the history of the server and the states that its disk may contain. */
 import { hash } from "node:crypto"
 import * as Zxid from "../../../src/base/zxid.ts"
-import { type ReplayedTree, treeReplica } from "../../../src/storage/tree-replica.ts"
+import { type ReplayedTree, treeReplica } from "../../../src/storage/replica.ts"
 import { contentOf } from "../../../src/tree/content.ts"
 import type { Txn } from "../../../src/zab/packet.ts"
 import { once } from "../plain.ts"

@@ -1,6 +1,6 @@
 /** The transactions of a test history, with many types, for stats, sessions and ephemeral nodes (I12 and I16 in spec/properties.md). */
 import type { Zxid } from "../../../src/base/zxid.ts"
-import type { ReplayedTree } from "../../../src/storage/tree-replica.ts"
+import type { ReplayedTree } from "../../../src/storage/replica.ts"
 import { openAcl, readOnlyAcl } from "../../../src/tree/acl.ts"
 import { childrenOf, znodeAt } from "../../../src/tree/content.ts"
 import type { Tree } from "../../../src/tree/tree.ts"

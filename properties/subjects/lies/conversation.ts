@@ -1,9 +1,8 @@
 /** A connection between a client and a server whose messages a liar can change. */
 import { lengthBytes, requestFrames } from "../../../src/client/protocol/requests.ts"
 import { readConnectResponse, writeConnectResponse } from "../../../src/request/connect.ts"
-import { readWatchEvent, writeWatchEvent } from "../../../src/request/event.ts"
+import { readReply, readReplyHeader, readWatchEvent, writeReply, writeReplyHeader, writeWatchEvent } from "../../../src/request/reply.ts"
 import { readRequest } from "../../../src/request/reading.ts"
-import { readReply, readReplyHeader, writeReply, writeReplyHeader } from "../../../src/request/reply.ts"
 import type { Request } from "../../../src/request/request.ts"
 import { special } from "../../../src/client/protocol/reply-handler.ts"
 import * as Jute from "../../../src/wire/jute.ts"

@@ -4,8 +4,7 @@
  */
 import type { Zxid } from "../../../src/base/zxid.ts"
 import type { ConnectResponse } from "../../../src/request/connect.ts"
-import type { WatchEvent } from "../../../src/request/event.ts"
-import type { Reply } from "../../../src/request/reply.ts"
+import type { Reply, WatchEvent } from "../../../src/request/reply.ts"
 import type { Request } from "../../../src/request/request.ts"
 import type { Guarantee } from "../../../src/audit/live/judging/verdict.ts"
 import type { Memory } from "./memory.ts"

@@ -5,7 +5,7 @@
 import type * as Zxid from "../../../src/base/zxid.ts"
 import { openDatabase } from "../../../src/runtime/disk/database.ts"
 import { retainedMin } from "../../../src/storage/purge.ts"
-import type { ReplayedTree } from "../../../src/storage/tree-replica.ts"
+import type { ReplayedTree } from "../../../src/storage/replica.ts"
 import { openAcl } from "../../../src/tree/acl.ts"
 import { digestOf } from "../../../src/tree/apply.ts"
 import { znodeAt } from "../../../src/tree/content.ts"

@@ -1,6 +1,6 @@
 /** Restores backups, as operators make them, into an empty directory. */
 import * as Zxid from "../../../src/base/zxid.ts"
-import { type LogName, logsAfter, logsIn, type SnapshotName } from "../../../src/storage/file-name.ts"
+import { type LogName, logsAfter, logsIn, type SnapshotName } from "../../../src/storage/directory.ts"
 import { epochFiles, numberBytes } from "../../../src/storage/number-file.ts"
 import { findText } from "../../../src/tree/reading.ts"
 import * as Row from "../../../src/tree/row.ts"

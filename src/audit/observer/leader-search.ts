@@ -2,7 +2,7 @@
 import { setTimeout as pause } from "node:timers/promises"
 import { deferred } from "../../base/deferred.ts"
 import type { ServerLine } from "../../runtime/config/server-line.ts"
-import type { Ending } from "../../runtime/quorum-port/ending.ts"
+import type { Ending } from "../../runtime/quorum-port/connection.ts"
 import { formatAddress } from "../../wire/address.ts"
 import { NotAudited } from "../not-audited.ts"
 import { follow, type Following } from "./following.ts"

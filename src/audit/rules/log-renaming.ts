@@ -1,6 +1,6 @@
 /** Advises how to correct the name of a log without losing transactions. */
 import * as Zxid from "../../base/zxid.ts"
-import { logName } from "../../storage/file-name.ts"
+import { logName } from "../../storage/directory.ts"
 import type { LogFacts } from "../log-facts.ts"
 
 /** True if another log has all transactions of this one. */

@@ -1,6 +1,6 @@
 /** Rules for transaction logs. */
 import * as Zxid from "../../base/zxid.ts"
-import { adjacent, isNextInEpoch } from "../../storage/contiguity.ts"
+import { adjacent, isNextInEpoch } from "../../storage/log-entry.ts"
 import type { Jump } from "../history.ts"
 import type { LogFacts, LogsFacts } from "../log-facts.ts"
 import type { Rule } from "../rule.ts"

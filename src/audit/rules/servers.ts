@@ -1,6 +1,6 @@
 /** Rules for the epochs, the sessions and the next start of one server. */
 import * as Zxid from "../../base/zxid.ts"
-import { logsIn, snapshotsIn } from "../../storage/file-name.ts"
+import { logsIn, snapshotsIn } from "../../storage/directory.ts"
 import type { Rule } from "../rule.ts"
 import { type Release, releases, type ServerFacts } from "../server-facts.ts"
 import { startWithBuffer } from "../start.ts"

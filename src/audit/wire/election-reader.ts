@@ -1,9 +1,8 @@
 /** Reads one direction of a connection to an election port: the handshake of the caller, then notifications. */
 import type { Notification } from "../../election/notification.ts"
 import { type Decoding, type StreamDecoding } from "../../wire/decoding.ts"
-import { takeFrame } from "../../wire/frame.ts"
+import { decodeNotification, takeFrame } from "../../wire/notification.ts"
 import { type Handshake, takeHandshake } from "../../wire/handshake.ts"
-import { decodeNotification } from "../../wire/notification.ts"
 import { authenticationIn, encrypted, isTls, type StreamReader } from "./quorum-reader.ts"
 
 export type ElectionItem =

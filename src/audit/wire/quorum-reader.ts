@@ -1,9 +1,8 @@
 /** Reads one direction of a connection to a quorum port, including the authentication before the first packet. */
 import { viewOf } from "../../wire/decoding.ts"
-import { frequentPacketAt } from "../../wire/frequent-packet.ts"
+import { frequentPacketAt, readContents, type WirePacket } from "../../wire/quorum-packet-contents.ts"
 import { snapshotScanner } from "../../wire/packet-stream-snapshot.ts"
 import type { PacketSender } from "../../wire/quorum-packet.ts"
-import { readContents, type WirePacket } from "../../wire/quorum-packet-contents.ts"
 import { takeRawPacket } from "../../wire/quorum-packet-reading.ts"
 import { packetLimits } from "../packet-limits.ts"
 

@@ -1,7 +1,7 @@
 /** Copies the beginning of a log, up to a transaction. (Apache: LogChopper.) */
 import { basename } from "node:path"
 import * as Zxid from "../../base/zxid.ts"
-import type { FileReading, FileRequest } from "../../storage/file-input.ts"
+import type { FileReading, FileRequest } from "../../storage/directory.ts"
 import { headerBytes, zxidOf } from "../../storage/log-entry.ts"
 import type { Input } from "../../wire/input.ts"
 import type { Console } from "./console.ts"

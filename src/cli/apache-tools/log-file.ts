@@ -1,7 +1,7 @@
 /** Opens a log for the tools, and reads its header. (Apache: FileHeader.) */
 import { basename, dirname } from "node:path"
 import { readInParts } from "../../runtime/disk/file-reading.ts"
-import { fileInput, type FileReading, type FileRequest, Unreadable } from "../../storage/file-input.ts"
+import { fileInput, type FileReading, type FileRequest, Unreadable } from "../../storage/directory.ts"
 import { inLog } from "../../storage/file-step.ts"
 import { headerBytes, logMagic } from "../../storage/log-entry.ts"
 import type { Input } from "../../wire/input.ts"

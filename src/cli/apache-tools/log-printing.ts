@@ -1,5 +1,5 @@
 /** Prints the transactions of a log, and repairs their checksums. (Apache: TxnLogToolkit.dump.) */
-import type { FileReading, FileRequest } from "../../storage/file-input.ts"
+import type { FileReading, FileRequest } from "../../storage/directory.ts"
 import { headerBytes, readMark } from "../../storage/log-entry.ts"
 import type { Input } from "../../wire/input.ts"
 import { dateFormat, localeOf } from "../java-date.ts"

@@ -4,8 +4,7 @@
  */
 import { adler32 } from "../../storage/adler32.ts"
 import { endMark, entryHeadBytes, headerBytes } from "../../storage/log-entry.ts"
-import { txnBytesMax } from "../../storage/log-scan.ts"
-import { isZero } from "../../storage/torn-tail.ts"
+import { isZero, txnBytesMax } from "../../storage/log-scan.ts"
 import type { Input, Reading } from "../../wire/input.ts"
 
 /** An entry whose length is plausible. */

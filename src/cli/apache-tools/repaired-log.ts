@@ -1,6 +1,6 @@
 /** Writes the repaired copy of a log. For an undamaged log, this copy is identical to the copy that Apache's tool writes. */
 import { durableMark, durableMarkAt, headerBytes, readMark, writeEntry } from "../../storage/log-entry.ts"
-import { defaultPreallocBytes, paddedSize } from "../../storage/log-padding.ts"
+import { defaultPreallocBytes, paddedSize } from "../../storage/log-writer.ts"
 import type { LogRecord } from "./log-records.ts"
 import { newFile } from "./new-file.ts"
 

@@ -1,7 +1,7 @@
 /** Prints the nodes and sessions in a snapshot. (Apache: SnapshotFormatter.) */
 import * as Zxid from "../../base/zxid.ts"
 import { znodeOf, type Znode } from "../../tree/content.ts"
-import { countsOf } from "../../tree/listing.ts"
+import { countsOf } from "../../tree/reading.ts"
 import type { Tree } from "../../tree/tree.ts"
 import { dateText } from "../java-date.ts"
 import type { Console } from "./console.ts"

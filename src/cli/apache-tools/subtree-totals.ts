@@ -1,6 +1,6 @@
 /** The number of nodes and the size of the data in each subtree of a snapshot. */
+import { nextBelow } from "../../tree/reading.ts"
 import * as Row from "../../tree/row.ts"
-import { nextBelow } from "../../tree/subtree.ts"
 import type { Tree } from "../../tree/tree.ts"
 
 export type SubtreeTotals = {

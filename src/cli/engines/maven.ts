@@ -2,7 +2,7 @@
 import { existsSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import * as Effect from "effect/Effect"
-import { makeFolder } from "../../runtime/disk/make-folder.ts"
+import { makeFolder } from "../../runtime/disk/folders.ts"
 import { runChild } from "./child.ts"
 
 const plugin = "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies"

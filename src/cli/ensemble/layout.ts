@@ -3,7 +3,7 @@ import { existsSync, readdirSync, statSync, writeFileSync } from "node:fs"
 import { createServer } from "node:net"
 import { join } from "node:path"
 import { ownershipFiles } from "../../runtime/disk/folder-owner.ts"
-import { makeFolder } from "../../runtime/disk/make-folder.ts"
+import { makeFolder } from "../../runtime/disk/folders.ts"
 
 /** Files and ports of one server. */
 export type ServerLayout = {

@@ -9,13 +9,13 @@ import type * as FileSystem from "effect/FileSystem"
 import type { Environment } from "../../runtime/config/java-properties.ts"
 import { readDataFolders } from "../../runtime/config/data-folders.ts"
 import { type ConfigurationRefused, loadServerConfig } from "../../runtime/config/load.ts"
+import { makeFolder } from "../../runtime/disk/folders.ts"
 import { exitReasonIn } from "./exit-reason.ts"
 import { outputVariable } from "./log-output.ts"
 import { outputFileOf, pidFileOf } from "./script-paths.ts"
 import { isServer, pidIn, untilEnded } from "./running-process.ts"
 import { foregroundCommand, spawnServer } from "./spawn.ts"
 import { filesCode, type Streams } from "./start.ts"
-import { makeFolder } from "../../runtime/disk/make-folder.ts"
 
 /** The output streams and the environment of a command. */
 export type CommandContext = Streams & { readonly environment: Environment }

@@ -6,11 +6,11 @@ import { accessSync, constants } from "node:fs"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
 import * as Effect from "effect/Effect"
+import { makeFolder } from "../../runtime/disk/folders.ts"
 import { cacheDirectory, findJava, mavenJar, officialJar } from "../engines/tlc-jar.ts"
 import { runMain } from "../platform.ts"
 import { cachedJar, checksumOf, storeJar } from "./cache.ts"
 import { download, fromMaven, type Fetched } from "./sources.ts"
-import { makeFolder } from "../../runtime/disk/make-folder.ts"
 
 const print = (line: string): Effect.Effect<void> => Effect.sync(() => void process.stdout.write(`${line}\n`))
 

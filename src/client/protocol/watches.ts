@@ -8,7 +8,7 @@
  * childrenChanged. From these events, the client derives childrenChanged for its other watches at the parent.
  */
 import type { Zxid } from "../../base/zxid.ts"
-import { eventType } from "../../request/event.ts"
+import { eventType } from "../../request/reply.ts"
 import type { Request } from "../../request/request.ts"
 import { fifoOf } from "./fifo.ts"
 import { parentOf, upwards } from "./path.ts"

@@ -1,16 +1,110 @@
 /** Opens the AdminServer and the endpoint for Prometheus, if they are enabled. */
+import type { Socket } from "node:net"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import { type Address, formatAddress } from "../../wire/address.ts"
+import { secureArrivals } from "../client-port/secure-arrivals.ts"
+import { openRenewals } from "../client-port/tls/renewal.ts"
+import { revocationCheckOf } from "../client-port/tls/revocation.ts"
+import { readTls, type TlsError } from "../client-port/tls/security.ts"
+import type { HttpSettings } from "../config/service-settings.ts"
+import { formatIp } from "../host-addresses.ts"
 import type { Log } from "../server/log.ts"
-import type { TlsError } from "../client-port/tls/security.ts"
-import { adminAnswers } from "./admin-server.ts"
+import { logRejections } from "../server/rejections.ts"
 import type { BackupCommands } from "./backup-commands.ts"
-import { httpSecurityOf } from "./http-security.ts"
-import type { ServerStatus } from "./server-status.ts"
-import { type HttpPortError, notFound, openHttpPort } from "./http-port.ts"
+import { commandNames, runCommand } from "./commands.ts"
+import { observeCollections } from "./environment.ts"
+import { type HttpAnswer, type HttpPortError, type HttpRequest, type HttpSecurity, notFound, openHttpPort } from "./http-port.ts"
 import { prometheusText } from "./prometheus.ts"
-import { observeCollections } from "./virtual-machine.ts"
+import type { ServerStatus } from "./server-status.ts"
+
+// TLS for the AdminServer. (Apache: JettyAdminServer, UnifiedConnectionFactory.)
+
+/** Limit for connections whose handshake is incomplete. Above it, the oldest one is closed. */
+const pendingMax = 64
+
+/** Reads the keys. Returns undefined without TLS. */
+const httpSecurityOf: (settings: HttpSettings, log: Log) => Effect.Effect<HttpSecurity | undefined, TlsError, Scope.Scope> =
+  Effect.fnUntraced(function* ({ secure, idleTimeoutMs }, log) {
+    if (secure === null) return undefined
+    const tls = yield* readTls(secure.tls, "ssl.quorum.")
+    const renewals = yield* openRenewals(secure.tls, "ssl.quorum.", log)
+    const checkRevocation = revocationCheckOf(secure.tls, tls, renewals)
+    const refused = logRejections(log, "AdminServer")
+    return (add) => {
+      const pending = new Set<Socket>()
+      const arrivals = secureArrivals({
+        tls,
+        renewals,
+        checkRevocation,
+        handshakeTimeoutMs: idleTimeoutMs,
+        detectionTimeoutMs: secure.tls.detectionTimeoutMs,
+        secured: (socket, certificate, accepted) => {
+          if (accepted !== undefined) pending.delete(accepted)
+          add(socket, certificate)
+        },
+        plain: secure.acceptsPlain
+          ? (socket, first) => {
+              pending.delete(socket)
+              socket.unshift(first)
+              add(socket)
+            }
+          : null,
+        refuse: (socket, reason, why) => {
+          refused(reason, why, formatIp(socket.remoteAddress ?? ""))
+          socket.destroy()
+        },
+      })
+      return {
+        ...arrivals,
+        arrived: (socket) => {
+          const [oldest] = pending
+          if (oldest !== undefined && pending.size >= pendingMax) oldest.destroy()
+          pending.add(socket)
+          socket.once("close", () => void pending.delete(socket))
+          arrivals.arrived(socket)
+        },
+      }
+    }
+  })
+
+// The AdminServer: runs administration commands over HTTP. (Apache: JettyAdminServer.)
+
+const listText = (path: string, names: readonly string[]): string =>
+  names.map((name) => `<a href="${path}/${name}">${name}</a>\n<br/>\n`).join("")
+
+const decoded = (part: string): string | undefined => {
+  try {
+    return decodeURIComponent(part)
+  } catch {
+    return undefined
+  }
+}
+
+/**
+ * Creates the handler of requests. `commandUrl`, such as `/commands`, returns the list of commands, and `/commands/NAME` runs a command. If
+ * the server refuses a command, the status is still 200, and the JSON contains the error.
+ */
+const adminAnswers = (
+  status: ServerStatus,
+  commandUrl: string,
+  backups: BackupCommands | null = null,
+): ((url: URL, request: HttpRequest) => HttpAnswer | Promise<HttpAnswer>) => {
+  const path = commandUrl.replace(/\/+$/, "")
+  const names = backups === null ? commandNames : [...commandNames, "restore", "snapshot"].toSorted()
+  return ({ pathname, searchParams }, request) => {
+    if (pathname === path || pathname === `${path}/`)
+      return { status: 200, body: listText(path, names), headers: { "Content-Type": "text/html; charset=utf-8" } }
+    if (!pathname.startsWith(`${path}/`)) return notFound
+    const name = decoded(pathname.slice(path.length + 1))
+    if (name === undefined) return notFound
+    const backup = backups?.run(name, searchParams, request)
+    if (backup !== undefined) return backup
+    return { status: 200, body: runCommand(name, searchParams, status), headers: { "Content-Type": "application/json" } }
+  }
+}
+
+// Opens the ports.
 
 /** The addresses on which the endpoints listen; null for an endpoint that is not open. */
 export type Administration = { readonly admin: Address | null; readonly metrics: Address | null }

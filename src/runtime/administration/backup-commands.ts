@@ -3,15 +3,13 @@
  * (Apache: Commands.SnapshotCommand, RestoreCommand.)
  */
 import { format, type Zxid } from "../../base/zxid.ts"
-import { type AccessSettings, hasPermissionAt, permission } from "../../prepare/access.ts"
-import type { Identity } from "../../prepare/identity.ts"
+import { type AccessSettings, hasPermissionAt, type Identity, permission } from "../../prepare/access.ts"
 import type { Authentication } from "../../service/dependencies.ts"
 import type { Tree } from "../../tree/tree.ts"
 import { identitiesOf } from "../authentication/authentication.ts"
 import type { AuthenticationSettings, HttpSettings } from "../config/service-settings.ts"
 import { type Backups, BackupRefused } from "../server/backups.ts"
-import type { HttpAnswer } from "./http-answers.ts"
-import { closing, type HttpRequest } from "./http-port.ts"
+import { closing, type HttpAnswer, type HttpRequest } from "./http-port.ts"
 import { jsonPieces, longObject } from "./json.ts"
 
 export type BackupCommandsOptions = {

@@ -2,19 +2,16 @@
  * Four-letter words, such as `srvr`. A client connects to the client port and sends only these four bytes. The server answers with a text,
  * and closes the connection. (Apache: FourLetterCommands, CommandExecutor and the classes in server.command.)
  */
+import { countsOf } from "../../tree/reading.ts"
 import type { AdministrationSettings } from "../config/service-settings.ts"
 import { lastZxid } from "../../tree/apply.ts"
-import { countsOf } from "../../tree/listing.ts"
 import { format } from "../../base/zxid.ts"
-import { configurationOf, membershipText } from "./configuration.ts"
-import { connectionLine, sessionText } from "./connections.ts"
-import { dumpLines } from "./dump.ts"
 import { environment } from "./environment.ts"
+import { monitorEntries } from "./measurements.ts"
+import { configurationOf, connectionLine, dumpLines, membershipText, sessionText, sizesOf } from "./reports.ts"
 import { type ServerStatus, isServing, notServing } from "./server-status.ts"
-import { sizesOf } from "./files.ts"
 import { decimalText } from "./json.ts"
 import { mean } from "./metrics.ts"
-import { monitorEntries } from "./monitor.ts"
 import { versionText } from "./version.ts"
 
 type Word = {

@@ -3,12 +3,10 @@
  * the metrics of the process. (Apache: PrometheusMetricsProvider.)
  */
 import { getHeapStatistics } from "node:v8"
-import { fileDescriptors } from "./environment.ts"
+import { fileDescriptors, vmMetrics } from "./environment.ts"
 import type { ServerStatus } from "./server-status.ts"
 import { measurementsOf } from "./measurements.ts"
-import { counters, distributions, gauges, quotaGauges, summaries, trafficSummaries } from "./metric-names.ts"
-import { isDistribution, quantiles } from "./metrics.ts"
-import { vmMetrics } from "./virtual-machine.ts"
+import { counters, distributions, gauges, isDistribution, quantiles, quotaGauges, summaries, trafficSummaries } from "./metrics.ts"
 
 type Kind = "gauge" | "counter" | "summary"
 

@@ -1,14 +1,15 @@
 /** The server state that is reported by four-letter words, the AdminServer and metrics. Functions return the current values. */
+import type { Member } from "../../base/ensemble.ts"
 import type { State } from "../../server/state.ts"
 import type { ServiceStatus } from "../../service/statistics.ts"
-import type { ReplayedTree } from "../../storage/tree-replica.ts"
-import type { Counters } from "../client-port/counters.ts"
+import type { ReplayedTree } from "../../storage/replica.ts"
+import type { Counters } from "../client-port/connections.ts"
 import type { ServerConfig, StandaloneConfig } from "../config/load.ts"
 import type { Connections } from "../quorum-port/connections.ts"
 import type { ServerStats } from "./server-stats.ts"
 
 /** The state that only a member of an ensemble has. */
-export type EnsembleStatus = {
+type EnsembleStatus = {
   /** The current state of the server's state machine. */
   readonly state: () => State
   /** The connections of the quorum port. */
@@ -34,3 +35,21 @@ export const isServing = ({ service }: ServerStatus): boolean => service.mode() 
 
 /** ZooKeeper's answer to most commands while the server does not serve clients. */
 export const notServing = "This ZooKeeper instance is not currently serving requests"
+
+// Lists the learners of a leader. (Apache: Leader.getForwardingFollowers, getObservingLearners.)
+
+/** A server that is connected to this leader. */
+type Learner = Pick<Member, "id" | "role"> & {
+  /** True if the learner is synchronized and serves clients. */
+  readonly isSynced: boolean
+}
+
+/** The learners sorted by id; empty if this server does not lead. */
+export const learnersOf = ({ state }: EnsembleStatus): readonly Learner[] => {
+  const { role, learners, settings } = state().zab
+  if (role !== "LEADING") return []
+  return settings.ensemble.members.flatMap(({ id, role: part }, position): readonly Learner[] => {
+    const learner = learners[position]
+    return learner === undefined ? [] : [{ id, role: part, isSynced: learner.progress === "SERVING" }]
+  })
+}

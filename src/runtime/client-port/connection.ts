@@ -3,16 +3,16 @@
  * further requests wait. (Apache: NIOServerCnxn, NettyServerCnxn.)
  */
 import type { Socket } from "node:net"
-import type { Identity } from "../../prepare/identity.ts"
-import { opCode } from "../../request/op-code.ts"
+import type { Identity } from "../../prepare/access.ts"
+import { opCode } from "../../request/request.ts"
 import type { ClientTransport } from "../../service/dependencies.ts"
+import { isTlsHandshake } from "../../wire/decoding.ts"
 import { readClock } from "../clock.ts"
 import { jobOf, type TimeSlices } from "../time-slices.ts"
-import type { Reason } from "./counters.ts"
+import type { Reason } from "./connections.ts"
 import { framesOf } from "./frames.ts"
+import { updateUsage, type MemoryBudget } from "./limits.ts"
 import { type Outgoing, writeBuffer } from "./write-buffer.ts"
-import { updateUsage, type MemoryBudget } from "./memory-budget.ts"
-import { isTlsHandshake } from "../../wire/tls-handshake.ts"
 
 /** The functions with which the service handles one client connection. */
 export type Client = {

@@ -4,12 +4,15 @@
 import type { X509Certificate } from "node:crypto"
 import type { Socket } from "node:net"
 import { createServer, type TlsOptions, type TLSSocket } from "node:tls"
-import { type Counters, newCounters, type Reason } from "./counters.ts"
-import { deadlinesOf } from "./deadlines.ts"
+import { type Counters, newCounters, type Reason } from "./connections.ts"
+import { deadlinesOf } from "./limits.ts"
 import type { CheckClientNames } from "./tls/client-names.ts"
-import type { RevocationCheck } from "./tls/revocation.ts"
 import type { Renewals } from "./tls/renewal.ts"
-import { handshakeFailure } from "./tls/handshake-failure.ts"
+import type { RevocationCheck } from "./tls/revocation.ts"
+
+/** The reason in a few words. The message of an OpenSSL error also contains a thread, a source file and a line break. */
+export const handshakeFailure = (error: Error): string =>
+  "reason" in error && typeof error.reason === "string" ? error.reason : error.message
 
 /**
  * The first byte of a TLS handshake. A client without TLS begins with another byte. A connect request begins with its length, whose first

@@ -4,8 +4,70 @@
  * use too much memory, the server disconnects the clients whose unsent answers have at least the average size.
  */
 import type { Socket } from "node:net"
-import { type BufferPool, bufferPool } from "./buffer-pool.ts"
-import { newTurn, type Turn } from "./turn.ts"
+
+// A pool of buffers for answers that wait to be written. Reusing buffers is faster than allocating new ones.
+
+type BufferPool = {
+  /** Returns an unused buffer. */
+  readonly take: () => Buffer
+  /** Puts a buffer back into the pool. */
+  readonly give: (block: Buffer) => void
+}
+
+/** Creates a pool for buffers of `bytes` bytes. It keeps up to `keptMax` unused buffers. */
+const bufferPool = (bytes: number, keptMax: number): BufferPool => {
+  const kept: Buffer[] = []
+  return {
+    take: () => kept.pop() ?? Buffer.allocUnsafeSlow(bytes),
+    give: (block) => {
+      if (kept.length < keptMax) kept.push(block)
+    },
+  }
+}
+
+// Delays writes to the end of a turn of the event loop, so that all answers that a client gets in this turn are sent with one write.
+
+type Turn = {
+  /** Calls `flush` at the end of the current turn. */
+  readonly atEnd: (flush: () => void) => void
+  /** Makes the turn last until `end` is called. Otherwise, it ends when the current callback of the event loop returns. */
+  readonly begin: () => void
+  readonly end: () => void
+}
+
+/** Creates a turn without pending writes. */
+export const newTurn = (): Turn => {
+  let waiting: (() => void)[] = []
+  let isOpen = false
+  let isScheduled = false
+
+  const flushAll = (): void => {
+    isScheduled = false
+    const flushes = waiting
+    if (flushes.length === 0) return
+    waiting = []
+    // The answer to a write follows the events that the write causes, which can go to thousands of other clients. So the last one is sent first.
+    for (let flush = flushes.pop(); flush !== undefined; flush = flushes.pop()) flush()
+  }
+
+  return {
+    atEnd: (flush) => {
+      waiting.push(flush)
+      if (isOpen || isScheduled) return
+      isScheduled = true
+      process.nextTick(flushAll)
+    },
+    begin: () => {
+      isOpen = true
+    },
+    end: () => {
+      isOpen = false
+      flushAll()
+    },
+  }
+}
+
+// The buffer of one client, and the memory that all buffers share.
 
 /** The data that the write buffers of all clients share. */
 export type Outgoing = {
@@ -36,7 +98,7 @@ export const sharedOutgoing = (behindBytesMax: number): Outgoing => ({
   behindBytes: 0,
 })
 
-export type WriteBuffer = {
+type WriteBuffer = {
   /** Sends bytes at the end of the turn. The array may be overwritten after this call. */
   readonly send: (bytes: Uint8Array) => void
   /** Writes the bytes of this turn now. */
@@ -49,7 +111,7 @@ export type WriteBuffer = {
   readonly forget: () => void
 }
 
-export type WriteBufferOptions = {
+type WriteBufferOptions = {
   /** Called when a client that was behind has caught up. */
   readonly caughtUp: () => void
   /** Called when a client has read some data, but is still behind. */

@@ -5,13 +5,12 @@
 import { lookup } from "node:dns/promises"
 import { networkInterfaces } from "node:os"
 import { join } from "node:path"
-import { readMyId } from "./data-dir.ts"
-import { withMisnamedFolders } from "./data-folders.ts"
+import { readMyId, withMisnamedFolders } from "./data-folders.ts"
 import { readBytes, readNamed, textOf } from "./files.ts"
 import { type Environment, propertiesOf } from "./java-properties.ts"
-import { problemLine } from "./problem.ts"
 import type { Address, ServerLine } from "./server-line.ts"
 import type { TlsSettings } from "./service-settings.ts"
+import { problemLine } from "./settings-reader.ts"
 import { parseZooCfg } from "./zoo-cfg.ts"
 
 /** An address with the TLS settings of the server; `tls` is null if the port accepts connections without TLS. */

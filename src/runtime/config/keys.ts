@@ -2,9 +2,10 @@
  * The configuration keys of ZooKeeper 3.4 to 3.9, and their support in zoocheck. Some keys can be set only in zoo.cfg. All others are also
  * Java properties: the key `x` in zoo.cfg sets the property `zookeeper.x`.
  */
+import { editDistance } from "../../base/typos.ts"
 
 /** The support for a key. */
-export type KeySupport =
+type KeySupport =
   /** The key has the same effect as in ZooKeeper. */
   | { readonly _tag: "Read" }
   /** The key has no effect, for this reason. */
@@ -16,7 +17,7 @@ export type KeySupport =
   | ({ readonly _tag: "Restricted" } & Restricted)
 
 /** A key with an unsupported value. */
-export type Restricted = {
+type Restricted = {
   /** The unsupported value in lower case; null if every value is unsupported. */
   readonly unsupported: string | null
   /** The only supported value, if `unsupported` is null. */
@@ -147,7 +148,7 @@ const propertyKeys = [
 ] as const
 
 /** The settings of TLS. The keys begin with `ssl.` for clients, and with `ssl.quorum.` for other servers. */
-export const tlsKeys = [
+const tlsKeys = [
   "keyStore.location",
   "keyStore.password",
   "keyStore.passwordPath",
@@ -342,4 +343,28 @@ export const keyOfProperty = (property: string): string | null => {
   if (!property.startsWith(prefix)) return null
   const key = property.slice(prefix.length)
   return onlyInFile.has(key) ? null : key
+}
+
+// Suggests the nearest known key for a typo.
+
+/** There are no suggestions for longer keys, because all keys of ZooKeeper are shorter. */
+const lengthMax = 100
+
+/** The most similar known key; null if none is similar. Ignores case and the prefix `zookeeper.`. */
+export const suggestedKey = (key: string, known: readonly string[]): string | null => {
+  if (key === "" || key.length > lengthMax) return null
+  const plain = (name: string): string => name.toLowerCase().replace(/^zookeeper\./, "")
+  const asked = plain(key)
+  let best: string | null = null
+  let least = Math.min(3, Math.floor(asked.length / 3) + 1)
+  for (const candidate of known) {
+    const other = plain(candidate)
+    // The distance cannot be less than the difference in length, which is faster to compute.
+    const distance = Math.abs(asked.length - other.length) < least ? editDistance(asked, other) : least
+    if (distance < least) {
+      best = candidate
+      least = distance
+    }
+  }
+  return best
 }

@@ -2,9 +2,7 @@
  * Reads the keys for the log. Their names are those in ZooKeeper's logging configuration. (Apache: conf/logback.xml,
  * conf/log4j.properties.)
  */
-import { shown } from "./problem.ts"
-import type { SettingsReader } from "./settings-reader.ts"
-import { clamped, flag, type Parsed, value, wrong } from "./values.ts"
+import { clamped, flag, type Parsed, type SettingsReader, shown, value, wrong } from "./settings-reader.ts"
 
 /** The log levels from the most to the least verbose. */
 export const logLevels = ["TRACE", "DEBUG", "INFO", "WARN", "ERROR", "OFF"] as const

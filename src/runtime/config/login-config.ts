@@ -2,8 +2,7 @@
  * Reads names and passwords for SASL DIGEST-MD5 from a JAAS login configuration, from which Apache's servers and clients read them, too. (Java:
  * sun.security.provider.ConfigFile. Apache: SaslServerCallbackHandler.)
  */
-import { shown } from "./problem.ts"
-import { fatal, withWarning, type Parsed, value, wrong } from "./values.ts"
+import { fatal, type Parsed, shown, value, withWarning, wrong } from "./settings-reader.ts"
 
 /** Matches blanks, a comment, a quoted string, a word, or a punctuation mark. The last group matches a quote that is not closed. */
 const token = /\s+|\/\/[^\r\n]*|\/\*[\s\S]*?\*\/|"((?:[^"\\\r\n]|\\[^\r\n])*)"|([^\s"{};=]+)|([{};=])|([\s\S])/g

@@ -1,13 +1,12 @@
-/**
- * Reads the ensemble's members and quorums from the keys `server.N`, `group.N` and `weight.N`. (Apache: QuorumMaj,
- * QuorumHierarchical.parse, QuorumPeerConfig.parseDynamicConfig.)
- */
+/** The members of an ensemble as text: reads them from zoo.cfg or the dynamic configuration file, and formats them for other servers. */
 import { type Ensemble, ensembleOf } from "../../base/ensemble.ts"
-import { type Problem, shown } from "./problem.ts"
-import type { Entry } from "./properties.ts"
-import { warningLine } from "./settings-reader.ts"
+import { configurationBytesMax } from "../../wire/notification.ts"
+import { type Entry, parseProperties } from "./properties.ts"
 import { readServerLine, type ServerLine } from "./server-line.ts"
-import { integer, maxInt, type Parsed, serverId } from "./values.ts"
+import { integer, maxInt, type Parsed, type Problem, type ReadFile, serverId, shown, warningLine } from "./settings-reader.ts"
+
+// Reads the ensemble's members and quorums from the keys `server.N`, `group.N` and `weight.N`. (Apache: QuorumMaj,
+// QuorumHierarchical.parse, QuorumPeerConfig.parseDynamicConfig.)
 
 /** The members of an ensemble. */
 export type Membership = {
@@ -23,7 +22,7 @@ export type Membership = {
 }
 
 /** The entries that define the members, with their file and version. */
-export type MembershipEntries = Pick<Membership, "file" | "version"> & { readonly entries: readonly Entry[] }
+type MembershipEntries = Pick<Membership, "file" | "version"> & { readonly entries: readonly Entry[] }
 
 /** An entry with its parsed value. `number` is the number in its key. */
 type Numbered<A> = { readonly number: number; readonly value: A; readonly entry: Entry }
@@ -33,7 +32,7 @@ const numberedKey = /^(server|group|weight)\.(.*)$/s
 /** True for `server.N`, `group.N` and `weight.N`. */
 export const isMembershipKey = (key: string): boolean => numberedKey.test(key)
 
-export type ReadMembers = {
+type ReadMembers = {
   /** Undefined if there are problems. */
   readonly membership: Membership | undefined
   readonly problems: readonly Problem[]
@@ -159,4 +158,93 @@ const readIds = (text: string): Parsed<readonly number[]> => {
     ids.push(id.value)
   }
   return { _tag: "Value", value: ids }
+}
+
+// Formats the ensemble's configuration as text. Notifications and NEWLEADER contain this text, and so does the node `/zookeeper/config`.
+// (Apache: QuorumMaj.toString, QuorumHierarchical.toString, QuorumServer.toString.)
+
+/** Parses the eight groups of an IPv6 address. */
+const groupsOf = (address: string): readonly number[] => {
+  const plain = address.replace(/([0-9]+)\.([0-9]+)\.([0-9]+)\.([0-9]+)$/, (_all, ...bytes) => {
+    const [a = 0, b = 0, c = 0, d = 0] = bytes.slice(0, 4).map(Number)
+    return `${(a * 256 + b).toString(16)}:${(c * 256 + d).toString(16)}`
+  })
+  const [head = [], rest = []] = plain.split("::").map((half) => (half === "" ? [] : half.split(":")))
+  const zeros = Array.from({ length: 8 - head.length - rest.length }, () => "0")
+  return [...head, ...zeros, ...rest].map((group) => Number.parseInt(group, 16))
+}
+
+/**
+ * Formats a host as Java does (Inet6Address.getHostAddress): an IPv6 address in brackets and without `::`, an IPv4-mapped IPv6 address as
+ * its IPv4 address, and every other host unchanged.
+ */
+const hostText = (host: string): string => {
+  if (!host.includes(":")) return host
+  const [address = "", zone] = host.split("%")
+  const groups = groupsOf(address)
+  const [high = 0, low = 0] = groups.slice(6)
+  if (groups[5] === 0xffff && groups.slice(0, 5).every((group) => group === 0))
+    return [high >> 8, high & 255, low >> 8, low & 255].join(".")
+  return `[${groups.map((group) => group.toString(16)).join(":")}${zone === undefined ? "" : `%${zone}`}]`
+}
+
+const serverText = ({ id, host, quorumPort, electionPort, role, client }: ServerLine): string => {
+  const clientText = client === null ? "" : `;${hostText(client.host)}:${client.port}`
+  return `server.${id}=${hostText(host)}:${quorumPort}:${electionPort}:${role}${clientText}`
+}
+
+/**
+ * Formats the members. A server's client address is included only if it is in the `server.N` line, not if it comes from clientPort. If
+ * there are groups, the weights of all participants are included, even if they are 1.
+ */
+export const configurationText = ({ servers, ensemble, hierarchical, version }: Membership): string => {
+  const lines = servers.map(serverText)
+  if (hierarchical) {
+    const participants = ensemble.voters.flatMap((position) => ensemble.members[position] ?? [])
+    for (const group of [...new Set(participants.map((member) => member.group))].sort((a, b) => a - b)) {
+      const members = participants.filter((member) => member.group === group)
+      lines.push(`group.${group}=${members.map(({ id }) => id).join(":")}`)
+    }
+    for (const { id, weight } of participants) lines.push(`weight.${id}=${weight}`)
+  }
+  return [...lines, `version=${version.toString(16)}`].join("\n")
+}
+
+/** The error if the list of members is too long for a notification; undefined if it fits. */
+export const lengthProblem = (membership: Membership): string | undefined => {
+  // The text is ASCII, so its length is also its number of bytes.
+  const { length } = configurationText(membership)
+  if (length <= configurationBytesMax) return undefined
+  return `the list of members has ${length} bytes, but a notification can carry only ${configurationBytesMax}`
+}
+
+// Reads the dynamic configuration file, whose path is the value of `dynamicConfigFile`. The file contains only the ensemble's members. Each
+// reconfiguration writes a new file. (Apache: QuorumPeerConfig.parse, getVersionFromFilename.)
+
+/** The version of the configuration: the hexadecimal number at the end of the file's name, or 0 if there is none. */
+const versionOf = (path: string): bigint => {
+  const [, digits] = /\.([0-9a-fA-F]{1,16})$/.exec(path) ?? []
+  return digits === undefined ? 0n : BigInt(`0x${digits}`)
+}
+
+/** Returns the membership entries of the file. Adds a problem for every other entry. */
+export const membersIn = (file: string, readFile: ReadFile, problems: Problem[]): MembershipEntries => {
+  const version = versionOf(file)
+  const text = readFile(file)
+  if (typeof text !== "string") {
+    const right = "correct dynamicConfigFile, or replace it with the server.N lines"
+    problems.push({ file, line: null, key: null, wrong: `${text.wrong}, but dynamicConfigFile names it`, right })
+    return { file, version, entries: [] }
+  }
+  const { entries, bad } = parseProperties(text)
+  problems.push(...bad.map((line) => ({ file, ...line })))
+  for (const { key, line } of entries.filter((entry) => !isMembershipKey(entry.key))) {
+    const isVersion = key === "version"
+    const wrong = isVersion ? "does not belong here: the version is the number at the end of this file's name" : "does not belong here"
+    const right = isVersion
+      ? "remove the line"
+      : "move the line into the file that contains the key dynamicConfigFile; only server.N, group.N and weight.N are allowed here"
+    problems.push({ file, line, key, wrong, right })
+  }
+  return { file, version, entries: entries.filter(({ key }) => isMembershipKey(key)) }
 }

@@ -1,6 +1,5 @@
 /** Parses the value of `server.N`: addresses for peers and clients, and the role. (Apache: QuorumPeer.QuorumServer.) */
-import { shown } from "./problem.ts"
-import { host, withWarning, listeningHost, port, type Parsed, value, wrong } from "./values.ts"
+import { host, listeningHost, type Parsed, port, shown, value, withWarning, wrong } from "./settings-reader.ts"
 
 /** A host and a TCP port. */
 export type Address = { readonly host: string; readonly port: number }

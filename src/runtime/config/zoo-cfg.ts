@@ -1,18 +1,32 @@
 /** Parses zoo.cfg. Reports all its problems at once. */
-import { lengthProblem } from "./configuration-text.ts"
-import { membersIn } from "./dynamic-file.ts"
-import { isProperty, keyOfProperty, knownKeys, type ReadKey, supportOf } from "./keys.ts"
+import { isMembershipKey, lengthProblem, type Membership, membersIn, readMembership } from "./membership.ts"
+import { isProperty, keyOfProperty, knownKeys, type ReadKey, suggestedKey, supportOf } from "./keys.ts"
 import { type LogSettings, readLogSettings } from "./log-keys.ts"
 import type { Properties } from "./login-config.ts"
-import { isMembershipKey, type Membership, readMembership } from "./membership.ts"
-import { type Problem, shown } from "./problem.ts"
+import { type PeerLoginSettings, type PeerTlsSettings, readPeerLogin, readPeerTls } from "./security-keys.ts"
+import {
+  atLeast,
+  boolean,
+  clamped,
+  flag,
+  integer,
+  maxInt,
+  nonNegative,
+  type Parsed,
+  type Problem,
+  type Range,
+  type ReadFile,
+  type Setting,
+  type SettingsReader,
+  settingsReader,
+  shown,
+  value,
+  warningLine,
+  wrong,
+} from "./settings-reader.ts"
 import { type Entry, parseProperties } from "./properties.ts"
-import { type Setting, type ReadFile, type SettingsReader, settingsReader, warningLine } from "./settings-reader.ts"
 import { readServiceSettings } from "./service-keys.ts"
-import { type PeerLoginSettings, type PeerTlsSettings, readPeerLogin, readPeerTls } from "./peer-keys.ts"
 import type { ServiceSettings } from "./service-settings.ts"
-import { suggestedKey } from "./suggestion.ts"
-import { atLeast, boolean, flag, integer, maxInt, clamped, nonNegative, type Range, type Parsed, value, wrong } from "./values.ts"
 
 /** Settings that apply with and without an ensemble. */
 export type ServerSettings = {

@@ -6,7 +6,7 @@ import { createReadStream } from "node:fs"
 import { type FileHandle, open } from "node:fs/promises"
 import { join } from "node:path"
 import { createGunzip } from "node:zlib"
-import { type FileReading, type FileRequest, Incomplete, notGzip, unreadable, Unreadable } from "../../storage/file-input.ts"
+import { type FileReading, type FileRequest, Incomplete, notGzip, unreadable, Unreadable } from "../../storage/directory.ts"
 import { plain } from "../../wire/quorum-packet-reading.ts"
 import type { Folders } from "./file-steps.ts"
 

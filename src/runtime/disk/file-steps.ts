@@ -7,8 +7,8 @@ import { open, rename, truncate, unlink, type FileHandle } from "node:fs/promise
 import { constants } from "node:os"
 import { join } from "node:path"
 import type { FileName, FileStep, Folder } from "../../storage/file-step.ts"
-import { sectorBytes } from "../../storage/torn-tail.ts"
-import { syncFolder } from "./sync-folder.ts"
+import { sectorBytes } from "../../storage/log-scan.ts"
+import { syncFolder } from "./folders.ts"
 
 /** The paths of the folder for snapshots (`data`) and of the folder for logs (`log`). */
 export type Folders = Readonly<Record<Folder, string>>
@@ -40,7 +40,7 @@ const datasync = ({ fd }: FileHandle): Promise<void> =>
 /**
  * Writes all bytes, because one system call may write only a part. If that part ends within a sector, the rest of the sector is synced before
  * later sectors are written. Otherwise, a power loss could take only the end of this sector, and the next start would report damage: see
- * torn-tail.ts.
+ * `isTorn`.
  */
 const writeAll = async (handle: FileHandle, bytes: Uint8Array, offset: number, synchronousBytes: number): Promise<void> => {
   const isSmall = bytes.length <= synchronousBytes

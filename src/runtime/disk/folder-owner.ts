@@ -2,11 +2,164 @@
  * Makes sure that only one server uses a folder. The owner of the folder locks the file `zoocheck.lock` in it. The file `zoocheck.pid`
  * contains the owner's process id and host name, which messages to users mention.
  */
-import { type FSWatcher, readFileSync, rmSync, statSync, unwatchFile, watch, watchFile as poll, writeFileSync } from "node:fs"
+import { randomUUID } from "node:crypto"
+import {
+  accessSync,
+  closeSync,
+  constants,
+  type FSWatcher,
+  openSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  unwatchFile,
+  watch,
+  watchFile as poll,
+  writeFileSync,
+} from "node:fs"
 import { hostname } from "node:os"
-import { join } from "node:path"
-import { lockFile } from "./file-lock.ts"
-import { makeFolder } from "./make-folder.ts"
+import { join, resolve } from "node:path"
+import { makeFolder } from "./folders.ts"
+
+// POSIX file locks, which the operating system releases when the process ends, even after kill -9. They also exclude processes in other
+// containers and, over NFS, on other hosts. Node.js has no API for these locks, but SQLite uses them. So this module opens an empty file as
+// a database of `node:sqlite`, and keeps a transaction open.
+//
+// A process loses a POSIX lock when it closes any other descriptor of the same file. So this module must never open a file that this
+// process may have locked, except through SQLite, which handles this case.
+
+/** The result of an attempt to lock a file. */
+type Attempt =
+  | { readonly _tag: "Locked"; readonly release: () => void }
+  /** This process or another one has already locked the file. */
+  | { readonly _tag: "Held" }
+  /** The file system has no locks, or this Node.js has no SQLite. */
+  | { readonly _tag: "Unsupported"; readonly why: string }
+
+/** The functions of `node:sqlite` that this module uses. */
+type DatabaseSync = { readonly exec: (sql: string) => void; readonly close: () => void }
+type Sqlite = { readonly DatabaseSync: new (file: string, options: { readonly timeout: number }) => DatabaseSync }
+
+/** Loads SQLite; undefined in Node.js 20, and in builds of Node.js without SQLite. */
+const loadSqlite = (): Sqlite | undefined => {
+  // Suppresses the warning of Node.js 22 that the module is experimental. No other warning can be lost, because the call is synchronous.
+  const emitWarning: unknown = Reflect.get(process, "emitWarning")
+  process.emitWarning = () => undefined
+  try {
+    return process.getBuiltinModule("node:sqlite") as Sqlite | undefined
+  } finally {
+    Reflect.set(process, "emitWarning", emitWarning)
+  }
+}
+
+/** Error codes of SQLite. */
+const busy = 5
+const noDatabase = 26
+
+const codeOf = (error: unknown): number => {
+  const { errcode } = error as { readonly errcode?: number }
+  if (errcode === undefined) throw error
+  // The lowest byte is the error code. The others contain details.
+  return errcode & 0xff
+}
+
+/** Returns true if the call fails with this system error, and false if it succeeds. Throws every other error. */
+const failsWith = (code: string, act: () => void): boolean => {
+  try {
+    act()
+    return false
+  } catch (error) {
+    if (error instanceof Error && "code" in error && error.code === code) return true
+    throw error
+  }
+}
+
+/** Creates the file unless it exists. SQLite could also create the file, but does not report the reason for a failure. */
+const create = (file: string): void => {
+  failsWith("EEXIST", () => closeSync(openSync(file, "wx")))
+}
+
+const isWritable = (file: string): boolean => !failsWith("EACCES", () => accessSync(file, constants.W_OK))
+
+/** The open databases, each of which locks its file. Without a reference, the garbage collector would close them and release the locks. */
+const locked = new Set<DatabaseSync>()
+
+/** Tries to lock an existing file. The result is "Unusable" if the file is neither empty nor a database. */
+const tryLock = (file: string): Attempt | { readonly _tag: "Unusable" } => {
+  const sqlite = loadSqlite()
+  if (sqlite === undefined) return { _tag: "Unsupported", why: "this Node.js has no node:sqlite" }
+  accessSync(file, constants.R_OK)
+  let database: DatabaseSync | undefined
+  try {
+    // SQLite tries again for 20 ms. Otherwise, two processes that try at the same time could both fail.
+    database = new sqlite.DatabaseSync(file, { timeout: 20 })
+    // The journal must be in memory, because every other kind of journal is a second file.
+    database.exec("PRAGMA journal_mode=MEMORY; BEGIN EXCLUSIVE")
+    const owned = database
+    locked.add(owned)
+    return {
+      _tag: "Locked",
+      release: () => {
+        locked.delete(owned)
+        owned.close()
+      },
+    }
+  } catch (error) {
+    database?.close()
+    const code = codeOf(error)
+    if (code === busy) return { _tag: "Held" }
+    return code === noDatabase ? { _tag: "Unusable" } : { _tag: "Unsupported", why: (error as Error).message }
+  }
+}
+
+/** Files for which `isLockable` has returned true. */
+const lockable = new Set<string>()
+
+/**
+ * True if the file system supports locks. SQLite reports the same error for a locked file as for a file system without locks. So this
+ * function tries to lock a new file in the same folder. If no file can be created there, it also returns true.
+ */
+const isLockable = (file: string): boolean => {
+  if (lockable.has(file)) return true
+  const probe = `${file}-${randomUUID()}.tmp`
+  try {
+    create(probe)
+  } catch {
+    return true
+  }
+  try {
+    const attempt = tryLock(probe)
+    if (attempt._tag !== "Locked") return false
+    attempt.release()
+    lockable.add(file)
+    return true
+  } finally {
+    rmSync(probe, { force: true })
+  }
+}
+
+/**
+ * Tries to lock a file, without waiting for another process. Creates the file if it does not exist. `release` does not remove the file.
+ * @throws the system's error if the file cannot be created, read or replaced
+ */
+export const lockFile = (path: string): Attempt => {
+  const file = resolve(path)
+  create(file)
+  let attempt = tryLock(file)
+  // Replaces a file that cannot be locked exclusively: a file whose content is not a database, or a file that this user cannot write, for
+  // example because root has restored it from a backup. This is safe: SQLite was able to read the file, so no other process has locked it.
+  if (attempt._tag === "Unusable" || (attempt._tag === "Locked" && !isWritable(file))) {
+    if (attempt._tag === "Locked") attempt.release()
+    rmSync(file, { force: true })
+    create(file)
+    attempt = tryLock(file)
+  }
+  if (attempt._tag === "Unusable") return { _tag: "Unsupported", why: `another program writes to ${file}` }
+  if (attempt._tag === "Held" && !isLockable(file)) return { _tag: "Unsupported", why: "the file system refuses locks" }
+  return attempt
+}
+
+// The owner of a folder.
 
 const lockName = "zoocheck.lock"
 const ownerName = "zoocheck.pid"
@@ -15,7 +168,7 @@ const ownerName = "zoocheck.pid"
 export const ownershipFiles: readonly string[] = [lockName, ownerName]
 
 /** The process that owns a folder, according to `zoocheck.pid`. */
-export type Owner = { readonly pid: number; readonly host: string }
+type Owner = { readonly pid: number; readonly host: string }
 
 /** The ownership of one or several folders. It ends when `release` is called. */
 export type Owned = {

@@ -3,13 +3,13 @@
  * SyncRequestProcessor, which starts the snapshots, and ZooKeeperServer.takeSnapshot.)
  */
 import * as Zxid from "../../base/zxid.ts"
-import { snapshotName, temporaryName } from "../../storage/file-name.ts"
+import { snapshotName, temporaryName } from "../../storage/directory.ts"
 import { inData, unlink } from "../../storage/file-step.ts"
 import { entryFrameBytes } from "../../storage/log-entry.ts"
 import type { LogWriter } from "../../storage/log-writer.ts"
-import { beginSnapshot, continueSnapshot, endSnapshot } from "../../storage/periodic-snapshot.ts"
+import { beginSnapshot, continueSnapshot, endSnapshot } from "../../storage/snapshot-writing.ts"
 import { digestOf, lastZxid } from "../../tree/apply.ts"
-import { beginSnapshot as beginTree, type Snapshot } from "../../tree/snapshot-writing.ts"
+import { beginSnapshot as beginTree, type Snapshot } from "../../tree/snapshot.ts"
 import type { Tree } from "../../tree/tree.ts"
 import { digestVersion } from "../../tree/txn.ts"
 import { diskOver, errorCodeOf, type Folders } from "./file-steps.ts"

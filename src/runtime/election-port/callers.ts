@@ -3,10 +3,10 @@
  * incomplete. (Apache: QuorumCnxManager.Listener, receiveConnection.)
  */
 import { type Handshake, takeHandshake } from "../../wire/handshake.ts"
+import { accepted as isAccepted, type AcceptedLogins, loginExchange } from "../peer-security/login.ts"
 import type { Connection } from "./connection.ts"
-import type { Rejection } from "./counters.ts"
-import type { Settings } from "./settings.ts"
-import { accepted as isAccepted, type AcceptedLogins, loginExchange } from "../peer-security/login-exchange.ts"
+import type { Settings } from "./election-port.ts"
+import type { Rejection } from "./events.ts"
 
 export type CallersOptions = {
   readonly settings: Settings

@@ -1,22 +1,178 @@
 /** The election port of one server: exchanges notifications with other servers. (Apache: QuorumCnxManager. Spec: module Links.) */
+import { type AddressInfo, createServer, type Server, type Socket } from "node:net"
+import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
+import * as Schedule from "effect/Schedule"
 import type * as Scope from "effect/Scope"
 import { assert } from "../../base/assert.ts"
 import type { ServerId } from "../../base/ensemble.ts"
 import type { Notification } from "../../election/notification.ts"
-import type { Address } from "../../wire/address.ts"
+import { type Address, formatAddress } from "../../wire/address.ts"
+import { bindFailure } from "../bind-failure.ts"
+import type { PeerSecurity } from "../peer-security/peer-security.ts"
 import { type TimeSlices, timeSlicesOf } from "../time-slices.ts"
 import { callers } from "./callers.ts"
 import { type Connection, connectionOver } from "./connection.ts"
-import { type Counters, newCounters, type Rejection } from "./counters.ts"
-import type { ElectionPortEvent } from "./event.ts"
-import { type ElectionPortError, listenerOf } from "./listener.ts"
+import { type Counters, type ElectionPortEvent, newCounters, type Rejection } from "./events.ts"
 import { peersOf } from "./peers.ts"
-import { defaultSettings, type Settings } from "./settings.ts"
-import { socketSet } from "./sockets.ts"
+
+export type Settings = {
+  /** True if the server listens on all addresses of the machine (`quorumListenOnAllIPs`). */
+  readonly listenOnAllAddresses: boolean
+  /** The number of attempts to listen on the port; 0 for no limit (`electionPortBindRetry`). */
+  readonly bindAttempts: number
+  /** The pause between two attempts to listen on the port. */
+  readonly bindPauseMs: number
+  /**
+   * The time limit for connecting to a server, for all its addresses together (`cnxTimeout`). Also the time after which a connection is
+   * closed if the other server does not answer notifications.
+   */
+  readonly connectTimeoutMs: number
+  /** The time limit for the handshake of an incoming connection (`quorumCnxnTimeoutMs`, or else tickTime times syncLimit). */
+  readonly handshakeTimeoutMs: number
+  /** True if TCP checks idle connections (`tcpKeepAlive`). */
+  readonly keepAlive: boolean
+  /** Limit for connections with an incomplete handshake. Above it, the oldest one is closed. */
+  readonly handshakesMax: number
+  /** Limit for connected servers that are not members, such as observers that are not in the configuration. */
+  readonly nonMembersMax: number
+  /** TLS between servers; null without TLS. */
+  readonly security: PeerSecurity | null
+}
+
+/**
+ * The defaults. They are the same as in ZooKeeper, for all settings that ZooKeeper also has. `handshakeTimeoutMs` is 5 ticks of 2 seconds.
+ */
+export const defaultSettings: Settings = {
+  listenOnAllAddresses: false,
+  bindAttempts: 3,
+  bindPauseMs: 1000,
+  connectTimeoutMs: 5000,
+  handshakeTimeoutMs: 10_000,
+  keepAlive: false,
+  handshakesMax: 128,
+  nonMembersMax: 64,
+  security: null,
+}
+
+// Tracks the open sockets of an election port, so that all can be closed with the port.
+
+/** A set of open sockets. A socket leaves the set when it is closed. */
+type Sockets = {
+  readonly add: (socket: Socket) => void
+  /** Closes all sockets. Calls `closed` when the last one is closed. */
+  readonly close: (closed: () => void) => void
+}
+
+/** Creates an empty set. */
+const socketSet = (): Sockets => {
+  const open = new Set<Socket>()
+  let emptied = (): void => undefined
+  return {
+    add: (socket) => {
+      open.add(socket)
+      socket.once("close", () => {
+        open.delete(socket)
+        if (open.size === 0) emptied()
+      })
+    },
+    close: (closed) => {
+      if (open.size === 0) return closed()
+      emptied = closed
+      for (const socket of open) socket.destroy()
+    },
+  }
+}
+
+// Listens on an election port. (Apache: QuorumCnxManager.Listener.)
+
+/**
+ * An attempt to listen on the election port has failed. `listen` fails with this error only after the last attempt. (Apache exits with code
+ * 14.)
+ */
+export class ElectionPortError extends Data.TaggedError("ElectionPortError")<{
+  readonly serverId: ServerId
+  /** The configuration key of the address. */
+  readonly key: string
+  readonly host: string
+  readonly port: number
+  /** The system's error code, such as EADDRINUSE. */
+  readonly code: string
+  readonly wrong: string
+  readonly right: string
+}> {
+  override get message(): string {
+    return `${this.key}: ${this.wrong}; ${this.right}`
+  }
+}
+
+type ListenerOptions = {
+  readonly self: ServerId
+  /** The election address of this server. Port 0 selects a free port. */
+  readonly own: Address
+  readonly settings: Settings
+  /** Called once, if the first attempt fails and another one follows. */
+  readonly retrying: (error: ElectionPortError) => void
+  /** Called with the number of the port when the server listens on it. */
+  readonly bound: (port: number) => void
+  readonly accepted: (socket: Socket) => void
+  /** Called if the operating system cannot accept a connection, for example because too many files are open. */
+  readonly acceptFailed: () => void
+}
+
+type Listener = {
+  /** Starts to listen. */
+  readonly listen: Effect.Effect<void, ElectionPortError>
+  /** Stops listening. Calls `closed` when all accepted connections have ended. */
+  readonly close: (closed: () => void) => void
+}
+
+/** Creates a listener. */
+const listenerOf = ({ self, own, settings, retrying, bound, accepted, acceptFailed }: ListenerOptions): Listener => {
+  let server: Server | null = null
+  let failedBefore = settings.bindAttempts === 1
+  const errorOf = (error: NodeJS.ErrnoException): ElectionPortError => {
+    const code = error.code ?? error.message
+    const [why, right] = bindFailure("election", code) ?? [error.message, "give an election address this server can listen on"]
+    const where = settings.listenOnAllAddresses ? `*:${own.port}` : formatAddress(own)
+    const wrong = `cannot listen on the election port ${where}: ${why} (${code})`
+    return new ElectionPortError({ serverId: self, key: `server.${self}`, ...own, code, wrong, right })
+  }
+  const attempt = Effect.callback<void, ElectionPortError>((resume) => {
+    const candidate = createServer({ noDelay: true, keepAlive: settings.keepAlive })
+    server = candidate
+    const failed = (cause: NodeJS.ErrnoException): void => {
+      const error = errorOf(cause)
+      if (!failedBefore) retrying(error)
+      failedBefore = true
+      resume(Effect.fail(error))
+    }
+    candidate.once("error", failed)
+    candidate.on("connection", accepted)
+    candidate.listen(settings.listenOnAllAddresses ? { port: own.port } : own, () => {
+      candidate.off("error", failed)
+      candidate.on("error", acceptFailed)
+      bound((candidate.address() as AddressInfo).port)
+      resume(Effect.void)
+    })
+  })
+  const pauses = Schedule.spaced(settings.bindPauseMs)
+  const schedule = settings.bindAttempts === 0 ? pauses : Schedule.upTo(pauses, { times: settings.bindAttempts - 1 })
+  return {
+    listen: Effect.retry(attempt, schedule),
+    close: (closed) => {
+      if (server === null) return closed()
+      // `server.close` calls its callback even if the server has never listened. It also cancels an attempt to listen while Node.js still
+      // looks up the host name.
+      server.close(() => closed())
+    },
+  }
+}
+
+// The port as a whole.
 
 /** A server with its election address. */
-export type Elector = { readonly id: ServerId; readonly host: string; readonly electionPort: number }
+type Elector = { readonly id: ServerId; readonly host: string; readonly electionPort: number }
 
 export type ElectionPortOptions = {
   readonly self: ServerId

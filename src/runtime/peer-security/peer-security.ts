@@ -4,18 +4,20 @@
  */
 import { isIP, type Socket } from "node:net"
 import { connect, type ConnectionOptions, type TlsOptions, type TLSSocket } from "node:tls"
-import { type SecureArrivals, secureArrivals } from "../client-port/secure-arrivals.ts"
+import * as Effect from "effect/Effect"
+import type * as Scope from "effect/Scope"
+import { handshakeFailure, type SecureArrivals, secureArrivals } from "../client-port/secure-arrivals.ts"
 import { type CheckClientNames, clientNamesCheck, nameServiceFor } from "../client-port/tls/client-names.ts"
-import type { RevocationCheck } from "../client-port/tls/revocation.ts"
-import type { Renewals } from "../client-port/tls/renewal.ts"
-import { handshakeFailure } from "../client-port/tls/handshake-failure.ts"
-import { formatIp } from "../client-port/remote.ts"
+import { openRenewals, type Renewals } from "../client-port/tls/renewal.ts"
+import { type RevocationCheck, revocationCheckOf } from "../client-port/tls/revocation.ts"
+import { readTls, type TlsError } from "../client-port/tls/security.ts"
 import type { ClientLogin } from "../config/login-config.ts"
-import { withoutFinalDot } from "../host-addresses.ts"
-import { acceptLogin, logIn, type LoggedIn } from "./login.ts"
-import type { AcceptedLogins } from "./login-exchange.ts"
+import type { PeerLoginSettings, PeerTlsSettings } from "../config/security-keys.ts"
+import { formatIp, withoutFinalDot } from "../host-addresses.ts"
+import type { Log } from "../server/log.ts"
+import { type AcceptedLogins, acceptLogin, type LoggedIn, logIn } from "./login.ts"
 
-export type TlsOfPeers = {
+type TlsOfPeers = {
   /** Keys and trusted certificates, for accepted connections. */
   readonly server: TlsOptions
   /** The same for connections that this server opens; null if it opens them without TLS (`sslQuorum=false`). */
@@ -38,7 +40,7 @@ export type TlsOfPeers = {
 }
 
 /** The parts that are configured; null for the others. */
-export type PeerSecurityOptions = {
+type PeerSecurityOptions = {
   readonly tls: TlsOfPeers | null
   /** The logins that this server accepts. */
   readonly logins: AcceptedLogins | null
@@ -49,7 +51,7 @@ export type PeerSecurityOptions = {
 /** Called once: with the secured socket, or with the reason why the handshake has failed. */
 type Secured = (result: TLSSocket | string) => void
 
-export type Acceptance = {
+type Acceptance = {
   readonly handshakeTimeoutMs: number
   /** Limit for connections whose handshake is incomplete. Above it, the oldest one is closed. */
   readonly pendingMax: number
@@ -193,4 +195,39 @@ export const peerSecurityOf = ({ tls, logins, own }: PeerSecurityOptions): PeerS
       },
     }
   },
+})
+
+// Reads the keys and certificates for the connections between servers.
+
+/** The options that are the same for both directions. */
+const clientOptions = ({ key, cert, ca, ciphers, minVersion, maxVersion, allowPartialTrustChain }: TlsOptions): ConnectionOptions =>
+  Object.fromEntries(
+    Object.entries({ key, cert, ca, ciphers, minVersion, maxVersion, allowPartialTrustChain }).filter(([, value]) => value !== undefined),
+  )
+
+const readPeerTls = Effect.fnUntraced(function* (
+  { isCalling, acceptsPlain, tls }: PeerTlsSettings,
+  members: () => readonly string[],
+  log: Log,
+): Effect.fn.Return<TlsOfPeers, TlsError, Scope.Scope> {
+  const server = yield* readTls(tls, "ssl.quorum.")
+  const client = isCalling ? clientOptions(server) : null
+  const renewals = yield* openRenewals(tls, "ssl.quorum.", log)
+  if (client !== null) renewals?.((renewed) => void Object.assign(client, clientOptions(renewed)))
+  const names = { ofServers: tls.serverNames, ofCallers: tls.clientNames }
+  const checkRevocation = revocationCheckOf(tls, server, renewals)
+  return { server, client, renewals, checkRevocation, acceptsPlain, names, members, detectionTimeoutMs: tls.detectionTimeoutMs }
+})
+
+type PeerSettings = { readonly peerTls: PeerTlsSettings | null; readonly peerLogin: PeerLoginSettings | null }
+
+/** Returns null if the servers use neither TLS nor SASL. `members` returns the hosts in the `server.N` lines. */
+export const openPeerSecurity: (
+  settings: PeerSettings,
+  members: () => readonly string[],
+  log: Log,
+) => Effect.Effect<PeerSecurity | null, TlsError, Scope.Scope> = Effect.fnUntraced(function* ({ peerTls, peerLogin }, members, log) {
+  if (peerTls === null && peerLogin === null) return null
+  const tls = peerTls === null ? null : yield* readPeerTls(peerTls, members, log)
+  return peerSecurityOf({ tls, logins: peerLogin?.accepted ?? null, own: peerLogin?.own ?? null })
 })

@@ -9,8 +9,7 @@ import { isSentBy, type PacketLimits, type PacketSender } from "../../wire/quoru
 import { encodePacket, type WirePacket } from "../../wire/quorum-packet-contents.ts"
 import { plain } from "../../wire/quorum-packet-reading.ts"
 import { assert } from "../../base/assert.ts"
-import type { ChannelCounters, Traffic } from "./channel-counters.ts"
-import type { Ending, EndingReason } from "./ending.ts"
+import type { ChannelCounters, Ending, EndingReason, Traffic } from "./connection.ts"
 import { sendQueue, type SnapshotPieces } from "./send-queue.ts"
 
 export type ChannelOptions = {

@@ -5,9 +5,7 @@ import { type Address, formatAddress } from "../../wire/address.ts"
 import { findAddresses } from "../host-addresses.ts"
 import type { WirePacket } from "../../wire/quorum-packet-contents.ts"
 import { type Channel, channelOver } from "./channel.ts"
-import type { ChannelCounters } from "./channel-counters.ts"
-import type { Connection, ConnectionEvent } from "./connection.ts"
-import type { EndingReason } from "./ending.ts"
+import type { ChannelCounters, Connection, ConnectionEvent, EndingReason } from "./connection.ts"
 import { type Settings, tcpOptions } from "./settings.ts"
 
 export type LeaderConnectionOptions = {

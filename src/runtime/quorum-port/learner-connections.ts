@@ -4,12 +4,10 @@
  */
 import type { Socket } from "node:net"
 import type { ServerId } from "../../base/ensemble.ts"
-import { learnerInfoBytesMax } from "../../wire/learner-info.ts"
 import type { Arrival } from "../../wire/packet-stream.ts"
+import { learnerInfoBytesMax } from "../../wire/quorum-packet-data.ts"
 import { type Channel, channelOver, remoteOf } from "./channel.ts"
-import type { ChannelCounters } from "./channel-counters.ts"
-import type { Connection, ConnectionEvent } from "./connection.ts"
-import type { Ending, EndingReason } from "./ending.ts"
+import type { ChannelCounters, Connection, ConnectionEvent, Ending, EndingReason } from "./connection.ts"
 import type { Settings } from "./settings.ts"
 
 /** The current role of this server. */

@@ -3,7 +3,7 @@
  * Learner.syncWithLeader, ZKDatabase.deserializeSnapshot.)
  */
 import type { Zxid } from "../../base/zxid.ts"
-import { type ReplayedTree, treeReplica } from "../../storage/tree-replica.ts"
+import { type ReplayedTree, treeReplica } from "../../storage/replica.ts"
 import { inputFrom } from "../../wire/input.ts"
 
 /** The bytes that a leader sends after a snapshot to mark its end. (Apache: LearnerHandler, "BenWasHere".) */

@@ -5,7 +5,7 @@
  * on when NEWLEADER arrives. (Apache: LearnerHandler.run, which sends the tree before it queues NEWLEADER; Learner.syncWithLeader.)
  */
 import * as Zxid from "../../base/zxid.ts"
-import { type ReplayedTree, treeReplica } from "../../storage/tree-replica.ts"
+import { type ReplayedTree, treeReplica } from "../../storage/replica.ts"
 import type { LeaderPacket, Packet, Txn } from "../../zab/packet.ts"
 import { follows } from "../../zab/state.ts"
 

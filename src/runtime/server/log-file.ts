@@ -1,7 +1,7 @@
 /** A log file that is rotated by size. (Apache: RollingFileAppender.) */
 import { closeSync, existsSync, fstatSync, openSync, renameSync, rmSync, writeSync } from "node:fs"
 import { dirname } from "node:path"
-import { makeFolder } from "../disk/make-folder.ts"
+import { makeFolder } from "../disk/folders.ts"
 
 /** Writes the complete text, because one system call may write only a part. @throws system errors */
 export const writeAll = (file: number, text: string): number => {

@@ -3,8 +3,8 @@
  * PrepRequestProcessor, case reconfig; QuorumPeer.processReconfig.)
  */
 import type { Zxid } from "../../base/zxid.ts"
-import { isStep } from "../../prepare/reconfiguring.ts"
-import type { ReconfigRequest, Reconfigure } from "../../prepare/settings.ts"
+import type { ReconfigRequest, Reconfigure } from "../../prepare/draft.ts"
+import { isStep } from "../../prepare/prepare.ts"
 import { errorCode } from "../../request/error-code.ts"
 import { nextMembers } from "../../server/member-steps.ts"
 import {
@@ -18,16 +18,13 @@ import {
 } from "../../server/members.ts"
 import type { ConfigurationReader } from "../../server/membership.ts"
 import { isEstablished } from "../../server/serving.ts"
-import { setConfiguration } from "../../tree/empty-tree.ts"
-import type { Tree } from "../../tree/tree.ts"
+import { setConfiguration, type Tree } from "../../tree/tree.ts"
 import { isWildcard } from "../../wire/address.ts"
 import type { Txn } from "../../zab/packet.ts"
 import type { State as ZabState } from "../../zab/state.ts"
-import { configurationText, lengthProblem } from "../config/configuration-text.ts"
-import { writeMembers } from "../config/dynamic-writing.ts"
+import { configurationText, lengthProblem, type Membership } from "../config/membership.ts"
+import { membersAfter, membersBetween, writeMembers } from "../config/reconfiguring.ts"
 import type { ServerConfig } from "../config/load.ts"
-import type { Membership } from "../config/membership.ts"
-import { membersAfter, membersBetween } from "../config/reconfiguring.ts"
 import type { Address, ServerLine } from "../config/server-line.ts"
 import type { Log } from "./log.ts"
 import {

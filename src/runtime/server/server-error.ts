@@ -1,8 +1,8 @@
 /** Errors that prevent a server from starting or continuing. */
 import type { ServerConfig, StandaloneConfig } from "../config/load.ts"
 import type { ServerLine } from "../config/server-line.ts"
-import type { ElectionPortError } from "../election-port/listener.ts"
-import type { QuorumPortError } from "../quorum-port/listener.ts"
+import type { ElectionPortError } from "../election-port/election-port.ts"
+import type { QuorumPortError } from "../quorum-port/connections.ts"
 import type { EndpointError } from "./endpoints.ts"
 import type { DiskError } from "./files.ts"
 import type { TraceFileError } from "./trace-file.ts"

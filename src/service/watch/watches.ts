@@ -3,7 +3,7 @@
  * DataTree.) The tables are updated before the watchers are notified, so each watcher gets an event once, even if it changes its
  * watches when it is notified.
  */
-import { eventType } from "../../request/event.ts"
+import { eventType } from "../../request/reply.ts"
 import * as Table from "./table.ts"
 
 /**

@@ -1,7 +1,6 @@
 /** Writes captures with the packets of a conversation. */
 import { encodeHandshake } from "../../../src/wire/handshake.ts"
-import { frame } from "../../../src/wire/frame.ts"
-import { encodeNotification } from "../../../src/wire/notification.ts"
+import { encodeNotification, frame } from "../../../src/wire/notification.ts"
 import { encodePacket } from "../../../src/wire/quorum-packet-contents.ts"
 import type { Line } from "./conversation.ts"
 

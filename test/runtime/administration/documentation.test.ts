@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
 import { commandNames } from "../../../src/runtime/administration/commands.ts"
-import { counters, distributions, gauges, summaries, trafficSummaries } from "../../../src/runtime/administration/metric-names.ts"
+import { counters, distributions, gauges, summaries, trafficSummaries } from "../../../src/runtime/administration/metrics.ts"
 import { samples } from "./samples.ts"
 
 const page = readFileSync(new URL("../../../docs/operations.md", import.meta.url), "utf8")

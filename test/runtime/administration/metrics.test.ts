@@ -8,7 +8,7 @@ import { protocolMetrics } from "../../../src/runtime/administration/protocol-me
 import type { State, Step } from "../../../src/server/state.ts"
 import { openAcl } from "../../../src/tree/acl.ts"
 import { applyBytes, digestOf } from "../../../src/tree/apply.ts"
-import { emptyTree } from "../../../src/tree/empty-tree.ts"
+import { emptyTree } from "../../../src/tree/tree.ts"
 import { encodeTxn } from "../../../src/tree/txn-codec.ts"
 import { standIn } from "./stand-in.ts"
 

@@ -1,7 +1,14 @@
 /** Compares the metrics in `mntr`, `monitor` and /metrics with those of Apache ZooKeeper 3.8.0: names, order and format. */
 import { describe, expect, it } from "vitest"
-import { counters, distributions, gauges, summaries } from "../../../src/runtime/administration/metric-names.ts"
-import { counterNames, measure, summaryNames } from "../../../src/runtime/administration/metrics.ts"
+import {
+  counterNames,
+  counters,
+  distributions,
+  gauges,
+  measure,
+  summaries,
+  summaryNames,
+} from "../../../src/runtime/administration/metrics.ts"
 import { prometheusText } from "../../../src/runtime/administration/prometheus.ts"
 import type { Mode } from "../../../src/service/statistics.ts"
 import { sample } from "./samples.ts"

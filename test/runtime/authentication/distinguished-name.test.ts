@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs"
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
+import { nameOf, subjectOf } from "../../../src/runtime/authentication/authentication.ts"
 import { elementsIn } from "../../../src/runtime/authentication/der.ts"
-import { nameOf, subjectOf } from "../../../src/runtime/authentication/distinguished-name.ts"
 
 /** Names in DER, with the results of `X500Principal.getName()` in OpenJDK 17. */
 const names = JSON.parse(readFileSync(new URL("fixtures/distinguished-names.json", import.meta.url), "utf8")) as readonly {

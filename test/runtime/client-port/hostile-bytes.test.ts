@@ -2,7 +2,7 @@ import { PassThrough } from "node:stream"
 import type { Socket } from "node:net"
 import fc from "fast-check"
 import { expect, it } from "vitest"
-import { adopt } from "../../../src/runtime/client-port/adopted-socket.ts"
+import { adopt } from "../../../src/runtime/client-port/client-port.ts"
 import { call, framed, openPort } from "./harness.ts"
 
 it("connections with random bytes are released at their end, and do not disturb others", async () => {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { formatIp } from "../../../src/runtime/client-port/remote.ts"
+import { formatIp } from "../../../src/runtime/host-addresses.ts"
 
 it.each([
   ["127.0.0.1", "127.0.0.1"],

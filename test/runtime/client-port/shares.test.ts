@@ -1,6 +1,6 @@
 /** Clients with many requests do not delay others. The simulated service determines the time. */
 import { describe, expect, it } from "vitest"
-import { opCode } from "../../../src/request/op-code.ts"
+import { opCode } from "../../../src/request/request.ts"
 import { timeSlicesOf } from "../../../src/runtime/time-slices.ts"
 import type { ClientTransport } from "../../../src/service/dependencies.ts"
 import { call, framed, type OpenPort, openPort, type PortOptions } from "./harness.ts"

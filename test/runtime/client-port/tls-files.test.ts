@@ -6,8 +6,7 @@ import { getCiphers } from "node:tls"
 import { fileURLToPath } from "node:url"
 import * as Effect from "effect/Effect"
 import { afterAll, describe, expect, it } from "vitest"
-import { cipherSuite } from "../../../src/runtime/client-port/tls/cipher-suites.ts"
-import { readTls } from "../../../src/runtime/client-port/tls/security.ts"
+import { cipherSuite, readTls } from "../../../src/runtime/client-port/tls/security.ts"
 import { defaultServiceSettings, type KeyFile, type TlsSettings } from "../../../src/runtime/config/service-settings.ts"
 
 const fixture = (name: string): string => fileURLToPath(new URL(`fixtures/${name}`, import.meta.url))

@@ -1,6 +1,6 @@
 // Tests the order in which the answers of one turn of the event loop are written.
 import { describe, expect, it } from "vitest"
-import { newTurn } from "../../../src/runtime/client-port/turn.ts"
+import { newTurn } from "../../../src/runtime/client-port/write-buffer.ts"
 
 describe("the end of a turn", () => {
   it("writes to the last client first, because the answer to a write follows the events that it causes", () => {

@@ -4,7 +4,7 @@ import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
 import { restrictedKeys, ignoredFamilies, ignoredKeys, readKeys, supportOf } from "../../../src/runtime/config/keys.ts"
-import { problemLine } from "../../../src/runtime/config/problem.ts"
+import { problemLine } from "../../../src/runtime/config/settings-reader.ts"
 import { parseZooCfg } from "../../../src/runtime/config/zoo-cfg.ts"
 
 const page = readFileSync(fileURLToPath(new URL("../../../docs/configuration.md", import.meta.url)), "utf8")

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { expect, it, onTestFinished } from "vitest"
-import { javaWarnings } from "../../../src/runtime/config/java-settings.ts"
+import { javaWarnings } from "../../../src/runtime/config/java-properties.ts"
 
 it("reports settings of Java on which operators rely", () => {
   const folder = mkdtempSync(join(tmpdir(), "zoocheck-java-"))

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import * as Effect from "effect/Effect"
 import { afterEach, beforeEach, describe, expect, it } from "vitest"
-import { configurationText } from "../../../src/runtime/config/configuration-text.ts"
 import { type ConfigurationRefused, loadServerConfig, type ServerConfig, type StandaloneConfig } from "../../../src/runtime/config/load.ts"
+import { configurationText } from "../../../src/runtime/config/membership.ts"
 
 let folder = ""
 beforeEach(() => {

@@ -1,8 +1,7 @@
 /** The effect of reconfig requests on the members. */
 import { describe, expect, it } from "vitest"
-import type { ReconfigRequest } from "../../../src/prepare/settings.ts"
-import { configurationText } from "../../../src/runtime/config/configuration-text.ts"
-import type { Membership } from "../../../src/runtime/config/membership.ts"
+import type { ReconfigRequest } from "../../../src/prepare/draft.ts"
+import { configurationText, type Membership } from "../../../src/runtime/config/membership.ts"
 import { membersAfter } from "../../../src/runtime/config/reconfiguring.ts"
 import { membershipIn } from "../../../src/runtime/server/members.ts"
 

@@ -2,8 +2,7 @@
 import { noThrottle } from "../../../src/service/throttle.ts"
 import { describe, expect, it } from "vitest"
 import { readLogins } from "../../../src/runtime/config/login-config.ts"
-import { problemLine } from "../../../src/runtime/config/problem.ts"
-import type { ReadFile } from "../../../src/runtime/config/settings-reader.ts"
+import { problemLine, type ReadFile } from "../../../src/runtime/config/settings-reader.ts"
 import { defaultServiceSettings, type ServiceSettings } from "../../../src/runtime/config/service-settings.ts"
 import { parseZooCfg, type ZooCfgResult } from "../../../src/runtime/config/zoo-cfg.ts"
 

@@ -1,7 +1,7 @@
 /** The keys for TLS with clients and between servers. */
 import { describe, expect, it } from "vitest"
-import { problemLine } from "../../../src/runtime/config/problem.ts"
 import type { TlsSettings } from "../../../src/runtime/config/service-settings.ts"
+import { problemLine } from "../../../src/runtime/config/settings-reader.ts"
 import { parseZooCfg } from "../../../src/runtime/config/zoo-cfg.ts"
 
 const ensemble = ["tickTime=2000", "initLimit=10", "syncLimit=5", "dataDir=/d", "server.1=a:1:2", "server.2=b:1:2"]

@@ -1,9 +1,9 @@
 /** The parser of zoo.cfg: settings, errors and warnings. */
 import { describe, expect, it } from "vitest"
 import { isQuorum } from "../../../src/base/ensemble.ts"
-import { configurationText } from "../../../src/runtime/config/configuration-text.ts"
-import { problemLine } from "../../../src/runtime/config/problem.ts"
+import { configurationText } from "../../../src/runtime/config/membership.ts"
 import { defaultServiceSettings } from "../../../src/runtime/config/service-settings.ts"
+import { problemLine } from "../../../src/runtime/config/settings-reader.ts"
 import { doubtful, refusals } from "./refusals.ts"
 import { parseZooCfg, type ZooCfg } from "../../../src/runtime/config/zoo-cfg.ts"
 

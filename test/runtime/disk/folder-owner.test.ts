@@ -6,8 +6,7 @@ import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { afterEach, describe, expect, it } from "vitest"
 import { deferred } from "../../../src/base/deferred.ts"
-import { type Owned, type OwnerEvents, type Taken, takeFolder, takeFolders } from "../../../src/runtime/disk/folder-owner.ts"
-import { lockFile } from "../../../src/runtime/disk/file-lock.ts"
+import { lockFile, type Owned, type OwnerEvents, takeFolder, takeFolders, type Taken } from "../../../src/runtime/disk/folder-owner.ts"
 import { newFolder } from "./folder.ts"
 
 const silent: OwnerEvents = { renewed: () => undefined, lost: () => undefined }

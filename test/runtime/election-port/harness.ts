@@ -6,7 +6,7 @@ import { afterEach } from "vitest"
 import type { ServerId } from "../../../src/base/ensemble.ts"
 import type { Notification } from "../../../src/election/notification.ts"
 import { type ElectionPort, type ElectionPortOptions, open } from "../../../src/runtime/election-port/election-port.ts"
-import type { ElectionPortEvent } from "../../../src/runtime/election-port/event.ts"
+import type { ElectionPortEvent } from "../../../src/runtime/election-port/events.ts"
 import { type Journal, journal } from "./journal.ts"
 import { type RawServer, rawServer } from "./raw-peer.ts"
 

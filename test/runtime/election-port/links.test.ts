@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it, vi } from "vitest"
 import { InvariantViolation } from "../../../src/base/assert.ts"
-import { defaultSettings } from "../../../src/runtime/election-port/settings.ts"
+import { defaultSettings } from "../../../src/runtime/election-port/election-port.ts"
 import { encodeHandshake } from "../../../src/wire/handshake.ts"
 import { freePort, introducedCaller, rawCaller } from "./raw-peer.ts"
 import { member, note, openPort, openRawServer } from "./harness.ts"

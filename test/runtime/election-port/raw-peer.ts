@@ -2,9 +2,8 @@
 import { type AddressInfo, connect, createServer, type Socket } from "node:net"
 import type { Notification } from "../../../src/election/notification.ts"
 import type { ServerId } from "../../../src/base/ensemble.ts"
-import { frame, takeFrame } from "../../../src/wire/frame.ts"
+import { decodeNotification, encodeNotification, frame, takeFrame } from "../../../src/wire/notification.ts"
 import { encodeHandshake, type Handshake, takeHandshake } from "../../../src/wire/handshake.ts"
-import { decodeNotification, encodeNotification } from "../../../src/wire/notification.ts"
 import { journal } from "./journal.ts"
 
 export type RawPeer = {

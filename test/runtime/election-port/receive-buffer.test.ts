@@ -1,7 +1,7 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { receiveBuffer } from "../../../src/runtime/election-port/receive-buffer.ts"
-import { messageBytesMax } from "../../../src/wire/frame.ts"
+import { messageBytesMax } from "../../../src/wire/notification.ts"
 
 describe("a receive buffer", () => {
   it("contains the appended bytes that were not dropped, and does not change its input", () => {

@@ -1,8 +1,7 @@
 /** Peers that send more notifications than can be processed in one turn of the event loop. */
 import { expect, it } from "vitest"
 import { timeSlicesOf } from "../../../src/runtime/time-slices.ts"
-import { encodeNotification } from "../../../src/wire/notification.ts"
-import { frame } from "../../../src/wire/frame.ts"
+import { encodeNotification, frame } from "../../../src/wire/notification.ts"
 import { member, note, openPort } from "./harness.ts"
 import { introducedCaller } from "./raw-peer.ts"
 

@@ -2,8 +2,14 @@
 import { once } from "node:events"
 import { connect, createServer, type Socket } from "node:net"
 import { afterEach, describe, expect, it } from "vitest"
-import { acceptLogin, logIn } from "../../../src/runtime/peer-security/login.ts"
-import { accepted, encodeLoginPacket, loginExchange, takeLoginPacket } from "../../../src/runtime/peer-security/login-exchange.ts"
+import {
+  accepted,
+  acceptLogin,
+  encodeLoginPacket,
+  logIn,
+  loginExchange,
+  takeLoginPacket,
+} from "../../../src/runtime/peer-security/login.ts"
 
 const users = new Map([["peer", "secret"]])
 const sockets: Socket[] = []

@@ -4,9 +4,9 @@ import { connect, createServer, type Server, type Socket } from "node:net"
 import { once } from "node:events"
 import * as Effect from "effect/Effect"
 import { afterEach, describe, expect, it } from "vitest"
+import type { PeerTlsSettings } from "../../../src/runtime/config/security-keys.ts"
 import { defaultServiceSettings, type KeyFile, type TlsSettings } from "../../../src/runtime/config/service-settings.ts"
-import type { PeerTlsSettings } from "../../../src/runtime/config/peer-keys.ts"
-import { openPeerSecurity } from "../../../src/runtime/peer-security/keys.ts"
+import { openPeerSecurity } from "../../../src/runtime/peer-security/peer-security.ts"
 
 const file = (name: string): KeyFile => ({
   path: fileURLToPath(new URL(`../client-port/fixtures/${name}`, import.meta.url)),

@@ -7,9 +7,8 @@ import { afterEach } from "vitest"
 import { type Arrival, packetStream } from "../../../src/wire/packet-stream.ts"
 import { defaultLimits, type PacketSender } from "../../../src/wire/quorum-packet.ts"
 import { encodePacket, type WirePacket } from "../../../src/wire/quorum-packet-contents.ts"
-import type { Connection, ConnectionEvent } from "../../../src/runtime/quorum-port/connection.ts"
+import { type Connection, type ConnectionEvent, type EndingReason, endingReasons } from "../../../src/runtime/quorum-port/connection.ts"
 import { type Connections, type ConnectionsOptions, open } from "../../../src/runtime/quorum-port/connections.ts"
-import { type EndingReason, endingReasons } from "../../../src/runtime/quorum-port/ending.ts"
 import { type Journal, journal } from "../election-port/journal.ts"
 
 const closers: (() => Promise<void>)[] = []

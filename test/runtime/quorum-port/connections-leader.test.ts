@@ -1,6 +1,6 @@
 /** The quorum port of a server that leads or looks for a leader: learners, and other connections. */
 import { describe, expect, it } from "vitest"
-import { type EndingReason, endingReasons } from "../../../src/runtime/quorum-port/ending.ts"
+import { type EndingReason, endingReasons } from "../../../src/runtime/quorum-port/connection.ts"
 import { encodePacket, type WirePacket } from "../../../src/wire/quorum-packet-contents.ts"
 import {
   ack,

@@ -8,9 +8,8 @@ import { runAdmin } from "../../../src/cli/server/admin.ts"
 import { connect } from "../../../src/client/connect.ts"
 import { treeIn } from "../../../src/runtime/server/backups.ts"
 import { ensemble, standalone } from "../../../src/testing/index.ts"
-import { countsOf } from "../../../src/tree/listing.ts"
+import { countsOf, findText } from "../../../src/tree/reading.ts"
 import { dataView } from "../../../src/tree/tree.ts"
-import { findText } from "../../../src/tree/reading.ts"
 
 const folders: string[] = []
 afterEach(() => {

@@ -1,6 +1,6 @@
 /** The node /zookeeper/config, by which Curator's recipes follow the members of the ensemble. */
 import { expect, it } from "vitest"
-import { configurationText } from "../../../src/runtime/config/configuration-text.ts"
+import { configurationText } from "../../../src/runtime/config/membership.ts"
 import { findText } from "../../../src/tree/reading.ts"
 import { dataView } from "../../../src/tree/tree.ts"
 import { ensemble } from "./running.ts"

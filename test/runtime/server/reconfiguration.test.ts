@@ -1,8 +1,7 @@
 /** A change of several participants needs several configurations, between which no other change is accepted. */
 import { describe, expect, it } from "vitest"
-import { preparationOf } from "../../../src/prepare/prepare.ts"
-import { isStep } from "../../../src/prepare/reconfiguring.ts"
-import type { ReconfigRequest } from "../../../src/prepare/settings.ts"
+import type { ReconfigRequest } from "../../../src/prepare/draft.ts"
+import { isStep, preparationOf } from "../../../src/prepare/prepare.ts"
 import { errorCode } from "../../../src/request/error-code.ts"
 import { membershipAfter } from "../../../src/runtime/server/members.ts"
 import { reconfigurationOf } from "../../../src/runtime/server/reconfiguration.ts"

@@ -1,8 +1,7 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { sessionRegistryOf } from "../../../src/service/session-registry.ts"
+import { firstSessionId, isAllocatedBy, sessionIdAfter, sessionRegistryOf } from "../../../src/service/session-registry.ts"
 import { errorCode } from "../../../src/request/error-code.ts"
-import { firstSessionId, isAllocatedBy, sessionIdAfter } from "../../../src/service/session/id.ts"
 import { kind, kindOf } from "../../../src/tree/owner.ts"
 import { settings } from "../alone.ts"
 

@@ -1,6 +1,6 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { eventType } from "../../../src/request/event.ts"
+import { eventType } from "../../../src/request/reply.ts"
 import { type Notify, type Watches, watchesOf, type WatchSelection } from "../../../src/service/watch/watches.ts"
 import { type NaiveWatches, naiveWatches, type Told } from "./naive-watches.ts"
 

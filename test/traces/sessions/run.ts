@@ -2,7 +2,7 @@
 import * as Zxid from "../../../src/base/zxid.ts"
 import { traceFormat } from "../../../src/trace/event.ts"
 import { lastZxid } from "../../../src/tree/apply.ts"
-import { ephemeralPathsOf } from "../../../src/tree/listing.ts"
+import { ephemeralPathsOf } from "../../../src/tree/reading.ts"
 import * as Row from "../../../src/tree/row.ts"
 import type { Tree } from "../../../src/tree/tree.ts"
 import { decodeTxn } from "../../../src/tree/txn-codec.ts"

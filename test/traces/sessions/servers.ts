@@ -3,14 +3,12 @@
  * all servers. Each server applies them in order, at its own speed.
  */
 import * as Zxid from "../../../src/base/zxid.ts"
-import { opCode } from "../../../src/request/op-code.ts"
+import { opCode } from "../../../src/request/request.ts"
 import { type Service, serviceOf } from "../../../src/service/service.ts"
-import type { ServiceDependencies } from "../../../src/service/dependencies.ts"
+import type { ServiceDependencies, Settings } from "../../../src/service/dependencies.ts"
 import { applyBytes } from "../../../src/tree/apply.ts"
-import { emptyTree } from "../../../src/tree/empty-tree.ts"
-import type { Tree } from "../../../src/tree/tree.ts"
+import { emptyTree, type Tree } from "../../../src/tree/tree.ts"
 import type { ForwardedRequest, SessionTimeout } from "../../../src/wire/quorum-packet-data.ts"
-import type { Settings } from "../../../src/service/settings.ts"
 import { settings } from "../../service/alone.ts"
 
 type Make = (zxid: Zxid.Zxid) => Uint8Array

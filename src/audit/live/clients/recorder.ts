@@ -5,9 +5,16 @@ import type { Session } from "../../../client/protocol/session-types.ts"
 import type { Transport } from "../../../client/transport.ts"
 import { readConnectResponse } from "../../../request/connect.ts"
 import { errorCode } from "../../../request/error-code.ts"
-import { eventType, readWatchEvent } from "../../../request/event.ts"
+import {
+  type ClientStat,
+  eventType,
+  type OperationResult,
+  readReply,
+  readReplyHeader,
+  readWatchEvent,
+  type Reply,
+} from "../../../request/reply.ts"
 import { readRequest } from "../../../request/reading.ts"
-import { type ClientStat, type OperationResult, readReply, readReplyHeader, type Reply } from "../../../request/reply.ts"
 import type { Operation, Request } from "../../../request/request.ts"
 import * as Jute from "../../../wire/jute.ts"
 import { undecodableReply } from "../../undecodable-reply.ts"

@@ -5,8 +5,7 @@
 import type { X509Certificate } from "node:crypto"
 import { lookup, lookupService } from "node:dns/promises"
 import { isIP } from "node:net"
-import { withoutFinalDot } from "../../host-addresses.ts"
-import { formatIp } from "../remote.ts"
+import { formatIp, withoutFinalDot } from "../../host-addresses.ts"
 
 /**
  * Returns the reason why the certificate does not belong to the other side, which has this IP address; undefined if it does. Looks up no name if

@@ -1,17 +1,31 @@
 /** Converts the TLS settings to options of Node.js. Checks keys and certificates, so that the server reports errors when it starts. */
 import { constants, type X509Certificate } from "node:crypto"
-import { type ConnectionOptions, DEFAULT_CIPHERS, type SecureVersion, type TlsOptions } from "node:tls"
+import { type ConnectionOptions, DEFAULT_CIPHERS, getCiphers, type SecureVersion, type TlsOptions } from "node:tls"
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
+import { readBytes } from "../../config/files.ts"
 import type { TlsPrefix } from "../../config/keys.ts"
 import type { KeyFile, TlsSettings } from "../../config/service-settings.ts"
-import { readBytes } from "../../config/files.ts"
-import { type Parsed, wrong } from "../../config/values.ts"
-import { cipherSuite } from "./cipher-suites.ts"
-import { isJavaKeyStore, readJavaKeyStore } from "./java-key-store.ts"
-import { type KeyStore, locked } from "./key-store.ts"
-import { readPem } from "./pem.ts"
-import { readPkcs12 } from "./pkcs12.ts"
+import { type Parsed, wrong } from "../../config/settings-reader.ts"
+import { isJavaKeyStore, type KeyStore, locked, readJavaKeyStore, readPem, readPkcs12 } from "./key-store.ts"
+
+// Converts the names of cipher suites. Java uses the names of the TLS standard, and Node.js those of OpenSSL.
+
+/**
+ * Returns OpenSSL's name of a cipher suite. `name` may be the standard name or OpenSSL's. Undefined if OpenSSL does not support the suite.
+ */
+export const cipherSuite = (name: string): string | undefined => {
+  const translated = name
+    // Does not match the suites of TLS 1.3, whose names are the same in Java and in OpenSSL.
+    .replace(/^TLS_(.*)_WITH_/, (_whole, exchange: string) => (exchange === "RSA" ? "" : `${exchange.replaceAll("_", "-")}-`))
+    .replace(/AES_(128|256)_(CBC|GCM|CCM)/, (_whole, bits: string, mode: string) => `AES${bits}${mode === "CBC" ? "" : `-${mode}`}`)
+    .replace(/CHACHA20_POLY1305_SHA256$/, "CHACHA20-POLY1305")
+    .replaceAll("_", "-")
+  const known = getCiphers()
+  return [name, translated].find((one) => known.includes(one.toLowerCase()))
+}
+
+// The options for a server and for a client.
 
 /** The TLS settings or key files are invalid. */
 export class TlsError extends Data.TaggedError("TlsError")<{

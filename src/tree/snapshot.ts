@@ -1,17 +1,195 @@
-/** Reads a tree from a snapshot. (Apache: SerializeUtils.deserializeSnapshot, DataTree.deserialize.) */
+/** Writes a tree as a snapshot, and reads a tree from one. */
 import type { Zxid } from "../base/zxid.ts"
 import type { Input, Reading } from "../wire/input.ts"
 import * as Jute from "../wire/jute.ts"
+import * as Write from "../wire/jute-writer.ts"
 import { skipAcl } from "./acl.ts"
-import { purge, restore, useId } from "./acl-cache.ts"
+import { bytesAt, idAt, indexesOf, purge, restore, useId } from "./acl-cache.ts"
+import { lastZxid, noteSession } from "./apply.ts"
 import { crcBegin, crcOfBytes } from "./crc32.ts"
 import { find } from "./node-table.ts"
-import { kind, kindOf } from "./owner.ts"
-import { setKind, sessionAt } from "./owned-rows.ts"
+import { kind, kindOf, sessionAt, setKind } from "./owner.ts"
 import { countQuotas } from "./quota.ts"
 import * as Row from "./row.ts"
-import { noteSession } from "./small-sessions.ts"
-import { addNode, bareTree, parentEnd, putData, updateDigest, type Tree } from "./tree.ts"
+import { addNode, bareTree, dataView, parentEnd, pathView, putData, type Tree, updateDigest } from "./tree.ts"
+
+// Writes a tree as a snapshot: sessions, access control lists, nodes, and the path "/" at the end. Snapshot files and the SNAP stream to a
+// learner both use this format. (Apache: SerializeUtils.serializeSnapshot, DataTree.serialize.)
+
+/** A snapshot that is being written. */
+export type Snapshot = {
+  /** The last zxid of the tree when the snapshot began. The snapshot contains all transactions up to this zxid. */
+  readonly zxid: Zxid
+  /**
+   * The snapshot in parts. The tree can change between two parts, so nodes are from different moments. A replay of the transactions
+   * after `zxid` makes them consistent. Each node follows its parent. The caller appends the tree's digest and last zxid.
+   */
+  readonly chunks: Generator<Uint8Array, void, undefined>
+}
+
+/** The approximate size of a part, in bytes. */
+const chunkBytesDefault = 65_536
+
+/** Writes sessions and access control lists. (Spec: CopySessions in module Recovery.) */
+const writeHead = (writer: Write.Writer, tree: Tree): void => {
+  Write.writeInt(writer, tree.sessions.size)
+  for (const [id, timeout] of tree.sessions) {
+    Write.writeLong(writer, id)
+    Write.writeInt(writer, timeout)
+  }
+  const lists = indexesOf(tree.acls)
+  Write.writeInt(writer, lists.length)
+  for (const index of lists) {
+    Write.writeLong(writer, BigInt(idAt(tree.acls, index)))
+    Write.writeBytes(writer, bytesAt(tree.acls, index))
+  }
+}
+
+/**
+ * The fields of a stat in the order of StatPersisted. Each entry contains the offset of its first field in a node's row, and a count of
+ * 32-bit numbers.
+ */
+const statParts = [
+  [Row.czxid, 4],
+  [Row.ctime, 9],
+  [Row.pzxid, 2],
+] as const
+
+/** Writes a node: path, data, id of the access control list, and stat. (Spec: CopyNode in module Recovery.) */
+const writeNode = (writer: Write.Writer, tree: Tree, row: number): void => {
+  const { rows } = tree.table
+  Write.writeBuffer(writer, pathView(tree, row))
+  Write.writeBuffer(writer, dataView(tree, row))
+  Write.writeLong(writer, BigInt(idAt(tree.acls, rows[row + Row.acl] as number)))
+  for (const [from, count] of statParts) {
+    for (let index = from; index < from + count; index += 1) Write.writeInt(writer, rows[row + index] as number)
+  }
+}
+
+/** Pushes the rows of a node's children onto the stack, each followed by the row's generation. */
+const pushChildren = (stack: number[], { rows }: Tree["table"], row: number): void => {
+  for (let child = rows[row + Row.firstChild] as number; child !== Row.none; child = rows[child + Row.nextSibling] as number) {
+    stack.push(child, rows[child + Row.generation] as number)
+  }
+}
+
+function* chunksOf(tree: Tree, writer: Write.Writer, chunkBytes: number): Generator<Uint8Array, void, undefined> {
+  const stack: number[] = [tree.root, tree.table.rows[tree.root + Row.generation] as number]
+  while (stack.length > 0) {
+    const generation = stack.pop()
+    const row = stack.pop() as number
+    // Skip a node that was deleted since it was pushed. If the row contains a new node, a later transaction in the log creates it.
+    if (tree.table.rows[row + Row.generation] === generation) {
+      writeNode(writer, tree, row)
+      pushChildren(stack, tree.table, row)
+    }
+    if (writer.at >= chunkBytes) {
+      yield Write.written(writer)
+      Write.clear(writer)
+    }
+  }
+  Write.writeText(writer, "/")
+  yield Write.written(writer)
+}
+
+/**
+ * Begins a snapshot. Sessions and access control lists are copied immediately. Nodes are copied when the caller reads the parts. Each part
+ * except the last contains at least one node.
+ */
+export const beginSnapshot = (tree: Tree, chunkBytes = chunkBytesDefault): Snapshot => {
+  const writer = Write.writerOf()
+  writeHead(writer, tree)
+  return { zxid: lastZxid(tree), chunks: chunksOf(tree, writer, chunkBytes) }
+}
+
+// A consistent snapshot of a tree, written in parts while transactions are applied. Before a transaction changes or deletes a node,
+// the node's old state is written into the snapshot. So additional memory is needed only for these nodes, not for a copy of the whole tree.
+
+/**
+ * A snapshot of the tree after the transaction `zxid`. It must be read to its end, or ended with `return`. Until then, it stores the old
+ * state of every node that changes.
+ */
+export type FrozenSnapshot = IterableIterator<Uint8Array, undefined, undefined> & {
+  readonly zxid: Zxid
+  readonly return: () => IteratorResult<Uint8Array, undefined>
+}
+
+/**
+ * A set of rows, with one bit for each row that the tree had when the snapshot began. Rows that are added to the tree later always
+ * belong to the set.
+ */
+class RowSet {
+  readonly #bits: Uint32Array
+  readonly #rows: number
+
+  constructor(rows: number) {
+    this.#rows = rows
+    this.#bits = new Uint32Array(Math.ceil(rows / 32))
+  }
+
+  has(row: number): boolean {
+    const index = row / Row.width
+    return index >= this.#rows || ((this.#bits[index >>> 5] as number) & (1 << (index & 31))) !== 0
+  }
+
+  add(row: number): void {
+    const index = row / Row.width
+    if (index < this.#rows) this.#bits[index >>> 5] = (this.#bits[index >>> 5] as number) | (1 << (index & 31))
+  }
+}
+
+/** Begins a snapshot. Its parts have about `partBytes` bytes. `ending` follows the tree in the last part. */
+export const freeze = (tree: Tree, partBytes: number, ending: Uint8Array = new Uint8Array(0)): FrozenSnapshot => {
+  const writer = Write.writerOf(partBytes + 1024)
+  /** The nodes that are already written, and those that were created after the snapshot began. */
+  const done = new RowSet(tree.table.used / Row.width)
+  const stack: number[] = [tree.root, tree.table.rows[tree.root + Row.generation] as number]
+  let isOver = false
+
+  /** Writes a node, after its ancestors. */
+  const write = (row: number): void => {
+    const above: number[] = []
+    for (let at = row; at !== Row.none && !done.has(at); at = tree.table.rows[at + Row.parent] as number) above.push(at)
+    for (const at of above.toReversed()) {
+      done.add(at)
+      writeNode(writer, tree, at)
+    }
+  }
+  const hook = { changes: write, created: (row: number) => done.add(row) }
+
+  const end = (): IteratorResult<Uint8Array, undefined> => {
+    isOver = true
+    tree.frozen.delete(hook)
+    return { done: true, value: undefined }
+  }
+
+  const next = (): IteratorResult<Uint8Array, undefined> => {
+    if (isOver) return end()
+    while (writer.at < partBytes && stack.length > 0) {
+      const generation = stack.pop()
+      const row = stack.pop() as number
+      // Skip a deleted node. It was written before its deletion.
+      if (tree.table.rows[row + Row.generation] !== generation) continue
+      write(row)
+      pushChildren(stack, tree.table, row)
+    }
+    if (stack.length === 0) {
+      Write.writeText(writer, "/")
+      Write.writeBytes(writer, ending)
+      end()
+    }
+    const value = Write.written(writer)
+    Write.clear(writer)
+    return { done: false, value }
+  }
+
+  writeHead(writer, tree)
+  tree.frozen.add(hook)
+  const snapshot: FrozenSnapshot = { zxid: lastZxid(tree), next, return: end, [Symbol.iterator]: () => snapshot }
+  return snapshot
+}
+
+// Reads a tree from a snapshot. (Apache: SerializeUtils.deserializeSnapshot, DataTree.deserialize.)
 
 /** Reads the sessions, 12 bytes each. If some of these bytes are not loaded yet, reading the count fails, so the tree does not change. */
 const readSessions = (reader: Jute.Reader, tree: Tree): void => {

@@ -1,11 +1,15 @@
-/** Refuses requests that exceed the memory limits of the tree. Requests that free memory are always accepted. */
+/** Refuses requests that exceed a limit: the memory of the tree, or an enforced quota. */
 import { writeAcl } from "../tree/acl.ts"
 import { indexOf, type ParsedAcl, usersAt } from "../tree/acl-cache.ts"
 import { heapExceeds, nodesExceed } from "../tree/limits.ts"
+import { hardLimitsOf, quotasAbove, topNameOf } from "../tree/quota.ts"
 import { findText } from "../tree/reading.ts"
 import * as Row from "../tree/row.ts"
 import { clear, writerOf } from "../wire/jute-writer.ts"
 import type { Draft } from "./draft.ts"
+import { usageAhead } from "./outstanding.ts"
+
+// Refuses requests that exceed the memory limits of the tree. Requests that free memory are always accepted.
 
 const allPermissions = 31
 
@@ -44,7 +48,7 @@ const freedBytes = (draft: Draft, acl: ParsedAcl): number =>
   acl.list !== null && !isOpen(acl) && usersAhead(draft, acl) === 1 ? scratch.at : 0
 
 /** The additional memory that a request needs. */
-export type Growth = {
+type Growth = {
   readonly nodes: number
   /** The length of paths and data, in bytes. */
   readonly bytes: number
@@ -82,4 +86,26 @@ export const exceedsHeapLimits = (draft: Draft, path: string, acl: ParsedAcl, re
   if (!isQuota && (newBytes(draft, acl) === 0 || (replaced !== undefined && freedBytes(draft, replaced) > 0))) return false
   settings.refused(why)
   return true
+}
+
+// Checks writes against enforced quotas. (Apache: ZooKeeperServer.checkQuota.)
+
+/**
+ * True if `count` more nodes or `bytes` more bytes of data at `path` would exceed a hard limit of the closest quota. This is the quota of
+ * `path` itself, or of its closest ancestor that has a quota. Counts outstanding changes too, so that many simultaneous requests cannot
+ * exceed the limits.
+ */
+export const exceedsQuota = ({ settings, tree, outstanding, quotaErrors }: Draft, path: string, count: number, bytes: number): boolean => {
+  if (!settings.enforceQuota || tree.quotas.size === 0) return false
+  const [over] = quotasAbove(tree, path)
+  if (over === undefined) return false
+  const limits = hardLimitsOf(tree, over)
+  const isLimited = (count !== 0 && limits.count !== -1) || (bytes !== 0 && limits.bytes !== -1)
+  if (!isLimited) return false
+  const used = usageAhead(outstanding, tree, over)
+  const isExceeded =
+    (count !== 0 && limits.count !== -1 && used.count + count > limits.count) ||
+    (bytes !== 0 && limits.bytes !== -1 && used.bytes + bytes > limits.bytes)
+  if (isExceeded) quotaErrors.set(topNameOf(path), (quotaErrors.get(topNameOf(path)) ?? 0) + 1)
+  return isExceeded
 }

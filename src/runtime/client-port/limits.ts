@@ -1,0 +1,103 @@
+/** Limits that all connections of a port share: their number, their memory, and the time that each may take. */
+import type { ClientPortSettings } from "../config/service-settings.ts"
+import type { Reason } from "./connections.ts"
+
+// Limits the number of client connections, in total and from one address. (Apache: maxCnxns, maxClientCnxns.)
+
+type Admission = {
+  /** Counts a new connection from this address. If a limit is reached, returns the reason instead. */
+  readonly enter: (address: string) => Reason | undefined
+  /** Must be called when a counted connection ends. */
+  readonly leave: (address: string) => void
+}
+
+/** Creates an `Admission` that has counted no connections yet. */
+export const admissionOf = ({
+  connectionsMax,
+  connectionsPerAddressMax,
+}: Pick<ClientPortSettings, "connectionsMax" | "connectionsPerAddressMax">): Admission => {
+  const byAddress = new Map<string, number>()
+  let all = 0
+  return {
+    enter: (address) => {
+      const count = byAddress.get(address) ?? 0
+      if (connectionsMax > 0 && all >= connectionsMax) return "too_many"
+      if (connectionsPerAddressMax > 0 && count >= connectionsPerAddressMax) return "too_many_from_address"
+      byAddress.set(address, count + 1)
+      all += 1
+      return undefined
+    },
+    leave: (address) => {
+      const count = byAddress.get(address) ?? 0
+      if (count > 1) byAddress.set(address, count - 1)
+      else byAddress.delete(address)
+      all -= 1
+    },
+  }
+}
+
+// A memory budget that all clients share. If it is exceeded, a client that uses at least the average is disconnected.
+
+export type MemoryBudget = {
+  readonly bytesMax: number
+  /** The memory that all clients use. */
+  bytes: number
+  /** The number of clients that use any memory. */
+  clients: number
+}
+
+/** Creates an unused budget. */
+export const memoryBudget = (bytesMax: number): MemoryBudget => ({ bytesMax, bytes: 0, clients: 0 })
+
+/**
+ * Updates the memory that one client uses, in bytes. Returns true if the client must be disconnected: its usage has grown, the budget is
+ * exceeded, and the client uses at least the average.
+ */
+export const updateUsage = (budget: MemoryBudget, before: number, after: number): boolean => {
+  budget.bytes += after - before
+  budget.clients += Number(after > 0) - Number(before > 0)
+  return after > before && budget.bytes > budget.bytesMax && after * budget.clients >= budget.bytes
+}
+
+// Many deadlines with the same timeout, which share one timer.
+
+type Deadlines<A> = {
+  /** Starts the deadline of an item. */
+  readonly add: (one: A) => void
+  /** Cancels the deadline of an item. */
+  readonly remove: (one: A) => void
+  /** Cancels all deadlines. */
+  readonly stop: () => void
+}
+
+/** Calls `passed` for each item that was not removed within `timeoutMs` after it was added. */
+export const deadlinesOf = <A>(timeoutMs: number, passed: (one: A) => void): Deadlines<A> => {
+  // The items and the times at which their timeouts end, the earliest first. New items come last, because all timeouts are equal.
+  const waiting = new Map<A, number>()
+  let timer: NodeJS.Timeout | null = null
+
+  const check = (): void => {
+    timer = null
+    const now = performance.now()
+    for (const [one, endsAt] of waiting) {
+      if (endsAt > now) {
+        timer = setTimeout(check, Math.ceil(endsAt - now))
+        return
+      }
+      waiting.delete(one)
+      passed(one)
+    }
+  }
+
+  return {
+    add: (one) => {
+      waiting.set(one, performance.now() + timeoutMs)
+      timer ??= setTimeout(check, timeoutMs)
+    },
+    remove: (one) => void waiting.delete(one),
+    stop: () => {
+      if (timer !== null) clearTimeout(timer)
+      waiting.clear()
+    },
+  }
+}
