@@ -229,6 +229,8 @@ export const deleteTree = async (client: Pick<Client, "getChildren" | "delete">,
   }
 }
 
+// Builds the client's operations from these parts.
+
 /** The operations of a client. */
 type Operations = Pick<
   Client,

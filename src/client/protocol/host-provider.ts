@@ -55,6 +55,8 @@ export const rebalanced = (
   return { order: [...mixed, ...added, ...kept], leaves: true }
 }
 
+// The order of the servers, and the limits of each attempt.
+
 /** The time limits of an attempt, in milliseconds: until the connection is open, and then until the server has replied. */
 type AttemptLimits = { readonly connectMs: number; readonly replyMs: number }
 

@@ -84,6 +84,8 @@ const livenessOf = (elapsedMs: () => number): Liveness => {
   }
 }
 
+// The state machine.
+
 const noPassword: Uint8Array = new Uint8Array(16)
 /** Interval at which a client of a read-only server checks the next server of its list, to find one that accepts writes. */
 const checkWritableEveryMs = 2000

@@ -328,6 +328,8 @@ const nextElement = async <A>(
 
 export type { Task } from "./queue-elements.ts"
 
+// The queue that applications use.
+
 /** A queue below a node. */
 export type Queue = {
   /** Adds an element. Elements with a smaller priority are taken first. Priorities range from 0 to 999, and the default is 500. */

@@ -82,6 +82,8 @@ const numberMax = 2 ** 31 - 1
 /** True if a node has the highest sequence number. On newer servers, the order of such nodes is undefined. */
 const hasLastNumber = (name: string): boolean => Number(/[-_](-?\d{10})$/.exec(name)?.[1]) === numberMax
 
+// Joins the queue, waits for a turn, and leaves the queue.
+
 /** The nodes of a client in a queue. */
 export type ContenderNodes = {
   readonly path: string
