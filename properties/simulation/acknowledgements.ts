@@ -3,8 +3,8 @@
  * logged, which can be before the ACK of NEWLEADER. zoocheck's learners do it after UPTODATE, so their packets are reordered on the way to
  * the leader. (Apache: Learner.syncWithLeader, SendAckRequestProcessor.)
  */
+import { authenticationIn } from "../../src/audit/wire/readers.ts"
 import { compare, isMarker, type Zxid, zero } from "../../src/base/zxid.ts"
-import { authenticationIn } from "../../src/audit/wire/quorum-reader.ts"
 import type { Random } from "../../src/base/random.ts"
 import { type PacketStream, packetStream } from "../../src/wire/packet-stream.ts"
 import { defaultLimits } from "../../src/wire/quorum-packet.ts"

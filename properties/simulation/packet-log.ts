@@ -1,5 +1,5 @@
 /** Records the packets between leaders and learners, so that a page can show them. */
-import { packetText } from "../../src/audit/wire/packet-text.ts"
+import { packetText } from "../../src/audit/wire/observed-connection.ts"
 import type { WirePacket } from "../../src/wire/quorum-packet-contents.ts"
 import type { Endpoint } from "./network.ts"
 import { idOf } from "./ensemble.ts"

@@ -2,12 +2,12 @@
  * Checks the claims in the packets that servers send to each other. A server may acknowledge only transactions and epochs that a power loss cannot take
  * from its disk, and a leader may commit only what is durable on a majority.
  */
+import { packetText } from "../../src/audit/wire/observed-connection.ts"
 import type { EpochFile } from "../../src/storage/number-file.ts"
 import { txnType } from "../../src/tree/txn.ts"
 import { decodeTxn } from "../../src/tree/txn-codec.ts"
 import type { WirePacket } from "../../src/wire/quorum-packet-contents.ts"
 import { numberOf, zxidText } from "../../src/audit/live/clients/history.ts"
-import { packetText } from "../../src/audit/wire/packet-text.ts"
 import type { Durability } from "./durability.ts"
 import type { Endpoint } from "./network.ts"
 import { idOf } from "./ensemble.ts"

@@ -5,7 +5,7 @@ import { adjacent } from "../storage/log-entry.ts"
 import { znodeAt } from "../tree/content.ts"
 import type { NodeDifference } from "../tree/difference.ts"
 import type { Tree } from "../tree/tree.ts"
-import type { Source } from "./source.ts"
+import type { Source } from "./data-folders.ts"
 import { readTransactions, type Transaction } from "./transactions.ts"
 
 /** The transaction that caused a difference. `session`, `timeMs` and `type` are null if the transaction is not in the logs. */

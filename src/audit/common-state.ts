@@ -5,8 +5,8 @@ import { type ReplayedTree, treeReplica } from "../storage/replica.ts"
 import { readSnapshotFile } from "../storage/snapshot-file.ts"
 import { differencesOf, fingerprintOf } from "../tree/difference.ts"
 import { causesOf, earliestOf } from "./causes.ts"
+import type { Server } from "./data-folders.ts"
 import { advance, type Difference, differenceOf } from "./snapshot-facts.ts"
-import type { Server } from "./source.ts"
 
 /** A server that is not in the largest group of servers with equal trees. `server` and `other` are positions in `Facts.servers`. */
 export type DifferentTree = {

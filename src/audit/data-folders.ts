@@ -1,22 +1,65 @@
-/** Finds the files of a server, from its data directory or its zoo.cfg. Never writes to these files. */
+/** Access to the files of a server, which may be running. Never writes to these files. */
 import { existsSync, readdirSync, statSync } from "node:fs"
+import { availableParallelism } from "node:os"
 import { dirname, join, resolve } from "node:path"
+import { Worker } from "node:worker_threads"
 import type { Ensemble } from "../base/ensemble.ts"
-import { isMembershipKey, membersIn, readMembership } from "../runtime/config/membership.ts"
 import { readBytes, readNamed, textOf } from "../runtime/config/files.ts"
+import { isMembershipKey, membersIn, readMembership } from "../runtime/config/membership.ts"
 import { parseProperties } from "../runtime/config/properties.ts"
 import type { Problem } from "../runtime/config/settings-reader.ts"
 import { readInParts } from "../runtime/disk/file-reading.ts"
 import type { Folders } from "../runtime/disk/file-steps.ts"
 import { foldersOf, namesIn } from "../runtime/disk/folders.ts"
-import { type FileNames, logsIn, snapshotsIn } from "../storage/directory.ts"
+import { type FileNames, type FileReading, logsIn, snapshotsIn } from "../storage/directory.ts"
 import { readMyId } from "../storage/number-file.ts"
 import { NotAudited } from "./not-audited.ts"
-import type { ConfigurationFacts, Source } from "./source.ts"
-import { isForThread, readInThread } from "./threads.ts"
+import type { ServerFacts } from "./server-facts.ts"
+
+/** The members in the configuration of a server. */
+type ConfigurationFacts = {
+  /** The file with the `server.N` lines: zoo.cfg, or the file that its key dynamicConfigFile names. */
+  readonly path: string
+  /** The zxid of the transaction that made this configuration; 0 if there was none. */
+  readonly version: bigint
+  /** Undefined if the file is invalid. */
+  readonly ensemble: Ensemble | undefined
+  /** The first problem in the file. */
+  readonly problem: string | undefined
+}
+
+/** The files of a server, on a disk or in memory. */
+export type Source = {
+  /** The name in messages: the path of the data directory. */
+  readonly name: string
+  /** The content of `myid`; undefined if there is none. */
+  readonly id: number | undefined
+  /** True for a member of an ensemble, false for a standalone server; undefined if the configuration is unknown. */
+  readonly isMember: boolean | undefined
+  /** Undefined if only the data directory is known. */
+  readonly configuration?: ConfigurationFacts | undefined
+  /** Lists the files in version-2 of dataDir and of dataLogDir. */
+  readonly list: () => FileNames
+  /** Returns a text that changes whenever the server writes, creates or removes a file. */
+  readonly fileVersions: () => string
+  /** Returns the path of `myid`, or of a file in version-2. By default, logs are in dataLogDir, and all other files in dataDir. */
+  readonly pathOf: (name: string, folder?: keyof FileNames) => string
+  /**
+   * Runs a generator that reads files in parts. Awaits `pause` before each part, so that the caller can first output the results of the
+   * previous part.
+   */
+  readonly read: <A>(reading: FileReading<A>, pause?: () => Promise<void>) => Promise<A>
+  /** Reads all files in a thread of its own. Undefined if that is not worthwhile. */
+  readonly readInThread?: ((isMember: boolean | undefined) => Promise<ServerFacts>) | undefined
+}
+
+/** The files of a server, and the facts that the audit has collected about them. */
+export type Server = { readonly source: Source; readonly facts: ServerFacts }
+
+// Finds the files of a server, from its data directory or its zoo.cfg.
 
 /** A server on this machine, and the members of its ensemble if a configuration names them. */
-export type FoundServer = { readonly source: Source; readonly ensemble: Ensemble | undefined }
+type FoundServer = { readonly source: Source; readonly ensemble: Ensemble | undefined }
 
 /** Describes an error of the file system. */
 const reasonOf = (error: unknown): string => {
@@ -197,3 +240,55 @@ export const findServers = (
     return { ...found, source: { ...found.source, readInThread: (isMember) => readInThread({ path, logPath, isMember }, progress) } }
   })
 }
+
+// Reads the files of a server in a thread of its own, so that several servers with long logs are read at the same time.
+
+export type WorkerInput = { readonly path: string; readonly logPath: string | undefined; readonly isMember: boolean | undefined }
+
+/** A message of the thread. The thread sends any number of steps, and then the facts. */
+export type WorkerMessage = { readonly step: string } | { readonly facts: ServerFacts }
+
+/**
+ * The minimum total size of a server's logs, in bytes, for which a thread is started. Shorter logs are read faster than a thread starts.
+ */
+const logBytesMin = 64 * 1024 * 1024
+
+/**
+ * The maximum total size, in bytes, of the snapshots that all threads read at the same time. Each thread reads one snapshot at a time. A
+ * thread needs memory for two trees, which is about four times the size of the snapshot.
+ */
+const snapshotBytesMax = 256 * 1024 * 1024
+
+const statsOf = ({ pathOf }: Source, files: readonly { readonly name: string }[]) =>
+  files.flatMap(({ name }) => statSync(pathOf(name), { throwIfNoEntry: false }) ?? [])
+
+/** The unit of `Stats.blocks`, in bytes. */
+const blockBytes = 512
+
+/** The size of the largest snapshot, in bytes. */
+const snapshotBytesOf = (source: Source): number =>
+  Math.max(0, ...statsOf(source, snapshotsIn(source.list().data.names)).map(({ size }) => size))
+
+/** True if it is worthwhile to read the files of this server in a thread of its own. */
+export const isForThread = (source: Source): boolean => {
+  // The preallocated part of a log has a size, but usually no blocks on the disk.
+  const sizes = statsOf(source, logsIn(source.list().log.names)).map(({ size, blocks }) => Math.min(size, blocks * blockBytes))
+  const logBytes = sizes.reduce((sum, size) => sum + size, 0)
+  return logBytes >= logBytesMin && snapshotBytesOf(source) <= snapshotBytesMax
+}
+
+/** The number of servers to read at the same time: at most one for each core, and only as many as fit into the memory. */
+export const threadCount = (sources: readonly Source[], cores = availableParallelism()): number => {
+  if (!sources.every(({ readInThread: inThread }) => inThread !== undefined)) return 1
+  const largest = Math.max(1, ...sources.map(snapshotBytesOf))
+  return Math.max(1, Math.min(cores, Math.floor(snapshotBytesMax / largest)))
+}
+
+/** Collects the facts about the server with this data directory or zoo.cfg in a new thread. */
+export const readInThread = (input: WorkerInput, progress: (step: string) => void): Promise<ServerFacts> =>
+  new Promise((succeed, reject) => {
+    const worker = new Worker(new URL("./server-worker.ts", import.meta.url), { workerData: input })
+    worker.on("message", (message: WorkerMessage) => ("step" in message ? progress(message.step) : succeed(message.facts)))
+    worker.once("error", reject)
+    worker.once("exit", (code) => reject(new Error(`the thread that reads ${input.path} has ended with code ${code}`)))
+  })

@@ -2,14 +2,15 @@
 import { type Ensemble, isQuorum } from "../base/ensemble.ts"
 import * as Zxid from "../base/zxid.ts"
 import { beats, mayLead } from "../election/vote.ts"
-import { type Release, releases } from "./server-facts.ts"
 import type { Shared } from "./common-state.ts"
+import type { Server } from "./data-folders.ts"
+import type { Facts } from "./facts.ts"
 import { historyOf } from "./history-comparison.ts"
-import type { Server } from "./source.ts"
+import { type Release, releases } from "./server-facts.ts"
 import { startWithBuffer } from "./start.ts"
 
 /** The transactions of a server after `after`, up to and including `last`. */
-export type Range = { readonly server: number; readonly after: Zxid.Zxid; readonly last: Zxid.Zxid }
+type Range = { readonly server: number; readonly after: Zxid.Zxid; readonly last: Zxid.Zxid }
 
 /**
  * The outcome if all servers start at the same time and run the same program: zoocheck, or one release of Apache ZooKeeper. Servers have the
@@ -35,7 +36,7 @@ export type Outcome = {
 }
 
 /** The servers that take part in the election, and the comparison of their histories. */
-export type ElectionFacts = {
+type ElectionFacts = {
   readonly servers: readonly Server[]
   /** The ids of the servers. */
   readonly ids: readonly number[]
@@ -116,17 +117,17 @@ const outcomeOf = (facts: ElectionFacts, release: Release): Outcome => {
     return [{ position, leader: ids[position] ?? -1, zxid: start.last, peerEpoch: start.epochs.current, isDefault }]
   })
   const starting = votes.map(({ position }) => position)
-  const areQuorum = (voters: typeof votes): boolean =>
+  const suffice = (voters: typeof votes): boolean =>
     isQuorum(ensemble, (member) => voters.some(({ leader }) => leader === ensemble.members[member]?.id))
   const candidates = votes.filter(({ leader }) => mayLead(ensemble, leader)).toSorted((a, b) => (beats(a, b) ? -1 : 1))
   const [best, ...others] = candidates
   const byDefault = votes.filter(({ isDefault }) => isDefault)
-  const defaultLeader = areQuorum(byDefault) ? candidates.find(({ isDefault }) => isDefault)?.position : undefined
-  if (!areQuorum(votes) || best === undefined)
+  const defaultLeader = suffice(byDefault) ? candidates.find(({ isDefault }) => isDefault)?.position : undefined
+  if (!suffice(votes) || best === undefined)
     return { starting, leader: undefined, defaultLeader, lost: undefined, endangered: undefined, removed: [], revived: undefined }
   const removals = removalsBy(facts, best.position)
   // Another server leads if the servers with better votes do not start, and the remaining servers are a quorum.
-  const possible = others.filter((other) => areQuorum(votes.filter((vote) => !beats(vote, other))))
+  const possible = others.filter((other) => suffice(votes.filter((vote) => !beats(vote, other))))
   const [own, known] = [shared(best.position, best.position), acknowledgedIn(facts, best.position)]
   return {
     starting,
@@ -145,3 +146,57 @@ const outcomeOf = (facts: ElectionFacts, release: Release): Outcome => {
 /** Predicts the election for every release. */
 export const predict = (facts: ElectionFacts): Readonly<Record<Release, Outcome>> =>
   Object.fromEntries(releases.map((release) => [release, outcomeOf(facts, release)])) as Record<Release, Outcome>
+
+// Finds the servers that have every transaction that clients can have been told about. An election without these servers can remove such
+// transactions.
+
+/** All members, including those whose files were not audited. */
+export const allMembers = (facts: Facts): Ensemble => {
+  const { ensemble, ids } = absentMembers(facts)
+  return ids.length > 0 ? ensemble : facts.ensemble
+}
+
+/** True if these servers are a quorum. */
+export const areQuorum = (ensemble: Ensemble, voters: readonly number[]): boolean =>
+  isQuorum(ensemble, (position) => voters.includes(ensemble.members[position]?.id ?? -1))
+
+/**
+ * The ids of the intact servers that have every transaction that a quorum may have. Only such transactions can have been acknowledged to a
+ * client. `damaged` has the positions of the other servers. They count as if they had every transaction, because the damaged or missing part
+ * of their files may have contained them. The same holds for members whose files were not audited.
+ */
+export const withAllAcknowledged = (facts: Facts, damaged: ReadonlySet<number | undefined>): readonly number[] => {
+  const { servers, ids } = facts
+  const ensemble = allMembers(facts)
+  const lasts = servers.map((server) => historyOf(server).last)
+  const mayHave = (position: number, zxid: Zxid.Zxid): boolean =>
+    position < 0 || damaged.has(position) || Zxid.compare(lasts[position] ?? Zxid.zero, zxid) >= 0
+  const isOnQuorum = (zxid: Zxid.Zxid): boolean =>
+    isQuorum(ensemble, (member) => mayHave(ids.indexOf(ensemble.members[member]?.id ?? -1), zxid))
+  const acknowledged = lasts.toSorted((a, b) => Zxid.compare(b, a)).find(isOnQuorum) ?? Zxid.zero
+  return ids.filter((_, position) => !damaged.has(position) && mayHave(position, acknowledged))
+}
+
+/** True if the other members can elect a leader while these servers do not run. */
+export const canElectWithout = (facts: Facts, ids: readonly number[]): boolean => {
+  const ensemble = allMembers(facts)
+  return isQuorum(ensemble, (position) => !ids.includes(ensemble.members[position]?.id ?? -1))
+}
+
+/** The positions of the servers that would start with an empty tree, although others have transactions. */
+export const emptyServers = ({ servers }: Facts): ReadonlySet<number> =>
+  new Set(servers.flatMap(({ facts: { state } }, position) => (state !== undefined && Zxid.equal(state.last, Zxid.zero) ? [position] : [])))
+
+// Finds the members of an ensemble whose files were not audited.
+
+/** True if a configuration or the tree of a server names the members of the ensemble. */
+export const areMembersKnown = ({ servers }: Facts): boolean =>
+  servers.some(({ source, facts: { state } }) => source.configuration?.ensemble !== undefined || state?.membership !== undefined)
+
+/** The members that a configuration or the tree names, but whose files were not audited. */
+export const absentMembers = ({ servers, ids, ensemble }: Facts): { readonly ensemble: Ensemble; readonly ids: readonly number[] } => {
+  const stored = servers.flatMap(({ facts: { state } }) => state?.membership ?? []).toSorted((a, b) => Number(b.version - a.version))[0]
+  const absentFrom = ({ members }: Ensemble): readonly number[] => members.flatMap(({ id }) => (ids.includes(id) ? [] : [id]))
+  const known = absentFrom(ensemble).length > 0 || stored === undefined ? ensemble : stored.ensemble
+  return { ensemble: known, ids: servers.every(({ source: { id } }) => id !== undefined) ? absentFrom(known) : [] }
+}

@@ -2,13 +2,12 @@
 import { type Ensemble, majority } from "../base/ensemble.ts"
 import * as Zxid from "../base/zxid.ts"
 import { type CommonState, compareStates } from "./common-state.ts"
+import { type Server, type Source, threadCount } from "./data-folders.ts"
 import { type Outcome, predict } from "./election.ts"
 import { compareHistories, type Comparison, historyOf } from "./history-comparison.ts"
 import { judge } from "./rule.ts"
 import { rules } from "./rules/index.ts"
 import { readServer, type Release } from "./server-facts.ts"
-import type { Server, Source } from "./source.ts"
-import { threadCount } from "./threads.ts"
 
 /** The comparison of two histories. `first` and `second` are the positions of the servers in `Facts.servers`. */
 export type Pair = Comparison & { readonly first: number; readonly second: number }

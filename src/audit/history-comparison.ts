@@ -1,16 +1,33 @@
 /** Finds the first transaction in which the logs of two servers differ. */
 import * as Zxid from "../base/zxid.ts"
-import { type FileReading, fileInput, Unreadable } from "../storage/directory.ts"
+import { fileInput, type FileReading, Unreadable } from "../storage/directory.ts"
 import { inLog } from "../storage/file-step.ts"
-import { adjacent } from "../storage/log-entry.ts"
+import { adjacent, isNextInEpoch } from "../storage/log-entry.ts"
 import { hashOf } from "../storage/log-order.ts"
 import { scanEntries } from "../storage/log-scan.ts"
 import { emptyLayout, locate } from "../tree/txn-layout.ts"
 import * as Jute from "../wire/jute.ts"
-import { type Block, blockBegin, type Segment } from "./history.ts"
-import { areReadableAfter } from "./log-ends.ts"
-import type { LogsFacts } from "./log-facts.ts"
-import type { Server } from "./source.ts"
+import type { Server } from "./data-folders.ts"
+import { type Block, blockBegin, type Segment } from "./history-hashes.ts"
+import type { LogFacts, LogsFacts } from "./log-facts.ts"
+
+/**
+ * True if a log cannot contain transactions after `last`, because the following log, `next`, begins at or before `last`, or with the next
+ * counter of the same epoch. A log that begins with a new epoch does not show how many transactions the previous epoch had.
+ */
+export const endsBefore = (last: Zxid.Zxid, next: LogFacts | undefined): boolean =>
+  next !== undefined && (Zxid.compare(next.label, last) <= 0 || isNextInEpoch(last, next.label))
+
+/** True if a log has no unreadable transactions after `last`. */
+const isReadableAfter = (last: Zxid.Zxid, { unreadable, end, afterDamage }: LogFacts): boolean => {
+  if (unreadable !== undefined || end.why._tag !== "Damaged") return unreadable === undefined
+  const run = afterDamage.at(-1)
+  return run?.isAtEnd === true && Zxid.compare(run.last, last) <= 0
+}
+
+/** True if none of these logs, in the order of their names, can contain unreadable transactions after `last`. */
+export const areReadableAfter = (last: Zxid.Zxid, logs: readonly LogFacts[], next: LogFacts | undefined): boolean =>
+  logs.every((log, index) => endsBefore(last, logs[index + 1] ?? next) || isReadableAfter(last, log))
 
 /** The comparison of two histories. */
 export type Comparison = {
@@ -28,7 +45,7 @@ export type Comparison = {
 }
 
 /** The newest transactions of a server. */
-export type History = {
+type History = {
   /** The segment contains every transaction after this zxid. */
   readonly after: Zxid.Zxid
   readonly last: Zxid.Zxid

@@ -1,132 +1,179 @@
-/**
- * Summaries of transaction histories, with one hash for each block of up to 4096 transactions. With these hashes, the audit compares the
- * logs of several servers without keeping the transactions in memory.
- */
+/** `zoocheck audit history`: reads the transactions of a server that match a filter. */
 import * as Zxid from "../base/zxid.ts"
-import { adjacent, linkOf } from "../storage/log-entry.ts"
+import { logsIn, snapshotsIn } from "../storage/directory.ts"
+import { treeReplica } from "../storage/replica.ts"
+import { readSnapshotFile } from "../storage/snapshot-file.ts"
+import { type Znode, znodeAt } from "../tree/content.ts"
+import { findServer, type Source } from "./data-folders.ts"
+import type { HistoryEnd } from "./format.ts"
+import { type Filter, matches, readTransactions, sessionText, timeText, type Transaction } from "./transactions.ts"
 
-/** The position of a transaction in the logs. */
-export type Place = { readonly file: string; readonly offset: number; readonly zxid: Zxid.Zxid }
-
-/** A transaction that is not the successor of the one before it. */
-export type Jump = Place & {
+export type HistoryOptions = {
+  /** The dataLogDir, if it differs from dataDir. */
+  readonly logPath?: string | undefined
+  readonly filter?: Filter
+  /** Called with each matching transaction. */
+  readonly visit: (transaction: Transaction) => void
   /**
-   * `missing`: the transactions between the previous one and this one are missing. `different`: another transaction has the same zxid.
-   * `link`: the header of the log does not match the previous transaction, so the log before this log is missing.
+   * Called between parts of the logs. Reading continues when the promise resolves, so that the caller can first output the transactions
+   * that it has received.
    */
-  readonly kind: "missing" | "different" | "link"
-  /** The zxid of the previous transaction; zero for the first transaction in the logs. */
-  readonly before: Zxid.Zxid
-  /** For the first transaction of a log, the link in the header of this log; otherwise 0. See `linkOf`. */
-  readonly link: number
+  readonly pause?: () => Promise<void>
+  /** Called often, with a description of the current step. */
+  readonly progress?: (step: string) => void
 }
 
-/** Transactions of a segment whose zxids differ only in the lowest `blockBits` bits. */
-export type Block = {
-  readonly epoch: number
-  /** The number of the block within its epoch; see `blockOf`. */
-  readonly number: number
-  /** The number of transactions. */
-  readonly count: number
-  /** The sum of the hashes of all transactions, which does not depend on their order. */
-  readonly hash: number
-  /** The counter of the last transaction. */
-  readonly last: number
-}
-
-const blockBits = 12
-
-/** The number of the block that contains a counter. */
-const blockOf = (counter: number): number => counter >>> blockBits
-
-/** The first counter of a block. */
-export const blockBegin = (number: number): number => number * 2 ** blockBits
-
-/** Consecutive transactions in the logs of a server, without a gap between them. */
-export type Segment = {
-  readonly first: Zxid.Zxid
-  readonly last: Zxid.Zxid
-  readonly records: number
-  readonly blocks: readonly Block[]
-}
-
-type OpenBlock = { -readonly [field in keyof Block]: Block[field] }
-
-/** Transactions of one epoch that follow each other in the logs. */
-type Stretch = {
-  readonly begin: Place
-  /** See `Jump`. */
-  readonly link: number
-  readonly isAfterDamage: boolean
-  last: number
-  records: number
-  readonly blocks: OpenBlock[]
-}
-
-type OpenSegment = { readonly first: Zxid.Zxid; last: Zxid.Zxid; records: number; readonly blocks: OpenBlock[] }
-
-/** Adds a stretch to the end of a segment. */
-const extend = (segment: OpenSegment, { begin, last, records, blocks }: Stretch): void => {
-  segment.last = { epoch: begin.zxid.epoch, counter: last }
-  segment.records += records
-  for (const block of blocks) {
-    const before = segment.blocks.at(-1)
-    if (before !== undefined && before.epoch === block.epoch && before.number === block.number) {
-      before.count += block.count
-      before.hash = (before.hash + block.hash) | 0
-      before.last = block.last
-    } else segment.blocks.push({ ...block })
+/**
+ * Reads the transactions of the server with this data directory or zoo.cfg. The server may be running.
+ * @throws NotAudited if the path contains no data of a server
+ */
+export const readHistory = async (path: string, { logPath, filter = {}, visit, pause, progress }: HistoryOptions): Promise<HistoryEnd> => {
+  const { source } = findServer(path, logPath, progress)
+  const { path: node, isExact, session } = filter
+  const { data, log } = source.list()
+  // Only members of an ensemble have epoch files.
+  const isMember = data.names.includes("currentEpoch")
+  let summary: HistorySummary | undefined
+  // A summary needs all transactions of its node or session, including those that the other fields of the filter exclude.
+  let summarized = filter
+  if (node !== undefined && isExact === true) {
+    summary = nodeSummary(source, node)
+    summarized = { path: node, isExact }
+  } else if (session !== undefined) {
+    // The highest byte of a session id is the id of the server that opened the session.
+    const serverId = BigInt.asUintN(64, session) >> 56n
+    summary = sessionSummary(`${sessionText(session)}${isMember && serverId > 0n ? ` of server ${serverId}` : ""}`)
+    summarized = { session }
   }
+  let transactions = 0
+  let isFound = false
+  const receive = (transaction: Transaction): void => {
+    isFound = true
+    summary?.add(transaction)
+    if (!matches(transaction, filter)) return
+    transactions += 1
+    visit(transaction)
+  }
+  const { gaps, last } = await source.read(readTransactions(logsIn(log.names), summarized, receive), pause)
+  const [newest] = snapshotsIn(data.names)
+  const isPart = summarized.from !== undefined || summarized.to !== undefined
+  const isKnown = last !== undefined || gaps.length === 0
+  const isBehind =
+    isKnown && !isPart && newest !== undefined && !Zxid.isMarker(newest.zxid) && Zxid.compare(last ?? Zxid.zero, newest.zxid) < 0
+  const behindText =
+    last === undefined
+      ? `there are no transactions in the logs, but there is ${newest?.name}`
+      : `the logs end with ${Zxid.format(last)}, and ${newest?.name} is newer`
+  const missing = isBehind ? [...gaps, behindText] : gaps
+  const found = `${transactions.toLocaleString("en-US")} transaction${transactions === 1 ? "" : "s"}.`
+  const sentence = await summary?.sentence(missing.length === 0)
+  const mayBeOutdated = isMember && !isFound && last !== undefined
+  const newer = mayBeOutdated
+    ? ` These logs end with ${Zxid.format(last)}. If another server has newer data, read the history of that server.`
+    : ""
+  return { transactions, missing, summary: sentence === undefined ? found : `${sentence}${newer}` }
 }
 
-/** Collects the transactions of a server. They can be added in any order, because the logs of Apache's servers are not always in order. */
-export class HistoryBuilder {
-  readonly #stretches: Stretch[] = []
+// Summarizes the history of a node or session: the sessions that created the node and last changed or deleted it, or the times at which the
+// session began and ended.
 
+/** Receives the transactions in order, and then returns the summary. `isComplete` is false if transactions are missing in the logs. */
+type HistorySummary = {
+  readonly add: (transaction: Transaction) => void
+  readonly sentence: (isComplete: boolean) => Promise<string>
+}
+
+const when = ({ timeMs, zxid }: Pick<Transaction, "timeMs" | "zxid">): string => `at ${timeText(timeMs)} (${zxid})`
+
+/** The author of a transaction. Servers delete empty containers and expired TTL nodes themselves, without a session. */
+const authorOf = ({ session }: Transaction): string => (session === "0x0" ? "the server" : `session ${session}`)
+
+/** Added to a statement that something is not in the logs. */
+const unlessHidden = (isComplete: boolean): string => (isComplete ? "" : " But the logs are incomplete.")
+
+/** A node in a snapshot; `node` is undefined if the snapshot does not have it. */
+type InSnapshot = { readonly file: string; readonly at: Zxid.Zxid; readonly node: Znode | undefined }
+
+/** Reads a node from the newest readable snapshot. */
+const inSnapshot = async ({ list, read }: Source, path: string): Promise<InSnapshot | undefined> => {
+  for (const name of snapshotsIn(list().data.names)) {
+    const found = await read(readSnapshotFile(name, treeReplica().load))
+    if (found._tag === "Snapshot") return { file: name.name, at: name.zxid, node: znodeAt(found.state.tree, path) }
+  }
+  return undefined
+}
+
+const fromStat = (path: string, { stat: { ctime, czxid, mtime, mzxid } }: Znode): string =>
+  `${path} exists; it was created ${when({ timeMs: Number(ctime), zxid: Zxid.format(czxid) })} and last changed ${when({ timeMs: Number(mtime), zxid: Zxid.format(mzxid) })}`
+
+/** Summarizes the history of a node. */
+const nodeSummary = (source: Source, path: string): HistorySummary => {
+  /** The last creation. */
+  let creation: Transaction | undefined
+  let last: Transaction | undefined
+  let exists = false
+
+  const fromLogs = (change: Transaction): string => {
+    if (!exists) return `${path} was deleted by ${authorOf(change)} ${when(change)}.`
+    if (creation === change) return `${path} exists; ${authorOf(change)} created it ${when(change)}, and nothing has changed it since.`
+    const begin = creation === undefined ? "" : ` It was created by ${authorOf(creation)} ${when(creation)}.`
+    return `${path} exists; it was last changed by ${authorOf(change)} ${when(change)}.${begin}`
+  }
   /**
-   * Adds a transaction with its hash. For the first transaction of a log, `link` is the link in the header of this log; for later
-   * transactions, it is 0. `isAfterDamage` is true if the transactions directly before this one are damaged.
+   * Describes a later change that only the snapshot shows, or a contradiction between the logs and the snapshot. Undefined if there is
+   * neither.
    */
-  add(place: Place, hash: number, link: number, isAfterDamage: boolean): void {
-    const { epoch, counter } = place.zxid
-    let stretch = this.#stretches.at(-1)
-    const isNext = stretch !== undefined && stretch.begin.zxid.epoch === epoch && stretch.last + 1 === counter
-    if (stretch === undefined || !isNext || isAfterDamage || (link !== 0 && link !== linkOf({ epoch, counter: counter - 1 }))) {
-      stretch = { begin: place, link, isAfterDamage, last: counter, records: 0, blocks: [] }
-      this.#stretches.push(stretch)
-    }
-    stretch.last = counter
-    stretch.records += 1
-    const number = blockOf(counter)
-    let block = stretch.blocks.at(-1)
-    if (block === undefined || block.number !== number) {
-      block = { epoch, number, count: 0, hash: 0, last: 0 }
-      stretch.blocks.push(block)
-    }
-    block.hash = (block.hash + hash) | 0
-    block.count += 1
-    block.last = counter
+  const fromLaterSnapshot = (change: Transaction, { file, at, node }: InSnapshot): string | undefined => {
+    const changed = Zxid.parse(change.zxid) ?? Zxid.zero
+    if (Zxid.compare(at, changed) < 0) return undefined
+    if (node === undefined)
+      return exists ? `${path} was deleted after ${change.zxid} and before ${file}, by a transaction that is not in the logs.` : undefined
+    if (Zxid.compare(node.stat.mzxid, changed) > 0) return `${fromStat(path, node)}. The last change is not in the logs.`
+    return exists ? undefined : `${fromLogs(change)} But ${file}, which is newer, still has the node.`
   }
 
-  /** Returns the segments, the oldest first, and all jumps. */
-  finish(): { readonly segments: readonly Segment[]; readonly jumps: readonly Jump[] } {
-    const segments: OpenSegment[] = []
-    const jumps: Jump[] = []
-    for (const stretch of this.#stretches.toSorted((a, b) => Zxid.compare(a.begin.zxid, b.begin.zxid))) {
-      const { begin, link, isAfterDamage } = stretch
-      const segment = segments.at(-1)
-      const before = segment?.last ?? Zxid.zero
-      const isNext = adjacent(before, begin.zxid)
-      const isLinked = segment === undefined || link === 0 || link === linkOf(before)
-      const follows = isNext && isLinked
-      if (!follows && (segment === undefined || !isAfterDamage)) jumps.push({ ...begin, kind: isNext ? "link" : "missing", before, link })
-      if (segment !== undefined && follows && !isAfterDamage) extend(segment, stretch)
-      else {
-        const begun = { first: begin.zxid, last: begin.zxid, records: 0, blocks: [] }
-        extend(begun, stretch)
-        segments.push(begun)
+  return {
+    add: (transaction) => {
+      if (transaction.hasFailed) return
+      const types = transaction.changes.flatMap((change) => (change.path === path && change.type !== "check" ? [change.type] : []))
+      const type = types.at(-1)
+      if (type === undefined) return
+      exists = type !== "delete" && type !== "deleteContainer"
+      if (types.some((one) => one.startsWith("create"))) creation = transaction
+      last = transaction
+    },
+    sentence: async (isComplete) => {
+      if (last !== undefined && isComplete) return fromLogs(last)
+      const found = await inSnapshot(source, path)
+      if (last !== undefined) {
+        const later = found === undefined ? undefined : fromLaterSnapshot(last, found)
+        return later ?? `${fromLogs(last)} Later changes may be missing, because the logs are incomplete.`
       }
-    }
-    return { segments, jumps }
+      if (found === undefined) return `${path} is not in the logs, and no snapshot can be read.`
+      if (found.node === undefined) return `${path} is neither in the logs nor in ${found.file}.${unlessHidden(isComplete)}`
+      return `${fromStat(path, found.node)}. These transactions are not in the logs.`
+    },
+  }
+}
+
+/** Summarizes the history of a session. `session` is its description, such as `0x100001a67170002 of server 1`. */
+const sessionSummary = (session: string): HistorySummary => {
+  let count = 0
+  let begin: Transaction | undefined
+  let end: Transaction | undefined
+  return {
+    add: (transaction) => {
+      count += 1
+      if (transaction.type === "closeSession") end = transaction
+      // Transactions after the end are failed requests of a client that does not know the end yet.
+      if (transaction.type === "createSession") [begin, end] = [transaction, undefined]
+    },
+    sentence: (isComplete) => {
+      if (count === 0) return Promise.resolve(`Session ${session} is not in the logs.${unlessHidden(isComplete)}`)
+      const opened = begin === undefined ? "was opened by a transaction that is not in the logs" : `was opened ${when(begin)}`
+      const notClosed = isComplete ? "has not ended" : "its end is not in the logs, which are incomplete"
+      const closed = end === undefined ? notClosed : `ended ${when(end)}, closed by its client or expired`
+      return Promise.resolve(`Session ${session} ${opened}, and ${closed}.`)
+    },
   }
 }

@@ -9,7 +9,7 @@ import { entriesAfter, type LogEnd, type Run, scanEntries } from "../storage/log
 import { emptyBody, emptyLayout, type Layout, locate, locateSub } from "../tree/txn-layout.ts"
 import { txnType } from "../tree/txn.ts"
 import * as Jute from "../wire/jute.ts"
-import { HistoryBuilder, type Jump, type Place, type Segment } from "./history.ts"
+import { HistoryBuilder, type Jump, type Place, type Segment } from "./history-hashes.ts"
 
 /** A transaction that cannot be read, although its checksum is valid. */
 export type UnreadableRecord = Place & {

@@ -1,10 +1,9 @@
-/** The program of a thread that collects the facts about one server. `threads.ts` starts it. */
+/** The program of a thread that collects the facts about one server. `data-folders.ts` starts it. */
 import { parentPort, workerData } from "node:worker_threads"
 import { crc32 } from "node:zlib"
 import { useNativeCrc } from "../tree/crc32.ts"
-import { findServer } from "./data-folders.ts"
+import { findServer, type WorkerInput, type WorkerMessage } from "./data-folders.ts"
 import { readServer } from "./server-facts.ts"
-import type { WorkerInput, WorkerMessage } from "./threads.ts"
 
 const send = (message: WorkerMessage): void => parentPort?.postMessage(message)
 

@@ -8,9 +8,23 @@ import { type ReplayedTree, type Replica, treeReplica } from "../storage/replica
 import { readSnapshotFile } from "../storage/snapshot-file.ts"
 import { RecentTxns } from "../storage/window.ts"
 import { nodeCount } from "../tree/content.ts"
-import { largestNode, type NodeSize } from "./largest-node.ts"
-import { type WrongUsage, wrongUsages } from "../tree/quota.ts"
 import { differencesOf, newestZxid, type NodeDifference, type NodeField, sessionDifferences } from "../tree/difference.ts"
+import { type WrongUsage, wrongUsages } from "../tree/quota.ts"
+import { nextBelow, pathTextAt } from "../tree/reading.ts"
+import * as Row from "../tree/row.ts"
+import type { Tree } from "../tree/tree.ts"
+
+/** A node, and the length of its data. */
+type NodeSize = { readonly path: string; readonly bytes: number }
+
+/** The node with the most data. */
+const largestNode = (tree: Tree): NodeSize => {
+  const { rows } = tree.table
+  let largest = tree.root
+  for (let row = tree.root; row !== Row.none; row = nextBelow(rows, tree.root, row))
+    if ((rows[row + Row.dataLength] as number) > (rows[largest + Row.dataLength] as number)) largest = row
+  return { path: pathTextAt(tree, largest), bytes: Math.max(0, rows[largest + Row.dataLength] as number) }
+}
 
 /** The differences between two trees that should be equal. */
 export type Difference = {
@@ -96,7 +110,7 @@ type Position = { readonly state: ReplayedTree; readonly at: Zxid.Zxid }
 export type DigestFacts = { readonly first: Zxid.Zxid; readonly count: number }
 
 /** All snapshots of a server. */
-export type SnapshotsFacts = {
+type SnapshotsFacts = {
   /** The newest first. */
   readonly snapshots: readonly SnapshotFacts[]
   /** Wrong digests before the newest snapshot. */

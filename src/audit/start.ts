@@ -5,9 +5,9 @@ import { type FileNames, type FileReading, logsAfter, logsIn, snapshotsIn } from
 import { firstOf, lastOf, orderOf } from "../storage/log-order.ts"
 import type { NumberRead } from "../storage/number-file.ts"
 import type { Epochs } from "../storage/recovery-rules.ts"
-import type { Jump } from "./history.ts"
+import type { Jump } from "./history-hashes.ts"
 import type { LogFacts, LogsFacts } from "./log-facts.ts"
-import { counted } from "./rules/advice.ts"
+import { counted } from "./rule.ts"
 import type { SnapshotFacts } from "./snapshot-facts.ts"
 
 /** The releases of Apache ZooKeeper whose start is predicted. */

@@ -2,8 +2,8 @@
 import { expect, it } from "vitest"
 import { damages } from "../../properties/subjects/audit/damages.ts"
 import { audited, type Files, flipped, logs, sourceOf, text, withFiles } from "../../properties/subjects/audit/files.ts"
+import type { Source } from "../../src/audit/data-folders.ts"
 import { headerBytes } from "../../src/storage/log-entry.ts"
-import type { Source } from "../../src/audit/source.ts"
 import { filesIn, gunzip } from "../storage/recorded-directories.ts"
 
 const member = (id: number, change: (files: Files) => Files = (files) => files): Source =>

@@ -4,12 +4,10 @@ import { mkdtempSync, rmSync, truncateSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
-import { findServer } from "../../src/audit/data-folders.ts"
+import { findServer, isForThread, readInThread, type Source, threadCount } from "../../src/audit/data-folders.ts"
 import { collect } from "../../src/audit/facts.ts"
 import { reportOf } from "../../src/audit/report.ts"
 import { readServer, type ServerFacts } from "../../src/audit/server-facts.ts"
-import type { Source } from "../../src/audit/source.ts"
-import { isForThread, readInThread, threadCount } from "../../src/audit/threads.ts"
 
 const paths = [1, 2, 3].map((id) => fileURLToPath(new URL(`../golden/ensemble-data/stage-B/node${id}`, import.meta.url)))
 

@@ -2,14 +2,13 @@
 import { join } from "node:path"
 import { startMixed } from "../../../bench/service/cluster.ts"
 import { apache, type Product, zoocheck } from "../../../bench/service/product.ts"
+import type { Step } from "../../../src/audit/answers/cases.ts"
 import { ask } from "../../../src/audit/live/clients/status.ts"
 import { treeOf } from "../../rounds/disks.ts"
 import { openAcl } from "../../../src/tree/acl.ts"
 import type { Request } from "../../../src/request/request.ts"
 import { type Answer, difference } from "../../../src/audit/answers/answers.ts"
-import { connectionTo } from "../../../src/audit/answers/connection.ts"
-import { playerAt } from "../../../src/audit/answers/player.ts"
-import type { Step } from "../../../src/audit/answers/steps.ts"
+import { connectionTo, playerAt } from "../../../src/audit/answers/player.ts"
 import { before39, withoutNullAcls } from "./requests.ts"
 
 /** True for releases before 3.9. */

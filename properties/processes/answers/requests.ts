@@ -1,8 +1,8 @@
 /** Generates random requests with valid and invalid values. They use few nodes, so that requests of different sessions conflict. */
 import * as fc from "fast-check"
+import { asItIs, ofQuota, sessionCount, type Step } from "../../../src/audit/answers/cases.ts"
 import { zero } from "../../../src/base/zxid.ts"
 import type { Operation, ReadOperation, Request } from "../../../src/request/request.ts"
-import { asItIs, ofQuota, sessionCount, type Step } from "../../../src/audit/answers/steps.ts"
 import { type Acl, openAcl } from "../../../src/tree/acl.ts"
 
 const usualPaths = ["", "/a", "/a", "/a/b", "/a/b", "/a/b/c", "/e", "/e/x", "/s-", "/s-0000000000", "/s-0000000001", "/a/s-"]

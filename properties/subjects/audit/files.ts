@@ -1,7 +1,7 @@
 /** Reads and rewrites the files of data directories in memory, and audits them. */
+import type { Source } from "../../../src/audit/data-folders.ts"
 import { collect, type Facts } from "../../../src/audit/facts.ts"
 import { type Report, reportOf } from "../../../src/audit/report.ts"
-import type { Source } from "../../../src/audit/source.ts"
 import { adler32 } from "../../../src/storage/adler32.ts"
 import { directoryOf, type Gunzip, logsIn, oneDirectory, readFiles, snapshotsIn } from "../../../src/storage/directory.ts"
 import type { Zxid } from "../../../src/base/zxid.ts"

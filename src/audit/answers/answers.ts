@@ -1,11 +1,13 @@
 /** Converts the replies and events of a server to a form that can be compared between servers. */
 import { isDeepStrictEqual } from "node:util"
-import { equal, type Zxid, zero } from "../../base/zxid.ts"
+import { equal, zero, type Zxid } from "../../base/zxid.ts"
 import { errorCode } from "../../request/error-code.ts"
 import { readReply, readReplyHeader, readWatchEvent } from "../../request/reply.ts"
 import type { Request } from "../../request/request.ts"
+import { openAcl } from "../../tree/acl.ts"
 import * as Jute from "../../wire/jute.ts"
 import { undecodableReply } from "../undecodable-reply.ts"
+import { asItIs, ofQuota } from "./cases.ts"
 
 /** The values that differ although both servers behave in the same way: the zxid at the beginning of the run, and the session ids. */
 export type Origin = { readonly began: Zxid; readonly sessions: readonly bigint[] }
@@ -92,7 +94,7 @@ const known = (apache: Answer, zoocheck: Answer): string | undefined => {
 }
 
 /** True if both answers are equal. The expected answer may name the cause of an event when the other one does not. */
-const isSame = (apache: Answer | undefined, zoocheck: Answer | undefined): boolean => {
+const isSameAnswer = (apache: Answer | undefined, zoocheck: Answer | undefined): boolean => {
   if (apache?.isEvent !== true || apache.cause !== undefined || zoocheck?.isEvent !== true) return isDeepStrictEqual(apache, zoocheck)
   const { cause: _, ...rest } = zoocheck
   return isDeepStrictEqual(apache, rest)
@@ -106,7 +108,70 @@ export const difference = (
   const length = Math.max(apache.length, zoocheck.length)
   for (let at = 0; at < length; at += 1) {
     const [one, other] = [apache[at], zoocheck[at]]
-    if (!isSame(one, other)) return { at, known: one && other && known(one, other) }
+    if (!isSameAnswer(one, other)) return { at, known: one && other && known(one, other) }
   }
   return undefined
+}
+
+// Describes requests, and what is different in two replies.
+
+const errorNames = new Map<number, string>(Object.entries(errorCode).map(([name, code]) => [code, name]))
+
+const valueText = (value: unknown): string =>
+  JSON.stringify(value, (_, inner: unknown) =>
+    typeof inner === "bigint" ? Number(inner) : inner instanceof Uint8Array ? Buffer.from(inner).toString("latin1") : inner,
+  )
+
+/** The usual values of fields, which are left out. */
+const usual: Readonly<Record<string, string>> = { acl: valueText(openAcl), flags: "0", ttl: "-1", version: "-1", watch: "false" }
+
+/** The path without the root node of the run. */
+const pathText = (path: string): string => {
+  if (path.startsWith(asItIs)) return path.slice(asItIs.length)
+  return path.startsWith(ofQuota) ? `/zookeeper/quota${path.slice(ofQuota.length)}` : path === "" ? "/" : path
+}
+
+/** Describes a request in one line, for example `create /a data="1" flags=1`. */
+export const requestLine = ({ _tag, ...fields }: Request): string => {
+  const { path, operations, ...others } = fields as Readonly<Record<string, unknown>>
+  const parts = Array.isArray(operations) ? operations.map((part) => requestLine(part as Request)).join("; ") : ""
+  const rest = Object.entries(others).flatMap(([name, value]) => {
+    const text = valueText(value)
+    return text === undefined || text === usual[name] ? [] : [`${name}=${text}`]
+  })
+  return [`${_tag}${parts === "" ? "" : ":"}`, ...(typeof path === "string" ? [pathText(path)] : []), parts, ...rest]
+    .filter((text) => text !== "")
+    .join(" ")
+}
+
+/** The fields of a reply with their paths, for example `stat.version`. */
+const fieldsOf = (value: unknown, name = ""): readonly (readonly [string, string])[] =>
+  typeof value === "object" && value !== null && !Array.isArray(value)
+    ? Object.entries(value).flatMap(([key, inner]) => fieldsOf(inner, name === "" ? key : `${name}.${key}`))
+    : [[name, valueText(value)]]
+
+const isReply = (answer: Answer): answer is Answer & Required<Pick<Answer, "header">> => answer.header !== undefined
+
+/** The fields of a reply that differ from those of the other one. */
+const differing = (answer: Answer, other: Answer): string | undefined => {
+  const others = new Map(fieldsOf(other.body))
+  const some = fieldsOf(answer.body).filter(([name, text]) => name !== "_tag" && others.get(name) !== text)
+  return some.length === 0 ? undefined : some.map(([name, text]) => `${name} = ${text}`).join(", ")
+}
+
+/** Describes a reply or an event. If `other` is a reply to the same request, too, it only names the fields that differ. */
+export const answerText = (answer: Answer | undefined, other: Answer | undefined): string => {
+  if (answer === undefined) return "nothing"
+  const { request, err, said, to, cause } = answer
+  const receiver = other !== undefined && other.to === to ? "" : `, to session ${to}`
+  if (!isReply(answer)) return `${said}${cause === undefined || said !== other?.said ? "" : ` with zxid ${cause}`}${receiver}`
+  const isSame = other !== undefined && isReply(other) && other.request === request && other.err === err && other.to === to
+  const zxid = `the reply has zxid ${answer.header.zxid}, counted from the beginning of the test`
+  if (err !== errorCode.ok)
+    return `${request} is refused with error ${err} (${errorNames.get(err) ?? "unknown"})${isSame ? `, and ${zxid}` : receiver}`
+  const found = isSame ? differing(answer, other) : undefined
+  if (found !== undefined) return `${request}: ${found}`
+  if (isSame && other.header.zxid !== answer.header.zxid) return `${request}: ${zxid}`
+  if (isSame) return `${request}: ${said}`
+  return `${request} succeeds${receiver}`
 }

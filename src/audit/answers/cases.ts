@@ -1,30 +1,63 @@
-/**
- * Short series of requests that show one property of the protocol each. Simple ones come first, so the first difference is usually the cause of
- * others.
- */
+/** The requests that the compared servers receive. */
 import { zero } from "../../base/zxid.ts"
 import type { Operation, Request } from "../../request/request.ts"
 import { type Acl, openAcl } from "../../tree/acl.ts"
-import { ofQuota, type Step } from "./steps.ts"
+
+// Requests with relative paths, which different servers receive below different root nodes.
+
+/** Requests that a session sends together, before it reads any reply. */
+export type Step = { readonly session: number; readonly requests: readonly Request[] }
+
+export const sessionCount = 3
+
+/** The prefix of absolute paths. Paths without a prefix are relative to the root node of the run. */
+export const asItIs = "!"
+/** The prefix of paths below the quota node of the run's root node, for example `/zookeeper/quota/r1`. */
+export const ofQuota = "%"
+
+/** Converts the paths of a request to absolute ones. */
+export const below = (root: string, request: Request): Request => {
+  const moved = (text: string): string => {
+    if (text.startsWith(asItIs)) return text.slice(asItIs.length)
+    return text.startsWith(ofQuota) ? `/zookeeper/quota${root}${text.slice(ofQuota.length)}` : root + text
+  }
+  if (request._tag === "multi" || request._tag === "multiRead")
+    return { ...request, operations: request.operations.map((part) => ({ ...part, path: moved(part.path) })) } as Request
+  if (request._tag === "setWatches") {
+    const { data: ofData, exist, child, persistent, persistentRecursive } = request
+    return {
+      ...request,
+      data: ofData.map(moved),
+      exist: exist.map(moved),
+      child: child.map(moved),
+      persistent: persistent.map(moved),
+      persistentRecursive: persistentRecursive.map(moved),
+    }
+  }
+  return "path" in request ? { ...request, path: moved(request.path) } : request
+}
+
+// Short series of requests that show one property of the protocol each. Simple ones come first, so the first difference is usually the cause of
+// others.
 
 /** A row of the table. */
 export type Case = { readonly area: string; readonly name: string; readonly steps: readonly Step[] }
 
 const encoder = new TextEncoder()
-const text = (data: string | null): Uint8Array | null => (data === null ? null : encoder.encode(data))
+const encoded = (data: string | null): Uint8Array | null => (data === null ? null : encoder.encode(data))
 
 type CreateOp = "create" | "create2" | "createContainer" | "createTTL"
 type Creation = Extract<Operation, { readonly flags: number }>
 const creation = (_tag: CreateOp, path: string, flags = 0, acl: readonly Acl[] | null = openAcl, data: string | null = "1"): Creation => ({
   _tag,
   path,
-  data: text(data),
+  data: encoded(data),
   acl,
   flags,
   ttl: _tag === "createTTL" ? 1_000_000n : -1n,
 })
 const create = (path: string, flags = 0, acl: readonly Acl[] | null = openAcl): Creation => creation("create", path, flags, acl)
-const set = (path: string, data: string | null = "2", version = -1): Operation => ({ _tag: "setData", path, data: text(data), version })
+const set = (path: string, data: string | null = "2", version = -1): Operation => ({ _tag: "setData", path, data: encoded(data), version })
 const remove = (path: string, version = -1): Operation => ({ _tag: "delete", path, version })
 const check = (path: string, version = -1): Operation => ({ _tag: "check", path, version })
 const read = (_tag: "getData" | "exists" | "getChildren" | "getChildren2", path: string, watch = false): Request => ({ _tag, path, watch })

@@ -1,21 +1,19 @@
 /** Compares the replies of a server with those of zoocheck's own service, case by case. */
 import { randomBytes } from "node:crypto"
-import { errorCode } from "../../request/error-code.ts"
-import type { Request } from "../../request/request.ts"
 import type { Client } from "../../client/client.ts"
 import { connect } from "../../client/connect.ts"
 import { NotEmpty } from "../../client/error.ts"
+import { errorCode } from "../../request/error-code.ts"
+import type { Request } from "../../request/request.ts"
 import { type Address, formatAddress } from "../../wire/address.ts"
-import { answerText } from "./answer-text.ts"
-import { type Answer, difference, isPing } from "./answers.ts"
-import { type Case, pingName } from "./cases.ts"
+import { type Answer, answerText, difference, isPing, requestLine } from "./answers.ts"
+import { type Case, pingName, type Step } from "./cases.ts"
 import { playerAt } from "./player.ts"
-import type { Step } from "./steps.ts"
 
 /** The first difference of a case. */
 type Difference = { readonly step: Step; readonly here: string; readonly expected: string }
 
-export type Result = {
+type Result = {
   readonly tested: Case
   /** A missing request is refused as unknown, or ends the connection. */
   readonly verdict: "supported" | "different" | "missing"
@@ -98,3 +96,38 @@ export const requestText = (request: Request | readonly Step[]): string =>
   JSON.stringify(request, (_, value: unknown) =>
     typeof value === "bigint" ? `${value}` : value instanceof Uint8Array ? Buffer.from(value).toString("latin1") : value,
   )
+
+const verdicts = ["supported", "different", "missing"] as const
+
+/** Indents the further lines of a description like the first one. */
+const indented = (text: string): string => text.replaceAll("\n", "\n               ")
+
+/** The lines of the table, with a row for each area and verdict, and then the first difference of each case. */
+export const answerLines = (results: readonly Result[]): readonly string[] => {
+  const areas = [...new Set(results.map(({ tested }) => tested.area))]
+  const [areaWidth, verdictWidth] = [areas, verdicts].map((names) => Math.max(...names.map((name) => name.length)) + 2) as [number, number]
+  const rows = areas.flatMap((area) =>
+    verdicts
+      .map((verdict) => ({
+        verdict,
+        names: results.flatMap((one) => (one.tested.area === area && one.verdict === verdict ? one.tested.name : [])),
+      }))
+      .filter(({ names }) => names.length > 0)
+      .map(
+        ({ verdict, names }, index) => `${(index === 0 ? area : "").padEnd(areaWidth)}${verdict.padEnd(verdictWidth)}${names.join(", ")}`,
+      ),
+  )
+  const details = results.flatMap(({ tested, verdict, difference: first }) =>
+    first === undefined
+      ? []
+      : [
+          "",
+          `${tested.area}, ${tested.name}: ${verdict}`,
+          ...first.step.requests.map((request) => `  session ${first.step.session} sends ${requestLine(request)}`),
+          `  this server: ${indented(first.here)}`,
+          `  expected:    ${indented(first.expected)}`,
+        ],
+  )
+  const counts = verdicts.map((verdict) => `${results.filter((one) => one.verdict === verdict).length} ${verdict}`)
+  return [...rows, ...details, "", `${counts.join(", ")}.`]
+}

@@ -9,9 +9,10 @@ import { isClientError } from "../../client/failure.ts"
 import { nodeTransport, type Transport } from "../../client/transport.ts"
 import { askWord } from "../../runtime/administration/word-client.ts"
 import { parseAddress } from "../../wire/address.ts"
-import { forOldServers, type ReplacedRequest } from "./old-servers.ts"
 import { withRemedy } from "../named-servers.ts"
 import { NotAudited } from "../not-audited.ts"
+import { recordingOf } from "./clients/recorder.ts"
+import { forOldServers, type ReplacedRequest } from "./old-servers.ts"
 
 /** Settings of all connections to the audited servers. */
 export type Access = {
@@ -210,4 +211,18 @@ export const connectToAll = async (
   await closeSessions(servers)
   const forOld = { ...access, unknown }
   return { servers: await openServers(names, forOld, timeoutMs, signal), access: forOld }
+}
+
+/** Returns the description of the first reply that cannot be read; undefined if all can be read. */
+export const describeReply = async (
+  name: string,
+  access: Access,
+  request: (client: Client) => Promise<unknown>,
+): Promise<string | undefined> => {
+  const { entries, place } = recordingOf(transportOf(access), { newest: 0 })
+  const client = clientAt(place, name, access.sasl === undefined ? {} : { sasl: access.sasl })
+  void authenticate(client, access).catch(() => undefined)
+  await request(client).catch(() => undefined)
+  await closeSessions([{ name, client }])
+  return entries.find((entry) => entry._tag === "wrong")?.what
 }

@@ -1,15 +1,11 @@
 /** Judges a file with a history of `zoocheck audit live` or of Jepsen. */
 import { NotAudited } from "../not-audited.ts"
-import { diagram, type Shown } from "./diagram.ts"
-import { evidenceOf, explain } from "./explanation.ts"
-import { isHistory, readHistory, type Recorded } from "./history-file.ts"
-import { judgeJepsen } from "./jepsen/judge.ts"
-import { type JepsenOperation, readOperations } from "./jepsen/operations.ts"
-import { textOf } from "./jepsen/edn.ts"
+import { diagram, evidenceOf, explain, type Shown } from "./explanation.ts"
+import { isHistory, linesOf, readHistory, type Recorded } from "./history-file.ts"
+import { type JepsenOperation, judgeJepsen, readOperations, textOf } from "./jepsen.ts"
 import { judgeAside } from "./judging/thread.ts"
 import type { Judgement, JudgeOptions, Violation } from "./judging/verdict.ts"
 import { guarantees } from "./judging/violation.ts"
-import { linesOf } from "./text-lines.ts"
 
 export type JudgedFile = Judgement & {
   readonly format: "zoocheck" | "Jepsen"

@@ -1,8 +1,7 @@
 /** The settings of an audit. They have the same names on the command line and in a file. */
 import { readFileSync } from "node:fs"
 import { NotAudited } from "../not-audited.ts"
-import { type FaultCommand, faultCommands, faultsOf, type Fault } from "./faults/faults.ts"
-import { presetFor, type PresetName, presetNames } from "./faults/presets.ts"
+import { type Fault, type FaultCommand, faultCommands, faultsOf, presetFor, type PresetName, presetNames } from "./faults.ts"
 
 /** All settings. Times are in seconds. */
 export type Settings = {

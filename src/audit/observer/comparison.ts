@@ -4,21 +4,25 @@
  */
 import * as Zxid from "../../base/zxid.ts"
 import type { Client } from "../../client/client.ts"
-import { fifoOf } from "../../client/protocol/fifo.ts"
 import { NoAuth, NoNode } from "../../client/error.ts"
+import { fifoOf } from "../../client/protocol/fifo.ts"
 import type { ClientStat, ReplyTo } from "../../request/reply.ts"
 import type { Request } from "../../request/request.ts"
 import { childrenOf, clientStat, nodeCount, type Versions, versionsOf, type Znode } from "../../tree/content.ts"
 import type { NodeDifference, NodeField } from "../../tree/difference.ts"
+import { decodeTxn } from "../../tree/txn-codec.ts"
+import type { Txn } from "../../zab/packet.ts"
+import type { Cause } from "../causes.ts"
 import { isSameToClients } from "../diff.ts"
 import { NotAudited } from "../not-audited.ts"
+import { transactionOf } from "../transactions.ts"
 import type { Following } from "./following.ts"
 
 /** A node that differs, and the newest zxid in its stats. */
-export type LiveDifference = NodeDifference & { readonly newest: Zxid.Zxid }
+type LiveDifference = NodeDifference & { readonly newest: Zxid.Zxid }
 
 /** The differences between the leader's tree and that of another server. */
-export type ServerComparison = {
+type ServerComparison = {
   /** The last transaction of the server during the comparison. */
   readonly at: Zxid.Zxid
   readonly nodes: number
@@ -141,4 +145,23 @@ export const compareServer = async (client: Client, following: Following, signal
   } finally {
     versions.end()
   }
+}
+
+/**
+ * The last transaction that changed each node. If the observer has not received it, because it was committed earlier, the cause contains only
+ * the newest zxid in the stats of the node. That is not the cause if the node was deleted later.
+ */
+export const liveCauses = (differences: readonly LiveDifference[], recent: readonly Txn[]): ReadonlyMap<string, Cause> => {
+  const causes = new Map(
+    differences.map(({ path, newest }): [string, Cause] => [path, { zxid: Zxid.format(newest), session: null, timeMs: null, type: null }]),
+  )
+  if (differences.length === 0) return causes
+  for (const { payload } of recent) {
+    const record = decodeTxn(payload as Uint8Array)
+    if ("_tag" in record) continue
+    const { zxid, session, timeMs, type, changes, hasFailed } = transactionOf(record, [], "", 0)
+    for (const { path } of hasFailed ? [] : changes)
+      if (path !== null && causes.has(path)) causes.set(path, { zxid, session, timeMs, type })
+  }
+  return causes
 }

@@ -7,17 +7,16 @@ import * as Zxid from "../../base/zxid.ts"
 import type { Client } from "../../client/client.ts"
 import { connect } from "../../client/connect.ts"
 import { isClientError } from "../../client/failure.ts"
-import { type DiffReport, diffReportOf } from "../diff.ts"
 import { askWord } from "../../runtime/administration/word-client.ts"
 import { type Address, formatAddress, isWildcard } from "../../wire/address.ts"
+import { type DiffReport, diffReportOf } from "../diff.ts"
+import { columns, diffLines } from "../format.ts"
 import { namedServers } from "../named-servers.ts"
 import { NotAudited } from "../not-audited.ts"
-import { counted } from "../rules/advice.ts"
-import { liveCauses } from "./causes.ts"
-import { compareServer } from "./comparison.ts"
+import { counted } from "../rule.ts"
+import { compareServer, liveCauses } from "./comparison.ts"
 import type { Following } from "./following.ts"
-import { followLeader, type LeaderConnection } from "./leader-search.ts"
-import { clientAddressOf, comparedAddresses, readMembers } from "./members.ts"
+import { clientAddressOf, comparedAddresses, followLeader, type LeaderConnection, readMembers } from "./leader-search.ts"
 
 /** The result for one server. */
 export type ObservedServer = {
@@ -217,3 +216,20 @@ export const auditObserve = async (target: string, options: ObserveOptions = {})
     await Promise.all([...clients.values()].map((client) => client.close({ timeoutMs: 1000 })))
   }
 }
+
+const serverRow = ({ name, comparisons, at, difference, problem }: ObservedServer): readonly string[] => {
+  const result = difference === null ? "equal" : "differs"
+  return [name, counted(comparisons, "comparison"), at === null ? "" : `last at ${at}`, problem ?? result]
+}
+
+/** The lines of a report. The last line is its summary. */
+export const observeLines = ({ leaders, servers, hidden, unnamed, summary }: ObserveReport): readonly string[] => [
+  ...leaders.map(({ id, epoch }) => `followed server ${id}, the leader of epoch ${epoch}`),
+  ...columns(servers.map(serverRow)),
+  "",
+  ...servers.flatMap(({ difference }) => (difference === null ? [] : [...diffLines(difference), ""])),
+  "not compared: sessions, /zookeeper/config, and the usage of quotas",
+  ...hidden.map((path) => `not compared: ${path}, because clients have no permission to read it`),
+  ...(unnamed === 0 ? [] : [`not compared: ${counted(unnamed, "more server")} of the ensemble, which you did not name`]),
+  summary,
+]

@@ -1,9 +1,8 @@
 /** All rules of the audit. */
 import type { Rule } from "../rule.ts"
-import { configurationRules } from "./configurations.ts"
+import { configurationRules, serverRules } from "./servers.ts"
 import { ensembleRules } from "./ensemble.ts"
 import { logRules } from "./logs.ts"
-import { serverRules } from "./servers.ts"
 import { snapshotRules } from "./snapshots.ts"
 
 /** The rules in the order of their explanation in docs/audit.md. */

@@ -1,8 +1,7 @@
 /** Rules for snapshots, and for the trees that are recovered from snapshots and logs. */
 import * as Zxid from "../../base/zxid.ts"
-import type { Rule } from "../rule.ts"
+import { counted, forEachServer, readWithPermission, replaceData, type Rule } from "../rule.ts"
 import type { Difference, SnapshotFacts } from "../snapshot-facts.ts"
-import { counted, forEachServer, readWithPermission, replaceData } from "./advice.ts"
 
 const shownMax = 3
 

@@ -1,8 +1,9 @@
-/** The connections between servers, as the audit sees them. */
+/** The connections between servers as the audit sees them, and their packets and notifications as lines of text. */
 import type { ServerId } from "../../base/ensemble.ts"
 import type { Notification } from "../../election/notification.ts"
 import type { Handshake } from "../../wire/handshake.ts"
 import type { WirePacket } from "../../wire/quorum-packet-contents.ts"
+import { numberOf, zxidText } from "../live/clients/history.ts"
 
 /** A message between two servers. An id is undefined until that server has introduced itself. */
 export type Message = { readonly from: ServerId | undefined; readonly to: ServerId | undefined } & (
@@ -48,4 +49,49 @@ export const lastMessages = <A>(
     },
     list: () => [...last.slice(count % listedMax), ...last.slice(0, count % listedMax)].map(text),
   }
+}
+
+/** The type of a packet with its most important fields. */
+export const packetText = (packet: WirePacket): string => {
+  switch (packet._tag) {
+    case "FOLLOWERINFO":
+    case "OBSERVERINFO":
+      return `${packet._tag} acceptedEpoch ${packet.acceptedEpoch}`
+    case "LEADERINFO":
+    case "NEWLEADER":
+      return `${packet._tag} epoch ${packet.epoch}`
+    case "ACKEPOCH":
+      return `${packet._tag} currentEpoch ${packet.epoch}, last ${zxidText(numberOf(packet.lastZxid))}`
+    case "PROPOSAL":
+    case "INFORM":
+    case "INFORMANDACTIVATE":
+      return `${packet._tag} ${zxidText(numberOf(packet.txn.zxid))}`
+    case "REQUEST":
+      return `${packet._tag} of session 0x${packet.body.sessionId.toString(16)}, operation ${packet.body.opcode}`
+    case "REVALIDATE":
+      return `${packet._tag} session 0x${packet.body.sessionId.toString(16)}`
+    case "UPTODATE":
+    case "SYNC":
+    case "PING":
+      return packet._tag
+    default:
+      return `${packet._tag} ${zxidText(numberOf(packet.zxid))}`
+  }
+}
+
+/** The state and the vote in a notification. */
+export const notificationText = ({ state, leader, zxid, peerEpoch, electionEpoch }: Notification): string => {
+  const vote = leader < 0 ? "no vote" : `vote for server ${leader} with ${zxidText(numberOf(zxid))} of epoch ${peerEpoch}`
+  return `${state}, ${vote}, round ${electionEpoch}`
+}
+
+/** A message with its sender and receiver. */
+export const messageText = (message: Message): string => {
+  const text =
+    message._tag === "Packet"
+      ? packetText(message.packet)
+      : message._tag === "Notification"
+        ? `notification: ${notificationText(message.notification)}`
+        : "handshake"
+  return `${nameOf(message.from)} to ${nameOf(message.to)}: ${text}`
 }

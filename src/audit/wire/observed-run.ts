@@ -2,6 +2,7 @@
 import type { ServerId } from "../../base/ensemble.ts"
 import type { PacketSender } from "../../wire/quorum-packet.ts"
 import type { WirePacket } from "../../wire/quorum-packet-contents.ts"
+import { nameOf, packetText } from "./observed-connection.ts"
 
 /** A connection between a learner and a leader. */
 export type RunConnection = { readonly leader: ServerId; learner: ServerId | undefined }
@@ -35,7 +36,7 @@ export type RunRecorder = {
 }
 
 /** The maximum number of recorded packets. It limits the duration of the comparison. */
-export const recordedMax = 20_000
+const recordedMax = 20_000
 
 /** The maximum time between the ends of connections at the end of a capture. Servers send each other PINGs more often. */
 const endsWithinMs = 5000
@@ -98,5 +99,32 @@ export const runRecorder = (max = recordedMax): RunRecorder => {
     },
     stop,
     run: () => ({ passed, isCut }),
+  }
+}
+
+export type Refusal = {
+  /** The packet with its most important fields, and the names of its sender and receiver. */
+  readonly packet: string
+  readonly from: string
+  readonly to: string
+  readonly timeMs: number
+  /** The last packets to or from the same leader, oldest first. */
+  readonly before: readonly string[]
+}
+
+const endsOf = ({ connection: { leader, learner }, side }: Passed): readonly [from: string, to: string] =>
+  side === "learner" ? [nameOf(learner), nameOf(leader)] : [nameOf(leader), nameOf(learner)]
+
+const textOf = ({ packet }: Passed): string => (packet === undefined ? "end of the connection" : packetText(packet))
+
+/** Describes the packet at which the specification stops. */
+export const refusalOf = ({ packet, before }: { readonly packet: Passed; readonly before: readonly Passed[] }): Refusal => {
+  const [from, to] = endsOf(packet)
+  return {
+    packet: textOf(packet),
+    from,
+    to,
+    timeMs: packet.timeMs,
+    before: before.map((one) => `${endsOf(one).join(" to ")}: ${textOf(one)}`),
   }
 }

@@ -7,14 +7,42 @@ import type { ServerId } from "../../base/ensemble.ts"
 import type { PacketSender } from "../../wire/quorum-packet.ts"
 import type { WirePacket } from "../../wire/quorum-packet-contents.ts"
 import { numberOf, zxidText } from "../live/clients/history.ts"
-import { proposalQueue } from "./proposal-queue.ts"
-import type { Term, Terms } from "./terms.ts"
+import { follows, isMarker, markerOf, type Term, type Terms } from "./terms.ts"
 import type { Transactions } from "./transactions.ts"
 import { type Problem, problem, problemExcept, type WireRule } from "./violation.ts"
-import { follows, isMarker, markerOf } from "./zxids.ts"
+
+type ProposalQueue = {
+  readonly add: (zxid: number) => void
+  /** The oldest zxid; undefined if the queue is empty. */
+  readonly first: () => number | undefined
+  readonly has: (zxid: number) => boolean
+  /** Removes this zxid and all older ones. */
+  readonly removeTo: (zxid: number) => void
+}
+
+/** The number of removed zxids after which their memory is released. */
+const removedMax = 4096
+
+/** Creates an empty queue. */
+const proposalQueue = (): ProposalQueue => {
+  let zxids: number[] = []
+  let head = 0
+  return {
+    add: (zxid) => void zxids.push(zxid),
+    first: () => zxids[head],
+    has: (zxid) => zxids[head] === zxid || zxids.includes(zxid, head),
+    removeTo: (zxid) => {
+      while (head < zxids.length && (zxids[head] ?? 0) <= zxid) head += 1
+      if (head === zxids.length) zxids.length = 0
+      else if (head > removedMax) zxids = zxids.slice(head)
+      else return
+      head = 0
+    },
+  }
+}
 
 /** The stages of a connection. Each begins with the packet in its name. */
-export const stages = [
+const stages = [
   "discovery, before FOLLOWERINFO",
   "discovery, after FOLLOWERINFO",
   "discovery, after LEADERINFO",

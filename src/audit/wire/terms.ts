@@ -4,9 +4,21 @@
  * (Spec: OneLeaderPerEpoch, EpochFilesSane, CommittedIsDurable and LeaderIsComplete in module SyncProperties.)
  */
 import { type Ensemble, isQuorum, type ServerId } from "../../base/ensemble.ts"
+import { firstCounter } from "../../base/zxid.ts"
 import { epochOf, zxidText } from "../live/clients/history.ts"
 import { type Problem, problem, problemExcept, type WireRule } from "./violation.ts"
-import { isMarker, markerOf } from "./zxids.ts"
+
+const counters = 2 ** 32
+
+/** The zxid with counter 0, which stands for the beginning of an epoch. */
+export const markerOf = (epoch: number): number => epoch * counters
+
+/** True if no transaction can have this zxid. */
+export const isMarker = (zxid: number): boolean => zxid % counters === 0
+
+/** True if `next` can follow `zxid` in a history without a gap. (Spec: Follows in module Histories.) */
+export const follows = (zxid: number, next: number): boolean =>
+  (next === zxid + 1 && !isMarker(next)) || (epochOf(next) > epochOf(zxid) && next % counters === firstCounter)
 
 /** The time of one leader in one epoch. */
 export type Term = {
@@ -48,7 +60,7 @@ type Learners = {
 /** A connection whose packets cannot be followed. `learner` is undefined if the learner is unknown, too. */
 type Unobserved = { readonly learner: ServerId | undefined; isClosed: boolean }
 
-export type TermsOptions = {
+type TermsOptions = {
   /** Undefined if the members are not known yet. Then quorums are not checked. */
   readonly ensemble: Ensemble | undefined
   /**

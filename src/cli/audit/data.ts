@@ -3,11 +3,10 @@ import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
 import * as Effect from "effect/Effect"
+import { reportLines, reportPage } from "../../audit/format.ts"
 import { NotAudited } from "../../audit/not-audited.ts"
 import { auditData } from "../../audit/data.ts"
-import { reportPage } from "../../audit/page.ts"
 import { exitCodeOf } from "../../audit/report.ts"
-import { reportLines } from "../../audit/text.ts"
 import { stepDisplay, type Terminal } from "./progress.ts"
 
 const undecidedCode = 2

@@ -1,6 +1,6 @@
 // The program that repeats a violation for a bug report.
 import { expect, it } from "vitest"
-import { programFor } from "../../../src/audit/live/evidence/program.ts"
+import { programFor } from "../../../src/audit/live/bug-report.ts"
 import type { History, Node } from "../../../src/audit/live/clients/history.ts"
 import { judge } from "../../../src/audit/live/judging/verdict.ts"
 import { errorCode } from "../../../src/request/error-code.ts"

@@ -2,7 +2,7 @@
 import { afterAll, describe, expect, it } from "vitest"
 import { lieNames, lies, lyingThreads, tell } from "../../../properties/subjects/lies/lies.ts"
 import { silenceMs } from "../../../properties/subjects/lies/run.ts"
-import { linesOf, reduce } from "../../../src/audit/live/evidence/reduction.ts"
+import { linesOf, reduce } from "../../../src/audit/live/bug-report.ts"
 import { judge } from "../../../src/audit/live/judging/verdict.ts"
 import { deep, sampled } from "../../deep.ts"
 

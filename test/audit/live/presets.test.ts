@@ -2,10 +2,18 @@
 import { spawnSync } from "node:child_process"
 import { join } from "node:path"
 import { afterEach, describe, expect, it, vi } from "vitest"
-import { disturb, type DisturbanceOptions } from "../../../src/audit/live/faults/disturbance.ts"
-import { commandFor, type Fault, type FaultCommand, faultsOf } from "../../../src/audit/live/faults/faults.ts"
-import { type ChosenPreset, presetFor, type PresetName } from "../../../src/audit/live/faults/presets.ts"
-import { runShell } from "../../../src/audit/live/faults/shell.ts"
+import {
+  type ChosenPreset,
+  commandFor,
+  disturb,
+  type DisturbanceOptions,
+  type Fault,
+  type FaultCommand,
+  faultsOf,
+  presetFor,
+  type PresetName,
+  runShell,
+} from "../../../src/audit/live/faults.ts"
 import { Random } from "../../../src/base/random.ts"
 import { newFolder } from "../../apache/servers.ts"
 import { type MockHost, mockCommands } from "./mock-commands.ts"

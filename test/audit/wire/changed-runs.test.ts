@@ -1,8 +1,7 @@
 /** The specification allows correct packets between servers, and refuses changed ones at the first packet that no behaviour explains. */
 import { describe, expect, it } from "vitest"
 import { majority } from "../../../src/base/ensemble.ts"
-import { runRecorder } from "../../../src/audit/wire/observed-run.ts"
-import { refusalOf } from "../../../src/audit/wire/refusal.ts"
+import { refusalOf, runRecorder } from "../../../src/audit/wire/observed-run.ts"
 import { judgeRun, loadWireTrace, type RunVerdict } from "../../../src/cli/audit/specification.ts"
 import { between, joining, joiningLate, type Line } from "./conversation.ts"
 

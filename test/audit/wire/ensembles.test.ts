@@ -1,7 +1,7 @@
 /** Audits the traffic of real ensembles while leaders are killed. The proxy must not disturb them, and there must be no false alarms. */
 import { describe, expect, it } from "vitest"
+import { parseFaultRule } from "../../../src/audit/wire/faults.ts"
 import { judgeRun, loadWireTrace } from "../../../src/cli/audit/specification.ts"
-import { parseFaultRule } from "../../../src/audit/wire/faults/fault-rule.ts"
 import { resultLines, wireExitCode } from "../../../src/audit/wire/text.ts"
 import { auditedEnsemble, type Kind } from "./audited-ensemble.ts"
 import { findApache, findLaterApache, type Installation } from "../../apache/installation.ts"

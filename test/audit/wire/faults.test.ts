@@ -1,11 +1,8 @@
 /** Fault rules: their syntax, and their effect on the bytes of a connection. */
 import { describe, expect, it } from "vitest"
+import { faultsOf, type Lane, laneOf, parseFaultRule, parseFaultRules, ringAfter } from "../../../src/audit/wire/faults.ts"
 import { majority } from "../../../src/base/ensemble.ts"
 import { wireChecker } from "../../../src/audit/wire/checker.ts"
-import { ringAfter } from "../../../src/audit/wire/faults/alarm.ts"
-import { parseFaultRule, parseFaultRules } from "../../../src/audit/wire/faults/fault-rule.ts"
-import { faultsOf } from "../../../src/audit/wire/faults/faults.ts"
-import { type Lane, laneOf } from "../../../src/audit/wire/faults/lane.ts"
 import { encodeNotification, frame } from "../../../src/wire/notification.ts"
 import { encodeHandshake } from "../../../src/wire/handshake.ts"
 import { encodePacket } from "../../../src/wire/quorum-packet-contents.ts"

@@ -4,7 +4,7 @@
  */
 import { expect, it } from "vitest"
 import type { ZabMutantName } from "../../../properties/mutants/zab.ts"
-import { refusalOf } from "../../../src/audit/wire/refusal.ts"
+import { refusalOf } from "../../../src/audit/wire/observed-run.ts"
 import { judgeRun, loadWireTrace } from "../../../src/cli/audit/specification.ts"
 import { runs } from "../../deep.ts"
 import { simulatedRun } from "./simulated-run.ts"

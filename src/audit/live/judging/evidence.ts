@@ -1,5 +1,5 @@
 /** Collects the known facts about writes and sessions, from the histories of all clients and the final tree. */
-import { type Asked, type Change, type History, type Node, type Sight } from "../clients/history.ts"
+import type { Asked, Change, History, Node, Sight } from "../clients/history.ts"
 import type { Place } from "./violation.ts"
 
 /** The final tree of all servers. */
@@ -26,7 +26,7 @@ export type Write = {
 }
 
 /** A session, as far as its client knows. */
-export type Session = {
+type Session = {
   readonly client: string
   readonly opened: Place
   /** The zxid of its last acknowledged change. */
@@ -148,4 +148,15 @@ export const knownFrom = (histories: readonly History[], last: LastTree | undefi
     unsureOwners,
     sessions,
   }
+}
+
+/** The index of the first element of a sorted list for which the condition is true. It must be true for all later ones, too. */
+export const firstIndex = <A>(sorted: readonly A[], isReached: (one: A) => boolean): number => {
+  let [low, high] = [0, sorted.length]
+  while (low < high) {
+    const middle = (low + high) >> 1
+    if (isReached(sorted[middle] as A)) high = middle
+    else low = middle + 1
+  }
+  return low
 }

@@ -1,11 +1,14 @@
 /**
- * Checks if all replies about a node form one history. The zxid of a reply identifies the state that it describes, so the replies of all clients about a path can be
+ * Checks if all replies about a node form one history. The zxid of a reply identifies the state that it describes, so the replies of all
+ * clients about a path can be
  * sorted, with the final tree at the end. This finds lost and repeated writes, outdated reads, and deleted nodes that appear again.
  */
-import { type Answered, type History, type Node, zxidText } from "../clients/history.ts"
-import { type Known, unsure, withoutNumber, type Write } from "./evidence.ts"
+import { parentOf } from "../../../client/protocol/path.ts"
+import { type Answered, type Details, type History, type Node, zxidText } from "../clients/history.ts"
+import { firstIndex, type Known, unsure, withoutNumber, type Write } from "./evidence.ts"
+import type { Expiry } from "./sessions.ts"
 import { type Guarantee, type Place, type Violation, violation } from "./violation.ts"
-import type { TreeChange } from "./watch-events.ts"
+import type { TreeChange, WatchEvents } from "./watches.ts"
 
 /** The state of a path at a zxid, from a reply. */
 export type Sighting = {
@@ -23,7 +26,7 @@ export type Sighting = {
 }
 
 /** The lifetime of a node: it certainly existed from `czxid` to `until`, and certainly no longer existed from `goneBy` on. */
-export type Life = {
+type Life = {
   readonly path: string
   readonly czxid: number
   readonly owner: string
@@ -88,7 +91,7 @@ const shown = (node: Node | null): string =>
 const isOf = ({ change }: Write, path: string): boolean =>
   change._tag === "create" && change.isSequential ? path.startsWith(change.path) : path === change.path
 
-const isMulti = ({ asked }: Write): boolean => asked._tag === "change" && asked.changes.length > 1
+const isMultiWrite = ({ asked }: Write): boolean => asked._tag === "change" && asked.changes.length > 1
 
 type Problem = readonly [guarantee: Guarantee, what: string, write?: Write | undefined]
 
@@ -102,7 +105,7 @@ const dataProblem = ({ writes }: Known, path: string, { data, mzxid }: Node): Pr
     return ["ValidReplies", `was created as the sequential node ${write.change.path}, but has no number of ten digits`, write]
   if (write.zxid === undefined)
     return [
-      isMulti(write) ? "MultiIsAtomic" : "WrittenOnce",
+      isMultiWrite(write) ? "MultiIsAtomic" : "WrittenOnce",
       `has ${JSON.stringify(data)}, although the write of ${write.client} was refused`,
       write,
     ]
@@ -208,7 +211,7 @@ const withMultis = (
 }
 
 /** Names the time and the observer of a state, as the beginning of a sentence. */
-export const whereText = (path: string, { at, by, place }: Sighting): string =>
+const whereText = (path: string, { at, by, place }: Sighting): string =>
   place === undefined ? `${path} at the end (${zxidText(at)})` : `${path} at ${zxidText(at)}, seen by ${by},`
 
 /** Combines the replies about each path. */
@@ -273,4 +276,145 @@ export const storiesOf = (histories: readonly History[], known: Known): Stories 
   }
   changes.sort((one, other) => one.zxid - other.zxid)
   return { lives, changes, sightings: gathered, doubtful, wrong: withMultis(wrong, histories, lostParts) }
+}
+
+// Checks the fields of stats that describe the data, the times and the children of a node.
+
+type Detailed = Node & { readonly details: Details }
+const isDetailed = (node: Node | null): node is Detailed => node?.details !== undefined
+
+/** Describes a contradiction between the fields of one stat, or between a stat and the data. */
+const statProblem = (at: number, { data, czxid, mzxid, details }: Detailed): string | undefined => {
+  const { dataLength, ctime, mtime, numChildren, cversion, pzxid } = details
+  if (data !== undefined && Buffer.byteLength(data) !== dataLength)
+    return `dataLength ${dataLength}, but its data has ${Buffer.byteLength(data)} bytes`
+  if (czxid === mzxid && ctime !== mtime) return `ctime ${ctime} and mtime ${mtime}, but was not changed since its creation`
+  if (pzxid < czxid || pzxid > at) return `pzxid ${zxidText(pzxid)}, but was created by ${zxidText(czxid)} and read at ${zxidText(at)}`
+  if (cversion === 0 && pzxid !== czxid) return `pzxid ${zxidText(pzxid)}, but never had a child since its creation by ${zxidText(czxid)}`
+  // The creation and the deletion of a child each increase cversion by 1.
+  if (cversion < numChildren || (cversion - numChildren) % 2 !== 0)
+    return `numChildren ${numChildren} and cversion ${cversion}, which is not possible together`
+  return undefined
+}
+
+/** Describes a contradiction between two states of one node. */
+const statSequelProblem = (was: Detailed, is: Detailed): string | undefined => {
+  const [before, now] = [was.details, is.details]
+  if (before.ctime !== now.ctime) return `ctime ${now.ctime} instead of ${before.ctime}`
+  if (was.mzxid === is.mzxid && (before.mtime !== now.mtime || before.dataLength !== now.dataLength))
+    return `mtime ${now.mtime} and dataLength ${now.dataLength} instead of ${before.mtime} and ${before.dataLength}, although its data was not set in between`
+  const areChildrenSame = before.pzxid === now.pzxid
+  if (now.pzxid < before.pzxid || (areChildrenSame ? now.cversion !== before.cversion : now.cversion <= before.cversion))
+    return `cversion ${now.cversion} and pzxid ${zxidText(now.pzxid)} after cversion ${before.cversion} and pzxid ${zxidText(before.pzxid)}`
+  return undefined
+}
+
+/** Returns the errors in the stats of all nodes. */
+export const statProblems = ({ sightings, doubtful }: Stories, events: WatchEvents): readonly Violation[] => {
+  const wrong: Violation[] = []
+  for (const [path, some] of sightings) {
+    if (doubtful.has(path)) continue
+    const changes = events.of("child", path).filter(({ event }) => event === "childrenChanged")
+    let before: (Sighting & { readonly node: Detailed }) | undefined
+    for (const now of some) {
+      const { at, node, place, isMulti } = now
+      // The results of a multi show states between its changes.
+      if (!isDetailed(node) || isMulti) continue
+      const changed = changes[firstIndex(changes, ({ zxid }) => zxid > at) - 1]?.zxid ?? 0
+      const isMissed = changed > node.details.pzxid && changed > node.czxid
+      const own =
+        statProblem(at, node) ??
+        (isMissed ? `pzxid ${zxidText(node.details.pzxid)}, but its children were changed by ${zxidText(changed)}` : undefined)
+      const sequel = own === undefined && before?.node.czxid === node.czxid ? statSequelProblem(before.node, node) : undefined
+      const problem = own ?? sequel
+      if (problem !== undefined) {
+        const found = violation(
+          "StatsAreExact",
+          `${whereText(path, now)} has ${problem}`,
+          sequel === undefined ? undefined : before?.place,
+          place,
+        )
+        wrong.push(place === undefined ? { ...found, atEnd: path } : found)
+      } else before = { ...now, node }
+    }
+  }
+  return wrong
+}
+
+// Checks lists of children against the known lifetimes of nodes.
+
+/** Extends the lifetime of an ephemeral node that no client deletes: it exists at least until the last acknowledged change of its session. */
+const whileActive = ({ sessions, deletions, causes }: Known, life: Life): Life => {
+  const { path, owner, until, goneBy } = life
+  const lastDone = sessions.get(owner)?.lastDone ?? 0
+  const isDeleted = deletions.has(path) || deletions.has(withoutNumber(path))
+  return isDeleted || lastDone <= until || lastDone >= goneBy ? life : { ...life, until: lastDone, latest: causes.get(lastDone) }
+}
+
+/** Returns the errors in the lists that clients have received. */
+export const listingProblems = (
+  histories: readonly History[],
+  known: Known,
+  { lives }: Stories,
+  { endBefore }: Expiry,
+): readonly Violation[] => {
+  const { creations, unsureCreations, unsureOwners } = known
+  const below = new Map<string, Life[]>()
+  for (const some of lives.values())
+    for (const life of some.map((one) => whileActive(known, one))) {
+      const parent = parentOf(life.path)
+      const others = below.get(parent)
+      if (others === undefined) below.set(parent, [life])
+      else others.push(life)
+    }
+  const wrong: Violation[] = []
+  for (const { client, entries } of histories)
+    for (const [index, entry] of entries.entries()) {
+      if (entry._tag !== "answered" || entry.asked._tag !== "children" || entry.names === undefined) continue
+      const { asked, zxid, names } = entry
+      const place = { client, index }
+      const listed = new Set(names.map((name) => (asked.path === "/" ? `/${name}` : `${asked.path}/${name}`)))
+      const possible = new Set<string>()
+      const latest = new Map<string, Life>()
+      for (const life of below.get(asked.path) ?? []) {
+        const { path, czxid, until, goneBy, first } = life
+        latest.set(path, life)
+        if (czxid <= zxid && zxid < goneBy) possible.add(path)
+        if (czxid <= zxid && zxid <= until && !listed.has(path))
+          wrong.push(
+            violation(
+              "ReadsInOrder",
+              `${client}: ${path} is missing in the list of children at ${zxidText(zxid)}, but existed from ${zxidText(czxid)} to ${zxidText(until)}`,
+              first,
+              place,
+              life.latest,
+            ),
+          )
+      }
+      for (const path of listed) {
+        const life = latest.get(path)
+        const what = (): string => `${client}: ${path} is in the list of children at ${zxidText(zxid)}`
+        if (life === undefined && !creations.has(path) && !creations.has(withoutNumber(path)))
+          wrong.push(violation("ReadsReturnWrites", `${what()}, but no client has created it`, place))
+        else if (life === undefined) {
+          // Only a request without a reply can have created the node.
+          const owners = [...(unsureOwners.get(path) ?? []), ...(unsureOwners.get(withoutNumber(path)) ?? [])]
+          if (owners.length > 0 && owners.every(({ endedBy }) => endedBy !== undefined && endedBy <= zxid))
+            wrong.push(
+              violation(
+                "EphemeralsEndWithSession",
+                `${what()}, although all sessions that can have created it were closed before`,
+                ...owners.map(({ closed }) => closed),
+                place,
+              ),
+            )
+        } else if (unsureCreations.has(path)) continue
+        else if (!possible.has(path)) wrong.push(violation("ReadsInOrder", `${what()}, but did not exist`, life.first, place))
+        else {
+          const [why, end] = endBefore(life.owner, zxid) ?? []
+          if (why !== undefined) wrong.push(violation("EphemeralsEndWithSession", `${what()}, ${why}`, life.first, end, place))
+        }
+      }
+    }
+  return wrong
 }

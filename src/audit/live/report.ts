@@ -1,0 +1,154 @@
+/** Formats the result of an audit or of a saved history. */
+import { pageOf } from "../../page/page.ts"
+import { pageParts } from "../../page/parts.ts"
+import { type Change, type Run, standing, type Step } from "../../page/run.ts"
+import { formatAddress } from "../../wire/address.ts"
+import { evidenceOf, explain, type Shown } from "./explanation.ts"
+import type { Judgement, Violation } from "./judging/verdict.ts"
+import { firstOfEach, guarantees, promises } from "./judging/violation.ts"
+import type { LiveReport } from "./run.ts"
+import type { JudgedFile } from "./saved-history.ts"
+
+// The reports of an audit and of a saved history, as text and as JSON.
+
+const count = (value: number): string => value.toLocaleString("en-US")
+const plural = (value: number, one: string): string => `${count(value)} ${one}${value === 1 ? "" : "s"}`
+
+/** The exit code: 0 without violations, 1 with violations, 2 if the result is undecided. */
+export const exitCodeOf = ({ violations, undecided }: Judgement): number => (violations.length > 0 ? 1 : undecided.length > 0 ? 2 : 0)
+
+/** The verdict in one sentence. */
+const summaryOf = ({ violations, undecided }: Judgement): string => {
+  const names = new Set(violations.map(({ guarantee }) => guarantee))
+  if (names.size > 0) return `${plural(violations.length, "violation")} of ${[...names].join(", ")}.`
+  if (undecided.length > 0) return "Undecided: not all checks were finished."
+  return `No violations of the ${Object.keys(guarantees).length} guarantees.`
+}
+
+/** The explained violations, the reasons for missing results, and the summary. */
+const judgementLines = (judgement: Judgement, explanationOf: (violation: Violation) => readonly string[]): readonly string[] => {
+  const { violations, undecided } = judgement
+  const explained = firstOfEach(violations)
+  const left = violations.length - explained.length
+  return [
+    "",
+    ...explained.flatMap((violation) => [...explanationOf(violation), ""]),
+    ...(left > 0 ? [`and ${plural(left, "more violation")} of the same guarantees; --json prints all`, ""] : []),
+    ...undecided.map((reason) => `undecided: ${reason}`),
+    summaryOf(judgement),
+  ]
+}
+
+/** The facts about an audit, as names with values. */
+const factsOf = ({ servers, totals, faults, nodes, unchecked }: LiveReport): readonly (readonly [name: string, value: string])[] => {
+  const { answers, events, acknowledged, refused, unknown, sessions, expired } = totals
+  const causes = Object.entries(faults).map(([name, times]) => `${name} ${count(times)}`)
+  return [
+    ["servers", servers.map((server) => `${server.id} (${formatAddress(server)})`).join(", ")],
+    ["sessions", `${count(sessions)}, of which ${count(expired)} expired`],
+    ["replies", `${count(answers)}, and ${plural(events, "watch event")}`],
+    ["writes", `${count(acknowledged)} acknowledged, ${count(refused)} refused, ${count(unknown)} without a reply`],
+    ["faults", causes.length === 0 ? "none" : causes.join(", ")],
+    ["final tree", nodes === null ? "unknown" : plural(nodes, "node")],
+    ...unchecked.map((reason) => ["unchecked", reason] as const),
+  ]
+}
+
+/** The lines of the text. */
+export const liveLines = (report: LiveReport): readonly string[] => {
+  const { recorded } = report
+  return [
+    ...factsOf(report).map(([name, value]) => `${name.padEnd(12)}${value}`),
+    ...judgementLines(report, (violation) => explain(violation, recorded.histories, { last: recorded.last })),
+  ]
+}
+
+/** The lines for a saved history. */
+export const checkedLines = (file: JudgedFile): readonly string[] => [
+  `history     ${plural(file.entries, "entry").replace(/ys$/, "ies")} in the format of ${file.format}`,
+  ...judgementLines(file, file.explain),
+]
+
+const jsonOf = (judgement: Judgement, facts: object): string => {
+  const verdict = ["passed", "violations", "undecided"][exitCodeOf(judgement)]
+  const { violations, undecided } = judgement
+  return `${JSON.stringify({ version: 1, verdict, summary: summaryOf(judgement), ...facts, violations, undecided }, undefined, 2)}\n`
+}
+
+/** The report as JSON. Later versions only add fields. */
+export const liveJson = (report: LiveReport): string => {
+  const { servers, rounds, totals, faults, nodes, unchecked } = report
+  const addresses = servers.map(({ id, host, port }) => ({ host, port, id }))
+  return jsonOf(report, { servers: addresses, rounds, totals, faults, nodes, unchecked })
+}
+
+/** The result for a saved history as JSON. */
+export const checkedJson = (file: JudgedFile): string => jsonOf(file, { format: file.format, entries: file.entries })
+
+// The report of an audit or of a saved history as an HTML page, with one lane for each client.
+
+/** Each request is two steps: its sending, and its reply. */
+const pictureOf = (shown: readonly Shown[]): Pick<Run, "lanes" | "initial" | "steps" | "messages"> => {
+  const clients = [...new Set(shown.map(({ client }) => client))].toSorted()
+  const begin = Math.min(...shown.map(({ from }) => from))
+  const points = shown.flatMap(({ client, from, to, request, reply }) => {
+    const lane = clients.indexOf(client)
+    const sent = { at: from, lane, action: to === undefined ? "event" : "request", text: request }
+    return to === undefined ? [sent] : [sent, { at: to, lane, action: "reply", text: reply }]
+  })
+  const steps = points
+    .toSorted((a, b) => a.at - b.at || 0)
+    .map(({ at, lane, action, text }, index, { length }): Step => {
+      const changes: readonly Change[] = [
+        [lane, standing, text],
+        [lane, action, text],
+      ]
+      const time = Number.isFinite(at) ? { time: `${(at - begin).toFixed(1)} ms` } : {}
+      return { action, detail: text, lanes: [lane], changes, ...time, ...(index === length - 1 ? { kind: "violation" } : {}) }
+    })
+  return { lanes: clients.map((name) => ({ name })), initial: [], steps, messages: [] }
+}
+
+const page = (
+  title: string,
+  judgement: Judgement,
+  facts: readonly (readonly string[])[],
+  evidence: (violation: Violation) => readonly Shown[],
+): string => {
+  const { violations, undecided } = judgement
+  const [first] = violations
+  const others = violations.slice(1).map(({ guarantee, what }) => [guarantee, what])
+  const picture = first === undefined ? { lanes: [], initial: [], steps: [], messages: [] } : pictureOf(evidence(first))
+  const tables = [
+    ...(others.length === 0 ? [] : [{ title: "Other violations", rows: [["guarantee", "contradiction"], ...others] }]),
+    { title: "The audit", rows: [["", ""], ...facts, ...undecided.map((reason) => ["undecided", reason])] },
+  ]
+  return pageOf(
+    {
+      title,
+      summary: [...(first === undefined ? [] : [first.what]), summaryOf(judgement)],
+      violations:
+        first === undefined ? [] : [{ property: first.guarantee, promise: guarantees[first.guarantee], source: promises[first.guarantee] }],
+      isUndecided: undecided.length > 0,
+      ...picture,
+      tables,
+    },
+    pageParts(),
+  )
+}
+
+/** The page of an audit. */
+export const livePage = (report: LiveReport): string =>
+  page("Audit of a running ensemble", report, factsOf(report), (violation) => evidenceOf(violation, report.recorded.histories))
+
+/** The page of a saved history. */
+export const checkedPage = (file: JudgedFile): string =>
+  page(
+    "Audit of a history",
+    file,
+    [
+      ["entries", file.entries.toLocaleString("en-US")],
+      ["format", file.format],
+    ],
+    file.evidenceOf,
+  )
