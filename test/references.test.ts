@@ -14,8 +14,8 @@ import { boundNamed, firstWorld } from "../properties/subjects/zab/explorer/boun
 import { variables as zabVariables } from "../properties/subjects/zab/world/abstraction.ts"
 import type { Action as ZabWorldAction } from "../properties/subjects/zab/world/step.ts"
 import { protocol } from "../properties/subjects/zab/world/world.ts"
-import { effects } from "../src/page/effects.ts"
 import { loadFiles } from "../packages/tla/src/index.ts"
+import { effects } from "../src/page/manual.ts"
 import { actions as zabActions } from "../src/zab/state.ts"
 
 const root = fileURLToPath(new URL("..", import.meta.url))

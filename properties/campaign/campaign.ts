@@ -1,6 +1,5 @@
 /** Runs a campaign of simulated runs: searches for violations with several threads, stores them, and prints the report. */
-import { pageOf } from "../../src/page/page.ts"
-import { pageParts } from "../../src/page/parts.ts"
+import { pageOf, pageParts } from "../../src/page/page.ts"
 import { explanationsOf, violationsOf } from "../../src/page/manual.ts"
 import type { Run } from "../../src/page/run.ts"
 import { withSubject } from "../host/subject.ts"

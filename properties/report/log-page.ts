@@ -2,8 +2,7 @@
 import { spawn } from "node:child_process"
 import { createInterface } from "node:readline"
 import { violationsOf } from "../../src/page/manual.ts"
-import { pageOf } from "../../src/page/page.ts"
-import { pageParts } from "../../src/page/parts.ts"
+import { pageOf, pageParts } from "../../src/page/page.ts"
 import type { Run } from "../../src/page/run.ts"
 
 const finding = /\b(?:VIOLATED|WRONG|DIFFERENCE|violates)\b/

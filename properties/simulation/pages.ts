@@ -1,7 +1,6 @@
 /** Shows simulated runs as HTML pages. */
 import { violationsOf } from "../../src/page/manual.ts"
-import { pageOf } from "../../src/page/page.ts"
-import { pageParts } from "../../src/page/parts.ts"
+import { pageOf, pageParts } from "../../src/page/page.ts"
 import { type Change, type Message, type Run, standing, type Step } from "../../src/page/run.ts"
 import { count } from "../report/table.ts"
 import type { PacketEvent } from "./packet-log.ts"

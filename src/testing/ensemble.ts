@@ -4,8 +4,7 @@ import { askWord } from "../runtime/administration/word-client.ts"
 import { processClock } from "../client/clock.ts"
 import { formatAddress } from "../wire/address.ts"
 import { temporaryFolder } from "./cleanup.ts"
-import { checkKeys } from "./configuration-keys.ts"
-import { type Configuration, writeConfigurations, type TestServerLayout } from "./layout.ts"
+import { checkKeys, type Configuration, type TestServerLayout, writeConfigurations } from "./layout.ts"
 import { type ServerProcess, serverProcess } from "./server-process.ts"
 
 export type EnsembleOptions = {

@@ -4,6 +4,9 @@ import { writeFileSync } from "node:fs"
 import { join, resolve } from "node:path"
 import { freePortsFrom, loopback } from "../cli/ensemble/layout.ts"
 import { reachableAddress } from "../runtime/administration/word-client.ts"
+import { knownKeys, suggestedKey, supportOf } from "../runtime/config/keys.ts"
+import { isMembershipKey } from "../runtime/config/membership.ts"
+import { parseProperties } from "../runtime/config/properties.ts"
 import { makeFolder } from "../runtime/disk/folders.ts"
 import type { Address } from "../wire/address.ts"
 
@@ -78,4 +81,23 @@ export const writeConfigurations = async (root: string, size: number, config: Co
     )
     return { id, folder, configFile, client: reachableAddress({ host, port: Number(clientPort) }) }
   })
+}
+
+// Checks the keys of a test's configuration. A server only logs a warning about an unknown key, and tests do not show that log.
+
+/** The key that a server reads from the line `key=value`. It can be shorter, because blanks around it do not count. */
+const writtenKey = (key: string): string => parseProperties(`${key}=1`).entries[0]?.key ?? ""
+
+/**
+ * Emits a warning for each key that ZooKeeper does not have.
+ * @throws a TypeError if such a key is similar to a known one, and therefore probably misspelt
+ */
+export const checkKeys = (keys: readonly string[]): void => {
+  const unknown = keys.filter((key) => supportOf(writtenKey(key)) === null && !isMembershipKey(writtenKey(key)))
+  for (const key of unknown) {
+    const suggested = suggestedKey(key, knownKeys)
+    const text = `config: ${JSON.stringify(key)} is not a key of ZooKeeper`
+    if (suggested !== null) throw new TypeError(`${text}; did you mean ${JSON.stringify(suggested)}?`)
+    process.emitWarning(`${text}, and has no effect`)
+  }
 }

@@ -7,7 +7,6 @@ import type { Table } from "../election/rules.ts"
 import {
   ownSteps,
   receiveActions,
-  traceFormat,
   type ServerStep,
   type TracedDisk,
   type TracedNotification,
@@ -15,9 +14,11 @@ import {
   type TracedTable,
   type TracedVote,
   type TraceEvent,
+  traceFormat,
   type TraceHeader,
+  type ZabEvent,
+  type ZabTraceHeader,
 } from "./event.ts"
-import type { ZabEvent, ZabTraceHeader } from "./zab-event.ts"
 import type { Disk, PeerState } from "./peer-state.ts"
 
 const tracedVote = ({ leader, zxid, peerEpoch }: Vote): TracedVote => ({ leader, zxid: format(zxid), peerEpoch })

@@ -3,8 +3,7 @@ import type { Ensemble, ServerId } from "../base/ensemble.ts"
 import { format } from "../base/zxid.ts"
 import type { Packet } from "../zab/packet.ts"
 import type { Input, Output, Recovered, State, StepResult } from "../zab/state.ts"
-import { type TracedMember, traceFormat } from "./event.ts"
-import type { TracedZabPacket, TracedZabServer, ZabEvent, ZabTraceHeader } from "./zab-event.ts"
+import { type TracedMember, type TracedZabPacket, type TracedZabServer, traceFormat, type ZabEvent, type ZabTraceHeader } from "./event.ts"
 
 /** The packet as the specification has it; undefined for packets that it does not have. */
 const tracedPacket = (packet: Packet): TracedZabPacket | undefined => {

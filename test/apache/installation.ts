@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process"
 import { existsSync } from "node:fs"
 import { join } from "node:path"
-import { apacheFolder, apacheRelease, apacheReleases } from "../../src/cli/engines/apache-folder.ts"
+import { apacheFolder, apacheRelease, apacheReleases } from "../../src/cli/engines/jars.ts"
 
 export { apacheReleases }
 

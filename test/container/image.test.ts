@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { beforeAll, describe, expect, it, onTestFinished } from "vitest"
 import { freePorts } from "../../properties/processes/real/ports.ts"
-import { containerProgram } from "../../src/cli/engines/docker.ts"
+import { containerProgram } from "../../src/cli/engines/tlc.ts"
 import { connect } from "../../src/client/index.ts"
 import { root } from "./entrypoint.ts"
 

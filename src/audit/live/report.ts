@@ -1,6 +1,5 @@
 /** Formats the result of an audit or of a saved history. */
-import { pageOf } from "../../page/page.ts"
-import { pageParts } from "../../page/parts.ts"
+import { pageOf, pageParts } from "../../page/page.ts"
 import { type Change, type Run, standing, type Step } from "../../page/run.ts"
 import { formatAddress } from "../../wire/address.ts"
 import { evidenceOf, explain, type Shown } from "./explanation.ts"

@@ -10,8 +10,7 @@ import { retainedMin } from "../../storage/purge.ts"
 import { misplacedFile } from "../../storage/recovery.ts"
 import { dateFormat, localeOf } from "../java-date.ts"
 import { configFileOf } from "../server/script-paths.ts"
-import type { Console } from "./console.ts"
-import { ToolFailure, unexpectedError } from "./failure.ts"
+import { type Console, ToolFailure, unexpectedError } from "./tool.ts"
 
 const usage = `usage: zkCleanup.sh [DIR] -n COUNT
 Removes old snapshots, and the logs that only they need. The server may be running.

@@ -4,10 +4,8 @@ import { znodeOf, type Znode } from "../../tree/content.ts"
 import { countsOf } from "../../tree/reading.ts"
 import type { Tree } from "../../tree/tree.ts"
 import { dateText } from "../java-date.ts"
-import type { Console } from "./console.ts"
-import { invalidInvocation, ToolFailure } from "./failure.ts"
-import { inJavaOrder, longHash } from "./java-order.ts"
-import { childrenAt, fileProblem, loadSnapshot } from "./snapshot.ts"
+import { childrenAt, fileProblem, inJavaOrder, loadSnapshot, longHash } from "./snapshot.ts"
+import { type Console, invalidInvocation, ToolFailure } from "./tool.ts"
 
 const usage = `usage: zkSnapShotToolkit.sh [-d | -json] SNAPSHOT
 Prints the nodes and sessions in a snapshot.

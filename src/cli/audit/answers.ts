@@ -7,8 +7,7 @@ import { cases } from "../../audit/answers/cases.ts"
 import { answerLines, compareServers, requestText } from "../../audit/answers/comparison.ts"
 import { ensemble } from "../../testing/index.ts"
 import { parseAddress } from "../../wire/address.ts"
-import { type Output, toStandardOutput } from "./output.ts"
-import { noSteps, processSteps, type StepDisplay } from "./progress.ts"
+import { noSteps, type Output, processSteps, type StepDisplay, toStandardOutput } from "./terminal.ts"
 
 /** Compares a server with a new one of zoocheck, prints the table, and returns the exit code. */
 export const runAnswers = async (

@@ -7,7 +7,7 @@ import { reportLines, reportPage } from "../../audit/format.ts"
 import { NotAudited } from "../../audit/not-audited.ts"
 import { auditData } from "../../audit/data.ts"
 import { exitCodeOf } from "../../audit/report.ts"
-import { stepDisplay, type Terminal } from "./progress.ts"
+import { stepDisplay, type Terminal } from "./terminal.ts"
 
 const undecidedCode = 2
 

@@ -8,8 +8,7 @@ import { auditDiff } from "../../audit/diff.ts"
 import { diffLines, diffPage } from "../../audit/format.ts"
 import { NotAudited } from "../../audit/not-audited.ts"
 import * as Zxid from "../../base/zxid.ts"
-import { type Output, toStandardOutput } from "./output.ts"
-import { noSteps, processSteps, type StepDisplay } from "./progress.ts"
+import { noSteps, type Output, processSteps, type StepDisplay, toStandardOutput } from "./terminal.ts"
 
 export type DiffArguments = {
   readonly first: string

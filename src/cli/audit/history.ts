@@ -10,8 +10,7 @@ import { NotAudited } from "../../audit/not-audited.ts"
 import type { Filter } from "../../audit/transactions.ts"
 import * as Zxid from "../../base/zxid.ts"
 import { txnType } from "../../tree/txn.ts"
-import { type Output, toStandardOutput } from "./output.ts"
-import { noSteps, processSteps, type StepDisplay } from "./progress.ts"
+import { noSteps, type Output, processSteps, type StepDisplay, toStandardOutput } from "./terminal.ts"
 
 /** The options as the user wrote them; undefined for those that were not given. */
 export type HistoryArguments = {

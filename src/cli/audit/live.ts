@@ -16,9 +16,7 @@ import { judgeFile } from "../../audit/live/saved-history.ts"
 import { faultsFrom, type Settings, settingsFrom } from "../../audit/live/settings.ts"
 import { NotAudited } from "../../audit/not-audited.ts"
 import { isClientError } from "../../client/failure.ts"
-import type { Output } from "./output.ts"
-import { processSteps, type StepDisplay } from "./progress.ts"
-import { untilSecondStop } from "./second-stop.ts"
+import { type Output, processSteps, type StepDisplay, untilSecondStop } from "./terminal.ts"
 
 /** The arguments of the command. Settings that were not given are undefined. */
 export type LiveArguments = {
@@ -57,7 +55,7 @@ export type Outputs = { readonly out: Output; readonly err: (line: string) => vo
 const securityFrom = async (file: string | undefined, warn: (text: string) => void): Promise<Pick<Access, "tls" | "sasl">> => {
   const { CLIENT_JVMFLAGS: own = "", JVMFLAGS: all = "" } = process.env
   if (file === undefined && !`${own} ${all}`.includes("login.config")) return { tls: undefined }
-  const [{ saslFrom }, { tlsOptionsFrom }] = await Promise.all([import("../shell/login.ts"), import("../shell/security.ts")])
+  const { saslFrom, tlsOptionsFrom } = await import("../shell/security.ts")
   try {
     return { sasl: saslFrom(file, process.env, warn), tls: file === undefined ? undefined : await tlsOptionsFrom(file, process.env) }
   } catch (error) {

@@ -5,8 +5,7 @@ import * as Flag from "effect/cli/Flag"
 import * as Effect from "effect/Effect"
 import { NotAudited } from "../../audit/not-audited.ts"
 import { auditObserve, observeLines, type ObserveOptions } from "../../audit/observer/observe.ts"
-import { type Output, toStandardOutput } from "./output.ts"
-import { noSteps, processSteps, type StepDisplay } from "./progress.ts"
+import { noSteps, type Output, processSteps, type StepDisplay, toStandardOutput } from "./terminal.ts"
 
 export type ObserveArguments = Pick<ObserveOptions, "seconds" | "intervalSeconds" | "connectWithinMs" | "signal"> & {
   readonly target: string

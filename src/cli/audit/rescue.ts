@@ -6,8 +6,7 @@ import * as Effect from "effect/Effect"
 import { reportLines, reportPage } from "../../audit/format.ts"
 import { NotAudited } from "../../audit/not-audited.ts"
 import { rescue } from "../../audit/rescue.ts"
-import { type Output, toStandardOutput } from "./output.ts"
-import { noSteps, processSteps, type StepDisplay } from "./progress.ts"
+import { noSteps, type Output, processSteps, type StepDisplay, toStandardOutput } from "./terminal.ts"
 
 export type RescueArguments = {
   readonly paths: readonly string[]

@@ -12,8 +12,8 @@ import { comparingLine, eventLines, lastStep, resultLines, startLines, wireExitC
 import { NotAudited } from "../../audit/not-audited.ts"
 import { readNamed } from "../../runtime/config/files.ts"
 import { type WireRule, wireRules } from "../../audit/wire/violation.ts"
-import { untilSecondStop } from "./second-stop.ts"
 import { compareInThread } from "./specification-thread.ts"
+import { untilSecondStop } from "./terminal.ts"
 
 const undecidedCode = 2
 

@@ -1,11 +1,9 @@
 /** Formats the outcomes as an HTML page, with one counterexample. */
-import { pageOf } from "../../page/page.ts"
-import { pageParts } from "../../page/parts.ts"
+import { formulaOf, pageOf, pageParts } from "../../page/page.ts"
 import { explanationsOf, violationsOf } from "../../page/manual.ts"
+import { traceRun } from "./diagram.ts"
 import { differencesFromManifest, type Judgement, type Outcome } from "./judge.ts"
-import { formulaOf } from "../../page/formula.ts"
-import { traceRun } from "./picture.ts"
-import { cellsOf, counted } from "./table.ts"
+import { cellsOf, counted } from "./report.ts"
 
 export type OutcomesPageOptions = {
   /** True if the command line names models. The page then also shows an expected counterexample. */

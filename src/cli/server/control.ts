@@ -10,11 +10,10 @@ import type { Environment } from "../../runtime/config/java-properties.ts"
 import { readDataFolders } from "../../runtime/config/data-folders.ts"
 import { type ConfigurationRefused, loadServerConfig } from "../../runtime/config/load.ts"
 import { makeFolder } from "../../runtime/disk/folders.ts"
-import { exitReasonIn } from "./exit-reason.ts"
+import { exitReasonIn, foregroundCommand, spawnServer } from "./spawn.ts"
 import { outputVariable } from "./log-output.ts"
 import { outputFileOf, pidFileOf } from "./script-paths.ts"
 import { isServer, pidIn, untilEnded } from "./running-process.ts"
-import { foregroundCommand, spawnServer } from "./spawn.ts"
 import { filesCode, type Streams } from "./start.ts"
 
 /** The output streams and the environment of a command. */

@@ -1,11 +1,12 @@
 /** Runs a server in this process until it is stopped, or prints why it cannot run. */
 import { existsSync } from "node:fs"
+import { memoryUsage, resourceUsage, uptime, version } from "node:process"
 import * as Effect from "effect/Effect"
 import type * as FileSystem from "effect/FileSystem"
 import type * as Scope from "effect/Scope"
 import type { Environment } from "../../runtime/config/java-properties.ts"
 import { loadServerConfig } from "../../runtime/config/load.ts"
-import { logTo } from "../../runtime/server/log.ts"
+import { type Log, logTo } from "../../runtime/server/log.ts"
 import { writeAll } from "../../runtime/server/log-file.ts"
 import { open, type Server } from "../../runtime/server/server.ts"
 import { errorLine, type ServerError } from "../../runtime/server/server-error.ts"
@@ -13,7 +14,6 @@ import { openStandalone } from "../../runtime/server/standalone.ts"
 import type { StopPolicy } from "../process.ts"
 import { lossyLog, openLogOutputs } from "./log-output.ts"
 import { configFileOf } from "./script-paths.ts"
-import { logSignals } from "./signals.ts"
 
 /** `out` gets the log, `err` the reasons why a server cannot run. */
 export type Streams = { readonly out: (text: string) => void; readonly err: (text: string) => void }
@@ -113,3 +113,32 @@ export const processStreams: Streams = {
 
 /** Shutdown by a signal is success, and a server continues when its output is closed. */
 export const serverStopPolicy: StopPolicy = { code: 0, line: null, onClosedOutput: "continue" }
+
+// Handles SIGQUIT and SIGHUP, which end Node.js by default. They do not end ZooKeeper's Java server: Java handles SIGQUIT itself, and
+// zkServer.sh starts the server with `nohup`.
+
+const mebibytes = (bytes: number): number => Math.round(bytes / 2 ** 20)
+
+/** The state of the process, for an operator who sends `kill -3`. Java prints its threads instead. */
+const stateText = (): string => {
+  const { heapUsed, heapTotal, external, rss } = memoryUsage()
+  const { userCPUTime, systemCPUTime } = resourceUsage()
+  const counts = new Map<string, number>()
+  for (const kind of process.getActiveResourcesInfo()) counts.set(kind, (counts.get(kind) ?? 0) + 1)
+  const resources = Array.from(counts, ([kind, count]) => `${kind} ${count}`).join(", ")
+  return (
+    `Node.js ${version}, up ${Math.round(uptime())} s, ${Math.round((userCPUTime + systemCPUTime) / 1e6)} s of processor time; ` +
+    `memory in MiB: ${mebibytes(rss)}, heap ${mebibytes(heapUsed)} of ${mebibytes(heapTotal)}, outside the heap ${mebibytes(external)}; open: ${resources}`
+  )
+}
+
+/**
+ * Writes a line to the log for each SIGQUIT and SIGHUP, so that these signals do not end the server. Returns a function that removes these
+ * signal handlers.
+ */
+const logSignals = (log: Log): (() => void) => {
+  const logState = (): void => log("INFO", stateText(), "Process")
+  const logHangup = (): void => log("INFO", "SIGHUP: the terminal is closed; the server continues", "Process")
+  process.on("SIGQUIT", logState).on("SIGHUP", logHangup)
+  return () => void process.off("SIGQUIT", logState).off("SIGHUP", logHangup)
+}

@@ -7,8 +7,8 @@ import { existsSync } from "node:fs"
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
-import { apacheFolder, apacheRelease, apacheReleases } from "../engines/apache-folder.ts"
-import { fetchJars } from "../engines/maven.ts"
+import { fetchJars } from "../engines/child.ts"
+import { apacheFolder, apacheRelease, apacheReleases } from "../engines/jars.ts"
 import { runMain } from "../platform.ts"
 
 const setup = Effect.fnUntraced(function* (release: string): Effect.fn.Return<number> {

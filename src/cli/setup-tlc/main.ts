@@ -7,10 +7,9 @@ import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
 import * as Effect from "effect/Effect"
 import { makeFolder } from "../../runtime/disk/folders.ts"
-import { cacheDirectory, findJava, mavenJar, officialJar } from "../engines/tlc-jar.ts"
+import { cacheDirectory, findJava, mavenJar, officialJar } from "../engines/jars.ts"
 import { runMain } from "../platform.ts"
-import { cachedJar, checksumOf, storeJar } from "./cache.ts"
-import { download, fromMaven, type Fetched } from "./sources.ts"
+import { cachedJar, checksumOf, download, type Fetched, fromMaven, storeJar } from "./download.ts"
 
 const print = (line: string): Effect.Effect<void> => Effect.sync(() => void process.stdout.write(`${line}\n`))
 

@@ -1,13 +1,10 @@
 /** A shell with the commands of zkCli. It runs single lines; `main.ts` gets them from the command line, a pipe or the terminal. */
-import { messageOf } from "./error-message.ts"
+import { type Arguments, messageOf, parseArguments, type ShellCommand, splitWords, UsageError, watchPrinter } from "./shell-command.ts"
 import type { Client, SessionState } from "../../client/index.ts"
 import { parseConnectString } from "../../client/protocol/connect-string.ts"
 import { ensembleCommands } from "./ensemble-commands.ts"
-import { nodeCommands } from "./node-commands.ts"
+import { nodeCommands, watchCommands } from "./node-commands.ts"
 import { quotaCommands } from "./quota-commands.ts"
-import { UsageError, type ShellCommand, watchPrinter } from "./shell-command.ts"
-import { watchCommands } from "./watch-commands.ts"
-import { type Arguments, parseArguments, splitWords } from "./arguments.ts"
 
 export type ShellDependencies = {
   readonly out: (line: string) => void

@@ -3,8 +3,9 @@ import { appendFileSync, readFileSync } from "node:fs"
 import { homedir } from "node:os"
 import { join } from "node:path"
 import { clearLine, createInterface, cursorTo } from "node:readline"
-import { completionsOf } from "./completion.ts"
-import type { Shell, ShellDependencies } from "./shell.ts"
+import type { Client } from "../../client/index.ts"
+import { childOf } from "../../client/protocol/path.ts"
+import { commandNames, type Shell, type ShellDependencies } from "./shell.ts"
 
 const historyMax = 1000
 
@@ -31,7 +32,7 @@ const appendToHistory = (line: string): void => {
 }
 
 /** The streams of a terminal. */
-export type Terminal = { readonly input: NodeJS.ReadableStream; readonly output: NodeJS.WritableStream }
+type Terminal = { readonly input: NodeJS.ReadableStream; readonly output: NodeJS.WritableStream }
 
 /** Runs an interactive shell on a terminal. Events are printed above the line that is being edited. */
 export const runTerminal = async (
@@ -110,4 +111,26 @@ export const runTerminal = async (
   }
   lines.close()
   if (!shell.hasQuit()) await shell.run("quit")
+}
+
+// Completes a line of the shell: names of commands, and paths of existing nodes.
+
+/** The possible completions, and the last word of the line, which they replace. */
+type Completions = readonly [readonly string[], string]
+
+const timeoutMs = 1000
+
+/** The completions of a line. Proposes no paths if the server does not answer in time. */
+export const completionsOf = async (line: string, client: Client): Promise<Completions> => {
+  const last = /\S*$/.exec(line)?.[0] ?? ""
+  if (last === line) return [commandNames.filter((name) => name.startsWith(last)).map((name) => `${name} `), last]
+  if (!last.startsWith("/")) return [[], last]
+  const parent = last.slice(0, Math.max(1, last.lastIndexOf("/")))
+  try {
+    const { children } = await client.getChildren(parent, { signal: AbortSignal.timeout(timeoutMs) })
+    const paths = children.toSorted().map((name) => childOf(parent, name))
+    return [paths.filter((path) => path.startsWith(last)), last]
+  } catch {
+    return [[], last]
+  }
 }

@@ -10,11 +10,9 @@ import { parseArgs } from "node:util"
 import * as Result from "effect/Result"
 import { TlaError } from "../../../packages/tla/src/index.ts"
 import { parseManifest } from "../check-model/manifest.ts"
-import { countActions, missingEntries } from "./coverage.ts"
+import { countActions, missingEntries, reachTrials, Specs, type Trial, tryInvariant, tryStep } from "./trial.ts"
 import { parsePlan } from "./plan.ts"
 import { formatReport, problemsOf } from "./report.ts"
-import { Specs, reachTrials, tryInvariant, tryStep } from "./trial.ts"
-import type { Trial } from "./trial.ts"
 
 const path = (name: string): string => fileURLToPath(new URL(`../../../${name}`, import.meta.url))
 

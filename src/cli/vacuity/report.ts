@@ -1,6 +1,5 @@
 /** Formats the vacuity report as Markdown: a table for each kind of entry, and a list of problems. */
-import type { ActionCount } from "./coverage.ts"
-import type { Trial } from "./trial.ts"
+import type { ActionCount, Trial } from "./trial.ts"
 
 /** The results of all checks. */
 export type Findings = {

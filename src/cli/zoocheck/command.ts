@@ -1,16 +1,34 @@
 /** The command `zoocheck` with its subcommands, except for those that `bin/zoocheck` starts as separate programs. */
-import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
-import { apacheToolCommand } from "../apache-tools/command.ts"
+import * as Command from "effect/cli/Command"
+import { runApacheTool } from "../apache-tools/main.ts"
 import { auditCommand } from "../audit/command.ts"
+import { ensembleCommand } from "../ensemble/command.ts"
 import { runMain } from "../platform.ts"
 import type { StopPolicy } from "../process.ts"
-import { ensembleCommand } from "../ensemble/command.ts"
-import { serverCommand } from "../server/command.ts"
 import { adminCommand } from "../server/admin.ts"
+import { serverCommand } from "../server/command.ts"
 import { purgeCommand } from "../server/purge.ts"
-import { shellCommand } from "../shell/command.ts"
 import { processStreams, serverStopPolicy } from "../server/start.ts"
+import { runShell } from "../shell/main.ts"
+
+/** Lists `zoocheck cli` in `zoocheck --help`. `main.ts` starts the shell directly, because it parses its flags itself, like zkCli. */
+const shellCommand = (finish: (exitCode: number) => void) =>
+  Command.make("cli", {}, () =>
+    Effect.map(
+      Effect.promise(() => runShell([])),
+      finish,
+    ),
+  ).pipe(Command.withDescription("Runs a shell with the commands of ZooKeeper's zkCli; see `zoocheck cli -h`"))
+
+/** Lists `zoocheck apache-tool` in `zoocheck --help`. `main.ts` starts the tools directly, because they parse their arguments themselves. */
+const apacheToolCommand = (finish: (exitCode: number) => void) =>
+  Command.make("apache-tool", {}, () =>
+    Effect.map(
+      Effect.promise(() => runApacheTool([])),
+      finish,
+    ),
+  ).pipe(Command.withDescription("Runs a data tool of ZooKeeper, such as zkTxnLogToolkit.sh; the scripts in bin have the same names"))
 
 /**
  * The stop policy for a command line. The commands `ensemble` and `server start-foreground` run until they are stopped, so a stop is

@@ -3,10 +3,8 @@ import { html } from "htm/preact"
 import type { VNode } from "preact"
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks"
 import type { Run } from "../run.ts"
-import { Details } from "./details.ts"
+import { Details, statesOf } from "./details.ts"
 import { Controls, useLiveRun } from "./live.ts"
-import { searchIn } from "./search.ts"
-import { statesOf } from "./state.ts"
 import { Summary, Tables } from "./summary.ts"
 import { Timeline } from "./timeline.ts"
 
@@ -144,4 +142,18 @@ export const App = ({ run: first }: { readonly run: Run }): VNode => {
             </main>`
     }
     <${Tables} run=${run} />`
+}
+
+/** Returns a function that finds all steps with this text. Upper and lower case are the same. */
+const searchIn = ({ steps, messages }: Run): ((query: string) => readonly number[]) => {
+  const texts = steps.map(({ action, detail = "", time = "", changes }) =>
+    [action, detail, time, ...changes.map(([, variable, value]) => `${variable} = ${value}`)].join("\n").toLowerCase(),
+  )
+  for (const { sent, ended, text } of messages) {
+    for (const step of new Set([sent, ended ?? -1])) if (step >= 0) texts[step] += `\n${text.toLowerCase()}`
+  }
+  return (query) => {
+    const wanted = query.trim().toLowerCase()
+    return wanted === "" ? [] : texts.flatMap((text, step) => (text.includes(wanted) ? [step] : []))
+  }
 }

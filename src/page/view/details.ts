@@ -1,10 +1,47 @@
-/** The selected step: its messages, and the values of all variables, with the changed ones marked. */
+/** The values of all variables after each step of a run, and the panel that shows the selected step. */
 import { html } from "htm/preact"
 import type { VNode } from "preact"
-import { type Difference, type Lane, type Run, standing } from "../run.ts"
-import type { Values } from "./state.ts"
+import { type Change, type Difference, type Lane, type Run, standing } from "../run.ts"
 
-export type DetailsProps = { readonly run: Run; readonly selected: number; readonly values: Values; readonly before: Values }
+// The values of all variables after each step of a run.
+
+/** Values by lane and variable. Lane -1 has the variables that belong to no process. */
+type Values = ReadonlyMap<number, ReadonlyMap<string, string>>
+
+/** The number of steps between two stored states. Each state is computed from the stored one before it. */
+const storedEvery = 200
+
+const apply = (values: Values, changes: readonly Change[]): Values => {
+  if (changes.length === 0) return values
+  const next = new Map(values)
+  const copied = new Map<number, Map<string, string>>()
+  for (const [lane, variable, value] of changes) {
+    const own = copied.get(lane) ?? new Map(next.get(lane))
+    own.set(variable, value)
+    copied.set(lane, own)
+    next.set(lane, own)
+  }
+  return next
+}
+
+/** Returns a function that computes the state after a step. Step -1 is the initial state. */
+export const statesOf = ({ initial, steps }: Run): ((step: number) => Values) => {
+  const stored: Values[] = [apply(new Map(), initial)]
+  return (step) => {
+    const index = Math.floor((step + 1) / storedEvery)
+    for (let next = stored.length; next <= index; next++) {
+      const from = (next - 1) * storedEvery
+      stored.push(
+        steps.slice(from, from + storedEvery).reduce((values, { changes }) => apply(values, changes), stored[next - 1] ?? new Map()),
+      )
+    }
+    return steps.slice(index * storedEvery, step + 1).reduce((values, { changes }) => apply(values, changes), stored[index] ?? new Map())
+  }
+}
+
+// The selected step: its messages, and the values of all variables, with the changed ones marked.
+
+type DetailsProps = { readonly run: Run; readonly selected: number; readonly values: Values; readonly before: Values }
 
 /** The name of a lane with its group, such as `server 1, disk`. */
 const nameOf = (lane: Lane | undefined): string => [lane?.group, lane?.name].filter(Boolean).join(", ")

@@ -3,9 +3,7 @@ import { html } from "htm/preact"
 import type { VNode } from "preact"
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks"
 import { type Message, type Run, standing } from "../run.ts"
-import { Arrow } from "./arrow.ts"
-import { labelsOf } from "./labels.ts"
-import { layoutOf, rowHeight, rowY, shortened, standingMax } from "./layout.ts"
+import { endsOf, type Label, labelsOf, type Layout, layoutOf, rowHeight, rowY, shortened, standingMax } from "./layout.ts"
 
 const headerHeight = 44
 /** Space for the description beside a lane. */
@@ -13,7 +11,7 @@ const standingWidth = 110
 /** Rows that are drawn above and below the visible ones. */
 const margin = 12
 
-export type TimelineProps = {
+type TimelineProps = {
   readonly run: Run
   /** The selected step; -1 is the initial state. */
   readonly selected: number
@@ -155,4 +153,23 @@ export const Timeline = ({ run, selected, found, select, firstLane }: TimelinePr
       </svg>
     </div>
   </div>`
+}
+
+type ArrowProps = {
+  readonly message: Message
+  readonly label: Label
+  readonly layout: Layout
+  readonly steps: number
+  readonly isSelected: boolean
+}
+
+/** An arrow with its text. */
+const Arrow = ({ message, label, layout, steps, isSelected }: ArrowProps): VNode => {
+  const { ended, isLost } = message
+  const [start, end] = endsOf(message, layout, steps)
+  const kind = `message${isLost ? " lost" : ended === null ? " pending" : ""}${isSelected ? " selected" : ""}`
+  return html`<g class=${kind}>
+    <line x1=${start.x} y1=${start.y} x2=${end.x} y2=${end.y} marker-end=${isLost ? "url(#lost)" : "url(#arrow)"} />
+    ${label.isFree || isSelected ? html`<text x=${label.x} y=${label.y} text-anchor="middle">${label.text}</text>` : null}
+  </g>`
 }

@@ -3,9 +3,8 @@ import { closeSync, fstatSync, ftruncateSync, openSync, readSync, writeSync } fr
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
-import type { TraceEvent, TraceHeader } from "../../trace/event.ts"
+import type { TraceEvent, TraceHeader, ZabEvent, ZabTraceHeader } from "../../trace/event.ts"
 import { traceLine } from "../../trace/writing.ts"
-import type { ZabEvent, ZabTraceHeader } from "../../trace/zab-event.ts"
 import type { Log } from "./log.ts"
 
 /** The trace file cannot be written or continued. */

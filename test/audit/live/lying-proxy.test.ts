@@ -4,7 +4,7 @@ import type { Lie } from "../../../properties/subjects/lies/lie.ts"
 import { lies } from "../../../properties/subjects/lies/lies.ts"
 import { openLyingProxies } from "../../../properties/subjects/lies/proxy.ts"
 import { runLive } from "../../../src/cli/audit/live.ts"
-import { noSteps } from "../../../src/cli/audit/progress.ts"
+import { noSteps } from "../../../src/cli/audit/terminal.ts"
 import { ensemble } from "../../../src/testing/index.ts"
 
 /** Audits a server behind a proxy until the lie is told, and returns the exit code and the output. */

@@ -1,6 +1,6 @@
 /** Runs `zoocheck audit live` in the process of a test. */
 import { type LiveArguments, runLive } from "../../../src/cli/audit/live.ts"
-import { noSteps } from "../../../src/cli/audit/progress.ts"
+import { noSteps } from "../../../src/cli/audit/terminal.ts"
 
 const defaults = { seconds: 1, clients: 5, rate: 300, timeout: 20 }
 

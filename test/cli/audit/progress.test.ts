@@ -3,8 +3,8 @@ import { join } from "node:path"
 import { expect, it } from "vitest"
 import { runDiff } from "../../../src/cli/audit/diff.ts"
 import { runHistory } from "../../../src/cli/audit/history.ts"
-import type { StepDisplay } from "../../../src/cli/audit/progress.ts"
 import { runRescue } from "../../../src/cli/audit/rescue.ts"
+import type { StepDisplay } from "../../../src/cli/audit/terminal.ts"
 import { golden, newFolder } from "./copies.ts"
 
 const directory = join(golden, "standalone-data")

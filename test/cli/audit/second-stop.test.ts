@@ -1,6 +1,6 @@
 /** The second Ctrl-C ends the comparison of a wire audit. */
 import { afterEach, expect, it, vi } from "vitest"
-import { untilSecondStop } from "../../../src/cli/audit/second-stop.ts"
+import { untilSecondStop } from "../../../src/cli/audit/terminal.ts"
 
 afterEach(() => void vi.useRealTimers())
 

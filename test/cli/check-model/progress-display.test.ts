@@ -1,6 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { makeProgressDisplay } from "../../../src/cli/check-model/progress-display.ts"
-import { duration, progressLine, secondsLeft } from "../../../src/cli/check-model/progress.ts"
+import { duration, makeProgressDisplay, progressLine, secondsLeft } from "../../../src/cli/check-model/progress.ts"
 import { held, job, model, mutant } from "../outcomes.ts"
 
 const screen = (live: boolean) => {

@@ -1,8 +1,7 @@
 import { describe, expect, it } from "vitest"
 import { withoutSearch } from "../../../src/cli/engines/engine.ts"
 import { judge, type Outcome } from "../../../src/cli/check-model/judge.ts"
-import { report } from "../../../src/cli/check-model/report.ts"
-import { jsonLine, table } from "../../../src/cli/check-model/table.ts"
+import { jsonLine, report, table } from "../../../src/cli/check-model/report.ts"
 import { outcome, broken, held, model, mutant } from "../outcomes.ts"
 
 const text = (outcomes: readonly Outcome[], expectedTraces = false): string =>

@@ -1,6 +1,6 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { initialLines, differences, partsOf } from "../../../src/cli/check-model/value-text.ts"
+import { initialLines, differences, partsOf } from "../../../src/cli/check-model/trace.ts"
 
 describe("partsOf", () => {
   it("splits functions, records and tuples", () => {

@@ -2,10 +2,8 @@
 import { readFileSync } from "node:fs"
 import fc from "fast-check"
 import { describe, expect, it, onTestFinished, vi } from "vitest"
-import { tlcEngine } from "../../../src/cli/engines/tlc.ts"
-import { tlcReader } from "../../../src/cli/engines/tlc-output.ts"
-import { tlcResult } from "../../../src/cli/engines/tlc-result.ts"
-import { dockerRunCommand, shellText, tlcCommand } from "../../../src/cli/engines/tlc-command.ts"
+import { dockerRunCommand, shellText, tlcCommand, tlcEngine } from "../../../src/cli/engines/tlc.ts"
+import { tlcReader, tlcResult } from "../../../src/cli/engines/tlc-output.ts"
 import type { RunResult } from "../../../src/cli/engines/engine.ts"
 import { job } from "../outcomes.ts"
 

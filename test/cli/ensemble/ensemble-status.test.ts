@@ -1,10 +1,17 @@
 /** The status of an ensemble and its display. */
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import type { Screen } from "../../../src/cli/check-model/progress-display.ts"
-import { ensembleDisplay, connectString } from "../../../src/cli/ensemble/ensemble-display.ts"
+import type { Screen } from "../../../src/cli/check-model/progress.ts"
 import type { ServerLayout } from "../../../src/cli/ensemble/layout.ts"
-import { updateStatus, type LeaderEvent, initialStatus, type ServerStatus, parseStatus } from "../../../src/cli/ensemble/ensemble-status.ts"
+import {
+  connectString,
+  ensembleDisplay,
+  initialStatus,
+  type LeaderEvent,
+  parseStatus,
+  type ServerStatus,
+  updateStatus,
+} from "../../../src/cli/ensemble/status.ts"
 
 const serves = (mode: string, epoch: number, connections = 0): ServerStatus => ({
   _tag: "Serves",

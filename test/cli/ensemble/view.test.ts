@@ -2,12 +2,11 @@ import type { Server } from "node:http"
 import { request } from "node:http"
 import type { AddressInfo } from "node:net"
 import { afterEach, describe, expect, it } from "vitest"
-import { recordingOf } from "../../../src/cli/ensemble/view/recording.ts"
-import { serveView } from "../../../src/cli/ensemble/view/server.ts"
 import { mkdtempSync, rmSync, writeFileSync, appendFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { createServer } from "node:net"
+import { recordingOf, serveView } from "../../../src/cli/ensemble/view.ts"
 
 const freePort = (): Promise<number> =>
   new Promise((resolve) => {

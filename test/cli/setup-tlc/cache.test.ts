@@ -1,8 +1,8 @@
 import { existsSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
-import { cachedJar, checksumOf, storeJar } from "../../../src/cli/setup-tlc/cache.ts"
-import { cacheDirectory, findJar, mavenJar, officialJar } from "../../../src/cli/engines/tlc-jar.ts"
+import { cacheDirectory, findJar, mavenJar, officialJar } from "../../../src/cli/engines/jars.ts"
+import { cachedJar, checksumOf, storeJar } from "../../../src/cli/setup-tlc/download.ts"
 import { scratch } from "../fake-program.ts"
 
 const bytes = new TextEncoder().encode("a jar")

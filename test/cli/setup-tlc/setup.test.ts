@@ -6,8 +6,8 @@ import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import * as Effect from "effect/Effect"
 import { describe, expect, it, onTestFinished } from "vitest"
-import { mavenJar } from "../../../src/cli/engines/tlc-jar.ts"
-import { download } from "../../../src/cli/setup-tlc/sources.ts"
+import { mavenJar } from "../../../src/cli/engines/jars.ts"
+import { download } from "../../../src/cli/setup-tlc/download.ts"
 import { program, scratch } from "../fake-program.ts"
 
 const main = fileURLToPath(new URL("../../../src/cli/setup-tlc/main.ts", import.meta.url))

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, describe, expect, it } from "vitest"
-import { saslFrom } from "../../../src/cli/shell/login.ts"
+import { saslFrom } from "../../../src/cli/shell/security.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "zoocheck-login-"))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))

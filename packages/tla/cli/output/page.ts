@@ -1,11 +1,9 @@
 /** The result of a check as an HTML page. */
 import { basename } from "node:path"
-import { pageOf } from "../../../../src/page/page.ts"
-import { pageParts } from "../../../../src/page/parts.ts"
+import { traceRun } from "../../../../src/cli/check-model/diagram.ts"
+import { formulaOf, pageOf, pageParts } from "../../../../src/page/page.ts"
 import type { Cause } from "../../src/explanation/cause.ts"
 import type { CheckResult, TraceStep } from "../../src/explore/result.ts"
-import { formulaOf } from "../../../../src/page/formula.ts"
-import { traceRun } from "../../../../src/cli/check-model/picture.ts"
 import type { Step } from "../../../../src/cli/check-model/trace.ts"
 
 export type PageResult = Pick<CheckResult, "outcome" | "trace" | "loopsTo" | "actions"> & {

@@ -1,13 +1,91 @@
-/** Compares the trees in two snapshots by the number of nodes and the size of their data. (Apache: SnapshotComparer.) */
+/** The tools that show and compare the number of nodes and the size of the data in the subtrees of snapshots. */
 import { basename } from "node:path"
-import { findText, pathTextAt } from "../../tree/reading.ts"
+import { findText, nextBelow, pathTextAt } from "../../tree/reading.ts"
 import * as Row from "../../tree/row.ts"
 import type { Tree } from "../../tree/tree.ts"
-import type { Console } from "./console.ts"
-import { invalidInvocation, ToolFailure, unexpectedError } from "./failure.ts"
-import { type Option, parseOptions } from "./options.ts"
 import { childrenAt, fileProblem, loadSnapshot } from "./snapshot.ts"
-import { type SubtreeTotals, subtreeTotals } from "./subtree-totals.ts"
+import { type Console, invalidInvocation, type Option, parseOptions, ToolFailure, unexpectedError } from "./tool.ts"
+
+type SubtreeTotals = {
+  /** The number of descendants of the node in a row. */
+  readonly descendantsAt: (row: number) => number
+  /** The size of the data of the node and its descendants, in bytes. */
+  readonly bytesAt: (row: number) => number
+  /** The rows of each level of the tree. The first level contains only the root. */
+  readonly levels: readonly (readonly number[])[]
+}
+
+/** Computes the totals of all nodes. */
+const subtreeTotals = (tree: Tree): SubtreeTotals => {
+  const { rows, used } = tree.table
+  const descendants = new Float64Array(used / Row.width)
+  const bytes = new Float64Array(used / Row.width)
+  const depths = new Int32Array(used / Row.width)
+  const levels: number[][] = []
+  const order: number[] = []
+  for (let row = tree.root; row !== Row.none; row = nextBelow(rows, tree.root, row)) {
+    const parent = rows[row + Row.parent] as number
+    const depth = parent === Row.none ? 0 : (depths[parent / Row.width] as number) + 1
+    depths[row / Row.width] = depth
+    bytes[row / Row.width] = Math.max(rows[row + Row.dataLength] as number, 0)
+    ;(levels[depth] ??= []).push(row)
+    order.push(row)
+  }
+  // In `order`, children come after their parents. This loop runs backwards, so the totals of a node are complete before they are added to
+  // the totals of its parent.
+  for (let index = order.length - 1; index > 0; index -= 1) {
+    const at = (order[index] as number) / Row.width
+    const parent = (rows[(order[index] as number) + Row.parent] as number) / Row.width
+    descendants[parent] = (descendants[parent] as number) + (descendants[at] as number) + 1
+    bytes[parent] = (bytes[parent] as number) + (bytes[at] as number)
+  }
+  return {
+    descendantsAt: (row) => descendants[row / Row.width] as number,
+    bytesAt: (row) => bytes[row / Row.width] as number,
+    levels,
+  }
+}
+
+// Prints the number of descendants of each node in a snapshot, and the size of the data in its subtree. (Apache: SnapshotRecursiveSummary.)
+
+const summaryUsage = `usage: zkSnapshotRecursiveSummaryToolkit.sh SNAPSHOT PATH DEPTH
+Prints the number of descendants of a node, and the size of the data in its subtree. Repeats this for each descendant with children.
+  DEPTH  number of levels that are printed below PATH; 0 for all
+`
+
+/**
+ * Prints a node and its descendants, except those without children. `levelMax` is the number of levels below the first node; 0 for all.
+ */
+const printSummary = (tree: Tree, { out }: Console, first: { readonly row: number; readonly path: string }, levelMax: number): void => {
+  const { rows } = tree.table
+  const { descendantsAt, bytesAt } = subtreeTotals(tree)
+  const print = (row: number, path: string, level: number): void => {
+    if (rows[row + Row.childCount] === 0 || (levelMax !== 0 && level > levelMax)) return
+    const indent = "--".repeat(level)
+    out(`${indent} ${path}\n${indent}   children: ${descendantsAt(row)}\n${indent}   data: ${bytesAt(row)}\n`)
+    for (const child of childrenAt(tree, row)) print(child.row, pathTextAt(tree, child.row), level + 1)
+  }
+  print(first.row, first.path, 0)
+  out("\n")
+}
+
+/** Runs the command line of `zkSnapshotRecursiveSummaryToolkit.sh`. Returns the exit code. */
+export const runSnapshotSummary = async (args: readonly string[], console: Console): Promise<number> => {
+  const [file = "", path = "", depth = ""] = args
+  if (args.length !== 3 || !/^[+-]?\d+$/.test(depth)) {
+    console.err(summaryUsage)
+    return invalidInvocation
+  }
+  const problem = fileProblem(file)
+  if (problem !== undefined) throw new ToolFailure(unexpectedError, problem)
+  const { tree } = await loadSnapshot(file, console)
+  const row = findText(tree, path)
+  if (row === Row.none) throw new ToolFailure(unexpectedError, `${file} has no node ${path}`)
+  printSummary(tree, console, { row, path }, Number(depth))
+  return 0
+}
+
+// Compares the trees in two snapshots by the number of nodes and the size of their data. (Apache: SnapshotComparer.)
 
 const options: readonly Option[] = [
   { short: "l", long: "left", hasValue: true, isRequired: true },
@@ -18,7 +96,7 @@ const options: readonly Option[] = [
   { short: "i", long: "interactive" },
 ]
 
-const usage = `usage: zkSnapshotComparer.sh -l SNAPSHOT -r SNAPSHOT -b BYTES -n NODES [-d] [-i]
+const comparerUsage = `usage: zkSnapshotComparer.sh -l SNAPSHOT -r SNAPSHOT -b BYTES -n NODES [-d] [-i]
 Compares the trees in two snapshots, level by level.
   -l, --left         the first snapshot
   -r, --right        the second snapshot
@@ -164,7 +242,7 @@ export const runSnapshotComparer = async (args: readonly string[], console: Cons
   const given = parseOptions(options, args)
   if (typeof given === "string") {
     err(`${given}\n`)
-    out(usage)
+    out(comparerUsage)
     return invalidInvocation
   }
   const valueOf = (short: string): string => given.options.get(short) ?? ""
