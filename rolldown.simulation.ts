@@ -16,8 +16,8 @@ const entries = [
   "simulation/install",
   "simulation/world",
   "subjects/disk/damage",
-  "subjects/lies/run",
-  "subjects/lives/living",
+  "subjects/false-replies/run",
+  "subjects/directory-histories/run",
 ].map((name) => `properties/${name}.ts`)
 
 /** Separates the path of a module from the name of its mutant. */

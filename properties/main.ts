@@ -79,7 +79,7 @@ const campaigns: ReadonlyMap<string, Run> = new Map<string, Run>([
   ["machine", async (args) => (await import("./subjects/server/campaign/main.ts")).machine(args)],
   ["disk", async (args) => (await import("./subjects/disk/main.ts")).disk(args)],
   ["audit", async (args) => (await import("./subjects/audit/main.ts")).audit(args)],
-  ["lies", async (args) => (await import("./subjects/lies/main.ts")).lying(args)],
+  ["lies", async (args) => (await import("./subjects/false-replies/main.ts")).lying(args)],
   ["interruptions", async (args) => (await import("./processes/interruptions/main.ts")).interruptions(args)],
   ["server", simulation("server")],
   ["server-mutants", async (args) => (await import("./simulation/mutants.ts")).mutantsCommand("server", args)],

@@ -112,7 +112,7 @@ const layers: readonly Layer[] = [
     ],
     mustNot: ["../../src/runtime/x.ts", "../../src/cli/server/x.ts", "../../src/cli/setup-tlc/x.ts", "../../test/x.ts", ...insideOfChecker],
   },
-  ...["simulation", "subjects/disk", "subjects/lives"].map((folder) => ({
+  ...["simulation", "subjects/disk", "subjects/directory-histories"].map((folder) => ({
     from: `properties/${folder}`,
     may: ["./x.ts", "../../src/storage/x.ts", "../../src/runtime/x.ts", "node:fs"],
     mustNot: ["../../test/x.ts", "../../src/cli/check-model/x.ts", ...insideOfChecker],

@@ -69,7 +69,7 @@ const foreignTo = (file: string, read: Read = fromDisk): readonly string[] =>
     .filter((found) => !instruments.has(found))
 
 /** These subjects are tools and real processes. */
-const realSubjects = ["audit", "lives"].map((subject) => join("subjects", subject, "/"))
+const realSubjects = ["audit", "directory-histories"].map((subject) => join("subjects", subject, "/"))
 
 const files = ["explorer", "simulation", "mutants", "subjects"]
   .flatMap((folder) =>

@@ -1,4 +1,4 @@
-/** Converts the steps of Zab on one server to trace events. (Format: zab-event.ts.) */
+/** Converts the steps of Zab on one server to trace events. (Format: event.ts.) */
 import type { Ensemble, ServerId } from "../base/ensemble.ts"
 import { format } from "../base/zxid.ts"
 import type { Packet } from "../zab/packet.ts"

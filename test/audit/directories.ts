@@ -2,7 +2,7 @@
 import { crc32 } from "node:zlib"
 import * as fc from "fast-check"
 import { audited, type Files, sourceOf } from "../../properties/subjects/audit/files.ts"
-import { healthyRuns, livesThreads } from "../../properties/subjects/lives/life.ts"
+import { healthyRuns, historyThreads } from "../../properties/subjects/directory-histories/histories.ts"
 import { useNativeCrc } from "../../src/tree/crc32.ts"
 import { filesIn, gunzip, recordings } from "../storage/recorded-directories.ts"
 
@@ -15,7 +15,7 @@ export const recordedFiles: ReadonlyMap<string, Files> = new Map(
 
 /** The files that simulated servers leave, from a seed. */
 export const simulatedFiles = async (seed: number, count: number): Promise<readonly Files[]> => {
-  const threads = livesThreads(1)
+  const threads = historyThreads(1)
   const all = fc.sample(healthyRuns, { seed, numRuns: count }).filter((parts) => parts.length > 0)
   const files = await Promise.all(all.map((parts) => threads.call("filesAfter", parts)))
   await threads.close()

@@ -5,8 +5,8 @@ import type { CampaignResult } from "../../campaign/all.ts"
 import { exclude, integer, jsonFlag, randomSeed, runCommand, say, seedOption, someOf } from "../../options.ts"
 import type { Threads } from "../../campaign/threads.ts"
 import { count } from "../../report/table.ts"
-import { healthyRuns, livesThreads } from "../lives/life.ts"
-import type { Lives } from "../lives/living.ts"
+import { healthyRuns, historyThreads } from "../directory-histories/histories.ts"
+import type { HistoryRunner } from "../directory-histories/run.ts"
 import { damages } from "./damages.ts"
 import { audited, type Files, sourceOf } from "./files.ts"
 import { auditReal, realKinds } from "./real.ts"
@@ -32,7 +32,7 @@ Then the campaign damages copies of this directory in different ways, and the au
 const directoriesMin = 20
 
 /** Audits the directory of one seed, and its damaged copies. Returns the first wrong result. */
-const wrongResultFor = async (threads: Threads<Lives>, seed: number, tried: Map<string, number>): Promise<string | undefined> => {
+const wrongResultFor = async (threads: Threads<HistoryRunner>, seed: number, tried: Map<string, number>): Promise<string | undefined> => {
   const [parts = []] = fc.sample(healthyRuns, { seed, numRuns: 1 })
   const files: Files = await threads.call("filesAfter", parts)
   const audit = (some: Files) => audited([sourceOf(some)])
@@ -55,7 +55,7 @@ const wrongResultFor = async (threads: Threads<Lives>, seed: number, tried: Map<
 const auditSimulated = async (seconds: number, first: number, threadCount: number, json: boolean): Promise<number> => {
   const until = performance.now() + seconds * 1000
   const tried = new Map<string, number>()
-  const threads = livesThreads(threadCount)
+  const threads = historyThreads(threadCount)
   let next = first
   let wrong: { readonly seed: number; readonly what: string } | undefined
   const search = async (): Promise<void> => {

@@ -1,4 +1,4 @@
-/** Runs a limited number of jobs in parallel, displays their progress, and collects the outcomes. */
+/** Selects the jobs, runs a limited number of them in parallel, displays their progress, and collects the outcomes. */
 import { totalmem } from "node:os"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"

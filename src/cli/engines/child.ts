@@ -1,4 +1,4 @@
-/** Runs a child process. Interrupting the Effect ends the child, so that it cannot outlive its caller. */
+/** Runs child processes, such as Maven. Interrupting the Effect ends the child, so that it cannot outlive its caller. */
 import { spawn } from "node:child_process"
 import { existsSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"

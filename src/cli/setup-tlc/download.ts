@@ -1,4 +1,4 @@
-/** Downloads the TLC jar. Failures are results, not exceptions, so that the next source can be tried. */
+/** Downloads the TLC jar into the cache. Failures are results, not exceptions, so that the next source can be tried. */
 import { createHash } from "node:crypto"
 import { existsSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"

@@ -1,4 +1,4 @@
-/** Commands for nodes: their data, children and access control lists. */
+/** Commands for nodes: their data, children, access control lists and watches. */
 import { BadVersion, NoAuth, NoNode } from "../../client/error.ts"
 import type { ClientError } from "../../client/failure.ts"
 import type { Acl, Stat } from "../../client/index.ts"

@@ -4,8 +4,6 @@ import type { Acl, Client, Stat, WatchEvent } from "../../client/index.ts"
 import { errorCode } from "../../request/error-code.ts"
 import { dateText } from "../java-date.ts"
 
-// The interface of the shell's commands.
-
 /** The arguments of a command, its client and its outputs. */
 export type Call = Arguments & {
   readonly client: Client

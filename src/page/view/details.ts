@@ -3,8 +3,6 @@ import { html } from "htm/preact"
 import type { VNode } from "preact"
 import { type Change, type Difference, type Lane, type Run, standing } from "../run.ts"
 
-// The values of all variables after each step of a run.
-
 /** Values by lane and variable. Lane -1 has the variables that belong to no process. */
 type Values = ReadonlyMap<number, ReadonlyMap<string, string>>
 

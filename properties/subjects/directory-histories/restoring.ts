@@ -7,7 +7,7 @@ import * as Row from "../../../src/tree/row.ts"
 import { directoriesOf, filesIn, type Image, withFile } from "../disk/images.ts"
 import type { Machine } from "../disk/machine.ts"
 import { type Directory, pathOf, provable, readableSnapshots, type Started, startOn } from "./directory.ts"
-import type { Restore } from "./life.ts"
+import type { Restore } from "./histories.ts"
 
 type Named = { readonly name: string }
 

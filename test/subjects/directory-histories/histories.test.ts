@@ -1,10 +1,10 @@
 /** A server starts on every directory that servers, full disks and backups leave, with all that was acknowledged, or says what is missing. */
 import * as fc from "fast-check"
 import { afterAll, describe, expect, it } from "vitest"
-import { life, livesThreads } from "../../../properties/subjects/lives/life.ts"
+import { history, historyThreads } from "../../../properties/subjects/directory-histories/histories.ts"
 import { isDeep } from "../../deep.ts"
 
-const threads = livesThreads(1)
+const threads = historyThreads(1)
 afterAll(threads.close)
 
 describe("a data directory with a random history", () => {
@@ -12,8 +12,8 @@ describe("a data directory with a random history", () => {
     const numRuns = isDeep ? 250 : 80
     const outcomes = { started: 0, refused: 0, acknowledged: 0 }
     await fc.assert(
-      fc.asyncProperty(life, async (parts) => {
-        const { refusal, acknowledged } = await threads.call("live", parts)
+      fc.asyncProperty(history, async (parts) => {
+        const { refusal, acknowledged } = await threads.call("execute", parts)
         outcomes[refusal === undefined ? "started" : "refused"] += 1
         outcomes.acknowledged += acknowledged
       }),

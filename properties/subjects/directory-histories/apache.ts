@@ -14,8 +14,8 @@ import { directoriesOf } from "../disk/images.ts"
 import { applyTo } from "../disk/judging.ts"
 import { folders } from "../disk/server.ts"
 import { readableSnapshots } from "./directory.ts"
-import { type Release, usesDigests } from "./life.ts"
-import type { Task } from "./living.ts"
+import { type Release, usesDigests } from "./histories.ts"
+import type { Task } from "./run.ts"
 
 /** The size of the zxid that release 3.9 writes after the digest, before another checksum. */
 const zxidBytes = 8

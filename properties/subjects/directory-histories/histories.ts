@@ -5,10 +5,10 @@
 import * as fc from "fast-check"
 import type { Threads } from "../../campaign/threads.ts"
 import { simulationThreads } from "../../simulation/threads.ts"
-import type { Lives } from "./living.ts"
 import { backupNames } from "./restoring.ts"
+import type { HistoryRunner } from "./run.ts"
 
-export const livesThreads = (count: number): Threads<Lives> => simulationThreads(new URL("living.ts", import.meta.url), count)
+export const historyThreads = (count: number): Threads<HistoryRunner> => simulationThreads(new URL("run.ts", import.meta.url), count)
 
 /** The releases of ZooKeeper whose data files differ, from the oldest to the newest, and zoocheck. */
 export const releases = ["3.4", "3.5", "3.8", "3.9", "zoocheck"] as const
@@ -51,10 +51,10 @@ export type Run = Drawn<ReturnType<typeof run>>
 /** Restores a backup into an empty directory. */
 export type Restore = Drawn<typeof restore>
 
-export type Life = readonly (Run | Restore)[]
+export type DirectoryHistory = readonly (Run | Restore)[]
 
 /** Histories in which no run uses an older release than the runs before it. */
-export const life: fc.Arbitrary<Life> = fc
+export const history: fc.Arbitrary<DirectoryHistory> = fc
   .array(fc.nat(releases.length - 1), { minLength: 1, maxLength: 4 })
   .chain((chosen) =>
     fc.tuple(
@@ -76,6 +76,6 @@ const withoutDamage = (one: Run): Run => ({
 })
 
 /** Random runs that leave healthy files. Standalone servers of ZooKeeper 3.4 leave no snapshot, so later releases refuse to start. */
-export const healthyRuns: fc.Arbitrary<readonly Run[]> = life.map((parts) =>
+export const healthyRuns: fc.Arbitrary<readonly Run[]> = history.map((parts) =>
   parts.flatMap((part) => (part._tag === "Run" && (part.release !== "3.4" || part.isMember) ? [withoutDamage(part)] : [])),
 )

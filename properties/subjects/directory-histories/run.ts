@@ -15,10 +15,10 @@ import { applyTo, type History } from "../disk/judging.ts"
 import { copyOf, filesIn, type Image } from "../disk/images.ts"
 import { type Machine, machineOf } from "../disk/machine.ts"
 import { conditionsOf, nextZxid } from "../disk/server.ts"
+import type { EnterWorld } from "../../simulation/install.ts"
 import { apacheRun } from "./apache.ts"
 import { databaseOptions, type Directory, pathOf, type Started, startOn } from "./directory.ts"
-import { type Life, type Release, type Run, usesDigests } from "./life.ts"
-import type { EnterWorld } from "../../simulation/install.ts"
+import { type DirectoryHistory, type Release, type Run, usesDigests } from "./histories.ts"
 import { restored } from "./restoring.ts"
 
 export type Task = {
@@ -117,12 +117,12 @@ const runOn = async (machine: Machine, directory: Directory, run: Run): Promise<
 const emptyOn = ({ root }: Machine): Directory => ({ disk: copyOf(root), acknowledged: [], hasRemains: false })
 
 /** Executes a history up to its end, or up to the first start that is refused. @throws Error if a start is wrong */
-const live = async (enterWorld: EnterWorld, life: Life) => {
+const execute = async (enterWorld: EnterWorld, history: DirectoryHistory) => {
   const machine = machineOf(enterWorld, 1)
   let directory = emptyOn(machine)
   /** The reason why a server rightly refused to start, which ends the history early. */
   let refusal: string | undefined
-  for (const part of life) {
+  for (const part of history) {
     directory = await (part._tag === "Run" ? runOn(machine, directory, part) : restored(machine, directory, part))
     const starts = [await startOn(machine, directory, true), await startOn(machine, directory, false)]
     refusal = starts.find((start) => typeof start === "string")
@@ -140,8 +140,8 @@ const filesAfter = async (enterWorld: EnterWorld, runs: readonly Run[]): Promise
 }
 
 export const functionsOf = (enterWorld: EnterWorld) => ({
-  live: (life: Life) => live(enterWorld, life),
+  execute: (history: DirectoryHistory) => execute(enterWorld, history),
   filesAfter: (runs: readonly Run[]) => filesAfter(enterWorld, runs),
 })
 
-export type Lives = ReturnType<typeof functionsOf>
+export type HistoryRunner = ReturnType<typeof functionsOf>
