@@ -2,6 +2,7 @@
 import { readSync, writeSync } from "node:fs"
 import type { Environment } from "../../runtime/config/java-properties.ts"
 
+/** The error of a tool that cannot continue. */
 export class ToolFailure extends Error {
   /** The exit code that Apache's tool has for the same error. */
   readonly code: number
