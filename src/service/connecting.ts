@@ -104,6 +104,7 @@ export const takeOverSession = (
 
 const resumeSession = (context: ServiceContext, connection: Connection, { sessionId, passwd }: ConnectRequest): void => {
   const { sessions, dependencies } = context
+  context.counters.resumeRequests += 1
   // Close the session's former connection, before the password check as in ZooKeeper. The client may have lost the former connection,
   // although it is still open on this server.
   const former = context.bySession.get(sessionId)

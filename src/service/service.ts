@@ -351,7 +351,10 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
       context.learnerSyncs = context.learnerSyncs.filter((one) => one.learner !== learner)
     },
     touched: (touched) => sessions.renewReported(touched, dependencies.elapsedMs()),
-    revalidate: (learner, session) => ordersTransactions(context) && takeOverSession(context, session, learner),
+    revalidate: (learner, session) => {
+      counters.revalidations += 1
+      return ordersTransactions(context) && takeOverSession(context, session, learner)
+    },
     takeTouched: () => sessions.takeTouched(),
     revalidated: (session, isValid, proposed = Zxid.zero) => revalidated(context, session, isValid, proposed),
     synced: () => context.syncs.shift()?.(true),

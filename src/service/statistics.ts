@@ -72,6 +72,10 @@ export type Counters = {
   requests: number
   /** The number of requests to create or resume a session. */
   connectRequests: number
+  /** The number of those that resume a session. */
+  resumeRequests: number
+  /** The number of resumed sessions about which learners asked this server. */
+  revalidations: number
   sessionsExpired: number
   bytesReceived: number
   bytesSent: number
@@ -134,6 +138,8 @@ export const noCounters = (): Counters => ({
   writeTraffic: noTraffic(),
   requests: 0,
   connectRequests: 0,
+  resumeRequests: 0,
+  revalidations: 0,
   sessionsExpired: 0,
   bytesReceived: 0,
   bytesSent: 0,

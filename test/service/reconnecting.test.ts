@@ -96,6 +96,17 @@ it("a session is resumed only after the leader's reply to the latest request for
   expect(begun(after).timeOut).toBe(0)
 })
 
+it("a follower counts the requests to resume a session, and its leader counts the questions about them", () => {
+  const leader = alone({ mode: "leader" }).service
+  const follower = alone({
+    mode: "follower",
+    leader: { forward: () => undefined, revalidate: (session) => void leader.revalidate(2, session) },
+  })
+  for (const sessionId of [0n, 5n, 6n]) follower.connect().say(connecting({ sessionId }))
+  expect(follower.service.status.counters).toMatchObject({ connectRequests: 3, resumeRequests: 2, revalidations: 0 })
+  expect(leader.status.counters).toMatchObject({ connectRequests: 0, resumeRequests: 0, revalidations: 2 })
+})
+
 it("a client that has seen an uncommitted transaction on a read-only server finds a server in the next epoch", () => {
   const { connect, service } = alone()
   const lastZxidSeen = { epoch: 1, counter: 5 }

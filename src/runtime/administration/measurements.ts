@@ -120,13 +120,15 @@ const counterValues = ({ service: { counters }, replica }: ServerStatus, closed:
   digest_mismatches_count: replica().differing.count,
   bytes_received_count: counters.bytesReceived,
   connection_request_count: counters.connectRequests,
+  connection_revalidate_count: counters.resumeRequests,
+  revalidate_count: counters.revalidations,
   response_bytes: counters.bytesSent,
   stale_sessions_expired: counters.sessionsExpired,
 })
 
 const gaugeNames = Object.keys(gauges) as readonly GaugeName[]
 
-/** Reads all metrics. */
+/** Reads all metrics. As in ZooKeeper, only gauges depend on the role: monitors ask every server for the same counters and summaries. */
 export const measurementsOf = (status: ServerStatus): Measurements => {
   const { service, clientPort, stats } = status
   const { closed, handshakes } = clientPort() ?? newCounters()
@@ -137,20 +139,14 @@ export const measurementsOf = (status: ServerStatus): Measurements => {
     ...stats.metrics.summaries,
     ["readlatency", readLatency],
     ["updatelatency", updateLatency],
-    ["pending_session_queue_size", noLatency()],
   ])
-  const present = <Name, A>(names: readonly Name[], valueOf: (name: Name) => A | undefined): readonly (readonly [Name, A])[] =>
-    names.flatMap((name) => {
-      const value = valueOf(name)
-      return value === undefined ? [] : [[name, value] as const]
-    })
   return {
-    gauges: present(gaugeNames, (name) => values[name]),
+    gauges: gaugeNames.flatMap((name) => (values[name] === undefined ? [] : [[name, values[name]] as const])),
     quotas: quotaValues(status),
     quotaErrors: service.counters.quotaErrors,
-    counters: present(counterNames, (name) => counted[name] ?? stats.metrics.counters.get(name)?.value),
+    counters: counterNames.map((name) => [name, counted[name] ?? stats.metrics.counters.get(name)?.value ?? 0]),
     closed: new Map([...service.counters.closed, ...Object.entries(closed).filter(([, count]) => count > 0)]),
-    summaries: present(summaryNames, (name) => measured.get(name)),
+    summaries: summaryNames.map((name) => [name, measured.get(name) ?? noLatency()]),
     traffic: [
       ["read_per_namespace", readTraffic.byName],
       ["write_per_namespace", writeTraffic.byName],

@@ -63,11 +63,13 @@ export const counters = {
   connection_request_count: "Requests to create or resume a session.",
   response_bytes: "Bytes of answers and events.",
   diff_count: "Learners that this leader has synchronized with transactions.",
+  connection_revalidate_count: "Requests to resume a session.",
   snap_count: "Learners that this leader has synchronized with a snapshot.",
   unrecoverable_error_count: "Errors after which the server continues, although it should end. The value is always 0.",
   unsuccessful_handshake: "Connections closed because the TLS handshake has failed, or because the certificate was refused.",
   commit_count: "Transactions that were committed while this server led.",
   stale_sessions_expired: "Sessions that this server has expired.",
+  revalidate_count: "Questions of learners to this leader about sessions that clients resume.",
 } as const
 
 /** Metrics with minimum, maximum, mean and median of many measurements. */
@@ -104,8 +106,7 @@ export type QuotaGaugeName = keyof typeof quotaGauges
 export type CounterName = keyof typeof counters
 export type SummaryName = keyof typeof summaries | keyof typeof distributions
 
-// The registry for metrics of the disk and of the protocol between servers. A metric is registered when it is first used, so that a server
-// shows only the metrics that it measures.
+// The registry for metrics of the disk and of the protocol between servers. A metric is registered when it is first used.
 
 type Counter = { value: number }
 

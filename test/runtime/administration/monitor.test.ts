@@ -112,9 +112,12 @@ describe("mntr", () => {
     for (const line of (wordText("mntr", server(3, "leader")) ?? "").trimEnd().split("\n")) expect(line).toMatch(/^zk_(\w+)\s+([\w.-]+)/)
   })
 
-  it("omits metrics that are not measured", () => {
-    const text = wordText("mntr", standIn({})) ?? ""
-    for (const name of ["looking_count", "commit_count", "election_time", "quorum_size"]) expect(text).not.toContain(name)
+  // Zabbix's template asks every server for these fields, and marks an item as broken if its field is missing.
+  it("has zeros for events that have not happened, but no size of the quorum on a standalone server", () => {
+    const values = new Map(linesOf(wordText("mntr", standIn({})) ?? ""))
+    const events = ["looking", "commit", "diff", "snap", "revalidate", "connection_revalidate"].map((name) => `zk_${name}_count`)
+    for (const name of [...events, "zk_cnt_election_time", "zk_cnt_snapshottime"]) expect(values.get(name), name).toBe("0")
+    expect(values.has("zk_quorum_size")).toBe(false)
   })
 
   it("has the same values as the AdminServer's monitor", () => {
