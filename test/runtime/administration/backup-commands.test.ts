@@ -1,0 +1,46 @@
+/** The time that must pass between two backups, and between two restorations. */
+import { expect, it } from "vitest"
+import { zero } from "../../../src/base/zxid.ts"
+import { backupCommandsOf } from "../../../src/runtime/administration/backup-commands.ts"
+import { BackupRefused } from "../../../src/runtime/server/backups.ts"
+import { accessSettingsOf } from "../../../src/runtime/server/clients.ts"
+import { emptyTree } from "../../../src/tree/tree.ts"
+import { configOf, newFolder } from "./stand-in.ts"
+
+const { service } = configOf(0, newFolder()).settings
+
+/** Returns a function that runs a command at a time, and returns the status of the answer. An empty body is no valid snapshot. */
+const commandsWith = (intervalMs: number) => {
+  const tree = emptyTree()
+  let nowMs = 0
+  const { run } = backupCommandsOf({
+    backups: {
+      read: () => expect.fail("no file is asked for"),
+      write: () => zero,
+      restore: (file) => (file.length > 0 ? Promise.resolve(zero) : Promise.reject(new BackupRefused("empty"))),
+    },
+    settings: { snapshot: true, restore: true, intervalMs },
+    tree: () => tree,
+    isServing: () => true,
+    access: accessSettingsOf(service),
+    authentication: { authenticate: () => expect.fail("the address needs no password") },
+    certificates: service.authentication,
+    elapsedMs: () => nowMs,
+  })
+  return async (atMs: number, name: string, body = Uint8Array.of(1)) => {
+    nowMs = atMs
+    const request = { method: "POST", authorization: "ip", address: "127.0.0.1", certificate: undefined, body } as const
+    return (await run(name, new URLSearchParams("streaming=false"), request))?.status
+  }
+}
+
+it("`snapshot` reads the interval as microseconds, like ZooKeeper", async () => {
+  const at = commandsWith(300_000)
+  expect([await at(0, "snapshot"), await at(299, "snapshot"), await at(300, "snapshot")]).toEqual([200, 429, 200])
+})
+
+it("`restore` reads it as milliseconds, and counts no refused attempt", async () => {
+  const at = commandsWith(300_000)
+  expect(await at(0, "restore", new Uint8Array(0))).toBe(500)
+  expect([await at(1, "restore"), await at(300_000, "restore"), await at(300_001, "restore")]).toEqual([200, 429, 200])
+})
