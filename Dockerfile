@@ -19,9 +19,9 @@ ENV ZOO_CONF_DIR=/conf \
     ZOO_ADMINSERVER_ENABLED=true \
     ZOOCFGDIR=/conf \
     PATH=$PATH:/zoocheck/bin
-# Existing health checks use nc.
+# Existing health checks use nc, wget and curl, which the official image has.
 RUN apt-get update \
- && apt-get install --yes --no-install-recommends netcat-openbsd=1.* tini=0.* \
+ && apt-get install --yes --no-install-recommends curl=8.* netcat-openbsd=1.* tini=0.* wget=1.* \
  && rm -rf /var/lib/apt/lists/* \
  && groupmod --new-name zookeeper node \
  && usermod --login zookeeper node \

@@ -3,6 +3,7 @@ import { chmodSync, chownSync, copyFileSync, symlinkSync, writeFileSync } from "
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
 import { freePorts } from "../../properties/processes/real/ports.ts"
+import { fourLetters } from "../apache/four-letter-words.ts"
 import { startCommand } from "../cli/server/process.ts"
 import { type Container, containerWith, entrypoint, root } from "./entrypoint.ts"
 
@@ -22,7 +23,6 @@ describe("zoo.cfg", () => {
       "maxClientCnxns=60",
       "standaloneEnabled=true",
       "admin.enableServer=true",
-      "4lw.commands.whitelist=srvr",
       "server.1=localhost:2888:3888;2181",
     ])
   })
@@ -50,7 +50,14 @@ describe("zoo.cfg", () => {
   })
 })
 
+it("creates missing folders inside a volume", async () => {
+  const { run, folder } = containerWith({ ZOO_DATA_DIR: "/data/a/snapshots", ZOO_DATA_LOG_DIR: "/data/a/logs", ZOO_MY_ID: "2" })
+  expect(await run("ls", join(folder, "data/a"))).toBe("logs\nsnapshots\n")
+  expect(await run("cat", join(folder, "data/a/snapshots/myid"))).toBe("2\n")
+})
+
 describe("myid", () => {
+  const byAddress = [1, 2, 3].map((id) => `server.${id}=10.0.0.${id}:2888:3888;2181`).join(" ")
   const ZOO_SERVERS = [1, 2, 3].map((id) => `server.${id}=zookeeper-${id - 1}.zookeeper:2888:3888;2181`).join(" ")
 
   it.each([
@@ -59,8 +66,18 @@ describe("myid", () => {
     ["the id of the line with the host name in a stateful set", { ZOO_SERVERS, HOSTNAME: "zookeeper-2" }, "3"],
     ["the id of the line with the address 0.0.0.0", { ZOO_SERVERS: ZOO_SERVERS.replace("zookeeper-1.zookeeper", "0.0.0.0") }, "2"],
     ["that id if the host name is complete", { ZOO_SERVERS, HOSTNAME: "zookeeper-1.zookeeper.default.svc.cluster.local" }, "2"],
+    ["the number of the pod plus 1 if no line has its name", { ZOO_SERVERS: byAddress, HOSTNAME: "zookeeper-2" }, "3"],
+    ["1 if that number belongs to no server", { HOSTNAME: "zookeeper-7d4b9c-24567" }, "1"],
   ])("contains %s", async (_name, variables, id) => {
     expect(await myidOf(containerWith(variables))).toBe(id)
+  })
+
+  it("contains the id of a line in the dynamic configuration", async () => {
+    const container = containerWith({ HOSTNAME: "zookeeper-1" })
+    const dynamic = join(container.folder, "conf/members")
+    writeFileSync(dynamic, ZOO_SERVERS.replaceAll(" ", "\n"))
+    writeFileSync(join(container.folder, "conf/zoo.cfg"), `dynamicConfigFile=${dynamic}\n`)
+    expect(await myidOf(container)).toBe("2")
   })
 
   it("is not changed if it exists, and a warning names the variable with another id", async () => {
@@ -82,12 +99,13 @@ describe("the server", () => {
     const [client, admin] = await freePorts(2)
     const container = containerWith({
       ZOO_SERVERS: `server.1=localhost:2888:3888;${client}`,
-      JVMFLAGS: "-Xmx64m -Dzookeeper.admin.commandURL=/commands-of-test",
+      JVMFLAGS: "-Xmx64m -Dzookeeper.admin.commandURL=/commands-of-test -Dzookeeper.4lw.commands.whitelist=ruok",
       SERVER_JVMFLAGS: `-Dzookeeper.admin.serverPort=${admin}`,
     })
     const server = container.start("zkServer.sh", "start-foreground")
     await server.untilOutput(`the AdminServer answers at http://0.0.0.0:${admin}/commands-of-test`)
     expect(await statusOf(container)).toEqual({ code: 0, out: expect.stringContaining("Mode: standalone") })
+    expect(await fourLetters(client ?? 0, "ruok")).toBe("imok")
     server.child.kill("SIGTERM")
     expect(await server.ended).toBe(0)
     expect(await statusOf(container)).toEqual({ code: 1, out: expect.stringContaining("It is probably not running") })
