@@ -96,8 +96,8 @@ prepare/changing.ts
 +const after = newVersion ?? versionAfter(versionAfter(node.version))`,
   RemovesAlone: mutant("a server deletes ephemeral nodes itself when a client disconnects")`
 service/service.ts
--import { lastZxid } from "../tree/apply.ts"
-+import { applyBytes, lastZxid } from "../tree/apply.ts"
+-import { type Applied, lastZxid, sessionOf, zxidOf } from "../tree/apply.ts"
++import { type Applied, applyBytes, lastZxid, sessionOf, zxidOf } from "../tree/apply.ts"
 +import { encodeTxn } from "../tree/txn-codec.ts"
 service/service.ts
 -        ended: () => closeConnection(context, connection, connection.phase === "new" ? "left_without_session" : "client_left"),
@@ -107,7 +107,7 @@ service/service.ts
 +          const tree = dependencies.tree()
 +          const header = { clientId: session, cxid: 0, zxid: lastZxid(tree), time: 0n }
 +          const txn = { _tag: "closeSession", paths: null }
-+          if (tree.ephemerals.has(session)) applyBytes(tree, encodeTxn({ header, txn, digest: null, rest: new Uint8Array(0) }))
++          if (tree.ephemerals.has(session)) sendEvents(context, applyBytes(tree, encodeTxn({ header, txn, digest: null, rest: new Uint8Array(0) })))
 +        },`,
   ExpiryForgotten: mutant("leaders do not expire sessions")`
 service/service.ts
@@ -147,8 +147,8 @@ service/requests.ts
 +    authinfo: identities.slice(-1),`,
   EventsForAll: mutant("clients receive watch events of nodes that they may not read")`
 service/watching.ts
--    if (!hasPermissionAt(tree, about, permission.read, connection.identities, context.settings.prepare)) return
-+    if (!hasPermissionAt(tree, about, permission.read, connection.identities, context.settings.prepare) && about < 0) return`,
+-    if (!hasPermission(acl, permission.read, connection.identities, context.settings.prepare)) return
++    if (!hasPermission(acl, permission.read, connection.identities, context.settings.prepare) && type < 0) return`,
   ReadOnlyAcceptsAll: mutant("a server without a quorum serves clients that do not accept a read-only server")`
 service/connecting.ts
 -  if (context.mode === "read-only" && request.readOnly !== true) return closeConnection(context, connection, "not_read_only_client")`,

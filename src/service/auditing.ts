@@ -4,7 +4,7 @@ import { errorCode } from "../request/error-code.ts"
 import { readRequest } from "../request/reading.ts"
 import type { Operation, Request } from "../request/request.ts"
 import type { Acl } from "../tree/acl.ts"
-import type { Tree } from "../tree/tree.ts"
+import { type Applied, pathOf, sessionOf } from "../tree/apply.ts"
 import { emptyBody, locateSub } from "../tree/txn-layout.ts"
 import { txnType } from "../tree/txn.ts"
 import * as Jute from "../wire/jute.ts"
@@ -85,8 +85,8 @@ const fieldsOf = (request: Request | Operation, path: string | undefined): Field
 
 const part = emptyBody()
 
-/** The paths in the transaction that was just applied: one, or those of the parts of a multi. */
-const pathsIn = ({ layout: { body } }: Tree, bytes: Uint8Array): readonly string[] => {
+/** The paths in a transaction: one, or those of the parts of a multi. */
+const pathsIn = ({ bytes, txn: { body } }: Applied): readonly string[] => {
   const textAt = (from: number, to: number): string => {
     const text = Jute.textOf(bytes, from, to)
     return typeof text === "string" ? text : ""
@@ -99,13 +99,12 @@ const pathsIn = ({ layout: { body } }: Tree, bytes: Uint8Array): readonly string
   })
 }
 
-/** Records the result of a write, whose transaction was just applied. */
+/** Records the result of a write. */
 export const auditWrite = (
   { dependencies: { audit } }: ServiceContext,
   connection: Connection,
   pending: Pending,
-  tree: Tree,
-  bytes: Uint8Array,
+  applied: Applied,
 ): void => {
   if (audit === undefined) return
   const request = readRequest(readerOfCopy(pending), pending.type)
@@ -122,10 +121,10 @@ export const auditWrite = (
         isFailure,
       )
   }
-  const { body, failed } = tree.layout
+  const { body, failed } = applied.txn
   if (request._tag === "multi") {
     if (failed || body.type === txnType.error) return log({ operation: "multiOperation" }, true)
-    const paths = pathsIn(tree, bytes)
+    const paths = pathsIn(applied)
     for (const [index, operation] of request.operations.entries()) {
       const fields = fieldsOf(operation, paths[index])
       // Apache looks up the type by the final path, which differs for a sequential node, and not for nodes with a TTL.
@@ -135,15 +134,12 @@ export const auditWrite = (
     return
   }
   const isFailure = body.type === txnType.error && body.err !== errorCode.ok
-  log(fieldsOf(request, isFailure ? undefined : pathsIn(tree, bytes)[0]), isFailure)
+  log(fieldsOf(request, isFailure ? undefined : pathsIn(applied)[0]), isFailure)
 }
 
-/** Records the deletion of an ephemeral node whose session has ended. */
-export const auditDeletion = ({ dependencies: { audit } }: ServiceContext, session: bigint, path: string): void =>
-  audit?.line(
-    auditLine(
-      { session: sessionText(session), user: audit.serverUser, operation: "ephemeralZNodeDeletionOnSessionCloseOrExpire", znode: path },
-      "success",
-    ),
-    false,
-  )
+/** Records the deletions of the ephemeral nodes by a transaction that ends a session. */
+export const auditDeletions = ({ dependencies: { audit } }: ServiceContext, { txn, changes, changeCount }: Applied): void => {
+  if (audit === undefined) return
+  const fields = { session: sessionText(sessionOf(txn)), user: audit.serverUser, operation: "ephemeralZNodeDeletionOnSessionCloseOrExpire" }
+  for (const change of changes.slice(0, changeCount)) audit.line(auditLine({ ...fields, znode: pathOf(change) }, "success"), false)
+}

@@ -1,38 +1,18 @@
-/** Responses to writes, from the transaction that was just applied. (Apache: FinalRequestProcessor.) */
+/** Responses to writes, from their applied transactions. (Apache: FinalRequestProcessor.) */
 import { errorCode } from "../request/error-code.ts"
 import { opCode, writePartHeader, writePartsEnd } from "../request/request.ts"
-import { findPath, writeDataAt, writeStatAt } from "../tree/reading.ts"
+import type { Applied } from "../tree/apply.ts"
+import { writeDataAt, writeStatAt } from "../tree/reading.ts"
 import * as Row from "../tree/row.ts"
 import type { Tree } from "../tree/tree.ts"
-import { type Body, emptyBody, type Layout, locateSub } from "../tree/txn-layout.ts"
+import { type Body, emptyBody, locateSub } from "../tree/txn-layout.ts"
 import { txnType } from "../tree/txn.ts"
 import * as Jute from "../wire/jute.ts"
-import { clear, type Writer, writeBytes, writeInt, writerOf } from "../wire/jute-writer.ts"
+import { type Writer, writeBytes, writeInt } from "../wire/jute-writer.ts"
 import type { Connection, Pending } from "./connection.ts"
 import { beginReply, type ServiceContext, send } from "./service-context.ts"
 
 const statBytes = 68
-
-/**
- * Stats of the nodes that a multi has created, or whose data it has set. Each stat is saved when that part of the multi is applied, because
- * a later part can change the node again. `read` is the offset of the next stat to send.
- */
-export type PartStats = { readonly writer: Writer; read: number }
-
-/** Creates an empty buffer for stats. */
-export const noPartStats = (): PartStats => ({ writer: writerOf(1024), read: 0 })
-
-/** Saves the stat of a node that was just created, or whose data was just set. Does nothing if the transaction is not a multi. */
-export const keepPartStat = ({ writer }: PartStats, tree: Tree, row: number): void => {
-  if (tree.layout.body.type === txnType.multi) writeStatAt(writer, tree, row)
-}
-
-/** Clears the stats of the last transaction. */
-export const forgetPartStats = (stats: PartStats): void => {
-  if (stats.writer.at === 0) return
-  clear(stats.writer)
-  stats.read = 0
-}
 
 const writePath = (writer: Writer, bytes: Uint8Array, { pathFrom, pathTo }: Body): void => {
   writeInt(writer, pathTo - pathFrom)
@@ -51,20 +31,16 @@ const markUnexecuted = (err: number): void => {
   part.err = err
 }
 
-const writeResults = (
-  writer: Writer,
-  bytes: Uint8Array,
-  { body, failed }: Layout,
-  stats: PartStats,
-  create2Parts: readonly number[],
-): void => {
+const writeResults = (writer: Writer, { bytes, txn: { body, failed }, partStats }: Applied, create2Parts: readonly number[]): void => {
   const { listFrom, listCount } = body
   /** The number of create2 operations up to the current part. */
   let create2Count = 0
   const reader = Jute.readerOf(bytes, listFrom)
+  /** The offset of the next stat in `partStats`. */
+  let statAt = 0
   const writeKept = (): void => {
-    writeBytes(writer, stats.writer.bytes, stats.read, stats.read + statBytes)
-    stats.read += statBytes
+    writeBytes(writer, partStats.bytes, statAt, statAt + statBytes)
+    statAt += statBytes
   }
   for (let index = 0; index < listCount; index += 1) {
     locateSub(reader, part)
@@ -80,7 +56,7 @@ const writeResults = (
         writePartHeader(writer, isCreate2 ? opCode.create2 : opCode.create, errorCode.ok)
         writePath(writer, bytes, part)
         if (isCreate2) writeKept()
-        else stats.read += statBytes
+        else statAt += statBytes
         break
       case txnType.create2:
       case txnType.createContainer:
@@ -100,21 +76,16 @@ const writeResults = (
   writePartsEnd(writer)
 }
 
-const writeStatOf = (writer: Writer, tree: Tree, bytes: Uint8Array, { pathFrom, pathTo }: Body): void => {
-  const row = findPath(tree, bytes, pathFrom, pathTo)
-  if (row !== Row.none) writeStatAt(writer, tree, row)
-}
-
-/** Answers a request with the result of its transaction; `bytes` is the serialized transaction. */
+/** Answers a request with the result of its transaction, which is the last one that was applied to the tree. */
 export const answerCommit = (
   context: ServiceContext,
   connection: Connection,
   tree: Tree,
   { xid, create2Parts }: Pending,
-  bytes: Uint8Array,
-  stats: PartStats,
+  applied: Applied,
 ): void => {
-  const { body } = tree.layout
+  const { bytes, row } = applied
+  const { body } = applied.txn
   const writer = beginReply(tree, xid, body.type === txnType.error ? body.err : errorCode.ok)
   switch (body.type) {
     case txnType.create:
@@ -124,20 +95,18 @@ export const answerCommit = (
     case txnType.createContainer:
     case txnType.createTTL:
       writePath(writer, bytes, body)
-      writeStatOf(writer, tree, bytes, body)
+      if (row !== Row.none) writeStatAt(writer, tree, row)
       break
     case txnType.setData:
     case txnType.setACL:
-      writeStatOf(writer, tree, bytes, body)
+      if (row !== Row.none) writeStatAt(writer, tree, row)
       break
-    case txnType.reconfig: {
-      const row = findPath(tree, bytes, body.pathFrom, body.pathTo)
+    case txnType.reconfig:
       writeDataAt(writer, tree, row)
       writeStatAt(writer, tree, row)
       break
-    }
     case txnType.multi:
-      writeResults(writer, bytes, tree.layout, stats, create2Parts)
+      writeResults(writer, applied, create2Parts)
       break
   }
   send(context, connection)

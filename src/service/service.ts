@@ -15,15 +15,15 @@ import { answerReady, dequeue, receiveRequest, requestCopies } from "./requests.
 import { countChanges, type Mode, noCounters, type ServiceStatus, serviceStatusOf, shortNames } from "./statistics.ts"
 import { errorCode } from "../request/error-code.ts"
 import type { RestoringRequest } from "../request/restoring.ts"
-import { lastZxid } from "../tree/apply.ts"
+import { type Applied, lastZxid, sessionOf, zxidOf } from "../tree/apply.ts"
 import { txnType } from "../tree/txn.ts"
 import type { Tree } from "../tree/tree.ts"
 import { watchesOf } from "./watch/watches.ts"
 import * as Jute from "../wire/jute.ts"
 import type { ForwardedRequest, SessionTimeout } from "../wire/quorum-packet-data.ts"
 import { authenticate, authenticateSasl, connect, isAdmitted, openSession, revalidated, takeOverSession } from "./connecting.ts"
-import { auditWrite } from "./auditing.ts"
-import { answerCommit, forgetPartStats, keepPartStat, noPartStats } from "./commits.ts"
+import { auditDeletions, auditWrite } from "./auditing.ts"
+import { answerCommit } from "./commits.ts"
 import { type Connection, firstPending, newConnection } from "./connection.ts"
 import { continueMemberChange, orderRequest, parseWrite } from "./ordering.ts"
 import { endOwn, leaveOwn, orderForLearner, orderOwn, syncSelf } from "./own-requests.ts"
@@ -41,7 +41,7 @@ import {
 import { sessionRegistryOf } from "./session-registry.ts"
 import type { ClientTransport, ServiceDependencies, Settings } from "./dependencies.ts"
 import { throttleOf } from "./throttle.ts"
-import { observerOf } from "./watching.ts"
+import { sendEvents } from "./watching.ts"
 
 /** The callbacks of one client's transport. */
 export type Client = {
@@ -66,8 +66,11 @@ export type Service = {
   readonly serve: (mode: Mode, epoch: number) => void
   /** Ends the role: closes all connections and drops all outstanding requests. */
   readonly stop: () => void
-  /** Handles a transaction that was just applied to the tree; `bytes` is the serialized transaction. */
-  readonly applied: (bytes: Uint8Array) => void
+  /**
+   * Sends the watch events and answers for a transaction. Must be called with each result of the tree's `apply`, before any other call of
+   * the service, so that no client reads a change before its event.
+   */
+  readonly applied: (result: Applied) => void
   /**
    * Expires sessions, and deletes unused containers, expired TTL nodes and ephemeral nodes without an owner. Must be called at every tick.
    */
@@ -126,28 +129,6 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
     pausedConnections: new Set(),
   }
   const { sessions } = context
-  const stats = noPartStats()
-  /** The tree that reports its changes to this service. */
-  let observed: Tree | undefined
-
-  const observe = (): void => {
-    const tree = dependencies.tree()
-    if (observed === tree) return
-    if (observed !== undefined) observed.observer = null
-    observed = tree
-    const { created, deleted, changed } = observerOf(context, tree)
-    tree.observer = {
-      created: (row) => {
-        keepPartStat(stats, tree, row)
-        created(row)
-      },
-      deleted,
-      changed: (row) => {
-        keepPartStat(stats, tree, row)
-        changed(row)
-      },
-    }
-  }
 
   /** Renews the session of a connection. Returns the current time, so that the caller does not read the clock again. */
   const renewSession = (connection: Connection): number => {
@@ -198,11 +179,6 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
     request(connection, reader)
   }
 
-  /** The session of the last applied transaction. */
-  const sessionOf = ({ layout }: Tree): bigint => (BigInt(layout.clientHigh) << 32n) | BigInt(layout.clientLow >>> 0)
-
-  const zxidOf = ({ layout }: Tree): Zxid.Zxid => ({ epoch: layout.zxidHigh, counter: layout.zxidLow >>> 0 })
-
   const addSession = (session: bigint, timeoutMs: number): void => {
     sessions.add(session, timeoutMs, dependencies.elapsedMs())
     const connection = context.bySession.get(session)
@@ -210,16 +186,17 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
   }
 
   /** Answers a write, and the requests that waited for it. */
-  const answer = (connection: Connection, tree: Tree, bytes: Uint8Array): void => {
+  const answer = (connection: Connection, tree: Tree, result: Applied): void => {
+    const { txn } = result
     const pending = firstPending(connection)
-    if (pending?.awaits !== "commit" || pending.xid !== tree.layout.cxid) return
-    if (connection.after !== Zxid.zero && Zxid.compare(zxidOf(tree), connection.after) <= 0) return
+    if (pending?.awaits !== "commit" || pending.xid !== txn.cxid) return
+    if (connection.after !== Zxid.zero && Zxid.compare(zxidOf(txn), connection.after) <= 0) return
     dequeue(context, connection, pending)
-    const { body } = tree.layout
+    const { body } = txn
     // The session has moved: the client continues on its other connection.
     if (body.type === txnType.error && body.err === errorCode.sessionMoved) return closeConnection(context, connection, "session_moved")
-    answerCommit(context, connection, tree, pending, bytes, stats)
-    auditWrite(context, connection, pending, tree, bytes)
+    answerCommit(context, connection, tree, pending, result)
+    auditWrite(context, connection, pending, result)
     countAnswer(context, connection, tree, pending.xid, pending.receivedAtMs, true)
     if (pending.type === opCode.closeSession) closeConnection(context, connection, "client_closed_session")
     else answerReady(context, connection)
@@ -237,35 +214,36 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
     }
   }
 
-  /** Sends the answers that wait for this transaction. (Spec: Apply in module Sessions.) */
-  const applied = (bytes: Uint8Array): void => {
+  /** Sends the watch events of a transaction, and then the answers that wait for it. (Spec: Apply in module Sessions.) */
+  const applied = (result: Applied): void => {
     // A server that has ended its role applies the rest of its log, but serves no clients.
     if (context.mode === undefined) return
-    const tree = dependencies.tree()
+    const { bytes, txn } = result
+    const { body, failed } = txn
+    sendEvents(context, result)
+    if (body.type === txnType.closeSession) auditDeletions(context, result)
     if (ordersTransactions(context)) {
-      const zxid = zxidOf(tree)
+      const zxid = zxidOf(txn)
       context.preparation.applied(zxid)
       answerLearnerSyncs(zxid)
     }
-    const session = sessionOf(tree)
-    const { body, failed } = tree.layout
+    const session = sessionOf(txn)
     countChanges(counters.writeTraffic, bytes, body, failed)
     if (body.type === txnType.createSession) addSession(session, body.timeOut)
     else {
       const ends = body.type === txnType.closeSession
       if (ends) sessions.remove(session)
-      const wasAbandoned = context.abandoned.size > 0 && isAbandoned(context, session, tree.layout.cxid)
+      const wasAbandoned = context.abandoned.size > 0 && isAbandoned(context, session, txn.cxid)
       const connection = context.bySession.get(session)
       if (connection !== undefined) {
-        if (!wasAbandoned) answer(connection, tree, bytes)
+        if (!wasAbandoned) answer(connection, dependencies.tree(), result)
         // The session was closed without a request on this connection: it has expired.
         if (ends) closeConnection(context, connection, "session_expired")
       }
     }
-    if (context.ordered !== undefined) endOwn(context, session, tree.layout.cxid, body)
+    if (context.ordered !== undefined) endOwn(context, session, txn.cxid, body)
     if (body.type === txnType.closeSession && context.abandoned.size > 0) forgetAbandoned(context, session)
-    forgetPartStats(stats)
-    if (context.memberChanges.size > 0) continueMemberChange(context, zxidOf(tree))
+    if (context.memberChanges.size > 0) continueMemberChange(context, zxidOf(txn))
   }
 
   /** Ends the sessions whose clients were silent for too long. (Spec: Expire in module Sessions.) */
@@ -321,7 +299,6 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
       context.mode = mode
       context.epoch = epoch
       context.preparation.forget()
-      observe()
       if (settings.ttlOf353Enabled) adoptTtlNodesOf353(dependencies.tree())
       sessions.begin(ordersTransactions(context), dependencies.tree().sessions, dependencies.elapsedMs())
     },
@@ -337,8 +314,6 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
       context.proposed = Zxid.zero
       context.memberChanges.clear()
       context.preparation.forget()
-      if (observed !== undefined) observed.observer = null
-      observed = undefined
     },
     applied,
     tick: () => {

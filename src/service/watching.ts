@@ -1,16 +1,16 @@
 /**
- * Watches. Events are sent while a transaction is applied, and therefore before any response that shows the change.
+ * Watches. The events of a transaction are sent as soon as it is applied, before any response that shows the change.
  * (Apache: DataTree's watch managers, NIOServerCnxn.process.)
  */
-import { hasPermissionAt, permission } from "../prepare/access.ts"
+import { hasPermission, permission } from "../prepare/access.ts"
 import { eventType, writeReplyHeader, writeWatchEvent } from "../request/reply.ts"
 import type { ReadRequest } from "../request/request.ts"
 import type { WatchKind } from "./watch/watches.ts"
-import { findText, pathTextAt } from "../tree/reading.ts"
+import { type Applied, type Change, pathOf } from "../tree/apply.ts"
+import { findText } from "../tree/reading.ts"
 import * as Row from "../tree/row.ts"
-import type { Tree, TreeObserver } from "../tree/tree.ts"
-import { txnType } from "../tree/txn.ts"
-import { auditDeletion } from "./auditing.ts"
+import type { Tree } from "../tree/tree.ts"
+import type { Layout } from "../tree/txn-layout.ts"
 import { beginFrame, type Connection } from "./connection.ts"
 import { closeConnection, type ServiceContext, send } from "./service-context.ts"
 
@@ -28,38 +28,17 @@ const sendEvent = (context: ServiceContext, connection: Connection, type: number
   send(context, connection)
 }
 
-/**
- * Creates the tree observer that sends watch events. A client that may not read a node gets no event for it, as in ZooKeeper since 3.8.4.
- */
-export const observerOf = (context: ServiceContext, tree: Tree): Omit<TreeObserver, "created" | "changed"> & Required<TreeObserver> => {
-  const { watches } = context
-  let changing = Row.none
-  const notify = (connection: Connection, type: number, path: string): void => {
-    const { rows } = tree.table
-    const about = type === eventType.childrenChanged ? (rows[changing + Row.parent] as number) : changing
-    if (!hasPermissionAt(tree, about, permission.read, connection.identities, context.settings.prepare)) return
-    sendEvent(context, connection, type, path, tree.layout.zxidHigh, tree.layout.zxidLow)
-  }
-  return {
-    created: (row) => {
-      if (watches.isEmpty) return
-      changing = row
-      watches.created(pathTextAt(tree, row), notify)
-    },
-    deleted: (row) => {
-      const { body, clientHigh, clientLow } = tree.layout
-      if (context.dependencies.audit !== undefined && body.type === txnType.closeSession)
-        auditDeletion(context, (BigInt(clientHigh) << 32n) | BigInt(clientLow >>> 0), pathTextAt(tree, row))
-      if (watches.isEmpty) return
-      changing = row
-      watches.deleted(pathTextAt(tree, row), notify)
-    },
-    changed: (row) => {
-      if (watches.isEmpty) return
-      changing = row
-      watches.dataChanged(pathTextAt(tree, row), notify)
-    },
-  }
+/** Fires the watches of one change. A client that may not read a node gets no event for it, as in ZooKeeper since 3.8.4. */
+const fireWatches = (context: ServiceContext, change: Change, { zxidHigh, zxidLow }: Layout): void =>
+  context.watches[change.type](pathOf(change), (connection, type, path) => {
+    const acl = (type === eventType.childrenChanged ? change.parentAcl : undefined) ?? change.acl
+    if (!hasPermission(acl, permission.read, connection.identities, context.settings.prepare)) return
+    sendEvent(context, connection, type, path, zxidHigh, zxidLow)
+  })
+
+/** Sends the watch events for the changes of a transaction. */
+export const sendEvents = (context: ServiceContext, { txn, changes, changeCount }: Applied): void => {
+  for (let index = 0; index < changeCount && !context.watches.isEmpty; index += 1) fireWatches(context, changes[index] as Change, txn)
 }
 
 /** Adds a watch. If all watches together use too much memory, the connection that uses the most is closed. */

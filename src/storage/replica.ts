@@ -2,7 +2,17 @@
  * The replicated state machine as storage uses it, which applies transactions and writes snapshots, and the tree of znodes in this role.
  */
 import { compare, equal, format, zero, type Zxid } from "../base/zxid.ts"
-import { apply, applyBytes, digestOf, expectDigest, findOwnerless, lastZxid, missesAwaitedDigest } from "../tree/apply.ts"
+import {
+  type Applied,
+  apply,
+  applyBytes,
+  digestOf,
+  emptyApplied,
+  expectDigest,
+  findOwnerless,
+  lastZxid,
+  missesAwaitedDigest,
+} from "../tree/apply.ts"
 import { beginSnapshot, readTree } from "../tree/snapshot.ts"
 import { emptyTree, type Tree } from "../tree/tree.ts"
 import { digestVersion } from "../tree/txn.ts"
@@ -53,6 +63,8 @@ export type ReplayedTree = {
   readonly tree: Tree
   /** The reader, which is reused for all transactions of a file. */
   reader: Jute.Reader | undefined
+  /** The result of the last transaction of a replay, which is reused for the next one. */
+  replayed?: Applied | undefined
   /** The number of transactions after which the tree's digest differed from the recorded one, and the first of them. */
   readonly differing: { count: number; first: Zxid | undefined }
   /** True if the digest of the tree has matched the digest of its snapshot or of a transaction. */
@@ -68,6 +80,27 @@ const differs = ({ tree, differing }: ReplayedTree): void => {
 
 /** Describes an unreadable record and its field. */
 const problem = ({ field, what }: Jute.Malformed): string => `the field ${field} of a transaction cannot be read: ${what}`
+
+/**
+ * Applies the transaction in `bytes.subarray(from, to)`, and counts a digest that differs. Fills `applied` with the result. Returns the
+ * defect if the bytes are not a transaction.
+ */
+export const applyChecked = (
+  state: ReplayedTree,
+  applied: Applied,
+  bytes: Uint8Array,
+  from: number,
+  to: number,
+  lengthMax = Jute.lengthMaxDefault,
+): string | undefined => {
+  if (state.reader?.bytes === bytes) Jute.rewind(state.reader, from, to)
+  else state.reader = Jute.readerOf(bytes, from, to, lengthMax)
+  const result = apply(state.tree, state.reader, applied)
+  if (result._tag === "Malformed") return problem(result)
+  if (result.digest === "differs") differs(state)
+  else if (result.digest === "matches") state.hasMatched = true
+  return undefined
+}
 
 /** Deletes the ephemeral nodes of a session that is not in the session table (Apache: ZooKeeperServer.killSession). */
 const killSession = (tree: Tree, session: bigint): void => {
@@ -97,15 +130,8 @@ export const treeReplica = (lengthMax = Jute.lengthMaxDefault, inspect?: (tree: 
     body: beginSnapshot(tree, snapshotPartBytes).chunks,
     digest: { zxid: lastZxid(tree), version: digestVersion, value: digestOf(tree) },
   }),
-  apply: (state, bytes, from, to) => {
-    if (state.reader?.bytes === bytes) Jute.rewind(state.reader, from, to)
-    else state.reader = Jute.readerOf(bytes, from, to, lengthMax)
-    const applied = apply(state.tree, state.reader)
-    if (applied._tag === "Malformed") return problem(applied)
-    if (applied.digest === "differs") differs(state)
-    else if (applied.digest === "matches") state.hasMatched = true
-    return undefined
-  },
+  apply: (state, bytes, from, to) =>
+    applyChecked(state, (state.replayed ??= emptyApplied({ listsChanges: false })), bytes, from, to, lengthMax),
   relabel: ({ tree }, { epoch, counter }) => {
     tree.zxidHigh = epoch
     tree.zxidLow = counter | 0
@@ -116,6 +142,8 @@ export const treeReplica = (lengthMax = Jute.lengthMaxDefault, inspect?: (tree: 
     tree.hasSmallSessions ? (bytes, from, to) => findOwnerless(tree, Jute.readerOf(bytes, from, to, lengthMax)) : undefined,
   finish: (state) => {
     const { tree, differing } = state
+    // The result keeps a part of the last log in memory.
+    state.replayed = undefined
     if (missesAwaitedDigest(tree)) differs(state)
     const orphans = [...tree.ephemerals.keys()].filter((session) => !tree.sessions.has(session))
     for (const session of orphans) killSession(tree, session)

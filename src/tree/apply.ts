@@ -1,21 +1,125 @@
 /**
- * Applies transactions to the tree, directly from their bytes. A running server and the replay of a log use the same function.
- * During a replay, the tree can already contain a transaction in whole or in part. (Apache: DataTree.processTxn,
+ * Applies transactions to the tree, directly from their bytes, and reports their changes. A running server and the replay of a log use the
+ * same function. During a replay, the tree can already contain a transaction in whole or in part. (Apache: DataTree.processTxn,
  * ZKDatabase.processTxn.)
  */
 import { intAt } from "../base/int-bytes.ts"
 import type { Zxid } from "../base/zxid.ts"
 import * as Jute from "../wire/jute.ts"
+import { clear, type Writer, writerOf } from "../wire/jute-writer.ts"
 import * as Acl from "./acl-cache.ts"
 import { isCompacting, none } from "./byte-heap.ts"
 import { crcBegin, crcOfBytes } from "./crc32.ts"
 import { find } from "./node-table.ts"
 import { containerHigh, type Kind, kind, setKind, ttlOwnerHigh } from "./owner.ts"
 import { countChanged, countCreated, countDeleted, countQuotas } from "./quota.ts"
+import { parsedAclAt, pathText, writeStatAt } from "./reading.ts"
 import * as Row from "./row.ts"
 import { addNode, beforeChange, moveBlock, parentEnd, pathView, putData, removeNode, rowAt, type Tree, updateDigest } from "./tree.ts"
 import { digestVersion, txnType } from "./txn.ts"
 import { type Body, emptyBody, emptyLayout, type Layout, locate, locateSub } from "./txn-layout.ts"
+
+/**
+ * The result of comparing the digest in a transaction with the tree's. `absent`: the transaction has no digest, or one of another
+ * version. `awaited`: the tree comes from a snapshot that was written while transactions were applied, and the snapshot's digest can be
+ * compared only after a later transaction.
+ */
+type DigestVerdict = "matches" | "differs" | "absent" | "awaited"
+
+/** A change of a node that can fire watches. It has the permissions of that moment, because the node may be gone after the transaction. */
+export type Change = {
+  type: "created" | "deleted" | "dataChanged"
+  /** The path is `bytes.subarray(pathFrom, pathTo)`. */
+  bytes: Uint8Array
+  pathFrom: number
+  pathTo: number
+  acl: Acl.ParsedAcl
+  /** Undefined for a change of the data, which does not concern the parent. */
+  parentAcl: Acl.ParsedAcl | undefined
+}
+
+/** The path of a changed node. */
+export const pathOf = ({ bytes, pathFrom, pathTo }: Change): string => pathText(bytes.subarray(pathFrom, pathTo))
+
+/**
+ * An applied transaction and its effects. A caller that applies many transactions gives the same object to each call of `apply`, so that no
+ * memory is allocated. The content is valid until the next such call.
+ */
+export type Applied = {
+  readonly _tag: "Applied"
+  /** The bytes to which the offsets in `txn` refer. */
+  bytes: Uint8Array
+  readonly txn: Layout
+  /**
+   * 0, or a KeeperException code if the transaction failed. For a multi, this is the code of the first part that failed. NONODE and
+   * NODEEXISTS are normal during a replay, because the snapshot can already contain later changes. On a running server they mean that the
+   * tree differs from the leader's, unless the transaction itself contains this error.
+   */
+  error: number
+  digest: DigestVerdict
+  /** The node that the transaction has created, or whose data or access control list it has set; else `none`. Not for a multi. */
+  row: number
+  /** False if the next three fields stay empty. A replay has no clients, and saves the time to fill them. */
+  readonly listsChanges: boolean
+  /** The changes in their order. Only the first `changeCount` belong to this transaction; the others wait for reuse. */
+  readonly changes: Change[]
+  changeCount: number
+  /**
+   * For a multi: a stat for each part that has created a node or set its data, in the format of replies. The tree no longer has them if a
+   * later part has changed the node again.
+   */
+  readonly partStats: Writer
+}
+
+const noBytes = new Uint8Array(0)
+
+/** A result that `apply` can fill. */
+export const emptyApplied = ({ listsChanges } = { listsChanges: true }): Applied => ({
+  _tag: "Applied",
+  bytes: noBytes,
+  txn: emptyLayout(),
+  error: 0,
+  digest: "absent",
+  row: Row.none,
+  listsChanges,
+  changes: [],
+  changeCount: 0,
+  partStats: writerOf(0),
+})
+
+/** The number of changes that are kept for reuse. Each one keeps the bytes of an old transaction in memory. */
+const reusedChangesMax = 16
+
+const forgetChanges = (applied: Applied): void => {
+  if (applied.changeCount > reusedChangesMax) applied.changes.length = reusedChangesMax
+  applied.changeCount = 0
+  applied.row = Row.none
+  clear(applied.partStats)
+}
+
+/** Lists a change: after a creation or a change of the data, and before a deletion. */
+const listChange = (
+  tree: Tree,
+  applied: Applied,
+  type: Change["type"],
+  row: number,
+  bytes: Uint8Array,
+  pathFrom: number,
+  pathTo: number,
+): void => {
+  if (!applied.listsChanges) return
+  if (type !== "deleted" && applied.txn.body.type === txnType.multi) writeStatAt(applied.partStats, tree, row)
+  const acl = parsedAclAt(tree, row)
+  const parentAcl = type === "dataChanged" ? undefined : parsedAclAt(tree, tree.table.rows[row + Row.parent] as number)
+  const change = (applied.changes[applied.changeCount] ??= { type, bytes, pathFrom, pathTo, acl, parentAcl })
+  applied.changeCount += 1
+  change.type = type
+  change.bytes = bytes
+  change.pathFrom = pathFrom
+  change.pathTo = pathTo
+  change.acl = acl
+  change.parentAcl = parentAcl
+}
 
 // The changes that transactions make to nodes. A replay can apply them to a snapshot that already contains later changes. This is safe,
 // because these rules make the result exact:
@@ -85,7 +189,8 @@ const kindIn = ({ type, ephemeral }: Body, { clientHigh, clientLow }: Layout): K
  * node, if the snapshot did not store the parent's stat and the list of its children at the same moment. ZooKeeper 3.8 corrects the parent
  * only after transactions of the type `create`, not after the other types that create a node.
  */
-const create = (tree: Tree, bytes: Uint8Array, body: Body, layout: Layout): number => {
+const create = (tree: Tree, body: Body, applied: Applied): number => {
+  const { bytes, txn: layout } = applied
   const { pathFrom, pathTo } = body
   const nameFrom = parentEnd(bytes, pathFrom, pathTo)
   const parentCrc = crcOfBytes(crcBegin, bytes, pathFrom, nameFrom)
@@ -101,6 +206,7 @@ const create = (tree: Tree, bytes: Uint8Array, body: Body, layout: Layout): numb
     Acl.drop(tree.acls, before)
     // Only the transaction contains the exact kind of the node. Snapshots store some kinds in the same way.
     if (isCreatedBy(tree.table.rows, existing, layout)) setKind(tree, existing, kindIn(body, layout))
+    applied.row = existing
     return errorCode.nodeExists
   }
   const acl = Acl.use(tree.acls, bytes, body.aclFrom, body.aclTo)
@@ -117,7 +223,8 @@ const create = (tree: Tree, bytes: Uint8Array, body: Body, layout: Layout): numb
   putData(tree, row, bytes, body.dataFrom, body.dataTo)
   updateDigest(tree, row)
   countCreated(tree, row)
-  tree.observer?.created(row)
+  applied.row = row
+  listChange(tree, applied, "created", row, bytes, pathFrom, pathTo)
   return errorCode.ok
 }
 
@@ -125,13 +232,8 @@ const create = (tree: Tree, bytes: Uint8Array, body: Body, layout: Layout): numb
  * Deletes a node. Updates the parent even if the node does not exist: a snapshot can lack the deleted node, and still contain the parent's
  * stat from before the deletion.
  */
-const remove = (
-  tree: Tree,
-  bytes: Uint8Array,
-  pathFrom: number,
-  pathTo: number,
-  { zxidHigh, zxidLow }: { readonly zxidHigh: number; readonly zxidLow: number },
-): number => {
+const remove = (tree: Tree, bytes: Uint8Array, pathFrom: number, pathTo: number, applied: Applied): number => {
+  const { zxidHigh, zxidLow } = applied.txn
   const parent = rowAt(tree, bytes, pathFrom, parentEnd(bytes, pathFrom, pathTo))
   if (parent === Row.none) return errorCode.noNode
   const { rows } = tree.table
@@ -143,7 +245,7 @@ const remove = (
   const row = rowAt(tree, bytes, pathFrom, pathTo)
   if (row === Row.none) return errorCode.noNode
   beforeChange(tree, row)
-  tree.observer?.deleted(row)
+  listChange(tree, applied, "deleted", row, bytes, pathFrom, pathTo)
   const isLeaf = rows[row + Row.childCount] === 0
   if (isLeaf) countDeleted(tree, row)
   removeNode(tree, row)
@@ -153,7 +255,8 @@ const remove = (
 }
 
 /** Sets a node's data, version and modification time. */
-const setData = (tree: Tree, bytes: Uint8Array, body: Body, layout: Layout): number => {
+const setData = (tree: Tree, body: Body, applied: Applied): number => {
+  const { bytes, txn: layout } = applied
   const row = rowAt(tree, bytes, body.pathFrom, body.pathTo)
   if (row === Row.none) return errorCode.noNode
   const { rows } = tree.table
@@ -165,7 +268,8 @@ const setData = (tree: Tree, bytes: Uint8Array, body: Body, layout: Layout): num
   put(rows, row + Row.mtime, layout.timeHigh, layout.timeLow)
   updateDigest(tree, row)
   countChanged(tree, row, after - before)
-  tree.observer?.changed(row)
+  applied.row = row
+  listChange(tree, applied, "dataChanged", row, bytes, body.pathFrom, body.pathTo)
   return errorCode.ok
 }
 
@@ -173,7 +277,8 @@ const setData = (tree: Tree, bytes: Uint8Array, body: Body, layout: Layout): num
  * Sets a node's access control list and its version. The old list is released before the new one is added, as in ZooKeeper. If the new list
  * is equal to the old one, and no other node uses this list, the list therefore gets a new id.
  */
-const setAcl = (tree: Tree, bytes: Uint8Array, body: Body): number => {
+const setAcl = (tree: Tree, body: Body, applied: Applied): number => {
+  const { bytes } = applied
   const row = rowAt(tree, bytes, body.pathFrom, body.pathTo)
   if (row === Row.none) return errorCode.noNode
   beforeChange(tree, row)
@@ -182,6 +287,7 @@ const setAcl = (tree: Tree, bytes: Uint8Array, body: Body): number => {
   rows[row + Row.acl] = Acl.use(tree.acls, bytes, body.aclFrom, body.aclTo)
   rows[row + Row.aversion] = body.version
   updateDigest(tree, row)
+  applied.row = row
   return errorCode.ok
 }
 
@@ -247,95 +353,60 @@ const compactChunks = (tree: Tree): void => {
 
 // A transaction as a whole: its parts, its digest, and its result.
 
-/**
- * The result of comparing the digest in a transaction with the tree's. `absent`: the transaction has no digest, or one of another
- * version. `awaited`: the tree comes from a snapshot that was written while transactions were applied, and the snapshot's digest can be
- * compared only after a later transaction.
- */
-type DigestVerdict = "matches" | "differs" | "absent" | "awaited"
+/** The session of a transaction. */
+export const sessionOf = ({ clientHigh, clientLow }: Layout): bigint => (BigInt(clientHigh) << 32n) | BigInt(clientLow >>> 0)
 
-/** The result of an applied transaction. */
-export type Applied = {
-  readonly _tag: "Applied"
-  /**
-   * 0, or a KeeperException code if the transaction failed. For a multi, this is the code of the first part that failed. NONODE and
-   * NODEEXISTS are normal during a replay, because the snapshot can already contain later changes. On a running server they mean that the
-   * tree differs from the leader's, unless the transaction itself contains this error.
-   */
-  readonly error: number
-  readonly digest: DigestVerdict
-}
-
-const verdicts = ["matches", "differs", "absent", "awaited"] as const
-
-const outcomesWith = (error: number): Readonly<Record<DigestVerdict, Applied>> =>
-  Object.fromEntries(verdicts.map((digest) => [digest, Object.freeze({ _tag: "Applied", error, digest })])) as Record<
-    DigestVerdict,
-    Applied
-  >
-
-const outcomesOk = outcomesWith(errorCode.ok)
-const outcomesNoNode = outcomesWith(errorCode.noNode)
-const outcomesNodeExists = outcomesWith(errorCode.nodeExists)
-
-/** Returns the result object for an error and a verdict. Frequent results are shared objects. */
-const outcome = (error: number, digest: DigestVerdict): Applied => {
-  if (error === errorCode.ok) return outcomesOk[digest]
-  if (error === errorCode.noNode) return outcomesNoNode[digest]
-  if (error === errorCode.nodeExists) return outcomesNodeExists[digest]
-  return { _tag: "Applied", error, digest }
-}
-
-const sessionOf = ({ clientHigh, clientLow }: Layout): bigint => (BigInt(clientHigh) << 32n) | BigInt(clientLow >>> 0)
+/** The zxid of a transaction. */
+export const zxidOf = ({ zxidHigh, zxidLow }: Layout): Zxid => ({ epoch: zxidHigh, counter: zxidLow >>> 0 })
 
 /** Deletes the ephemeral nodes of a session. The zxid of the closing transaction becomes the pzxid of their parents. */
-const removeOwned = (tree: Tree, session: bigint, zxid: { readonly zxidHigh: number; readonly zxidLow: number }): void => {
+const removeOwned = (tree: Tree, session: bigint, applied: Applied): void => {
   for (const row of tree.ephemerals.get(session) ?? []) {
     const path = pathView(tree, row).slice()
-    remove(tree, path, 0, path.length, zxid)
+    remove(tree, path, 0, path.length, applied)
   }
 }
 
 /** Deletes the nodes that the transaction names, then all others that the session still owns. */
-const closeSession = (tree: Tree, reader: Jute.Reader, layout: Layout): number => {
-  const { listFrom, listCount } = layout.body
-  const session = sessionOf(layout)
+const closeSession = (tree: Tree, reader: Jute.Reader, applied: Applied): number => {
+  const { listFrom, listCount } = applied.txn.body
+  const session = sessionOf(applied.txn)
   tree.sessions.delete(session)
   tree.shared.delete(session)
   const { at, end } = reader
   if (listCount > 0) Jute.rewind(reader, listFrom, end)
   for (let index = 0; index < listCount; index += 1) {
     const length = Jute.skipBuffer(reader, "paths2Delete")
-    remove(tree, reader.bytes, reader.at - length, reader.at, layout)
+    remove(tree, reader.bytes, reader.at - length, reader.at, applied)
   }
   Jute.rewind(reader, at, end)
-  removeOwned(tree, session, layout)
+  removeOwned(tree, session, applied)
   return errorCode.ok
 }
 
-const applyBody = (tree: Tree, reader: Jute.Reader, body: Body, layout: Layout): number => {
+const applyBody = (tree: Tree, reader: Jute.Reader, body: Body, applied: Applied): number => {
   switch (body.type) {
     case txnType.setData:
     case txnType.reconfig:
-      return setData(tree, reader.bytes, body, layout)
+      return setData(tree, body, applied)
     case txnType.create:
     case txnType.create2:
     case txnType.createContainer:
     case txnType.createTTL:
-      return create(tree, reader.bytes, body, layout)
+      return create(tree, body, applied)
     case txnType.delete:
     case txnType.deleteContainer:
-      return remove(tree, reader.bytes, body.pathFrom, body.pathTo, layout)
+      return remove(tree, reader.bytes, body.pathFrom, body.pathTo, applied)
     case txnType.setACL:
-      return setAcl(tree, reader.bytes, body)
+      return setAcl(tree, body, applied)
     case txnType.createSession:
-      noteSession(tree, sessionOf(layout))
-      tree.sessions.set(sessionOf(layout), body.timeOut)
+      noteSession(tree, sessionOf(applied.txn))
+      tree.sessions.set(sessionOf(applied.txn), body.timeOut)
       return errorCode.ok
     case txnType.closeSession:
-      return closeSession(tree, reader, layout)
+      return closeSession(tree, reader, applied)
     case txnType.multi:
-      return applyMulti(tree, reader, layout)
+      return applyMulti(tree, reader, applied)
     case txnType.error:
       return body.err
     default:
@@ -344,17 +415,18 @@ const applyBody = (tree: Tree, reader: Jute.Reader, body: Body, layout: Layout):
   }
 }
 
+const part = emptyBody()
+
 /** Applies all parts of a multi, or none if one of them is an error. Returns the error code of the first part that failed, or 0. */
-const applyMulti = (tree: Tree, reader: Jute.Reader, layout: Layout): number => {
+const applyMulti = (tree: Tree, reader: Jute.Reader, applied: Applied): number => {
   const { at, end } = reader
-  const { listFrom, listCount } = layout.body
-  const { part } = tree
+  const { listFrom, listCount } = applied.txn.body
   let first: number = errorCode.ok
   Jute.rewind(reader, listFrom, end)
   for (let index = 0; index < listCount; index += 1) {
     locateSub(reader, part)
-    if (layout.failed && (part.type !== txnType.error || part.wasFrom < part.wasTo)) continue
-    const error = applyBody(tree, reader, part, layout)
+    if (applied.txn.failed && (part.type !== txnType.error || part.wasFrom < part.wasTo)) continue
+    const error = applyBody(tree, reader, part, applied)
     if (first === errorCode.ok) first = error
   }
   Jute.rewind(reader, at, end)
@@ -400,21 +472,25 @@ export const missesAwaitedDigest = (tree: Tree): boolean => {
 }
 
 /**
- * Applies the transaction between the reader's position and its end. Invalid bytes change nothing. The last zxid is updated only
- * after the whole transaction is applied, so that a snapshot with this zxid contains the whole transaction.
+ * Applies the transaction between the reader's position and its end, and returns its effects in `applied`. Invalid bytes change nothing.
+ * The last zxid is updated only after the whole transaction is applied, so that a snapshot with this zxid contains the whole transaction.
  * (Spec: Apply in module Recovery.)
  */
-export const apply = (tree: Tree, reader: Jute.Reader): Applied | Jute.Malformed => {
-  const { layout } = tree
-  if (!locate(reader, layout)) return reader.failure as Jute.Malformed
-  const error = applyBody(tree, reader, layout.body, layout)
+export const apply = (tree: Tree, reader: Jute.Reader, applied = emptyApplied()): Applied | Jute.Malformed => {
+  const { txn } = applied
+  forgetChanges(applied)
+  if (!locate(reader, txn)) return reader.failure as Jute.Malformed
+  applied.bytes = reader.bytes
+  if (tree.frozen.size > 0) for (const { begins } of tree.frozen) begins?.(zxidOf(txn))
+  applied.error = applyBody(tree, reader, txn.body, applied)
   if (tree.heap.compacting > 0) compactChunks(tree)
-  const { zxidHigh, zxidLow } = layout
+  const { zxidHigh, zxidLow } = txn
   if (zxidHigh > tree.zxidHigh || (zxidHigh === tree.zxidHigh && zxidLow >>> 0 > tree.zxidLow >>> 0)) {
     tree.zxidHigh = zxidHigh
     tree.zxidLow = zxidLow
   }
-  return outcome(error, judge(tree, layout))
+  applied.digest = judge(tree, txn)
+  return applied
 }
 
 /** Applies the transaction that `bytes` contains. */

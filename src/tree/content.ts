@@ -1,5 +1,5 @@
 /** The content of a tree as immutable values, for tests and tools. */
-import { compare, equal, type Zxid } from "../base/zxid.ts"
+import { compare, equal, zero, type Zxid } from "../base/zxid.ts"
 import { encodeUtf8 } from "../wire/utf8.ts"
 import type { Acl } from "./acl.ts"
 import { parsedAt } from "./acl-cache.ts"
@@ -148,18 +148,23 @@ export type Versions = {
 /** Keeps the versions of nodes that change from now on. */
 export const versionsOf = (tree: Tree): Versions => {
   const versions = new Map<string, Version[]>()
+  /** The transaction that is being applied. */
+  let current = zero
   /** Called before a transaction changes a node, and once more for each further change by the same transaction. */
   const keep = (row: number, node: () => Znode | undefined): void => {
     const path = pathTextAt(tree, row)
-    const until = { epoch: tree.layout.zxidHigh, counter: tree.layout.zxidLow >>> 0 }
     const kept = versions.get(path)
     const last = kept?.at(-1)
-    if (last !== undefined && equal(last.until, until)) return
-    const version = { until, node: node() }
+    if (last !== undefined && equal(last.until, current)) return
+    const version = { until: current, node: node() }
     if (kept === undefined) versions.set(path, [version])
     else kept.push(version)
   }
-  const hook = { changes: (row: number) => keep(row, () => znodeOf(tree, row)), created: (row: number) => keep(row, () => undefined) }
+  const hook = {
+    begins: (zxid: Zxid) => void (current = zxid),
+    changes: (row: number) => keep(row, () => znodeOf(tree, row)),
+    created: (row: number) => keep(row, () => undefined),
+  }
   tree.frozen.add(hook)
   return {
     nodeAfter: (zxid, path) => {

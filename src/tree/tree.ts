@@ -17,7 +17,6 @@ import { crcBegin, crcEnd, crcOfBytes, crcOfInts } from "./crc32.ts"
 import { allocateRow, emptyTable, enter, find, freeRow, type NodeTable, remove } from "./node-table.ts"
 import { noOwnedRows, type OwnedRows, removeFromIndex } from "./owner.ts"
 import * as Row from "./row.ts"
-import { type Body, emptyBody, emptyLayout, type Layout } from "./txn-layout.ts"
 
 /**
  * The digest that a snapshot contains, and the transaction after which the tree must have it. Until then, the tree can contain some
@@ -36,20 +35,16 @@ type Awaited = {
 /** The number of nodes at and below a path, and the total length of their data in bytes. */
 export type Usage = { count: number; bytes: number }
 
-/**
- * Receives the changes of nodes while a transaction is applied: creations and data changes after they are made, deletions before the
- * node is removed. The observer may read the tree.
- */
-export type TreeObserver = {
+/** Keeps the state of nodes from before their changes. */
+type Keeper = {
+  /** Called before the changes of each transaction. */
+  readonly begins?: (zxid: Zxid) => void
+  /** Called before a node changes or is deleted. */
+  readonly changes: (row: number) => void
   readonly created: (row: number) => void
-  readonly deleted: (row: number) => void
-  readonly changed: (row: number) => void
 }
 
-/**
- * The replicated state of one server. Only this folder changes it, except that other folders set `observer`, and recovery can set the last
- * zxid.
- */
+/** The replicated state of one server. Only this folder changes it, except that recovery can set the last zxid. */
 export type Tree = OwnedRows & {
   readonly table: NodeTable
   readonly heap: ByteHeap
@@ -81,13 +76,8 @@ export type Tree = OwnedRows & {
   digestLow: number
   /** The digest from the tree's snapshot, until the check of this digest is complete; then null. */
   awaited: Awaited | null
-  /** Null during recovery, when there are no watches. */
-  observer: TreeObserver | null
-  /** The consistent snapshots in progress (`freeze`). `changes` is called before a node changes or is deleted. */
-  readonly frozen: Set<{ readonly changes: (row: number) => void; readonly created: (row: number) => void }>
-  /** Reused for the field locations of each transaction, and of each part of a multi. */
-  readonly layout: Layout
-  readonly part: Body
+  /** The consistent snapshots in progress (`freeze`), and the kept versions of nodes (`versionsOf`). */
+  readonly frozen: Set<Keeper>
 }
 
 const carry = 2 ** 32
@@ -304,10 +294,7 @@ export const bareTree = (): Tree => ({
   digestHigh: 0,
   digestLow: 0,
   awaited: null,
-  observer: null,
   frozen: new Set(),
-  layout: emptyLayout(),
-  part: emptyBody(),
 })
 
 // The tree of a new server: the root and ZooKeeper's three system nodes. (Apache: DataTree's constructor.)

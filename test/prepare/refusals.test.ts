@@ -194,7 +194,7 @@ describe("the end of a session", () => {
     const bytes = prepare({ session, cxid: 0, request: { _tag: "closeSession" }, identities: [] }, { epoch: 1, counter: 21 }, 2000)
     expect(bytes.length).toBeGreaterThan(txnBytesMax - 15)
     expect(bytes.length).toBeLessThanOrEqual(txnBytesMax)
-    expect(applyBytes(tree, bytes)).toEqual({ _tag: "Applied", error: 0, digest: "matches" })
+    expect(applyBytes(tree, bytes)).toMatchObject({ _tag: "Applied", error: 0, digest: "matches" })
     expect(childrenOf(tree, "/")).toEqual(["zookeeper"])
   })
 })

@@ -120,7 +120,7 @@ export const alone = ({
   const apply = (bytes: Uint8Array): void => {
     const result = applyBytes(tree, bytes)
     if (result._tag === "Malformed") throw new Error(`a transaction cannot be read: ${result.field}: ${result.what}`)
-    service.applied(bytes)
+    service.applied(result)
     applied(bytes)
   }
   const flush = (): void => {

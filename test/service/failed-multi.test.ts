@@ -4,7 +4,7 @@ import { opCode, type Request } from "../../src/request/request.ts"
 import { readReply, readReplyHeader } from "../../src/request/reply.ts"
 import { writeRequest } from "../../src/request/writing.ts"
 import { openAcl } from "../../src/tree/acl.ts"
-import { applyBytes } from "../../src/tree/apply.ts"
+import { type Applied, applyBytes } from "../../src/tree/apply.ts"
 import { encodeTxn } from "../../src/tree/txn-codec.ts"
 import type { Txn } from "../../src/tree/txn.ts"
 import { readerOf } from "../../src/wire/jute.ts"
@@ -33,8 +33,7 @@ it("a failed multi from an Apache leader is answered with errors only, although 
   const happen = (cxid: number, txn: Txn): void => {
     const header = { clientId, cxid, zxid: { epoch: 1, counter: cxid + 1 }, time: 1n }
     const bytes = encodeTxn({ header, txn, digest: null, rest: new Uint8Array(0) })
-    applyBytes(tree, bytes)
-    service.applied(bytes)
+    service.applied(applyBytes(tree, bytes) as Applied)
   }
   happen(0, { _tag: "createSession", timeOut: 10_000 })
   client.heard()

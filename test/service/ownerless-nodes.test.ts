@@ -50,7 +50,7 @@ it("a server whose snapshot has no owner for these nodes deletes the same ones, 
   const { prepare } = preparationOf(() => leading, { ...settings.prepare, digestEnabled: true })
   const bytes = prepare({ session: 0n, cxid: 0, request: { _tag: "closeSession" }, identities: [] }, { epoch: 1, counter: 1 }, 1000)
   for (const tree of [leading, following]) {
-    expect(applyBytes(tree, bytes)).toEqual({ _tag: "Applied", error: 0, digest: "matches" })
+    expect(applyBytes(tree, bytes)).toMatchObject({ _tag: "Applied", error: 0, digest: "matches" })
     expect(childrenOf(tree, "/")).toEqual(["zookeeper"])
   }
 })

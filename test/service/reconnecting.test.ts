@@ -3,7 +3,7 @@ import { errorCode } from "../../src/request/error-code.ts"
 import type { Request } from "../../src/request/request.ts"
 import { opOf, writeRequest } from "../../src/request/writing.ts"
 import { openAcl } from "../../src/tree/acl.ts"
-import { applyBytes } from "../../src/tree/apply.ts"
+import { type Applied, applyBytes } from "../../src/tree/apply.ts"
 import { encodeTxn } from "../../src/tree/txn-codec.ts"
 import type { Txn } from "../../src/tree/txn.ts"
 import { writerOf, written } from "../../src/wire/jute-writer.ts"
@@ -65,8 +65,7 @@ it("replies to requests on another server are not sent to a client that has move
       digest: null,
       rest: new Uint8Array(0),
     })
-    applyBytes(tree, bytes)
-    service.applied(bytes)
+    service.applied(applyBytes(tree, bytes) as Applied)
   }
   happen(1, 0, { _tag: "createSession", timeOut: 10_000 })
   const client = connect()

@@ -1,6 +1,6 @@
 /** The statistics that a server collects while it runs: metrics, digests of its tree, and start times. (Apache: ServerStats.) */
 import type { Zxid } from "../../base/zxid.ts"
-import { digestOf, lastZxid } from "../../tree/apply.ts"
+import { type Applied, digestOf, lastZxid } from "../../tree/apply.ts"
 import type { Tree } from "../../tree/tree.ts"
 import { measure, type Metrics, newMetrics } from "./metrics.ts"
 
@@ -27,7 +27,7 @@ export type ServerStats = {
   /** The number of log flushes that took longer than a second, which means that the disk is slow. (fsync.warningthresholdms) */
   slowFlushes: number
   /** Must be called immediately after each transaction is applied to the tree. */
-  readonly applied: (tree: Tree) => void
+  readonly applied: (tree: Tree, applied: Applied) => void
   /** Records the duration of the recovery at the server's start. */
   readonly opened: (tookMs: number) => void
   /** Records the duration of a log flush, and its number of transactions. */
@@ -65,8 +65,7 @@ export const serverStats = (clocks: Clocks): ServerStats => {
     traceMask: defaultTraceMask,
     digests,
     slowFlushes: 0,
-    applied: (tree) => {
-      const { timeHigh, timeLow } = tree.layout
+    applied: (tree, { txn: { timeHigh, timeLow } }) => {
       const tookMs = clocks.wallMs() - (timeHigh * 2 ** 32 + (timeLow >>> 0))
       // Negative if the leader's clock is ahead of this server's clock.
       if (tookMs >= 0) measure(propagation, tookMs)

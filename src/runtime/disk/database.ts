@@ -9,13 +9,14 @@ import * as Zxid from "../../base/zxid.ts"
 import { type Refusal, refusalText, snapshotsIn, Unreadable } from "../../storage/directory.ts"
 import type { FileStep } from "../../storage/file-step.ts"
 import { appendAll, flush, type LogSettings, logWriter, roll, defaultLogSettings } from "../../storage/log-writer.ts"
-import { type ReplayedTree, snapshotPartBytes as defaultSnapshotPartBytes, treeReplica } from "../../storage/replica.ts"
+import { applyChecked, type ReplayedTree, snapshotPartBytes as defaultSnapshotPartBytes, treeReplica } from "../../storage/replica.ts"
 import { install } from "../../storage/snapshot-writing.ts"
 import { type LoggedTxn, missingTxns } from "../../storage/window.ts"
 import { writeEpoch } from "../../storage/number-file.ts"
 import { type Recovered as Found, recovery } from "../../storage/recovery.ts"
 import { recoveryRules, trustingRules } from "../../storage/recovery-rules.ts"
 import { planTruncation, type Truncation } from "../../storage/truncation.ts"
+import { type Applied, emptyApplied } from "../../tree/apply.ts"
 import { useNativeCrc } from "../../tree/crc32.ts"
 import { nodeBytesOf } from "../../tree/limits.ts"
 import { type FrozenSnapshot, freeze } from "../../tree/snapshot.ts"
@@ -66,8 +67,11 @@ export type Database = {
   readonly notes: readonly string[]
   /** The current tree. */
   readonly state: () => ReplayedTree
-  /** Applies a transaction to the tree. Abandons a snapshot in progress if it is uncertain whether the transaction is committed. */
-  readonly deliver: (txn: Txn, isCommitted: boolean) => void
+  /**
+   * Applies a transaction to the tree, and returns its effects, which are valid until the next call. Abandons a snapshot in progress if it
+   * is uncertain whether the transaction is committed.
+   */
+  readonly deliver: (txn: Txn, isCommitted: boolean) => Applied
   /** Adds a task to the queue. */
   readonly submit: (task: DiskTask) => void
   /**
@@ -140,6 +144,7 @@ export const openDatabase = async ({
 }: DatabaseOptions): Promise<Database> => {
   useNativeCrc(crc32)
   const replica = treeReplica()
+  const applied = emptyApplied()
   const disk = diskOver(folders)
 
   const refusedFor = (refusal: Refusal): FilesRefused => {
@@ -346,9 +351,10 @@ export const openDatabase = async ({
     state: () => state,
     deliver: (txn, isCommitted) => {
       const bytes = bytesOf(txn)
-      const wrong = replica.apply(state, bytes, 0, bytes.length)
+      const wrong = applyChecked(state, applied, bytes, 0, bytes.length)
       assert(wrong === undefined, `a delivered transaction must be applicable: ${wrong ?? ""}`)
       snapshots.applied(isCommitted, bytes.length)
+      return applied
     },
     submit: (task) => {
       if (closed || hasFailed) return

@@ -210,9 +210,9 @@ export const open = Effect.fnUntraced(function* ({
     state: driver.state,
     feed: driver.feed,
     on: eventLog.quorumPort,
-    delivered: (txn) => {
-      service.applied(txn.payload as Uint8Array)
-      stats.applied(tree())
+    delivered: (txn, applied) => {
+      service.applied(applied)
+      stats.applied(tree(), applied)
       reconfiguration.delivered(txn)
     },
     clients: service,

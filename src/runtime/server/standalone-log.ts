@@ -3,6 +3,7 @@
  * ZooKeeperServer with SyncRequestProcessor.)
  */
 import { firstCounter, type Zxid } from "../../base/zxid.ts"
+import type { Applied } from "../../tree/apply.ts"
 import type { Txn } from "../../zab/packet.ts"
 import type { DiskResult } from "../../zab/disk-task.ts"
 import type { Database } from "../disk/database.ts"
@@ -23,7 +24,7 @@ const next = ({ epoch, counter }: Zxid): Zxid =>
 /** Continues the log of a recovered database. Calls `applied` after each transaction has been applied to the tree. */
 export const standaloneLog = (
   database: Pick<Database, "recovered" | "submit" | "deliver">,
-  applied: (bytes: Uint8Array) => void,
+  applied: (result: Applied) => void,
 ): StandaloneLog => {
   let last = database.recovered.lastZxid
   /** Transactions that are not durable yet. */
@@ -41,10 +42,7 @@ export const standaloneLog = (
       const { length } = done.zxids
       const durable = waiting.slice(0, length)
       waiting = waiting.slice(length)
-      for (const txn of durable) {
-        database.deliver(txn, true)
-        applied(txn.payload as Uint8Array)
-      }
+      for (const txn of durable) applied(database.deliver(txn, true))
     },
   }
 }

@@ -40,9 +40,9 @@ export const openStandalone = Effect.fnUntraced(function* ({
     failed: (error) => Deferred.doneUnsafe(defect, Effect.fail(error)),
   })
   const tree = () => database.state().tree
-  const transactions: StandaloneLog = standaloneLog(database, (bytes) => {
-    service.applied(bytes)
-    stats.applied(tree())
+  const transactions: StandaloneLog = standaloneLog(database, (applied) => {
+    service.applied(applied)
+    stats.applied(tree(), applied)
   })
   const service: Service = yield* openService({
     settings: serviceSettingsOf(settings.service, settings.tickTimeMs, settings.reconfigEnabled ? refuseReconfig : undefined, log),

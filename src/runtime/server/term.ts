@@ -11,6 +11,7 @@ import { isEstablished } from "../../server/serving.ts"
 import type { Input, Output, State } from "../../server/state.ts"
 import type { Service } from "../../service/service.ts"
 import type { ServiceDependencies } from "../../service/dependencies.ts"
+import type { Applied } from "../../tree/apply.ts"
 import { withoutDigest } from "../../tree/txn-layout.ts"
 import type { WirePacket } from "../../wire/quorum-packet-contents.ts"
 import type { Packet, Txn } from "../../zab/packet.ts"
@@ -35,7 +36,7 @@ export type TermOptions = {
   /** Called for events of the quorum port that are logged. */
   readonly on: (event: Exclude<ConnectionEvent, { _tag: "PacketReceived" | "SnapshotPiece" | "SnapshotEnd" }>) => void
   /** Called for each transaction that was applied to the tree. */
-  readonly delivered: (txn: Txn) => void
+  readonly delivered: (txn: Txn, applied: Applied) => void
   readonly clients: ClientTraffic
 }
 
@@ -204,11 +205,12 @@ export const open = Effect.fnUntraced(function* (options: TermOptions): Effect.f
       }
       case "Do":
         return database.submit(output.task)
-      case "Deliver":
+      case "Deliver": {
         // At the end of its role, a server also applies logged transactions for which it has seen no commit.
-        database.deliver(output.txn, isEstablished(state().zab))
+        const applied = database.deliver(output.txn, isEstablished(state().zab))
         incoming.applied((output.txn.payload as Uint8Array).length)
-        return options.delivered(output.txn)
+        return options.delivered(output.txn, applied)
+      }
       case "Proposed":
         return undefined
       case "Close": {

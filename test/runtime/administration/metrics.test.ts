@@ -7,7 +7,7 @@ import { prometheusText } from "../../../src/runtime/administration/prometheus.t
 import { protocolMetrics } from "../../../src/runtime/administration/protocol-metrics.ts"
 import type { State, Step } from "../../../src/server/state.ts"
 import { openAcl } from "../../../src/tree/acl.ts"
-import { applyBytes, digestOf } from "../../../src/tree/apply.ts"
+import { type Applied, applyBytes, digestOf } from "../../../src/tree/apply.ts"
 import { emptyTree } from "../../../src/tree/tree.ts"
 import { encodeTxn } from "../../../src/tree/txn-codec.ts"
 import { standIn } from "./stand-in.ts"
@@ -51,8 +51,7 @@ describe("serverStats", () => {
     for (let counter = from; counter < from + count; counter += 1) {
       const header = { clientId: 1n, cxid: 1, zxid: { epoch: 1, counter }, time: BigInt(time) }
       const txn = { _tag: "create", path: `/${counter}`, data: null, acl: openAcl, ephemeral: false, parentCVersion: counter } as const
-      applyBytes(tree, encodeTxn({ header, txn, digest: null, rest: new Uint8Array(0) }))
-      stats.applied(tree)
+      stats.applied(tree, applyBytes(tree, encodeTxn({ header, txn, digest: null, rest: new Uint8Array(0) })) as Applied)
       if (counter % 128 === 0) digests.push(digestOf(tree))
     }
     return { stats, digests }

@@ -6,7 +6,7 @@ import * as Zxid from "../../../src/base/zxid.ts"
 import { opCode } from "../../../src/request/request.ts"
 import { type Service, serviceOf } from "../../../src/service/service.ts"
 import type { ServiceDependencies, Settings } from "../../../src/service/dependencies.ts"
-import { applyBytes } from "../../../src/tree/apply.ts"
+import { type Applied, applyBytes } from "../../../src/tree/apply.ts"
 import { emptyTree, type Tree } from "../../../src/tree/tree.ts"
 import type { ForwardedRequest, SessionTimeout } from "../../../src/wire/quorum-packet-data.ts"
 import { settings } from "../../service/alone.ts"
@@ -123,9 +123,9 @@ export const serversOf = (count: number): Servers => {
   const apply = (server: Server): void => {
     const entry = log[server.applied]
     if (entry === undefined) throw new RangeError("everything is applied")
-    applyBytes(server.tree, entry.bytes)
+    const result = applyBytes(server.tree, entry.bytes) as Applied
     server.applied += 1
-    server.service.applied(entry.bytes)
+    server.service.applied(result)
     answerSyncs(server)
   }
 
