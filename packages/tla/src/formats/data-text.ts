@@ -47,6 +47,7 @@ export const dataText = (data: PlainData): string => {
     case "record":
       return shape.fields.length === 0 ? "<<>>" : `[${shape.fields.map(([name, value]) => `${name} |-> ${dataText(value)}`).join(", ")}]`
     case "function":
+      if (shape.pairs.length === 0) return "<<>>"
       return `(${shape.pairs.map(([key, value]) => `${dataText(key)} :> ${dataText(value)}`).join(" @@ ")})`
   }
 }
