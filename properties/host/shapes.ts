@@ -143,6 +143,7 @@ const server: PartShape = {
     Zab: { output: zabOutputsWith({ PING: {}, REVALIDATE: {}, SYNC: {} }) },
     AcceptLearners: {},
     Connect: { leader: integer },
+    RoleEnds: {},
     Disconnect: {},
     SetTimer: { timer: text },
     Serve: { mode: text },

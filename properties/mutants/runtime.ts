@@ -62,8 +62,8 @@ runtime/quorum-port/channel.ts
 +if (signs === before && silence !== undefined) startSilenceTimer()`,
   LearnerNotLost: mutant("a leader counts acknowledgements of learners whose connection has ended")`
 server/server.ts
--? [{ _tag: "LearnerLost", learner: other }]
-+? []`,
+-!input.isReplaced && !leaving ? learnerLost(step, input.other)
++!input.isReplaced && !leaving ? undefined`,
   OldConnectionRemovesNew: mutant("the end of a learner's old connection removes its new one")`
 runtime/quorum-port/learner-connections.ts
 -if (present === undefined) return admit(caller, channel, packet)
@@ -77,18 +77,18 @@ runtime/server/incoming.ts
 -    })
 +    })`,
   ServesWithoutLeader: mutant("a follower that has lost its leader continues to serve")`
-server/serving.ts
--const stops = (was && !now) ||
-+const stops = (was && !now && before.zab.role === "LEADING") ||`,
+server/server.ts
+-if (isEstablished(step.state.zab)) step.outputs.push
++if (isEstablished(step.state.zab) && step.state.zab.role === "LEADING") step.outputs.push`,
   LeavesOnce: mutant("a server notices only the first loss of a leader")`
 server/server.ts
--!state.leaving && !state.end.isPausing ? leaderLost(state)
-+!state.leaving && state.end.pauseMs === 0 ? leaderLost(state)
+-|| leaving || end.isPausing) return
++|| leaving || end.pauseMs !== 0) return
 server/server.ts
 -end: { ...end, pauseMs: 0 }
 +end`,
   LaterAckLost: mutant("of several acknowledgements that arrive together, only the first counts")`
-runtime/server/term.ts
+runtime/server/zab-host.ts
 -      if (!acknowledged.has(connection)) queueMicrotask(() => takeAcknowledgement(connection))
 -      acknowledged.set(connection, packet)
 +      if (acknowledged.has(connection)) return true
@@ -104,16 +104,17 @@ zab/leader.ts
 +      return violation(state, from, "ACK of a proposal before the ACK of NEWLEADER")`,
   EpochNeverEnds: mutant("a leader continues its epoch after the last transaction counter")`
 server/server.ts
--    isExhausted(rules.zab, state.zab) ? leaveWhenDiskIsIdle(state) : zabStep(state, input)
-+    isExhausted(rules.zab, state.zab) ? { state, outputs: [], action: "Ignore" } : zabStep(state, input)`,
+-has no zxid left\` })
+-  leaveWhenDiskIsIdle(step)
++has no zxid left\` })`,
   SignedLastZxid: mutant("the last zxid of the tree is compared as a signed number")`
 tree/apply.ts
 -zxidLow >>> 0 > tree.zxidLow >>> 0)) {
 +zxidLow > tree.zxidLow)) {`,
   ReadOnlyTimerKept: mutant("a server becomes read-only although it has found a leader in time")`
-server/serving.ts
--  const serves = state.election.state === "LOOKING"
-+  const serves = true`,
+server/server.ts
+-      if (election.state !== "LOOKING") return
++      void election`,
   ConnectionLimitExceeded: mutant("a server accepts one connection more than maxClientCnxns allows")`
 runtime/client-port/limits.ts
 -connectionsPerAddressMax > 0 && count >= connectionsPerAddressMax

@@ -1,7 +1,7 @@
 /**
  * The mutants of complete servers: faults where election, Zab and disk meet. Each one replaces rules, or wraps the server's state machine.
  */
-import type { Server as StateMachine, State, StepResult } from "../../src/server/state.ts"
+import type { Output, Server as StateMachine, State, StepResult } from "../../src/server/state.ts"
 import type { Rules as ServerRules } from "../../src/server/rules.ts"
 import type { BoundName } from "../subjects/server/bounds.ts"
 import type { Rules } from "../subjects/server/world.ts"
@@ -18,6 +18,12 @@ const withRules =
 const stepping = (taken: (step: StateMachine["step"], ...given: Parameters<StateMachine["step"]>) => StepResult) => (): Partial<Rules> => ({
   around: (machine) => ({ ...machine, step: (state, input) => taken(machine.step, state, input) }),
 })
+
+/** Changes the outputs of each step, also of the first one. */
+const withOutputs = (changed: (output: Output) => readonly Output[]) => (): Partial<Rules> => {
+  const wrong = (result: StepResult): StepResult => ({ ...result, outputs: result.outputs.flatMap(changed) })
+  return { around: ({ start, step }) => ({ start: (...given) => wrong(start(...given)), step: (...given) => wrong(step(...given)) }) }
+}
 
 const withZab = (result: StepResult, changed: Partial<State["zab"]>): StepResult => ({
   ...result,
@@ -103,13 +109,63 @@ const serverMutants = {
   StaysWithoutQuorum: mutant(
     "a leader that has lost its quorum continues to lead",
     ["ServesAtRest", "isolated", 23],
-    stepping((step, state, input) => (input._tag === "QuorumLost" ? { state, outputs: [], action: "Ignore" } : step(state, input))),
+    stepping((step, state, input) => {
+      const { settings } = state.end
+      const result = step({ ...state, end: { ...state.end, settings: { ...settings, lastRound: 0 } } }, input)
+      return { ...result, state: { ...result.state, end: { ...result.state.end, settings } } }
+    }),
   ),
   PausesForever: mutant(
     "a learner that pauses, because its roles have ended early, never looks for a leader again",
-    ["ServesAtRest", "pauses", 6],
+    ["ServesAtRest", "pauses", 8],
     stepping((step, state, input) =>
       input._tag === "TimePassed" && state.end.isPausing ? { state, outputs: [], action: "Ignore" } : step(state, input),
+    ),
+  ),
+  NoElectionTimer: mutant(
+    "a server never sets the timer of its election",
+    ["ServesAtRest", "start", 3],
+    withOutputs((output) => (output._tag === "Election" && output.output._tag === "SetTimer" ? [] : [output])),
+  ),
+  NoInitLimit: mutant(
+    "a new leader sets no timer, and waits for its quorum for ever",
+    ["ServesAtRest", "start-crash", 7],
+    withOutputs((output) => (output._tag === "SetTimer" && output.timer === "role" ? [] : [output])),
+  ),
+  SnapshotOutlivesLeader: mutant(
+    "a learner that loses its leader before NEWLEADER keeps the received snapshot for the next leader",
+    ["ServesAtRest", "apache-snapshot", 20],
+    stepping((step, state, input) => {
+      const result = step(state, input)
+      return input._tag === "LeaderLost" ? { ...result, state: { ...result.state, held: state.held } } : result
+    }),
+  ),
+  FuzzySnapshotInstalled: mutant(
+    "a learner installs a fuzzy snapshot without the transactions that were committed while it was sent",
+    ["KnowsItsDisk", "apache-snapshot", 18],
+    withOutputs((output) =>
+      output._tag === "Zab" && output.output._tag === "Do" && output.output.task._tag === "InstallSnapshot"
+        ? [{ ...output, output: { _tag: "Do", task: { ...output.output.task, later: [] } } }]
+        : [output],
+    ),
+  ),
+  EarlyInformDropped: mutant(
+    "an observer ignores INFORM before NEWLEADER",
+    ["SynchronizedHoldsInitial", "apache-observer", 21],
+    stepping((step, state, input) =>
+      input._tag === "Received" && input.packet._tag === "INFORM" && state.zab.mode === "DIFF"
+        ? { state, outputs: [], action: "Ignore" }
+        : step(state, input),
+    ),
+  ),
+  ImpossibleTruncationSkipped: mutant(
+    "a learner that cannot truncate its log goes on with the log as it is",
+    ["PacketsAreLegal", "apache-truncation", 11],
+    stepping((step, state, input) =>
+      step(
+        state,
+        input._tag === "TruncationImpossible" ? { _tag: "Received", from: input.from, packet: { _tag: "DIFF", zxid: input.zxid } } : input,
+      ),
     ),
   ),
 } as const satisfies Readonly<Record<string, ServerMutant>>

@@ -2,6 +2,9 @@
  * The entry point `zoocheck/protocol`: the state machines that the servers run, and the types of other implementations that campaigns and
  * explorations can test. All functions are pure. examples/README.md explains how to run them.
  */
+import type { ConfigurationReader } from "../server/membership.ts"
+import type { Server } from "../server/state.ts"
+
 export { type Ensemble, ensembleOf, isQuorum, isVoter, majority, type Member, nobody, type ServerId } from "../base/ensemble.ts"
 export { compare as compareZxids, type Zxid } from "../base/zxid.ts"
 
@@ -32,14 +35,12 @@ export type { LeaderPacket, LearnerPacket, Packet, Txn } from "../zab/packet.ts"
 export type { Rules as ZabRules } from "../zab/rules.ts"
 export { createZab, type Zab } from "../zab/zab.ts"
 
-export { createMember } from "../server/member.ts"
-export { pauses as rolePauses, type RoleSettings } from "../server/role-end.ts"
+export { pauses as rolePauses, type RoleSettings } from "../server/roles.ts"
 export { type Rules, rules } from "../server/rules.ts"
 export { createServer } from "../server/server.ts"
 export type {
   Action as ServerAction,
   Input as ServerInput,
-  Output as ServerOutput,
   Server,
   Settings as ServerSettings,
   State as ServerState,
@@ -57,6 +58,7 @@ export type {
   FollowerRecovered,
   Part,
   PartName,
+  ServerOutput,
   ServerPart,
   Subject,
   VisibleElection,
@@ -65,3 +67,7 @@ export type {
   ZabPartInput,
   ZabPartOutput,
 } from "./subject.ts"
+
+/** Returns the server, with this `reader` in its settings. `createServer` alone already creates a complete server. */
+export const createMember = (server: Server, reader?: ConfigurationReader): Server =>
+  reader === undefined ? server : { ...server, start: (settings, recovered) => server.start({ ...settings, reader }, recovered) }

@@ -8,7 +8,7 @@ import type {
   Settings as ElectionSettings,
   State as ElectionState,
 } from "../election/election.ts"
-import type { Input as ServerInput, Output as ServerOutput, Settings as ServerSettings, State as ServerState } from "../server/state.ts"
+import type { Input as ServerInput, Output as OwnOutput, Settings as ServerSettings, State as ServerState } from "../server/state.ts"
 import type { DiskTask } from "../zab/disk-task.ts"
 import type { Txn } from "../zab/packet.ts"
 import type { Input as ZabInput, Output as ZabOutput, Recovered, Settings as ZabSettings, State as ZabState } from "../zab/state.ts"
@@ -42,9 +42,12 @@ export type VisibleServer = {
   readonly zab?: Partial<Omit<ZabState, "settings">>
 } & Partial<Omit<ServerState, "election" | "zab">>
 
+/** The outputs of a complete server. With `Continue`, another implementation asks for an input as its next one; zoocheck's servers never do. */
+export type ServerOutput = OwnOutput | { readonly _tag: "Continue"; readonly input: ServerInput }
+
 /** The inputs of an implementation of Zab. */
 export type ZabPartInput =
-  | Exclude<ZabInput, { readonly _tag: "WindowExtended" }>
+  | Exclude<ZabInput, { readonly _tag: "WindowExtended" | "TruncationImpossible" }>
   /** The task `Flush` is done. */
   | { readonly _tag: "Flushed" }
   /** Applies one committed transaction. Only implementations with `appliesLater` get this input. */

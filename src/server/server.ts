@@ -1,19 +1,29 @@
 /**
- * One server of an ensemble as a pure state machine: leader election, and Zab between two elections. A server leaves a role only after the
- * disk has finished all tasks, so that its next vote matches its disk. (Apache: QuorumPeer.)
+ * One server of an ensemble as a pure state machine: leader election, and Zab between two elections. (Apache: QuorumPeer.)
+ *
+ *                 takeRole                    establishes
+ *   LOOKING ───────────────► LEADING or FOLLOWING ───────► serves clients
+ *      ▲                            │ resign, leaveLeader        │
+ *      └──── leave ◄── disk is idle ┴────────────────────────────┘
+ *
+ * `take`, near the end of this file, handles each input. The functions before it add outputs in their final form and order, and ask voting.ts,
+ * roles.ts and membership.ts for decisions. A server leaves a role only after the disk has finished all tasks, so that its next vote matches
+ * its disk.
  */
+import { assert } from "../base/assert.ts"
 import { isVoter, type Member, type ServerId } from "../base/ensemble.ts"
+import type { Zxid } from "../base/zxid.ts"
+import { createElection, initial as electionInitial, type Input as ElectionInput } from "../election/election.ts"
+import type { Notification } from "../election/notification.ts"
+import { nextZxid } from "../zab/leader.ts"
+import { arrival } from "../zab/leader-sync.ts"
+import { isFollowing } from "../zab/learner.ts"
+import type { Packet } from "../zab/packet.ts"
 import {
-  createElection,
-  initial as electionInitial,
-  type Input as ElectionInput,
-  type Output as ElectionOutput,
-  type State as ElectionState,
-} from "../election/election.ts"
-import { isExhausted } from "../zab/next-zxid.ts"
-import {
-  type Input as ZabInput,
+  type Action as ZabAction,
   initial as zabInitial,
+  type Input as ZabInput,
+  isEstablished,
   isSynchronized,
   lastKnown,
   type Output as ZabOutput,
@@ -21,286 +31,570 @@ import {
 } from "../zab/state.ts"
 import { isBeforeWindow } from "../zab/sync-decision.ts"
 import { createZab, type Zab } from "../zab/zab.ts"
-import { withConfiguration, type Configuration, configurationOf, leaderWithConfiguration } from "./configuration.ts"
-import { foundingOf } from "./founding.ts"
-import { hasOtherRole, roleNameIn, type VersionedConfiguration } from "./members.ts"
-import { afterLoss, afterRemoval, afterRole, afterStep, firstRole, lacksQuorum, mustResign, timerOfPhase } from "./role-end.ts"
-import type { Rules } from "./rules.ts"
-import { isEstablished } from "./serving.ts"
-import { shutdownDue, stopRequested, synchronizedLast, withShutdown } from "./shutdown.ts"
-import type { Action, Input, Output, Server, Settings, State, StepResult } from "./state.ts"
+import * as Membership from "./membership.ts"
+import * as Roles from "./roles.ts"
+import { rules as protocol, type Rules } from "./rules.ts"
+import {
+  type Action,
+  type Change,
+  type ElectionMove,
+  electionTimer,
+  type Input,
+  type Output,
+  type Server,
+  setTimer,
+  type Settings,
+  type State,
+  type StepResult,
+  type TimerName,
+} from "./state.ts"
+import * as Voting from "./voting.ts"
 
-const continueWith = (input: Input): Output => ({ _tag: "Continue", input })
+/** The decisions of the protocol, and the state machines of the election and of Zab. */
+type Parts = { readonly rules: Rules; readonly election: ReturnType<typeof createElection>; readonly zab: Zab }
 
-const electionOutputs = (outputs: readonly ElectionOutput[]): readonly Output[] =>
-  outputs.map((output): Output => {
-    if (output._tag !== "PutBack") return { _tag: "Election", output }
-    // The election hands back the notification that it has just received.
-    const { from, notification } = output
-    return continueWith({ _tag: "Notified", notification: { _tag: "Received", from, notification } })
-  })
+/** A step while it is taken. `state` is replaced, and never changed in place. */
+type Draft = { readonly parts: Parts; state: State; readonly outputs: Output[]; action: Action; moves: ElectionMove[] | undefined }
 
-const zabOutputs = (outputs: readonly ZabOutput[]): readonly Output[] => outputs.map((output): Output => ({ _tag: "Zab", output }))
+const update = (step: Draft, changed: Partial<State>): void => {
+  step.state = { ...step.state, ...changed }
+}
 
-const taskCount = (outputs: readonly ZabOutput[]): number => outputs.reduce((count, { _tag }) => (_tag === "Do" ? count + 1 : count), 0)
+const add = (step: Draft, { state, outputs }: Change): void => {
+  step.state = state
+  step.outputs.push(...outputs)
+}
+
+/** Gives the step the name of its first action. */
+const name = (step: Draft, action: Action): void => {
+  if (step.action === "Ignore") step.action = action
+}
+
+/** True for a server whose notifications and connections are remembered. Strangers can connect with any number of ids. */
+const isRemembered = (state: State, id: ServerId): boolean =>
+  state.end.settings.remembersVotes !== false && (state.next ?? state.zab.settings).ensemble.positions.has(id)
+
+const remember = (step: Draft, id: ServerId, change: Partial<Voting.Peer>): void => {
+  if (isRemembered(step.state, id)) update(step, { peers: Voting.withPeer(step.state.peers, id, change) })
+}
+
+// The election
+
+/** Starts the timer of the election. It is shorter than `usualMs` if there is nothing to wait for. */
+const startElectionTimer = (step: Draft, usualMs: number): void => {
+  const { peers, afterMs } = Voting.timerLength(step.state.peers, step.state.election, usualMs)
+  if (peers !== step.state.peers) update(step, { peers })
+  step.outputs.push(electionTimer(afterMs))
+  add(step, Voting.electionTimerSet(step.state))
+}
+
+/** Takes a step of the election. `renamed` is the name of a step that begins a round. */
+const elect = (step: Draft, input: ElectionInput, renamed?: Action): void => {
+  const before = step.state.election
+  const { state: election, outputs, action: own } = step.parts.election(before, input)
+  const action = renamed ?? own
+  const isDecided = before.state === "LOOKING" && election.state !== "LOOKING"
+  if (election !== before) update(step, { election })
+  name(step, action)
+  if (isDecided && step.state.isReadOnly) step.outputs.push({ _tag: "StopServing" })
+  let isPutBack = false
+  for (const output of outputs) {
+    if (output._tag === "SetTimer") startElectionTimer(step, output.afterMs)
+    else if (output._tag === "PutBack") isPutBack = true
+    else step.outputs.push({ _tag: "Election", output })
+  }
+  if (isDecided) takeRole(step, action === "Appoint")
+  if (action !== "Ignore")
+    (step.moves ??= []).push({ action, state: step.state, received: input._tag === "Received" ? input : undefined, outputs })
+  // A better vote has ended the wait for it, and counts now.
+  if (isPutBack) elect(step, input)
+  if (Voting.nextLeader(before) !== Voting.nextLeader(election)) releaseVotes(step)
+}
+
+/** Starts an election round, in which the server first proposes itself with its last processed zxid. */
+const startRound = (step: Draft, action: Action): void => {
+  assert(step.state.zab.role === "LOOKING", "a server votes only without a role")
+  elect(step, { _tag: "LookForLeader", ...step.parts.rules.votedHistory(step.state.zab) }, action)
+}
+
+/** Passes the waiting votes to the election. */
+const releaseVotes = (step: Draft): void => {
+  for (const [from, notification] of Voting.waitingVotes(step.state.peers)) notified(step, from, notification)
+}
+
+/** Handles a notification: first the configuration in it, and then the vote. */
+const notified = (step: Draft, from: ServerId, notification: Notification): void => {
+  const { members, reader, election } = step.state
+  if (members !== undefined && election.state === "LOOKING" && notification.configuration !== members.last.text) {
+    const configuration = reader?.inText(notification.configuration)
+    if (configuration !== undefined) changeMembers(step, { _tag: "NotificationReceived", from, state: notification.state, configuration })
+  }
+  const { state } = step
+  if (isRemembered(state, from)) {
+    update(step, { peers: Voting.withNotification(state.peers, from, notification) })
+    if (Voting.mustWait(state.peers, state.election, from, notification)) {
+      remember(step, from, { isWaiting: true })
+      // The proposed leader gets the usual time to accept the vote.
+      return startElectionTimer(step, state.election.settings.finalizeWaitMs)
+    }
+  }
+  elect(step, { _tag: "Received", from, notification })
+  const { zab, isSuccessor, peers, end } = step.state
+  // The followers of a successor still look for a leader, and follow it then without another notification.
+  const awaitsVoters = zab.role === "LEADING" && zab.phase === "DISCOVERY" && !isSuccessor && end.settings.remembersVotes !== false
+  if (awaitsVoters && Voting.isAbandoned(peers, step.state.election)) resign(step, "lost its quorum: other voters look for a leader again")
+}
+
+/** Handles the end of the election's timer. Before the first role, other checks may have to end first. */
+const electionTimerEnded = (step: Draft): void =>
+  Voting.isDeciding(step.state) ? add(step, Voting.decisionDue(step.state)) : elect(step, { _tag: "TimerEnded" })
+
+const standaloneFound = (step: Draft, zxids: Voting.Founding["newer"]): void => {
+  // A notification has arrived in the meantime, and the timer of the election runs again.
+  if (!step.state.founding.isDue) return
+  const waits = Voting.answered(step.state, zxids)
+  return waits === undefined ? elect(step, { _tag: "TimerEnded" }) : add(step, waits)
+}
+
+// Roles
+
+/** Starts the role that the election has decided. */
+const takeRole = (step: Draft, isAppointed: boolean): void => {
+  const { election, zab, peers, end } = step.state
+  assert(zab.role === "LOOKING" && !step.state.leaving, "a server takes a role only after it has left the last one")
+  const { leader } = election.vote
+  const leads = election.state === "LEADING"
+  assert(leads === (leader === election.settings.self), "a server leads exactly if it has voted for itself")
+  const isSuccessor = isAppointed && end.settings.remembersVotes !== false
+  update(step, { peers: Voting.withoutLearners(peers), isSuccessor, isReadOnly: false })
+  step.outputs.push(leads ? { _tag: "AcceptLearners" } : { _tag: "Connect", leader })
+  runZab(step, leads ? { _tag: "Lead" } : { _tag: "Follow", leader })
+  changeMembers(step, { _tag: "LeaderFound" })
+}
+
+/** Starts the time after which a server without a leader serves read-only clients. (Apache: ReadOnlyZooKeeperServer.) */
+const startReadOnlyTimer = (step: Draft): void => {
+  const { readOnlyAfterMs } = step.state.end.settings
+  if (readOnlyAfterMs !== null) step.outputs.push(setTimer("readOnly", readOnlyAfterMs))
+}
+
+const stopServing = (step: Draft): void => {
+  if (isEstablished(step.state.zab)) step.outputs.push({ _tag: "StopServing" })
+  startReadOnlyTimer(step)
+}
+
+/** Leaves the role: applies all logged transactions to the tree, and starts an election round. It ends at once if the next leader is known. */
+const leave = (step: Draft): void => {
+  const { zab: before, end, next, peers } = step.state
+  assert(before.role !== "LOOKING", "a server leaves only a role that it has")
+  const input: ZabInput = { _tag: before.role === "LEADING" ? "LeaveOffice" : "LeaveLeader" }
+  const result = step.parts.zab(before, input)
+  assert(result.state.role === "LOOKING" && result.state.pending.length === 0, "a server without a role has no proposals")
+  const { members, reader } = step.state
+  const applied = members && reader ? Membership.eventsOfZab(reader, members, input, result, false) : []
+  step.outputs.push({ _tag: "Disconnect", wasEstablished: isEstablished(before) })
+  addZabOutputs(step, result.outputs, false)
+  const looking = { zab: result.state, leaving: false, end: Roles.afterRole(end), next: undefined, held: undefined, isSuccessor: false }
+  update(step, { ...looking, peers: Voting.withoutLearners(peers) })
+  if (next !== undefined) step.state = Membership.withConfiguration(step.state, next)
+  startRound(step, result.action)
+  for (const event of applied) changeMembers(step, event)
+  if (end.successor !== undefined) elect(step, { _tag: "Appointed", leader: end.successor })
+}
+
+const leaveWhenDiskIsIdle = (step: Draft): void => {
+  if (!step.parts.rules.mayLeave(step.state.unfinishedTasks)) return update(step, { leaving: true })
+  stopServing(step)
+  leave(step)
+}
+
+/** Ends the role of a leader. */
+const resign = (step: Draft, why: string): void => {
+  const { zab, leaving, election, end } = step.state
+  if (zab.role !== "LEADING" || leaving || election.clock >= (end.settings.lastRound ?? Number.POSITIVE_INFINITY)) return
+  step.outputs.push({ _tag: "RoleEnds", why })
+  leaveWhenDiskIsIdle(step)
+}
+
+/** Ends the role of a learner, possibly after a pause. */
+const leaveLeader = (step: Draft, why: string): void => {
+  const { zab, leaving, end } = step.state
+  if (zab.role !== "FOLLOWING" || leaving || end.isPausing) return
+  const lost = Roles.afterLoss(end, zab)
+  update(step, { end: lost.end })
+  step.outputs.push({ _tag: "RoleEnds", why })
+  if (lost.pause === undefined) leaveWhenDiskIsIdle(step)
+  else step.outputs.push(lost.pause)
+}
+
+/** Makes a leader resign if it has no quorum. The check is regular if no learner was lost. */
+const checkQuorum = (step: Draft, isRegular: boolean): void => {
+  const { zab: leader, end } = step.state
+  if (Roles.mustResign(end, leader, isRegular))
+    return resign(step, `lost its quorum: ${end.isHandingOver ? "no longer a participant" : "too few followers are connected"}`)
+  const lackedQuorum = Roles.lacksQuorum(leader)
+  if (isRegular && lackedQuorum !== end.lackedQuorum) update(step, { end: { ...end, lackedQuorum } })
+}
+
+/** Sends PING to all synchronized learners of a leader, so that both sides notice when a connection is dead. */
+const halfTick = (step: Draft): void => {
+  const { zab: leader } = step.state
+  for (const [position, { id }] of leader.settings.ensemble.members.entries())
+    if (isSynchronized(leader.learners[position]?.progress))
+      step.outputs.push({ _tag: "Zab", output: { _tag: "Send", to: id, packet: { _tag: "PING", zxid: lastKnown(leader) } } })
+  checkQuorum(step, true)
+}
+
+const roleTimerEnded = (step: Draft): void => {
+  const { end, zab } = step.state
+  if (zab.role === "FOLLOWING") return end.isPausing ? leaveWhenDiskIsIdle(step) : update(step, { end: { ...end, pauseMs: 0 } })
+  if (end.isHandingOver) resign(step, "lost its quorum: no longer a participant")
+  else if (!isEstablished(zab)) resign(step, "lost its quorum: no quorum formed within initLimit")
+}
+
+// Zab
+
+const addZabOutputs = (step: Draft, outputs: readonly ZabOutput[], isCommitted: boolean): void => {
+  for (const output of outputs) {
+    step.outputs.push({ _tag: "Zab", output, isCommitted })
+    if (output._tag === "Deliver" && output.successor !== undefined) nameSuccessor(step, output.successor)
+  }
+}
+
+const nameSuccessor = (step: Draft, successor: ServerId): void => update(step, { end: { ...step.state.end, successor } })
+
+/** Begins to serve clients in an established epoch. */
+const serve = (step: Draft, members: Membership.Members | undefined): void => {
+  const { zab, founding } = step.state
+  assert(isEstablished(zab), "a server serves clients only in an established epoch")
+  if (founding.isActive) update(step, { founding: { ...founding, isActive: false } })
+  step.outputs.push({ _tag: "Serve", mode: Roles.servingMode(zab), epoch: zab.epoch }, { _tag: "Established", members })
+}
+
+const noEvents: Membership.MembersInput[] = []
+
+/** Takes a step of Zab, and returns its action. A server that waits for its disk leaves its role after the last task. */
+const runZab = (step: Draft, input: ZabInput): ZabAction => {
+  const { rules, zab, election: raise } = step.parts
+  const { state } = step
+  const { zab: before, members, reader } = state
+  const result = zab(before, input)
+  const { state: after, outputs, action } = result
+  let unfinishedTasks = state.unfinishedTasks - rules.finishedTaskCount(input)
+  assert(unfinishedTasks >= 0, "the disk finishes only tasks that it was given")
+  for (const { _tag } of outputs) if (_tag === "Do") unfinishedTasks += 1
+  const leaves = state.leaving && rules.mayLeave(unfinishedTasks)
+  const isServing = isEstablished(after) && !leaves
+  const establishes = isServing && !isEstablished(before)
+  if (leaves) stopServing(step)
+  else name(step, action)
+  step.state = {
+    ...state,
+    zab: after,
+    election: establishes
+      ? raise(state.election, { _tag: "EpochRaised", peerEpoch: rules.raisedEpoch(state.election.vote.peerEpoch, after.epoch) }).state
+      : state.election,
+    unfinishedTasks,
+    end: Roles.afterStep(state.end, before, after, action),
+    synchronizedLast: Roles.synchronizedLast(state.synchronizedLast, before, after, action),
+  }
+  const events = members && reader ? Membership.eventsOfZab(reader, members, input, result, isServing) : noEvents
+  const known = members && (establishes ? [...events, { _tag: "LeaderServes" } as const] : events).reduce(Membership.membersStep, members)
+  if (establishes) serve(step, known)
+  addZabOutputs(step, outputs, isServing)
+  const timer = Roles.timerOfPhase(state.end, before, after)
+  if (timer !== undefined) step.outputs.push(timer)
+  if (known !== undefined) {
+    adoptMembers(step, known)
+    if (establishes || (isServing && events.some(({ _tag }) => _tag === "Applied")))
+      committed(step, Membership.committedConfiguration(known))
+  }
+  if (leaves) leave(step)
+  return action
+}
+
+/**
+ * Proposes a transaction. If the leader's epoch has no zxid left, the leader resigns instead, because only a new epoch provides more zxids.
+ * (Apache: Leader.propose, XidRolloverException, ZOOKEEPER-1277.)
+ */
+const propose = (step: Draft, payload: unknown): void => {
+  const { rules } = step.parts
+  const { zab, members, reader } = step.state
+  if (!acceptsWrites(step.state)) return
+  const zxid = nextZxid(rules.zab, zab)
+  if (zxid !== undefined) return void runZab(step, { _tag: "Propose", payload, members: members && reader?.inTxn({ zxid, payload }) })
+  step.outputs.push({ _tag: "RoleEnds", why: `epoch ${zab.epoch} has no zxid left` })
+  leaveWhenDiskIsIdle(step)
+}
+
+/** Accepts a learner in the role in which it connects. The learner may not know yet that a reconfiguration has changed its role. */
+const learnerConnected = (step: Draft, learner: ServerId, role: Member["role"] | undefined): void => {
+  remember(step, learner, { isLearner: true })
+  const { state } = step
+  if (role !== undefined && state.zab.role === "LEADING") {
+    const next = state.next ?? Membership.configurationOf(state)
+    const adapted = Membership.leaderWithConfiguration(state, next, { id: learner, role })
+    if (adapted.zab.settings.ensemble !== state.zab.settings.ensemble) step.state = { ...adapted, next }
+  }
+  runZab(step, { _tag: "LearnerConnected", learner })
+}
+
+const learnerLost = (step: Draft, learner: ServerId): void => {
+  remember(step, learner, { isLearner: false })
+  runZab(step, { _tag: "LearnerLost", learner })
+  checkQuorum(step, false)
+}
+
+/** True if the leader resigns, because a learner has promised a later epoch. */
+const resignsFor = (step: Draft, learner: ServerId, acceptedEpoch: number): boolean => {
+  const { zab, peers, next, members, end } = step.state
+  if (acceptedEpoch <= zab.epoch || end.settings.remembersVotes === false) return false
+  const { ensemble } = next ?? zab.settings
+  const isNeeded = Voting.needsElection(
+    peers,
+    zab,
+    { configured: ensemble, former: members?.inFiles.ensemble ?? ensemble },
+    learner,
+    acceptedEpoch,
+  )
+  // Each report of a history counts only once, because the files of the server can be replaced afterwards.
+  if (Voting.peerOf(peers, learner).history !== undefined) update(step, { peers: Voting.withPeer(peers, learner, { history: undefined }) })
+  if (isNeeded) resign(step, `resigned: server ${learner} has promised epoch ${acceptedEpoch}, and can only follow a later leader`)
+  return isNeeded
+}
+
+/** Handles a packet in the form of the specification, and returns the action of Zab. */
+const hear = (step: Draft, from: ServerId, packet: Packet): ZabAction => {
+  const { zab } = step.state
+  if ("acceptedEpoch" in packet && resignsFor(step, from, packet.acceptedEpoch)) return "Ignore"
+  if (packet._tag === "ACKEPOCH" && zab.role === "LEADING" && isBeforeWindow(zab, packet.lastZxid)) {
+    step.outputs.push({ _tag: "ReadLog", learner: from, packet })
+    return "Ignore"
+  }
+  if (!("designatedLeader" in packet) || packet.designatedLeader === from || zab.role !== "FOLLOWING")
+    return runZab(step, { _tag: "Received", from, packet })
+  // The learner does not wait until the leader resigns: an Apache leader commits nothing until its learners leave.
+  nameSuccessor(step, packet.designatedLeader)
+  const action = runZab(step, { _tag: "Received", from, packet })
+  if (isFollowing(step.state.zab, from)) leaveLeader(step, `lost its leader: the leader hands over to server ${packet.designatedLeader}`)
+  return action
+}
+
+/** Handles a packet of the quorum port. */
+const received = (step: Draft, from: ServerId, packet: Packet): void => {
+  const { zab, held } = step.state
+  if (zab.role !== "LEADING" && !isFollowing(zab, from)) return
+  const arrived = arrival(zab, held, packet)
+  if ("wrong" in arrived) return addZabOutputs(step, [{ _tag: "Violation", from, violation: arrived.wrong }], false)
+  if (arrived.held !== held) update(step, { held: arrived.held })
+  // After a refused packet, the connection ends.
+  for (const one of arrived.packets) if (hear(step, from, one) === "Ignore") return
+}
+
+// Members
+
+/**
+ * Adopts a new configuration. A server that is LOOKING restarts its election with it. A leader uses it immediately, also for outstanding
+ * proposals. A learner uses it in the next election. All servers send it in their notifications from now on.
+ */
+const configure = (step: Draft, next: Membership.Configuration): void => {
+  const { state } = step
+  if (state.zab.role === "LOOKING") {
+    step.state = Membership.withConfiguration({ ...state, next: undefined }, next)
+    startRound(step, "Configure")
+    return Voting.nextLeader(state.election) === undefined ? undefined : releaseVotes(step)
+  }
+  const { settings } = state.election
+  update(step, { next, election: { ...state.election, settings: { ...settings, configuration: next.text } } })
+  if (state.zab.role === "LEADING") step.state = Membership.leaderWithConfiguration(step.state, next)
+  name(step, "Configure")
+}
+
+/** Replaces the known configurations, and uses another one if that is necessary. */
+const adoptMembers = (step: Draft, after: Membership.Members): void => {
+  const before = step.state.members
+  assert(before !== undefined, "members change only with reconfigEnabled")
+  if (after === before) return
+  update(step, { members: after })
+  const afterMs = after.borrowed !== before.borrowed || after.isPausing !== before.isPausing ? Membership.phaseMs(after) : undefined
+  if (afterMs !== undefined) step.outputs.push(setTimer("members", afterMs))
+  if (!Membership.changesConfiguration(before, after)) return
+  step.outputs.push({ _tag: "MembersChanged" })
+  configure(step, Membership.effectiveConfiguration(after))
+}
+
+const changeMembers = (step: Draft, event: Membership.MembersInput): void => {
+  const { members } = step.state
+  if (members !== undefined) adoptMembers(step, Membership.membersStep(members, event))
+}
+
+/** Ends the role of this server if a committed configuration gives it a different one, or none. */
+const committed = (step: Draft, configuration: Pick<Membership.VersionedConfiguration, "ensemble" | "version">): void => {
+  const { zab, end, leaving } = step.state
+  const { self } = zab.settings
+  if (zab.role === "FOLLOWING" && Membership.hasOtherRole(configuration, zab))
+    return leaveLeader(step, `lost its leader: this server is ${Membership.roleNameIn(configuration, self)}`)
+  if (zab.role !== "LEADING" || leaving || isVoter(configuration.ensemble, self)) return
+  const removed = Roles.afterRemoval(end)
+  update(step, { end: removed.end })
+  step.outputs.push(removed.pause)
+}
+
+// Inputs
+
+const readyToStop = (step: Draft): void => {
+  update(step, { shutdown: "ready" })
+  step.outputs.push({ _tag: "ReadyToStop" })
+}
+
+const timePassed = (step: Draft, timer: TimerName): void => {
+  const { leaving, founding, members, election, zab, shutdown } = step.state
+  switch (timer) {
+    case "role":
+      return leaving ? undefined : roleTimerEnded(step)
+    case "founding":
+      update(step, { founding: { ...founding, starting: "over" } })
+      return founding.isDue ? electionTimerEnded(step) : undefined
+    case "calls":
+      return add(step, Voting.callsDue(step.state))
+    case "members":
+      return members && Membership.phaseMs(members) !== undefined ? changeMembers(step, { _tag: "TimerEnded" }) : undefined
+    case "readOnly":
+      if (election.state !== "LOOKING") return
+      update(step, { isReadOnly: true })
+      return void step.outputs.push({ _tag: "Serve", mode: "read-only", epoch: zab.currentEpoch })
+    case "shutdown":
+      // A follower can hang.
+      return shutdown === "waiting" ? readyToStop(step) : undefined
+  }
+}
+
+const take = (step: Draft, input: Input): void => {
+  const { state } = step
+  // A server that waits for its disk to leave its role ignores the quorum port.
+  const { leaving } = state
+  switch (input._tag) {
+    case "Received":
+      return leaving ? undefined : received(step, input.from, input.packet)
+    case "Propose":
+      return propose(step, input.payload)
+    case "Logged":
+    case "AcceptedEpochWritten":
+    case "CurrentEpochWritten":
+    case "Truncated":
+    case "SnapshotInstalled":
+      return void runZab(step, input)
+    case "TruncationImpossible":
+      return leaving ? undefined : void runZab(step, input)
+    case "LogRead": {
+      if (leaving) return
+      const { learner, packet, txns } = input
+      if (txns !== undefined) update(step, { zab: step.parts.zab(state.zab, { _tag: "WindowExtended", txns }).state })
+      return void runZab(step, { _tag: "Received", from: learner, packet })
+    }
+    case "LearnerConnected":
+      return leaving ? undefined : learnerConnected(step, input.learner, input.role)
+    case "LearnerLost":
+      return leaving ? undefined : learnerLost(step, input.learner)
+    case "ConnectionLost":
+      if (isFollowing(state.zab, input.other)) return leaveLeader(step, `lost its leader: ${input.why}`)
+      return state.zab.role === "LEADING" && !input.isReplaced && !leaving ? learnerLost(step, input.other) : undefined
+    case "HalfTick":
+      return leaving ? undefined : halfTick(step)
+    case "LeaderLost":
+      return leaveLeader(step, input.why ?? "lost its leader")
+    case "QuorumLost":
+      return resign(step, input.why ?? "lost its quorum")
+    case "Notified":
+      return notified(step, input.notification.from, input.notification.notification)
+    case "TimerEnded":
+      return electionTimerEnded(step)
+    case "Appointed":
+      return elect(step, input)
+    case "PeerConnected":
+      return remember(step, input.peer, { connection: "open" })
+    case "PeerDisconnected":
+      if (!isRemembered(state, input.peer)) return
+      add(step, Voting.peerDisconnected(state, input.peer))
+      return input.peer === Voting.nextLeader(state.election) ? releaseVotes(step) : undefined
+    case "PeerUnreachable":
+      return isRemembered(state, input.peer) ? add(step, Voting.peerUnreachable(state, input.peer)) : undefined
+    case "StandaloneFound":
+      return standaloneFound(step, input.zxids)
+    case "LogReplaced":
+      return changeMembers(step, input)
+    case "Configured":
+      return configure(step, input.configuration)
+    case "Committed":
+      return committed(step, input.configuration)
+    case "SuccessorNamed":
+      return state.zab.role === "LOOKING" ? undefined : nameSuccessor(step, input.leader)
+    case "TimePassed":
+      return timePassed(step, input.timer)
+    case "StopRequested": {
+      if (state.shutdown !== "none") return
+      const { shutdownMs, initLimitMs } = state.end.settings
+      update(step, { shutdown: "waiting" })
+      return Roles.mayEnd(state) ? undefined : void step.outputs.push(setTimer("shutdown", shutdownMs ?? initLimitMs))
+    }
+    default:
+      // A Zab with other rules can have further disk tasks, and gets their results.
+      return void runZab(step, input satisfies never)
+  }
+}
+
+/** The state of a server that has read its disk, before its first election round. */
+export const initial = (settings: Settings, recovered: Recovered): State => ({
+  election: electionInitial(settings.election),
+  zab: zabInitial(settings.zab, recovered),
+  unfinishedTasks: 0,
+  leaving: false,
+  end: Roles.firstRole(settings.role),
+  peers: {},
+  isSuccessor: false,
+  next: undefined,
+  members: settings.members,
+  reader: settings.reader,
+  held: undefined,
+  founding: Voting.foundingOf(settings.role.asksStandalone),
+  isReadOnly: false,
+  shutdown: "none",
+  synchronizedLast: [],
+})
 
 /** Creates the state machine for a set of rules. `zab` is the part between two elections. */
 export const createServer = (rules: Rules, zab: Zab = createZab(rules.zab)): Server => {
-  const elect = createElection(rules.election)
-
-  /** Starts an election round, in which the server first proposes itself with its last processed zxid. */
-  const startRound = (state: State, action: Action): StepResult => {
-    const { state: election, outputs } = elect(state.election, { _tag: "LookForLeader", ...rules.votedHistory(state.zab) })
-    return { state: { ...state, election }, outputs: electionOutputs(outputs), action }
+  const parts: Parts = { rules, election: createElection(rules.election), zab }
+  const draftOf = (state: State): Draft => ({ parts, state, outputs: [], action: "Ignore", moves: undefined })
+  const resultOf = ({ state, outputs, action, moves }: Draft): StepResult => ({ state, outputs, action, moves })
+  return {
+    start: (settings, recovered) => {
+      const step = draftOf(initial(settings, recovered))
+      startRound(step, "Start")
+      startReadOnlyTimer(step)
+      return resultOf(step)
+    },
+    step: (state, input) => {
+      const step = draftOf(state)
+      take(step, input)
+      if (step.state.shutdown === "waiting" && Roles.mayEnd(step.state)) readyToStop(step)
+      return resultOf(step)
+    },
   }
+}
 
-  const start = (settings: Settings, recovered: Recovered): StepResult =>
-    startRound(
-      {
-        election: electionInitial(settings.election),
-        zab: zabInitial(settings.zab, recovered),
-        unfinishedTasks: 0,
-        leaving: false,
-        end: firstRole(settings.role),
-        peers: {},
-        isSuccessor: false,
-        next: undefined,
-        members: settings.members,
-        founding: foundingOf(settings.role.asksStandalone),
-        isReadOnly: false,
-        shutdown: "none",
-        synchronizedLast: [],
-      },
-      "Start",
-    )
+/** The state machine of the protocol. */
+export const server: Server = createServer(protocol)
 
-  /**
-   * Leaves the role: applies all logged transactions to the tree, and starts a new election round. If the next leader is known, the next
-   * input ends this round.
-   */
-  const leave = (state: State): StepResult => {
-    const { state: left, outputs, action } = zab(state.zab, { _tag: state.zab.role === "LEADING" ? "LeaveOffice" : "LeaveLeader" })
-    const ended = { ...state, zab: left, leaving: false, end: afterRole(state.end), next: undefined }
-    const looking = startRound(state.next === undefined ? ended : withConfiguration(ended, state.next), action)
-    const { successor } = state.end
-    const appointed = successor === undefined ? [] : [continueWith({ _tag: "Appointed", leader: successor })]
-    const disconnect: Output = { _tag: "Disconnect", wasEstablished: isEstablished(state.zab) }
-    return { ...looking, outputs: [disconnect, ...zabOutputs(outputs), ...looking.outputs, ...appointed] }
-  }
+const acceptsWrites = ({ zab, leaving, shutdown }: State): boolean =>
+  zab.role === "LEADING" && isEstablished(zab) && !leaving && shutdown === "none"
 
-  const leaveWhenDiskIsIdle = (state: State): StepResult =>
-    rules.mayLeave(state.unfinishedTasks) ? leave(state) : { state: { ...state, leaving: true }, outputs: [], action: "Ignore" }
-
-  /** Updates the server's vote when the leader's epoch is established: from then on, the vote contains `epoch`. */
-  const withRaisedVote = (election: ElectionState, epoch: number): ElectionState =>
-    elect(election, { _tag: "EpochRaised", peerEpoch: rules.raisedEpoch(election.vote.peerEpoch, epoch) }).state
-
-  const zabStep = (state: State, input: ZabInput): StepResult => {
-    const { state: after, outputs: asked, action } = zab(state.zab, input)
-    const unfinishedTasks = state.unfinishedTasks + taskCount(asked) - rules.finishedTaskCount(input)
-    const election = isEstablished(after) && !isEstablished(state.zab) ? withRaisedVote(state.election, after.epoch) : state.election
-    const stepped: State = {
-      ...state,
-      zab: after,
-      election,
-      unfinishedTasks,
-      end: afterStep(state.end, state.zab, after, action),
-      synchronizedLast: synchronizedLast(state.synchronizedLast, state.zab, after, action),
-    }
-    const timer = timerOfPhase(state.end, state.zab, after)
-    const outputs = timer === undefined ? zabOutputs(asked) : [...zabOutputs(asked), timer]
-    if (!state.leaving || !rules.mayLeave(unfinishedTasks)) return { state: stepped, outputs, action }
-    const left = leave(stepped)
-    return { ...left, outputs: [...outputs, ...left.outputs] }
-  }
-
-  /**
-   * Proposes a transaction. If the leader's epoch has no zxid left, the leader resigns instead, because only a new epoch provides more
-   * zxids. (Apache: Leader.propose, XidRolloverException, ZOOKEEPER-1277.)
-   */
-  const propose = (state: State, input: Extract<ZabInput, { _tag: "Propose" }>): StepResult =>
-    isExhausted(rules.zab, state.zab) ? leaveWhenDiskIsIdle(state) : zabStep(state, input)
-
-  /** Starts the role that the election has decided. */
-  const takeRole = (state: State, action: Action, before: readonly Output[]): StepResult => {
-    const { self } = state.election.settings
-    const leads = state.election.state === "LEADING"
-    const leader = state.election.vote.leader
-    const taken = zabStep(state, leads ? { _tag: "Lead" } : { _tag: "Follow", leader })
-    const role: Output = leads || leader === self ? { _tag: "AcceptLearners" } : { _tag: "Connect", leader }
-    return { state: taken.state, outputs: [...before, role, ...taken.outputs], action }
-  }
-
-  const electionStep = (state: State, input: ElectionInput): StepResult => {
-    const { state: election, outputs, action } = elect(state.election, input)
-    const stepped = { ...state, election }
-    const decided = state.election.state === "LOOKING" && election.state !== "LOOKING"
-    return decided ? takeRole(stepped, action, electionOutputs(outputs)) : { state: stepped, outputs: electionOutputs(outputs), action }
-  }
-
-  /**
-   * Adopts a new configuration. A server that is LOOKING restarts its election with it. A leader uses it immediately, also for outstanding
-   * proposals. A learner uses it in the next election. All servers send it in their notifications from now on.
-   */
-  const configured = (state: State, next: Configuration): StepResult => {
-    if (state.zab.role === "LOOKING") return startRound(withConfiguration({ ...state, next: undefined }, next), "Configure")
-    const { settings } = state.election
-    const adopting = { ...state, next, election: { ...state.election, settings: { ...settings, configuration: next.text } } }
-    return { state: state.zab.role === "LEADING" ? leaderWithConfiguration(adopting, next) : adopting, outputs: [], action: "Configure" }
-  }
-
-  /** Accepts a learner in the role in which it connects. The learner may not know yet that a reconfiguration has changed its role. */
-  const learnerConnected = (state: State, learner: ServerId, role: Member["role"] | undefined): StepResult => {
-    const next = state.next ?? configurationOf(state)
-    const adapted = role === undefined || state.zab.role !== "LEADING" ? state : leaderWithConfiguration(state, next, { id: learner, role })
-    const isChanged = adapted.zab.settings.ensemble !== state.zab.settings.ensemble
-    return zabStep(isChanged ? { ...adapted, next } : state, { _tag: "LearnerConnected", learner })
-  }
-
-  /** Makes a leader resign if it has no quorum. The check is regular if no learner was lost. */
-  const checkQuorum = (result: StepResult, isRegular: boolean): StepResult => {
-    const { state, outputs } = result
-    const { zab: leader, end } = state
-    if (mustResign(end, leader, isRegular)) {
-      const why = end.isHandingOver ? "no longer a participant" : "too few followers are connected"
-      return { ...result, outputs: [...outputs, continueWith({ _tag: "QuorumLost", why: `lost its quorum: ${why}` })] }
-    }
-    const lackedQuorum = lacksQuorum(leader)
-    return isRegular && lackedQuorum !== end.lackedQuorum ? { ...result, state: { ...state, end: { ...end, lackedQuorum } } } : result
-  }
-
-  /** Sends PING to all synchronized learners of a leader, so that both sides notice when a connection is dead. */
-  const pings = ({ zab: leader }: State): readonly Output[] => {
-    const { role, learners, settings } = leader
-    if (role !== "LEADING") return []
-    const zxid = lastKnown(leader)
-    return settings.ensemble.members.flatMap(({ id }, position): readonly Output[] =>
-      isSynchronized(learners[position]?.progress)
-        ? [{ _tag: "Zab", output: { _tag: "Send", to: id, packet: { _tag: "PING", zxid } } }]
-        : [],
-    )
-  }
-
-  const halfTick = (state: State): StepResult => {
-    const checked = checkQuorum({ state, outputs: [], action: "Ignore" }, true)
-    return { ...checked, outputs: [...pings(state), ...checked.outputs] }
-  }
-
-  /**
-   * Handles a packet of the quorum port. If the leader cannot continue to lead after a reconfiguration, its packet names the successor. This
-   * server then leaves the leader, and either follows the successor or leads itself. It does not wait until the leader resigns: an Apache
-   * leader does not resign in this case, but commits nothing until its learners leave.
-   */
-  const received = (state: State, input: Extract<Input, { _tag: "Received" }>): StepResult => {
-    const { from, packet } = input
-    const { zab: own } = state
-    if (packet._tag === "ACKEPOCH" && own.role === "LEADING" && isBeforeWindow(own, packet.lastZxid))
-      return { state, outputs: [{ _tag: "ReadLog", learner: from, packet }], action: "Ignore" }
-    const names = "designatedLeader" in packet && own.role === "FOLLOWING" && own.leader === from && packet.designatedLeader !== from
-    if (!names) return zabStep(state, input)
-    const successor = packet.designatedLeader
-    const result = zabStep({ ...state, end: { ...state.end, successor } }, input)
-    if (result.state.zab.role !== "FOLLOWING") return result
-    const why = `lost its leader: the leader hands over to server ${successor}`
-    return { ...result, outputs: [...result.outputs, continueWith({ _tag: "LeaderLost", why })] }
-  }
-
-  /** Synchronizes a learner whose last transaction is older than the window of recent commits. */
-  const logRead = (state: State, { learner, packet, txns }: Extract<Input, { _tag: "LogRead" }>): StepResult => {
-    const extended = txns === undefined ? state : { ...state, zab: zab(state.zab, { _tag: "WindowExtended", txns }).state }
-    return zabStep(extended, { _tag: "Received", from: learner, packet })
-  }
-
-  const connectionLost = (state: State, { other, why, isReplaced }: Extract<Input, { _tag: "ConnectionLost" }>): StepResult => {
-    const { role, leader } = state.zab
-    const next: readonly Input[] =
-      role === "FOLLOWING" && leader === other
-        ? [{ _tag: "LeaderLost", why: `lost its leader: ${why}` }]
-        : role === "LEADING" && !isReplaced
-          ? [{ _tag: "LearnerLost", learner: other }]
-          : []
-    return { state, outputs: next.map(continueWith), action: "Ignore" }
-  }
-
-  /** Lets a learner leave its role, possibly after a pause. */
-  const leaderLost = (state: State): StepResult => {
-    const { end, pause } = afterLoss(state.end, state.zab)
-    const lost = { ...state, end }
-    return pause === undefined ? leaveWhenDiskIsIdle(lost) : { state: lost, outputs: [pause], action: "Ignore" }
-  }
-
-  const roleTimerEnded = (state: State): StepResult => {
-    const { end, zab: own } = state
-    const ignored: StepResult = { state, outputs: [], action: "Ignore" }
-    if (own.role === "FOLLOWING")
-      return end.isPausing ? leaveWhenDiskIsIdle(state) : { ...ignored, state: { ...state, end: { ...end, pauseMs: 0 } } }
-    if (own.role !== "LEADING" || (own.phase === "BROADCAST" && !end.isHandingOver)) return ignored
-    const why = end.isHandingOver ? "no longer a participant" : "no quorum formed within initLimit"
-    return { ...ignored, outputs: [continueWith({ _tag: "QuorumLost", why: `lost its quorum: ${why}` })] }
-  }
-
-  /** Ends the role of this server if a committed configuration gives it a different one, or none. */
-  const committed = (state: State, configuration: Pick<VersionedConfiguration, "ensemble" | "version">): StepResult => {
-    const { role, settings } = state.zab
-    const ignored: StepResult = { state, outputs: [], action: "Ignore" }
-    if (role === "LEADING") {
-      if (isVoter(configuration.ensemble, settings.self)) return ignored
-      const { end, pause } = afterRemoval(state.end)
-      return { state: { ...state, end }, outputs: [pause], action: "Ignore" }
-    }
-    if (role === "LOOKING" || !hasOtherRole(configuration, state.zab)) return ignored
-    const why = `lost its leader: this server is ${roleNameIn(configuration, settings.self)}`
-    return { ...ignored, outputs: [continueWith({ _tag: "LeaderLost", why })] }
-  }
-
-  const take = (state: State, input: Input): StepResult => {
-    const ignored: StepResult = { state, outputs: [], action: "Ignore" }
-    switch (input._tag) {
-      case "Notified":
-        return electionStep(state, input.notification)
-      case "TimerEnded":
-      case "Appointed":
-        return electionStep(state, input)
-      case "LeaderLost":
-        return state.zab.role === "FOLLOWING" && !state.leaving && !state.end.isPausing ? leaderLost(state) : ignored
-      case "QuorumLost":
-        return state.zab.role === "LEADING" && !state.leaving ? leaveWhenDiskIsIdle(state) : ignored
-      case "SuccessorNamed":
-        return state.zab.role === "LOOKING" ? ignored : { ...ignored, state: { ...state, end: { ...state.end, successor: input.leader } } }
-      // Only a member handles these inputs; see member.ts.
-      case "PeerConnected":
-      case "PeerDisconnected":
-      case "PeerUnreachable":
-      case "StandaloneFound":
-      case "LogReplaced":
-        return ignored
-      case "StopRequested":
-        return stopRequested(state)
-      case "TimePassed":
-        if (input.timer === "shutdown") return shutdownDue(state)
-        return state.leaving || input.timer !== "role" ? ignored : roleTimerEnded(state)
-      case "Configured":
-        return configured(state, input.configuration)
-      case "Committed":
-        return state.leaving ? ignored : committed(state, input.configuration)
-      case "LearnerConnected":
-        return state.leaving ? ignored : learnerConnected(state, input.learner, input.role)
-      case "LearnerLost":
-        return state.leaving ? ignored : checkQuorum(zabStep(state, input), false)
-      case "HalfTick":
-        return state.leaving ? ignored : halfTick(state)
-      case "ConnectionLost":
-        return connectionLost(state, input)
-      case "Received":
-        return state.leaving ? ignored : received(state, input)
-      case "LogRead":
-        return state.leaving ? ignored : logRead(state, input)
-      case "Propose":
-        return state.leaving || state.shutdown !== "none" ? ignored : propose(state, input)
-      default:
-        return zabStep(state, input)
-    }
-  }
-
-  return { start, step: (state, input) => withShutdown(take(state, input)) }
+/**
+ * The input that proposes a transaction; undefined if this server cannot propose anything. A transaction depends on its zxid, so `make` gets
+ * it. `make` is not called if the epoch has no zxid left. The leader then resigns.
+ */
+export const proposalOf = (state: State, make: (zxid: Zxid) => unknown): Input | undefined => {
+  if (!acceptsWrites(state)) return undefined
+  const zxid = nextZxid(protocol.zab, state.zab)
+  return { _tag: "Propose", payload: zxid === undefined ? undefined : make(zxid) }
 }

@@ -1,4 +1,4 @@
-/** The state of one server of an ensemble, its inputs and its outputs. All are plain data. */
+/** The state of one server of an ensemble, its inputs and its outputs. */
 import type { Member, ServerId } from "../base/ensemble.ts"
 import type { Zxid } from "../base/zxid.ts"
 import {
@@ -17,14 +17,10 @@ import {
   type Settings as ZabSettings,
   type State as ZabState,
 } from "../zab/state.ts"
-import type { Configuration } from "./configuration.ts"
-import type { Founding } from "./founding.ts"
-import type { Peers } from "./heard.ts"
-import type { Members, VersionedConfiguration } from "./members.ts"
-import type { RoleEnd, RoleSettings } from "./role-end.ts"
-import type { ServingMode } from "./serving.ts"
-import type { Shutdown } from "./shutdown.ts"
-import type { SetTimer, TimerName } from "./timers.ts"
+import type { HeldSnapshot } from "../zab/leader-sync.ts"
+import type { Configuration, ConfigurationReader, Members, VersionedConfiguration } from "./membership.ts"
+import type { RoleEnd, RoleSettings, ServingMode, Shutdown } from "./roles.ts"
+import type { Founding, Peers } from "./voting.ts"
 
 /** The settings of a server. Only a reconfiguration changes them. */
 export type Settings = {
@@ -33,6 +29,8 @@ export type Settings = {
   readonly role: RoleSettings
   /** The known configurations at the start. Missing if the members never change, because `reconfigEnabled` is false. */
   readonly members?: Members
+  /** Needed only if the members can change. */
+  readonly reader?: ConfigurationReader
 }
 
 /** The state of a running server. */
@@ -44,7 +42,7 @@ export type State = {
   /** True while the server is about to leave its role, but waits for the disk. It then ignores packets from the quorum port. */
   readonly leaving: boolean
   readonly end: RoleEnd
-  /** The other servers, as this server knows them. Only member.ts changes and reads these values. */
+  /** The other servers, as this server knows them. */
   readonly peers: Peers
   /** True if this server has its role without an election, because its leader has named the next one. */
   readonly isSuccessor: boolean
@@ -52,6 +50,9 @@ export type State = {
   readonly next: Configuration | undefined
   /** The known configurations; undefined if the members never change. */
   readonly members: Members | undefined
+  readonly reader: ConfigurationReader | undefined
+  /** The fuzzy snapshot that this learner holds back until NEWLEADER. */
+  readonly held: HeldSnapshot | undefined
   /** The checks before the first role. */
   readonly founding: Founding
   /** True while this server has no leader, and serves read-only clients. */
@@ -60,6 +61,29 @@ export type State = {
   /** The learners that this leader has synchronized after its last proposal. */
   readonly synchronizedLast: readonly ServerId[]
 }
+
+/**
+ * The timers of a server, beside that of the election:
+ *
+ * - `role`: limits of the current role, and pauses before the next one
+ * - `founding`: the wait for members that are about to start
+ * - `calls`: the next attempts to reach other servers
+ * - `members`: attempts to find a leader with the configuration of another server, and the pauses between them
+ * - `readOnly`: the time without a leader after which read-only clients are served
+ * - `shutdown`: the time for which a stopped leader waits for its followers
+ */
+export const timerNames = ["role", "founding", "calls", "members", "readOnly", "shutdown"] as const
+
+export type TimerName = (typeof timerNames)[number]
+
+/** Starts a timer, or restarts it. It ends after `afterMs` and an additional random time of at most `randomMs`. */
+export type SetTimer = { readonly _tag: "SetTimer"; readonly timer: TimerName; readonly afterMs: number; readonly randomMs: number }
+
+/** The output that starts a timer. */
+export const setTimer = (timer: TimerName, afterMs: number, randomMs = 0): SetTimer => ({ _tag: "SetTimer", timer, afterMs, randomMs })
+
+/** The output that starts the timer of the election. */
+export const electionTimer = (afterMs: number): Output => ({ _tag: "Election", output: { _tag: "SetTimer", afterMs } })
 
 /** Inputs of a server. */
 export type Input =
@@ -119,12 +143,14 @@ export type Input =
 export type Output =
   /** An output for the election port or the election timer. */
   | { readonly _tag: "Election"; readonly output: Exclude<ElectionOutput, { _tag: "PutBack" }> }
-  /** An output for the quorum port, the disk or the tree. */
-  | { readonly _tag: "Zab"; readonly output: ZabOutput }
+  /** An output for the quorum port, the disk or the tree. `isCommitted` is true for `Deliver` in an established epoch. */
+  | { readonly _tag: "Zab"; readonly output: ZabOutput; readonly isCommitted?: boolean }
   /** Makes the quorum port accept learners, because this server has become leader. */
   | { readonly _tag: "AcceptLearners" }
   /** Connects to the leader that this server follows. */
   | { readonly _tag: "Connect"; readonly leader: number }
+  /** The role of this server must end. `Disconnect` follows at once, or after a pause or the tasks of the disk. `why` is for the log. */
+  | { readonly _tag: "RoleEnds"; readonly why: string }
   /**
    * Closes all connections of the quorum port, and stops the timer of the role, because the role ends. `wasEstablished` is true if this server
    * has led or followed in an established epoch.
@@ -138,8 +164,8 @@ export type Output =
   | { readonly _tag: "ReadyToStop" }
   /** The members that this server knows, or their addresses, have changed. Its next notifications may go to new members. */
   | { readonly _tag: "MembersChanged" }
-  /** This server leads or follows in an established epoch. */
-  | { readonly _tag: "Established" }
+  /** This server leads or follows in an established epoch. All configurations in `members` that the tree contains are committed. */
+  | { readonly _tag: "Established"; readonly members?: Members | undefined }
   /** Asks these servers within a time limit, in ms, if they run in standalone mode. The next input about them is `StandaloneFound`. */
   | { readonly _tag: "AskStandalone"; readonly servers: readonly ServerId[]; readonly withinMs: number }
   /** The election waits for a standalone server with newer data. This output is repeated, and must be logged. */
@@ -148,8 +174,6 @@ export type Output =
   | { readonly _tag: "ReadLog"; readonly learner: ServerId; readonly packet: Extract<Packet, { readonly _tag: "ACKEPOCH" }> }
   /** Connects to the election port of another server, because this server's vote may have been lost with the last connection. */
   | { readonly _tag: "Call"; readonly peer: ServerId }
-  /** The server must receive this input next. */
-  | { readonly _tag: "Continue"; readonly input: Input }
 
 /**
  * The names of a server's steps: the actions of the modules Election and Synchronization in the specification, `Start`, and `Configure`,
@@ -159,7 +183,22 @@ export const actions = [...new Set([...electionActions, ...zabActions, "Start", 
 
 export type Action = (typeof actions)[number]
 
-export type StepResult = { readonly state: State; readonly outputs: readonly Output[]; readonly action: Action }
+/** The next state, and the outputs in their order. */
+export type Change = { readonly state: State; readonly outputs: readonly Output[] }
+
+/** An action of the election, with the state after it, the notification that has caused it, and its outputs. */
+export type ElectionMove = {
+  readonly action: Action
+  readonly state: State
+  readonly received: Extract<ElectionInput, { _tag: "Received" }> | undefined
+  readonly outputs: readonly ElectionOutput[]
+}
+
+/**
+ * One input can cause several actions: a leader loses a learner, resigns, and follows its successor. `action` is the first one. `moves` has
+ * those of the election, for traces and the log.
+ */
+export type StepResult = Change & { readonly action: Action; readonly moves?: readonly ElectionMove[] | undefined }
 
 /** A step, with the state before it and its input. Both are undefined for the first step, which starts the server. */
 export type Step = StepResult & { readonly before: State | undefined; readonly input: Input | undefined }

@@ -1,7 +1,7 @@
 /** Texts about the steps of a server, for its log. */
 import { nobody } from "../base/ensemble.ts"
 import * as Zxid from "../base/zxid.ts"
-import { participantsBehind } from "./shutdown.ts"
+import { participantsBehind } from "./roles.ts"
 import type { State, Step } from "./state.ts"
 
 /**
@@ -29,34 +29,41 @@ const shutdownLines = (state: State): readonly string[] => {
   ]
 }
 
+/** The states before and after each action of the election in a step, and before and after the rest of the step. */
+export const changesOf = ({ before, state, moves = [] }: Step): readonly (readonly [before: State | undefined, after: State])[] =>
+  [...moves.map((move) => move.state), state].map((after, at) => [at === 0 ? before : moves[at - 1]?.state, after])
+
+const linesOf = (before: State | undefined, state: State, reason: string | undefined): readonly string[] => {
+  const hasEnded = before !== undefined && before.zab.role !== "LOOKING" && state.zab.role === "LOOKING"
+  const { phase, epoch, mode } = state.zab
+  // The last packets of a snapshot arrive in the same step as NEWLEADER, after which the mode is LOG.
+  const hasHeld = before?.held !== undefined && mode === "LOG"
+  const isNewMode = before !== undefined && before.zab.mode !== mode && mode !== "NONE" && mode !== "LOG"
+  return [
+    ...(before?.election.state === state.election.state ? [] : [`${roleText(state)}${hasEnded ? `: ${reason}` : ""}`]),
+    ...(isNewMode || hasHeld ? [`the leader synchronizes this server by ${hasHeld ? "SNAP" : mode}`] : []),
+    ...(before?.zab.phase !== phase && phase === "BROADCAST" ? [`epoch ${epoch} is established`] : []),
+    ...(before?.shutdown === state.shutdown ? noLines : shutdownLines(state)),
+  ]
+}
+
+/** True for the steps that change nothing that is logged or timed, which are almost all. */
+export const isUsual = ({ before, state, moves }: Step): boolean =>
+  moves === undefined &&
+  before?.election.state === state.election.state &&
+  before.zab.role === state.zab.role &&
+  before.zab.phase === state.zab.phase &&
+  before.zab.mode === state.zab.mode &&
+  before.shutdown === state.shutdown
+
 /**
  * Describes a step: a new role with the reason for the end of the last one, the synchronization with a leader, and an established epoch.
  * `reason` is the result of the last call. A role can end later than its reason arises: after a pause, or after the tasks of the disk.
  */
 export const stepText = (
-  { before, state, input }: Step,
+  step: Step,
   reason: string | undefined,
 ): { readonly lines: readonly string[]; readonly reason: string | undefined } => {
-  const isUsual =
-    before?.election.state === state.election.state &&
-    before.zab.phase === state.zab.phase &&
-    before.zab.mode === state.zab.mode &&
-    before.shutdown === state.shutdown
-  // Most steps change nothing that is logged.
-  if (isUsual && input !== undefined && !("why" in input)) return { lines: noLines, reason }
-  const isLost = (input?._tag === "LeaderLost" || input?._tag === "QuorumLost") && state !== before
-  const now = isLost ? input.why : reason
-  const hasEnded = before !== undefined && before.zab.role !== "LOOKING" && state.zab.role === "LOOKING"
-  const why = hasEnded ? `: ${now ?? `epoch ${before.zab.epoch} has no zxid left`}` : ""
-  const { phase, epoch, mode } = state.zab
-  const isNewMode = before !== undefined && before.zab.mode !== mode && mode !== "NONE" && mode !== "LOG"
-  return {
-    lines: [
-      ...(before?.election.state === state.election.state ? [] : [`${roleText(state)}${why}`]),
-      ...(isNewMode ? [`the leader synchronizes this server by ${mode}`] : []),
-      ...(before?.zab.phase !== phase && phase === "BROADCAST" ? [`epoch ${epoch} is established`] : []),
-      ...(before?.shutdown === state.shutdown ? noLines : shutdownLines(state)),
-    ],
-    reason: hasEnded ? undefined : now,
-  }
+  const now = step.outputs.find((output) => output._tag === "RoleEnds")?.why ?? reason
+  return { lines: isUsual(step) ? noLines : changesOf(step).flatMap(([before, state]) => linesOf(before, state, now)), reason: now }
 }

@@ -1,6 +1,6 @@
 /** Converts the steps of Zab on one server to trace events. (Format: event.ts.) */
 import type { Ensemble, ServerId } from "../base/ensemble.ts"
-import { format } from "../base/zxid.ts"
+import { format, uninitialized } from "../base/zxid.ts"
 import type { Packet } from "../zab/packet.ts"
 import type { Input, Output, Recovered, State, StepResult } from "../zab/state.ts"
 import { type TracedMember, type TracedZabPacket, type TracedZabServer, traceFormat, type ZabEvent, type ZabTraceHeader } from "./event.ts"
@@ -94,6 +94,9 @@ const causeOf = (input: Input): Pick<Extract<ZabEvent, { after: unknown }>, "fro
       const packet = tracedPacket(input.packet)
       return { from: input.from, ...(packet === undefined ? {} : { packet }) }
     }
+    // The specification refuses only truncations below a snapshot. No snapshot is below this zxid.
+    case "TruncationImpossible":
+      return { from: input.from, packet: { type: "TRUNC", zxid: format(uninitialized) } }
     case "Follow":
       return { leader: input.leader }
     case "LearnerConnected":

@@ -16,8 +16,8 @@ export type DiskTask =
   | { readonly _tag: "Append"; readonly txn: Txn }
   /** Removes everything after `zxid` from the log, and rebuilds the tree from the rest. */
   | { readonly _tag: "Truncate"; readonly zxid: Zxid.Zxid }
-  /** Replaces snapshots, log and tree with the leader's snapshot. */
-  | { readonly _tag: "InstallSnapshot"; readonly zxid: Zxid.Zxid; readonly content: unknown }
+  /** Replaces snapshots, log and tree with the leader's snapshot, after the transactions in `later` are applied to it. */
+  | { readonly _tag: "InstallSnapshot"; readonly zxid: Zxid.Zxid; readonly content: unknown; readonly later?: readonly Txn[] }
 
 /** The completion of a task, as an input of the server. */
 export type DiskResult =

@@ -6,13 +6,15 @@
  *   ACKEPOCH from a quorum         → write currentEpoch   → DIFF | TRUNC | SNAP … NEWLEADER
  *   ACK of NEWLEADER from a quorum → epoch is established → UPTODATE
  */
-import { isVoter, positionOf, type ServerId } from "../base/ensemble.ts"
+import { assert } from "../base/assert.ts"
+import { type Ensemble, isQuorum, isVoter, positionOf, type ServerId, weightOf } from "../base/ensemble.ts"
 import * as Zxid from "../base/zxid.ts"
-import { lastProposed, markerOf, nextZxid } from "./next-zxid.ts"
-import { type LeaderPacket, type LearnerPacket, learnerVersion, protocolVersion, type Txn } from "./packet.ts"
+import { type LeaderPacket, type LearnerPacket, learnerVersion, type NewMembers, protocolVersion, type Txn } from "./packet.ts"
 import type { Rules } from "./rules.ts"
 import {
   type Action,
+  ignored,
+  isSynchronized,
   lastZxidOf,
   type LearnerState,
   withoutRole,
@@ -21,21 +23,87 @@ import {
   type State,
   type StepResult,
 } from "./state.ts"
+import { lastCommitted } from "./sync-decision.ts"
 import { appended, arrayOf, lastAfter, withoutFirst } from "./txn-list.ts"
 
-const ignored = (state: State, outputs: readonly Output[] = []): StepResult => ({ state, outputs, action: "Ignore" })
+/** The zxid that represents an epoch itself. Its counter is 0, which no transaction has. */
+export const markerOf = (epoch: number): Zxid.Zxid => ({ epoch, counter: 0 })
+
+/** The zxid of the newest proposal. If the leader has not proposed anything yet, returns the marker of its epoch. */
+export const lastProposed = (state: State): Zxid.Zxid => {
+  const last = state.pending.at(-1)?.zxid ?? lastCommitted(state)
+  return Zxid.compare(last, markerOf(state.epoch)) > 0 ? last : markerOf(state.epoch)
+}
+
+/** The zxid of the next proposal; undefined if the counter is exhausted. */
+export const nextZxid = ({ next }: Pick<Rules, "next">, state: State): Zxid.Zxid | undefined =>
+  next(lastProposed(state), state.settings.lastCounter)
+
+/** True if this leader can propose nothing more, because its epoch has no zxid left. (Spec: Exhausted.) */
+export const isExhausted = (rules: Pick<Rules, "next">, state: State): boolean =>
+  state.role === "LEADING" && state.phase === "BROADCAST" && nextZxid(rules, state) === undefined
+
+/**
+ * True if this leader and its connected participants form a quorum. A learner that still follows as an observer does not
+ * count, even if a reconfiguration has made it a participant: it must reconnect to learn its new role. (Spec: StepDown in module Sessions.
+ * Apache: Leader.lead, every half tick.)
+ */
+export const hasQuorum = ({ settings: { ensemble, self }, learners }: State): boolean =>
+  isQuorum(ensemble, (position) => {
+    const member = ensemble.members[position]
+    return member?.id === self || (learners[position] !== undefined && member?.role === "participant")
+  })
+
+/**
+ * Selects the successor of a leader that a reconfiguration removes: the participant that has acknowledged the most transactions, because
+ * all others can follow it. (Apache: Leader.getDesignatedLeader.)
+ */
+export const successorAmong = (
+  after: Ensemble,
+  { settings: { ensemble }, learners }: Pick<State, "learners"> & { readonly settings: Pick<State["settings"], "ensemble"> },
+): ServerId | undefined => {
+  let best: { readonly id: ServerId; readonly acknowledged: Zxid.Zxid } | undefined
+  for (const { id } of after.members) {
+    const learner = learners[positionOf(ensemble, id) ?? -1]
+    if (!isVoter(after, id) || weightOf(after, id) === 0 || learner?.progress !== "SERVING") continue
+    if (best === undefined || Zxid.compare(learner.told, best.acknowledged) > 0) best = { id, acknowledged: learner.told }
+  }
+  return best?.id
+}
+
+/** The next leader after a committed reconfiguration; undefined if no participant can lead. */
+const designatedLeader = (state: State, { ensemble, needsRestart }: NewMembers): ServerId | undefined =>
+  isVoter(ensemble, state.settings.self) && needsRestart !== true ? state.settings.self : successorAmong(ensemble, state)
+
+/** The packet that commits a transaction. Apache's learners adopt a new configuration only if this packet also names the next leader. */
+const commitPacket = (txn: Txn, votes: boolean, designated: ServerId | undefined): LeaderPacket => {
+  if (designated === undefined) return votes ? { _tag: "COMMIT", zxid: txn.zxid } : { _tag: "INFORM", txn }
+  return votes
+    ? { _tag: "COMMITANDACTIVATE", zxid: txn.zxid, designatedLeader: designated }
+    : { _tag: "INFORMANDACTIVATE", txn, designatedLeader: designated }
+}
+
+const idAt = ({ settings: { ensemble } }: State, position: number): ServerId => {
+  const member = ensemble.members[position]
+  assert(member !== undefined, "each learner has the position of a member")
+  return member.id
+}
+
+const ownPosition = ({ settings: { ensemble, self } }: State): number => {
+  const position = positionOf(ensemble, self)
+  assert(position !== undefined, "a leader is a member of its configuration")
+  return position
+}
+
+const withLearner = (state: State, position: number, learner: LearnerState | undefined): State => {
+  assert(state.role === "LEADING", "only a leader has learners")
+  assert(idAt(state, position) !== state.settings.self, "a leader is not its own learner")
+  return { ...state, learners: state.learners.with(position, learner) }
+}
 
 /** Creates the leader's steps for a set of rules. */
 export const createLeader = (rules: Rules) => {
   const send = (to: ServerId, packet: LeaderPacket): Output => ({ _tag: "Send", to, packet })
-
-  const ownPosition = ({ settings: { ensemble, self } }: State): number => positionOf(ensemble, self) ?? -1
-
-  const withLearner = (state: State, position: number, learner: LearnerState | undefined): State => {
-    const learners = state.learners.slice()
-    learners[position] = learner
-    return { ...state, learners }
-  }
 
   /** Selects the learners for which `has(progress)` is true. Returns true if they and the leader form a quorum. */
   const quorumOf = (state: State, has: (progress: LearnerProgress) => boolean): boolean => {
@@ -50,10 +118,9 @@ export const createLeader = (rules: Rules) => {
 
   /** Collects the outputs for every connected learner. */
   const forEachLearner = (state: State, outputsFor: (id: ServerId, learner: LearnerState) => readonly Output[]): readonly Output[] => {
-    const { members } = state.settings.ensemble
     const outputs: Output[] = []
     state.learners.forEach((learner, position) => {
-      if (learner !== undefined) outputs.push(...outputsFor(members[position]?.id ?? 0, learner))
+      if (learner !== undefined) outputs.push(...outputsFor(idAt(state, position), learner))
     })
     return outputs
   }
@@ -64,8 +131,10 @@ export const createLeader = (rules: Rules) => {
   /** Chooses the new epoch once a quorum has reported its accepted epochs. (Spec: Stand in module Reconfiguration.) */
   const chooseEpoch = (state: State): { readonly state: State; readonly outputs: readonly Output[] } => {
     if (state.epoch !== 0 || !quorumOf(state, (progress) => progress !== "CONNECTED")) return { state, outputs: [] }
+    assert(state.pending.length === 0, "a leader proposes nothing before it has chosen its epoch")
     const told = state.learners.flatMap((learner) => (learner?.progress === "INFO" ? [learner.told.epoch] : []))
     const epoch = rules.proposedEpoch(state.processed, [state.acceptedEpoch, ...told])
+    assert(epoch > 0, "the epoch of a leader is not 0, which stands for no epoch")
     if (epoch > state.settings.lastEpoch) return { state, outputs: [] }
     return { state: { ...state, epoch }, outputs: [{ _tag: "Do", task: { _tag: "WriteAcceptedEpoch", epoch } }] }
   }
@@ -92,6 +161,7 @@ export const createLeader = (rules: Rules) => {
     { appliesLate }: LearnerState,
     peer: Zxid.Zxid,
   ): { readonly learner: LearnerState; readonly outputs: readonly Output[] } => {
+    assert(state.phase !== "DISCOVERY", "a leader synchronizes learners only after it has adopted its epoch")
     const { header, zxid, txns } = rules.decide(state, peer)
     const repeats = appliesLate === true && state.phase !== "BROADCAST" && header === "DIFF" && txns.length > 0
     return {
@@ -123,6 +193,7 @@ export const createLeader = (rules: Rules) => {
 
   /** Commits outstanding proposals that a quorum has logged, in order. */
   const commit = (state: State, action: Action): StepResult => {
+    assert(state.role === "LEADING", "only a leader commits")
     const self = ownPosition(state)
     const logged = (zxid: Zxid.Zxid): boolean =>
       rules.canCommit(state.settings.ensemble, (position) => {
@@ -141,13 +212,16 @@ export const createLeader = (rules: Rules) => {
     // Outputs are grouped by transaction: packets that the service sends while it applies one transaction must go out
     // before the COMMIT of the next.
     const outputs = txns.flatMap((txn): readonly Output[] => {
-      const forVoters: LeaderPacket = { _tag: "COMMIT", zxid: txn.zxid }
-      const forObservers: LeaderPacket = { _tag: "INFORM", txn }
+      const designated = txn.members && designatedLeader(state, txn.members)
       return [
         ...forEachLearner(state, (id, { progress }) =>
-          rules.forwarded(progress) ? [send(id, isVoter(ensemble, id) ? forVoters : forObservers)] : [],
+          rules.forwarded(progress)
+            ? [send(id, commitPacket(txn, isVoter(ensemble, id), isSynchronized(progress) ? designated : undefined))]
+            : [],
         ),
-        { _tag: "Deliver", txn },
+        designated === undefined || designated === state.settings.self
+          ? { _tag: "Deliver", txn }
+          : { _tag: "Deliver", txn, successor: designated },
       ]
     })
     const committed: State = {
@@ -183,7 +257,8 @@ export const createLeader = (rules: Rules) => {
    * Apache's learners may send them in the wrong order: two threads send them. (Apache: Learner.syncWithLeader, SendAckRequestProcessor.)
    */
   const hearWhileSyncing = (state: State, position: number, learner: LearnerState, zxid: Zxid.Zxid): StepResult => {
-    const from = state.settings.ensemble.members[position]?.id ?? 0
+    assert(learner.progress === "SYNCING", "the learner has received NEWLEADER, and has not acknowledged it")
+    const from = idAt(state, position)
     if (!Zxid.equal(zxid, markerOf(state.epoch))) {
       const isProposed = !Zxid.isMarker(zxid) && Zxid.compare(zxid, lastProposed(state)) <= 0
       if (!isProposed) return violation(state, from, "ACK of a transaction that was not proposed")
@@ -202,6 +277,7 @@ export const createLeader = (rules: Rules) => {
   }
 
   const hear = (state: State, from: ServerId, packet: LearnerPacket): StepResult => {
+    assert(state.role === "LEADING", "only a leader gets the packets of learners")
     const position = positionOf(state.settings.ensemble, from)
     const learner = position === undefined ? undefined : state.learners[position]
     if (position === undefined || learner === undefined) return ignored(state)
@@ -249,11 +325,12 @@ export const createLeader = (rules: Rules) => {
   }
 
   /** Proposes a transaction. (Spec: Write in module Reconfiguration.) */
-  const propose = (state: State, payload: unknown): StepResult => {
+  const propose = (state: State, payload: unknown, members: NewMembers | undefined): StepResult => {
     if (state.role !== "LEADING" || state.phase !== "BROADCAST") return ignored(state)
     const zxid = nextZxid(rules, state)
     if (zxid === undefined) return ignored(state)
-    const txn: Txn = { zxid, payload }
+    assert(!Zxid.equal(zxid, lastProposed(state)), "each proposal has a zxid of its own")
+    const txn: Txn = members === undefined ? { zxid, payload } : { zxid, payload, members }
     const { ensemble } = state.settings
     const proposal: LeaderPacket = { _tag: "PROPOSAL", txn }
     return {
@@ -285,7 +362,7 @@ export const createLeader = (rules: Rules) => {
     const outputs: Output[] = []
     const learners = state.learners.map((learner, position): LearnerState | undefined => {
       if (learner?.progress !== "ACKEPOCH" && learner?.progress !== "REJOINED") return learner
-      const syncing = synchronize(next, state.settings.ensemble.members[position]?.id ?? 0, learner, learner.told)
+      const syncing = synchronize(next, idAt(state, position), learner, learner.told)
       outputs.push(...syncing.outputs)
       return syncing.learner
     })

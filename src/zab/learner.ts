@@ -6,21 +6,41 @@
  *   NEWLEADER  → log all received transactions → write currentEpoch → apply the committed ones → ACK
  *   UPTODATE   → ACK, then the ACKs of all logged proposals that are not committed yet
  */
-import { isVoter } from "../base/ensemble.ts"
+import { assert } from "../base/assert.ts"
+import { isVoter, type ServerId } from "../base/ensemble.ts"
 import * as Zxid from "../base/zxid.ts"
 import { type LeaderPacket, learnerVersion, type LearnerPacket, type Txn } from "./packet.ts"
 import type { Rules } from "./rules.ts"
-import { type Action, follows, lastZxidOf, withoutRole, type Mode, type Output, type State, type StepResult, upTo } from "./state.ts"
+import {
+  type Action,
+  follows,
+  ignored,
+  lastZxidOf,
+  withoutRole,
+  type Mode,
+  type Output,
+  type State,
+  type StepResult,
+  upTo,
+} from "./state.ts"
 import { appended, lastAfter, withoutFirst } from "./txn-list.ts"
 
 /** The content of an empty snapshot. A simulation reads it as an empty history, a database as an empty tree. */
 export const emptySnapshot: readonly Txn[] = []
 
-const ignored = (state: State, outputs: readonly Output[] = []): StepResult => ({ state, outputs, action: "Ignore" })
+/** True if this server follows `leader`. */
+export const isFollowing = (state: State, leader: ServerId): boolean => state.role === "FOLLOWING" && state.leader === leader
+
+/** True if this learner has accepted the leader's epoch, and now expects DIFF, TRUNC or SNAP. */
+export const awaitsSynchronization = (state: State): boolean =>
+  state.role === "FOLLOWING" && state.phase === "DISCOVERY" && state.epoch !== 0 && state.acceptedEpoch === state.epoch
 
 /** Creates a learner's steps for a set of rules. */
 export const createLearner = (rules: Rules) => {
-  const toLeader = (state: State, packet: LearnerPacket): Output => ({ _tag: "Send", to: state.leader, packet })
+  const toLeader = (state: State, packet: LearnerPacket): Output => {
+    assert(state.role === "FOLLOWING", "only a learner has a leader")
+    return { _tag: "Send", to: state.leader, packet }
+  }
 
   const isParticipant = ({ settings: { ensemble, self } }: State): boolean => isVoter(ensemble, self)
 
@@ -79,9 +99,9 @@ export const createLearner = (rules: Rules) => {
   }
 
   const synchronization = (state: State, mode: Mode, heard: Zxid.Zxid, outputs: readonly Output[], action: Action): StepResult =>
-    state.phase !== "DISCOVERY" || state.epoch === 0 || state.acceptedEpoch !== state.epoch
-      ? violation(state, `${mode} before ACKEPOCH, or a second synchronization`)
-      : { state: { ...state, phase: "SYNCHRONIZATION", mode, heard }, outputs, action }
+    awaitsSynchronization(state)
+      ? { state: { ...state, phase: "SYNCHRONIZATION", mode, heard }, outputs, action }
+      : violation(state, `${mode} before ACKEPOCH, or a second synchronization`)
 
   /** Gives a proposal to the log thread. (Spec: Receive in module Recovery.) */
   const proposal = (state: State, txn: Txn): StepResult => {
@@ -124,6 +144,7 @@ export const createLearner = (rules: Rules) => {
     if (state.phase !== "SYNCHRONIZATION" || state.mode === "LOG")
       return violation(state, "NEWLEADER before DIFF, TRUNC or SNAP, or a second NEWLEADER")
     if (epoch !== state.epoch) return violation(state, `NEWLEADER of epoch ${epoch}, but the promised epoch is ${state.epoch}`)
+    assert(epoch !== 0, "a learner that synchronizes has promised an epoch")
     const tasks = rules.adoptionTasks(epoch, [...state.commitQueue, ...state.pending])
     return { state: { ...state, mode: "LOG" }, outputs: tasks.map((task): Output => ({ _tag: "Do", task })), action: "HearNewLeader" }
   }
@@ -140,10 +161,13 @@ export const createLearner = (rules: Rules) => {
     return { state: now.state, outputs: [ackOfEpoch(state), ...held, ...now.outputs], action: "HearUptodate" }
   }
 
-  const install = (zxid: Zxid.Zxid, content: unknown): Output => ({ _tag: "Do", task: { _tag: "InstallSnapshot", zxid, content } })
+  const install = (zxid: Zxid.Zxid, content: unknown, later: readonly Txn[] = []): Output => {
+    assert(later.length === 0 || Zxid.equal(lastZxidOf(later), zxid), "a snapshot ends with the last transaction that completes it")
+    return { _tag: "Do", task: { _tag: "InstallSnapshot", zxid, content, ...(later.length === 0 ? {} : { later }) } }
+  }
 
-  const snapshot = (state: State, zxid: Zxid.Zxid, content: unknown): StepResult =>
-    synchronization(state, "SNAP", zxid, [install(zxid, content)], "HearSnap")
+  const snapshot = (state: State, { zxid, content, later }: Extract<LeaderPacket, { _tag: "SNAP" }>): StepResult =>
+    synchronization(state, "SNAP", zxid, [install(zxid, content, later)], "HearSnap")
 
   /** Prepares for the transactions that this learner lacks. (Spec: Diff in module Recovery.) */
   const diff = (state: State): StepResult => {
@@ -155,27 +179,27 @@ export const createLearner = (rules: Rules) => {
   }
 
   /**
-   * Truncates the log. Refuses a zxid below the oldest snapshot, because transactions cannot be removed from a snapshot.
-   *
-   * Such a TRUNC is possible because a leader also sends snapshots before its epoch is established. They can contain
-   * transactions that are never committed. After the refusal, the learner reconnects and reports zxid 0, so that the
-   * leader sends a snapshot. This wrong zxid is harmless: the learner has already promised the epoch, so the leader does
-   * not count its ACKEPOCH. (Spec: RefuseTrunc.)
+   * Refuses a truncation. The learner then reconnects and reports zxid 0, so that the leader sends a snapshot. This wrong zxid is harmless:
+   * the learner has already promised the epoch, so the leader does not count its ACKEPOCH. (Spec: RefuseTrunc.)
    */
-  const trunc = (state: State, zxid: Zxid.Zxid): StepResult => {
-    if (Zxid.compare(zxid, state.base) >= 0)
-      return synchronization(state, "TRUNC", zxid, [{ _tag: "Do", task: { _tag: "Truncate", zxid } }], "HearTrunc")
-    const refused = synchronization(state, "TRUNC", zxid, [], "RefuseTrunc")
-    if (refused.action !== "RefuseTrunc") return refused
-    const what = `cannot truncate the log to ${Zxid.format(zxid)} (oldest snapshot: ${Zxid.format(state.base)}): the leader must send a snapshot`
-    return {
-      state: { ...state, barred: state.epoch },
-      outputs: [{ _tag: "Violation", from: state.leader, violation: what }],
-      action: "RefuseTrunc",
-    }
+  const refuseTrunc = (state: State, zxid: Zxid.Zxid, why: string): StepResult => {
+    if (!awaitsSynchronization(state)) return violation(state, "TRUNC before ACKEPOCH, or a second synchronization")
+    const { outputs } = violation(state, `cannot truncate the log to ${Zxid.format(zxid)}: ${why}; the leader must send a snapshot`)
+    return { state: { ...state, barred: state.epoch }, outputs, action: "RefuseTrunc" }
   }
 
+  /**
+   * Truncates the log. Refuses a zxid below the oldest snapshot, because transactions cannot be removed from a snapshot. Such a TRUNC is
+   * possible because a leader also sends snapshots before its epoch is established. They can contain transactions that are never committed.
+   */
+  const trunc = (state: State, zxid: Zxid.Zxid): StepResult =>
+    Zxid.compare(zxid, state.base) >= 0
+      ? synchronization(state, "TRUNC", zxid, [{ _tag: "Do", task: { _tag: "Truncate", zxid } }], "HearTrunc")
+      : refuseTrunc(state, zxid, `the oldest snapshot is ${Zxid.format(state.base)}`)
+
   const hear = (state: State, packet: LeaderPacket): StepResult => {
+    assert(state.role === "FOLLOWING", "only a learner gets the packets of a leader")
+    assert((state.phase === "SYNCHRONIZATION") === (state.mode !== "NONE") || state.mode === "LOG", "a learner synchronizes in one mode")
     switch (packet._tag) {
       case "LEADERINFO":
         return leaderInfo(state, packet.epoch)
@@ -184,7 +208,7 @@ export const createLearner = (rules: Rules) => {
       case "TRUNC":
         return trunc(state, packet.zxid)
       case "SNAP":
-        return snapshot(state, packet.zxid, packet.content)
+        return snapshot(state, packet)
       case "PROPOSAL":
         return proposal(state, packet.txn)
       case "COMMIT":
@@ -226,5 +250,5 @@ export const createLearner = (rules: Rules) => {
     action: "AppendTxn",
   })
 
-  return { follow, hear, promised, adopted, logged, applied }
+  return { follow, hear, refuseTrunc, promised, adopted, logged, applied }
 }

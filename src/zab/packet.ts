@@ -2,11 +2,19 @@
  * Packets between a leader and its learners on the quorum port, with ZooKeeper's fields. (Spec: the packets of module
  * SyncState. Apache: QuorumPacket, LearnerInfo, Leader's packet types.)
  */
-import type { ServerId } from "../base/ensemble.ts"
+import type { Ensemble, ServerId } from "../base/ensemble.ts"
 import type * as Zxid from "../base/zxid.ts"
 
 /** A transaction. Zab never reads the payload; on a real server it is the serialized transaction. */
-export type Txn = { readonly zxid: Zxid.Zxid; readonly payload: unknown }
+export type Txn = {
+  readonly zxid: Zxid.Zxid
+  readonly payload: unknown
+  /** Only a leader's own proposals have this field, if they change the members. */
+  readonly members?: NewMembers
+}
+
+/** The members after a reconfiguration. `needsRestart` is true if this server must restart to use its new addresses, and so cannot lead on. */
+export type NewMembers = { readonly ensemble: Ensemble; readonly needsRestart?: boolean }
 
 /** The protocol version in LEADERINFO, and in the LearnerInfo of Apache's learners: ZAB 1.0. */
 export const protocolVersion = 0x10000
@@ -48,8 +56,11 @@ export type LeaderPacket =
   | { readonly _tag: "DIFF"; readonly zxid: Zxid.Zxid }
   /** The learner removes everything after `zxid` from its log. */
   | { readonly _tag: "TRUNC"; readonly zxid: Zxid.Zxid }
-  /** The leader's whole tree follows, complete up to `zxid`. */
-  | { readonly _tag: "SNAP"; readonly zxid: Zxid.Zxid; readonly content: unknown }
+  /**
+   * The leader's whole tree. With the transactions in `later`, it is complete up to `zxid`. `isFuzzy` is true if the tree may also contain
+   * effects of transactions after `zxid`; see leader-sync.ts.
+   */
+  | { readonly _tag: "SNAP"; readonly zxid: Zxid.Zxid; readonly content: unknown; readonly later?: readonly Txn[]; readonly isFuzzy?: true }
   /**
    * `isRepeated` is true if the learner has already received the transaction in the leader's tree, and only lacks it in its log. The caller then
    * leaves out the digest, because the learner's tree is newer.

@@ -1,7 +1,7 @@
 /** The state of one server between two elections, its inputs and its outputs. (Spec: the variables of module SyncState.) */
 import type { Ensemble, ServerId } from "../base/ensemble.ts"
 import * as Zxid from "../base/zxid.ts"
-import type { Packet, Txn } from "./packet.ts"
+import type { NewMembers, Packet, Txn } from "./packet.ts"
 import type { DiskResult, DiskTask } from "./disk-task.ts"
 import { arrayOf, type TxnList } from "./txn-list.ts"
 
@@ -110,14 +110,16 @@ export type Input =
   /** The leader has lost its quorum, or seems to have lost it, or its epoch has no zxid left. The caller sends this input after all disk tasks are done. */
   | { readonly _tag: "LeaveOffice" }
   | { readonly _tag: "Received"; readonly from: ServerId; readonly packet: Packet }
+  /** Replaces the leader's TRUNC if the disk cannot truncate the log after this zxid, for example because the log does not contain it. */
+  | { readonly _tag: "TruncationImpossible"; readonly from: ServerId; readonly zxid: Zxid.Zxid; readonly why: string }
   | DiskResult
   /**
    * A leader has read older transactions from its log, because a learner lacks more than the window contains. The next commit shortens the
    * window again. The specification has no such input, because its window has a fixed size.
    */
   | { readonly _tag: "WindowExtended"; readonly txns: readonly Txn[] }
-  /** A leader in BROADCAST proposes a transaction, which gets the next zxid. */
-  | { readonly _tag: "Propose"; readonly payload: unknown }
+  /** A leader in BROADCAST proposes a transaction, which gets the next zxid. `members` is set for a reconfiguration. */
+  | { readonly _tag: "Propose"; readonly payload: unknown; readonly members?: NewMembers | undefined }
 
 /** Outputs of a server. The caller of the reducer carries them out in order. */
 export type Output =
@@ -125,8 +127,8 @@ export type Output =
   /** Sends SNAP with this zxid and the current tree. */
   | { readonly _tag: "SendSnapshot"; readonly to: ServerId; readonly zxid: Zxid.Zxid }
   | { readonly _tag: "Do"; readonly task: DiskTask }
-  /** Applies the transaction to the tree. */
-  | { readonly _tag: "Deliver"; readonly txn: Txn }
+  /** Applies the transaction to the tree. `successor` is the next leader if this one cannot lead after this reconfiguration. */
+  | { readonly _tag: "Deliver"; readonly txn: Txn; readonly successor?: ServerId }
   /** Reports the zxid that the leader gave to a proposal. */
   | { readonly _tag: "Proposed"; readonly txn: Txn }
   /** Closes the leader's connection to a learner. */
@@ -187,6 +189,12 @@ export const initial = (settings: Settings, { acceptedEpoch, currentEpoch, lastZ
   processed: lastZxid,
   window: lastOf(window, settings.windowSize),
 })
+
+/** True in an established epoch. All transactions that the server applies are then committed. */
+export const isEstablished = ({ phase }: State): boolean => phase === "BROADCAST"
+
+/** The result of an input that is no step of the specification. */
+export const ignored = (state: State, outputs: readonly Output[] = []): StepResult => ({ state, outputs, action: "Ignore" })
 
 /** The zxid of the last transaction that this server knows, committed or not. */
 export const lastKnown = ({ pending, processed }: State): Zxid.Zxid => pending.at(-1)?.zxid ?? processed

@@ -12,11 +12,11 @@
  *        LeaveOffice, LeaveLeader: every logged transaction is applied to the tree
  */
 import { createLeader } from "./leader.ts"
-import { createLearner } from "./learner.ts"
+import { createLearner, isFollowing } from "./learner.ts"
 import type { LeaderPacket, LearnerPacket, Packet } from "./packet.ts"
 import { type Rules, rules as protocol } from "./rules.ts"
 import { withOlder } from "./sync-decision.ts"
-import { type Action, type Input, withoutRole, type Output, type State, type StepResult } from "./state.ts"
+import { type Action, ignored, type Input, withoutRole, type State, type StepResult } from "./state.ts"
 
 const fromLearner: ReadonlySet<Packet["_tag"]> = new Set<LearnerPacket["_tag"]>([
   "FOLLOWERINFO",
@@ -44,8 +44,6 @@ const fromLeader: ReadonlySet<Packet["_tag"]> = new Set<LeaderPacket["_tag"]>([
   "INFORMANDACTIVATE",
 ])
 
-const ignored = (state: State, outputs: readonly Output[] = []): StepResult => ({ state, outputs, action: "Ignore" })
-
 /** Applies one input to a server's state. */
 export type Zab = (state: State, input: Input) => StepResult
 
@@ -68,7 +66,7 @@ export const createZab = (rules: Rules): Zab => {
       return fromLearner.has(packet._tag)
         ? leader.hear(state, from, packet as LearnerPacket)
         : ignored(state, [{ _tag: "Violation", from, violation: `${packet._tag} to a leader` }])
-    if (state.role === "FOLLOWING" && from === state.leader)
+    if (isFollowing(state, from))
       return fromLeader.has(packet._tag)
         ? learner.hear(state, packet as LeaderPacket)
         : ignored(state, [{ _tag: "Violation", from, violation: `${packet._tag} to a learner` }])
@@ -91,6 +89,8 @@ export const createZab = (rules: Rules): Zab => {
         return state.role === "LEADING" ? leave(state, "LeaveOffice") : ignored(state)
       case "Received":
         return received(state, input.from, input.packet)
+      case "TruncationImpossible":
+        return isFollowing(state, input.from) ? learner.refuseTrunc(state, input.zxid, input.why) : ignored(state)
       case "AcceptedEpochWritten": {
         const written = { ...state, acceptedEpoch: input.epoch }
         if (state.role === "LEADING") return leader.promised(written)
@@ -122,7 +122,7 @@ export const createZab = (rules: Rules): Zab => {
       case "WindowExtended":
         return ignored(state.role === "LEADING" ? { ...state, window: withOlder(state, input.txns) } : state)
       case "Propose":
-        return leader.propose(state, input.payload)
+        return leader.propose(state, input.payload, input.members)
     }
   }
 }

@@ -1,11 +1,13 @@
 /** Before its first role, a server waits for missing members, and for standalone members with newer data. */
 import { describe, expect, it } from "vitest"
 import { type Zxid, zero } from "../../src/base/zxid.ts"
-import { startingMs } from "../../src/server/founding.ts"
-import { start, step } from "../../src/server/member.ts"
+import { startingMs } from "../../src/server/voting.ts"
+import { server as protocolServer } from "../../src/server/server.ts"
 import type { Input, Output, State, StepResult } from "../../src/server/state.ts"
 import { says, settingsOf, voteFor } from "../election/conversation.ts"
 import { roleSettings } from "./role-settings.ts"
+
+const { start, step } = protocolServer
 
 const five: Zxid = { epoch: 0, counter: 5 }
 

@@ -1,6 +1,8 @@
 /** Tests the configuration that a server uses if its files, its log and other servers contain different ones. */
 import { describe, expect, it } from "vitest"
 import { type Ensemble, isVoter, majority, weightOf, withRoles } from "../../src/base/ensemble.ts"
+import { reconfigurationError } from "../../src/server/reconfiguration-plan.ts"
+import { successorAmong } from "../../src/zab/leader.ts"
 import { initial, type LearnerState, type State as ZabState } from "../../src/zab/state.ts"
 import {
   effectiveConfiguration,
@@ -8,11 +10,9 @@ import {
   membersAtStart,
   type MembersInput,
   membersStep,
-  phaseDuration,
-  successorAmong,
-  reconfigurationError,
+  phaseMs,
   type VersionedConfiguration,
-} from "../../src/server/members.ts"
+} from "../../src/server/membership.ts"
 
 const version = (number: bigint, participants: readonly number[], observers: readonly number[] = []): VersionedConfiguration => ({
   version: number,
@@ -96,11 +96,11 @@ describe("a server that looks for a leader", () => {
   it("pauses after each failed attempt, twice as long each time, and then borrows a configuration that it received meanwhile", () => {
     const ended = { _tag: "TimerEnded" } as const
     const first = after(start(), received(five), ended)
-    expect([phaseDuration(start()), phaseDuration(after(start(), received(five))), phaseDuration(first)]).toEqual([undefined, 1, 2])
+    expect([phaseMs(start()), phaseMs(after(start(), received(five))), phaseMs(first)]).toEqual([undefined, 1000, 2000])
     expect(effectiveConfiguration(after(first, received(four)))).toBe(inFiles)
     const second = after(first, received(four), ended)
-    expect([second.borrowed, phaseDuration(second), phaseDuration(after(second, ended))]).toEqual([four, 1, 4])
-    expect(phaseDuration(after(first, ended))).toBeUndefined()
+    expect([second.borrowed, phaseMs(second), phaseMs(after(second, ended))]).toEqual([four, 1000, 4000])
+    expect(phaseMs(after(first, ended))).toBeUndefined()
     expect(after(second, { _tag: "LeaderServes" })).toEqual(start())
   })
 })

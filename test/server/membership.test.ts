@@ -4,8 +4,8 @@ import { majority, nobody } from "../../src/base/ensemble.ts"
 import { type Zxid, zero } from "../../src/base/zxid.ts"
 import type { Notification } from "../../src/election/notification.ts"
 import { noVote } from "../../src/election/vote.ts"
-import { createMember } from "../../src/server/member.ts"
-import { membersAtStart, type VersionedConfiguration } from "../../src/server/members.ts"
+import { createMember } from "../../src/protocol/index.ts"
+import { membersAtStart, type VersionedConfiguration } from "../../src/server/membership.ts"
 import { rules } from "../../src/server/rules.ts"
 import { createServer } from "../../src/server/server.ts"
 import type { Input, Output, State } from "../../src/server/state.ts"
@@ -49,16 +49,14 @@ const begin = (self: number, inFiles = three): State => {
   ).state
 }
 
-/** Processes inputs, and the further inputs that they cause. */
+/** Processes inputs, and returns the last state with all outputs. */
 const take = (first: State, inputs: readonly Input[]): { readonly state: State; readonly outputs: readonly Output[] } => {
   let state = first
   const outputs: Output[] = []
-  const queue = [...inputs]
-  for (let input = queue.shift(); input !== undefined; input = queue.shift()) {
+  for (const input of inputs) {
     const result = step(state, input)
     state = result.state
     outputs.push(...result.outputs)
-    queue.unshift(...result.outputs.flatMap((output) => (output._tag === "Continue" ? [output.input] : [])))
   }
   return { state, outputs }
 }

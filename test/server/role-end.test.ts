@@ -2,11 +2,13 @@
 import { describe, expect, it } from "vitest"
 import { majority } from "../../src/base/ensemble.ts"
 import { zero } from "../../src/base/zxid.ts"
-import { start, step } from "../../src/server/member.ts"
-import type { RoleSettings } from "../../src/server/role-end.ts"
+import { server as protocolServer } from "../../src/server/server.ts"
+import type { RoleSettings } from "../../src/server/roles.ts"
 import type { Input, Output, State } from "../../src/server/state.ts"
 import { says, settingsOf, voteFor } from "../election/conversation.ts"
 import { roleSettings } from "./role-settings.ts"
+
+const { start, step } = protocolServer
 
 /** Server 2 with a clock that the test advances. Servers 1 and 3 send it the votes that let it follow server 3. */
 const server = (given: Partial<RoleSettings> = {}, ensemble = majority([1, 2, 3])) => {
@@ -19,7 +21,6 @@ const server = (given: Partial<RoleSettings> = {}, ensemble = majority([1, 2, 3]
     for (const output of result.outputs) {
       if (output._tag === "SetTimer") timer = now + output.afterMs + output.randomMs
       else if (output._tag === "Disconnect") timer = Number.POSITIVE_INFINITY
-      else if (output._tag === "Continue") feed(output.input)
     }
   }
   const feed = (input: Input): void => {

@@ -1,4 +1,4 @@
-import { pauses, type RoleSettings } from "../../src/server/role-end.ts"
+import { pauses, type RoleSettings } from "../../src/server/roles.ts"
 
 /** Time limits that do not end during a test. */
 export const roleSettings: RoleSettings = {

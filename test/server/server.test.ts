@@ -6,13 +6,15 @@ import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { majority } from "../../src/base/ensemble.ts"
 import type { Zxid } from "../../src/base/zxid.ts"
-import { start, step } from "../../src/server/member.ts"
+import { server as protocolServer } from "../../src/server/server.ts"
 import type { Input, Output, Settings, State, StepResult } from "../../src/server/state.ts"
 import { peerStateOf } from "../../src/trace/peer-state.ts"
 import type { Packet, Txn } from "../../src/zab/packet.ts"
 import type { DiskResult, DiskTask } from "../../src/zab/disk-task.ts"
 import { says, settingsOf, three, voteFor } from "../election/conversation.ts"
 import { roleSettings } from "./role-settings.ts"
+
+const { start, step } = protocolServer
 
 const common = { ensemble: three, configuration: "version=0" }
 const settings = (self: number): Settings => ({
@@ -94,14 +96,19 @@ describe("the end of a role", () => {
     const { state, outputs, action } = step(following(), { _tag: "LeaderLost" })
     expect(action).toBe("LeaveLeader")
     expect(state).toMatchObject({ leaving: false, election: { state: "LOOKING" }, zab: { role: "LOOKING" } })
-    expect(tags(outputs)).toEqual(["Disconnect", "Send", "Send", "SetTimer"])
+    expect(tags(outputs)).toEqual(["RoleEnds", "Disconnect", "Send", "Send", "SetTimer"])
   })
 
   it("waits for outstanding disk tasks, after which the vote agrees with the disk", () => {
     const promising = step(following(), leaderInfo)
     expect(tags(promising.outputs)).toEqual(["WriteAcceptedEpoch"])
     const leaving = step(promising.state, { _tag: "LeaderLost" })
-    expect([leaving.action, leaving.outputs, leaving.state.leaving, leaving.state.zab.role]).toEqual(["Ignore", [], true, "FOLLOWING"])
+    expect([leaving.action, tags(leaving.outputs), leaving.state.leaving, leaving.state.zab.role]).toEqual([
+      "Ignore",
+      ["RoleEnds"],
+      true,
+      "FOLLOWING",
+    ])
     const done = step(leaving.state, { _tag: "AcceptedEpochWritten", epoch: 5 })
     expect(tags(done.outputs)).toEqual(["ACKEPOCH to 3", "Disconnect", "Send", "Send", "SetTimer"])
     expect(done.state).toMatchObject({ leaving: false, unfinishedTasks: 0, zab: { role: "LOOKING", acceptedEpoch: 5 } })
@@ -147,7 +154,7 @@ const conversation: readonly Input[] = [
 describe("a leader that loses its only follower", () => {
   const lost: Input = { _tag: "LearnerLost", learner: 2 }
   const halfTick: Input = { _tag: "HalfTick" }
-  const resigns = (...inputs: readonly Input[]): boolean => tags(takeAll(leading(), inputs).outputs).includes("Continue")
+  const resigns = (...inputs: readonly Input[]): boolean => tags(takeAll(leading(), inputs).outputs).includes("RoleEnds")
 
   it("resigns at once in an established epoch", () => {
     expect(resigns(...conversation)).toBe(false)
@@ -170,11 +177,9 @@ describe("a leader that a reconfiguration removes", () => {
     expect(removed.state.zab.role).toBe("LEADING")
     expect(tags(removed.outputs).at(-1)).toBe("SetTimer")
     const resigning = step(removed.state, { _tag: "TimePassed", timer: "role" })
-    expect(resigning.outputs).toEqual([
-      { _tag: "Continue", input: { _tag: "QuorumLost", why: "lost its quorum: no longer a participant" } },
-    ])
-    const looking = step(resigning.state, { _tag: "QuorumLost" })
-    expect(looking.outputs.at(-1)).toEqual({ _tag: "Continue", input: { _tag: "Appointed", leader: 2 } })
+    expect(resigning.outputs[0]).toEqual({ _tag: "RoleEnds", why: "lost its quorum: no longer a participant" })
+    expect(resigning.moves?.map(({ action }) => action)).toEqual(["LeaveOffice", "Appoint"])
+    expect(resigning.state.zab).toMatchObject({ role: "FOLLOWING", leader: 2 })
   })
 })
 
@@ -210,7 +215,7 @@ describe("a leader that has used the last zxid of its epoch", () => {
   it("serves until the next proposal, and then resigns as soon as the disk has finished", () => {
     expect(last).toMatchObject({ leaving: false, zab: { role: "LEADING", pending: [{ zxid: at(3, 1) }] } })
     const leaving = step(last, propose)
-    expect([leaving.outputs, leaving.state.leaving]).toEqual([[], true])
+    expect([leaving.outputs, leaving.state.leaving]).toEqual([[{ _tag: "RoleEnds", why: "epoch 3 has no zxid left" }], true])
     const left = step(leaving.state, { _tag: "Logged", zxids: [at(3, 1)] })
     expect(tags(left.outputs)).toEqual(["StopServing", "Disconnect", "Deliver", "Send", "Send", "SetTimer"])
     expect(left.state).toMatchObject({ leaving: false, zab: { role: "LOOKING", processed: at(3, 1) } })
@@ -218,7 +223,7 @@ describe("a leader that has used the last zxid of its epoch", () => {
 
   it("resigns at once if the disk is idle", () => {
     const { action, outputs } = step(take(last, { _tag: "Logged", zxids: [at(3, 1)] }), propose)
-    expect([action, outputs[1]]).toEqual(["LeaveOffice", { _tag: "Disconnect", wasEstablished: true }])
+    expect([action, outputs[2]]).toEqual(["LeaveOffice", { _tag: "Disconnect", wasEstablished: true }])
   })
 })
 
@@ -253,7 +258,7 @@ describe("a leader with any sequence of events", () => {
           for (const output of result.outputs) if (output._tag === "Zab" && output.output._tag === "Do") tasks.push(output.output.task)
           expect(state.unfinishedTasks).toBe(tasks.length)
           if (result.action === "LeaveOffice")
-            expect([tasks.length, result.outputs[0]?._tag === "Disconnect" || wasLeaving]).toEqual([0, true])
+            expect([tasks.length, result.outputs[0]?._tag === "RoleEnds" || wasLeaving]).toEqual([0, true])
           if (state.leaving) expect(tasks.length).toBeGreaterThan(0)
         }
         for (const event of schedule) {

@@ -1,10 +1,12 @@
 /** A member serves clients in an established epoch, and read-only clients if it has no leader for some time. */
 import { expect, it } from "vitest"
 import { zero } from "../../src/base/zxid.ts"
-import { start, step } from "../../src/server/member.ts"
+import { server as protocolServer } from "../../src/server/server.ts"
 import type { Input, Output, State, StepResult } from "../../src/server/state.ts"
 import { says, settingsOf, voteFor } from "../election/conversation.ts"
 import { roleSettings } from "./role-settings.ts"
+
+const { start, step } = protocolServer
 
 const election = settingsOf(2)
 const common = { ensemble: election.ensemble, self: 2, configuration: "" }

@@ -1,13 +1,15 @@
 /** The end of a server that must stop. Server 1 of three leads epoch 3, and server 2 follows it. */
 import { describe, expect, it } from "vitest"
 import type { Zxid } from "../../src/base/zxid.ts"
-import { start, step } from "../../src/server/member.ts"
-import { proposalOf } from "../../src/server/proposal.ts"
+import { server as protocolServer } from "../../src/server/server.ts"
+import { proposalOf } from "../../src/server/server.ts"
 import type { Input, Output, Settings, State, Step } from "../../src/server/state.ts"
 import { stepText } from "../../src/server/step-text.ts"
 import type { Packet } from "../../src/zab/packet.ts"
 import { says, settingsOf, three, voteFor } from "../election/conversation.ts"
 import { roleSettings } from "./role-settings.ts"
+
+const { start, step } = protocolServer
 
 const shutdownMs = 10_000
 const settings: Settings = {
@@ -51,9 +53,7 @@ const run = (first: State, ...inputs: readonly Input[]): Run => {
     lines.push(...stepText(taken, undefined).lines)
     state = result.state
     for (const output of result.outputs)
-      if (output._tag === "Continue") queue.unshift(output.input)
-      else if (output._tag === "ReadLog")
-        queue.unshift({ _tag: "LogRead", learner: output.learner, packet: output.packet, txns: undefined })
+      if (output._tag === "ReadLog") queue.unshift({ _tag: "LogRead", learner: output.learner, packet: output.packet, txns: undefined })
       else outputs.push(output)
   }
   return { state, outputs, lines }

@@ -13,7 +13,6 @@ import * as ElectionWorld from "../../properties/subjects/election/world/world.t
 import type { Zxid } from "../../src/base/zxid.ts"
 import * as Election from "../../src/election/election.ts"
 import type { Answer, ElectionPart, FollowerPart, PartName, ServerPart, VisibleServer, ZabPart } from "../../src/protocol/subject.ts"
-import { createMember } from "../../src/server/member.ts"
 import { createServer } from "../../src/server/server.ts"
 import type { Output, State as ServerState, StepResult } from "../../src/server/state.ts"
 import { initial, type State } from "../../src/zab/state.ts"
@@ -58,7 +57,7 @@ export const strictFollowerPart = (): FollowerPart<State & { readonly hasRefused
 /** The complete server, or a mutant of it. If `hides` is true, the state shows only the required fields. */
 export const serverPart = (mutant?: ServerMutantName, hides = false): ServerPart => {
   const { around, server } = mutant === undefined ? ServerWorld.protocol : serverMutantNamed(mutant).decorate(ServerWorld.protocol)
-  const machine = createMember(around(createServer(server)))
+  const machine = around(createServer(server))
   const answer = ({ state, outputs }: Pick<StepResult, "state" | "outputs">): Answer<VisibleServer, Output> => {
     const { state: role, clock, vote } = state.election
     const hidden: VisibleServer & { readonly complete: ServerState } = { election: { state: role, clock, vote }, complete: state }

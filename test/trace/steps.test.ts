@@ -1,11 +1,13 @@
 /** Traces contain each step of an election, also if no message or timer of the election causes it. */
 import { expect, it } from "vitest"
 import { zero } from "../../src/base/zxid.ts"
-import { start, step } from "../../src/server/member.ts"
+import { server as protocolServer } from "../../src/server/server.ts"
 import type { Input } from "../../src/server/state.ts"
 import { eventsOf } from "../../src/trace/steps.ts"
 import { says, settingsOf, voteFor } from "../election/conversation.ts"
 import { roleSettings } from "../server/role-settings.ts"
+
+const { start, step } = protocolServer
 
 it("an election that waits for missing members has the event Finalize when it ends", () => {
   const election = settingsOf(2)

@@ -26,6 +26,8 @@ export type Bound = {
   readonly splitFlush: boolean
   /** True if servers remember notifications, to shorten elections. */
   readonly remembers?: boolean
+  /** True if leaders synchronize learners as Apache's do, and some disks cannot truncate their logs. */
+  readonly apacheLeaders?: boolean
   /** True if reconfigurations remove leaders. */
   readonly removesLeaders?: boolean
   /** True if learners pause when they lose a leader again and again. */
@@ -55,6 +57,8 @@ const plain: Bound = {
 }
 
 const again: Bound = { ...plain, begun: true, maxRound: 2 }
+
+const apache: Bound = { ...plain, apacheLeaders: true, history: [first1, second1] }
 
 /**
  * All bounds. Their names describe the events. Without `delays`, notifications and the answers to them arrive before anything else happens, in a fixed
@@ -104,6 +108,10 @@ export const bounds = {
   "removed-leader": { ...again, removesLeaders: true, budget: { ...noFaults, leave: 1, txns: 1 } },
   // A server leaves its role because a timeout was too short.
   "write-leave": { ...again, budget: { ...noFaults, leave: 1, txns: 1 } },
+  // Apache's leaders send a fuzzy snapshot, which a learner can lose in the middle; INFORM before NEWLEADER; and a TRUNC that the disk cannot do.
+  "apache-snapshot": { ...apache, voters: 2, logs: { 1: [first1] }, windowSize: 0, maxRound: 2, budget: { ...noFaults, leave: 1 } },
+  "apache-observer": { ...apache, voters: 2, observers: 1, logs: { 3: [first1] } },
+  "apache-truncation": { ...again, apacheLeaders: true, maxRound: 3, budget: { ...noFaults, cut: 1, txns: 1 } },
 } as const satisfies Readonly<Record<string, Bound>>
 
 export type BoundName = keyof typeof bounds
@@ -133,6 +141,7 @@ export const settingOf = (bound: Bound): Setting => {
     budget: bound.budget,
     splitFlush: bound.splitFlush,
     remembers: bound.remembers ?? false,
+    apacheLeaders: bound.apacheLeaders ?? false,
     removesLeaders: bound.removesLeaders ?? false,
     pauses: bound.pauses ?? false,
     lastCounter: bound.lastCounter,

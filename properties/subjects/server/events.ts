@@ -2,7 +2,7 @@
 import { isQuorum } from "../../../src/base/ensemble.ts"
 import { pairBit } from "../zab/world/world.ts"
 import { type Reader, whole } from "../../explorer/cached.ts"
-import type { Position, Rest, Server, Stage } from "./world.ts"
+import { type Position, type Rest, type Server, type Stage, timerBits } from "./world.ts"
 
 /** The kinds of events. In the comments, `server` and `other` are the fields of the event. */
 export const tags = [
@@ -103,7 +103,7 @@ export const isOpen = (reader: Reader, stage: Stage, leader: Position, learner: 
   !isCut(reader, stage, leader, learner)
 
 /** The values of a server on which its own events depend. */
-const situationOf = ({ peer, disk, todo }: Server) => {
+const situationOf = ({ peer, disk, todo, timers }: Server) => {
   const unflushed = disk.log.length - disk.flushed
   return {
     isUp: peer !== undefined,
@@ -113,6 +113,7 @@ const situationOf = ({ peer, disk, todo }: Server) => {
     waits: peer?.election.waiting,
     phase: peer?.zab.phase,
     isLeaving: peer?.leaving,
+    hasTimer: (timers & timerBits.role) !== 0,
     isPausing: peer?.end.isPausing,
     hasPause: (peer?.end.pauseMs ?? 0) > 0,
     isHandingOver: peer?.end.isHandingOver,
@@ -182,9 +183,11 @@ export const mustLeave = (reader: Reader, stage: Stage, at: Position): boolean =
   return role === "LEADING" ? lacksQuorum(reader, stage, at) : role === "FOLLOWING" && hasLostLeader(reader, stage, at)
 }
 
+const awaitsTimer = (server: Server): boolean => isLooking(server) && (server.timers & timerBits.election) !== 0
+
 /** The end of the election's timer. It is listed separately, because it depends on all notifications, which change often. */
 const timerEvents = (reader: Reader, stage: Stage, server: Position): readonly Event[] =>
-  reader.read(stage.layout.server(server), isLooking) && timerMayEnd(reader, stage, server)
+  reader.read(stage.layout.server(server), awaitsTimer) && timerMayEnd(reader, stage, server)
     ? [{ _tag: "TimerEnds", server, other: 0 }]
     : none
 
@@ -198,11 +201,13 @@ const ownEvents = (reader: Reader, stage: Stage, server: Position): readonly Eve
   if (!own.isUp) add("Start")
   if (own.hasTask) add("Disk")
   if (own.isUp && own.unflushed > 0) add("Flush")
-  if (own.role === "FOLLOWING" && own.hasPause && !own.isLeaving && (!own.isPausing || hasRounds(stage, own.clock))) add("TimerEnds")
+  if (own.role === "FOLLOWING" && own.hasTimer && own.hasPause && !own.isLeaving && (!own.isPausing || hasRounds(stage, own.clock)))
+    add("TimerEnds")
   if (stage.removesLeaders && hasRounds(stage, own.clock) && !own.isLeaving) {
     const leader = reader.read(layout.server(server), connectedTo)
-    if (own.isHandingOver === true) add("TimerEnds")
-    else if (own.role === "LEADING" && own.phase === "BROADCAST" && faults.leave < budget.leave) add("QuorumLost", 2)
+    if (own.isHandingOver === true) {
+      if (own.hasTimer) add("TimerEnds")
+    } else if (own.role === "LEADING" && own.phase === "BROADCAST" && faults.leave < budget.leave) add("QuorumLost", 2)
     if (leader >= 0 && own.phase === "BROADCAST" && reader.read(layout.server(leader), isHandingOver)) add("LeaderLost", 2)
   }
   if (own.role === "LEADING" && own.phase === "BROADCAST" && !own.isLeaving && faults.txns < budget.txns) add("Propose")
@@ -211,7 +216,9 @@ const ownEvents = (reader: Reader, stage: Stage, server: Position): readonly Eve
     // QuorumLost is never due for an established leader, because it resigns in the same step in which it loses a learner that it needs for
     // its quorum.
     const isDue = (own.role === "FOLLOWING" || own.phase !== "BROADCAST") && mustLeave(reader, stage, server)
-    if (tag !== undefined && (isDue || faults.leave < budget.leave)) add(tag, isDue ? 0 : 1)
+    // A new leader notices that it has no quorum only by its timer.
+    const notices = !isDue || own.role === "FOLLOWING" || own.hasTimer
+    if (tag !== undefined && notices && (isDue || faults.leave < budget.leave)) add(tag, isDue ? 0 : 1)
     // A tick is long enough for a learner to return.
     if (isDue && own.phase === "SYNCHRONIZATION" && own.role === "LEADING") add("HalfTick")
   }

@@ -3,13 +3,12 @@
  * world, the checks and the reports read them. Fields that the implementation hides follow from its inputs and outputs.
  */
 import { zero } from "../../../src/base/zxid.ts"
-import { initial as electionInitial, type State as ElectionState } from "../../../src/election/election.ts"
-import type { VisibleServer } from "../../../src/protocol/subject.ts"
-import { foundingOf } from "../../../src/server/founding.ts"
-import { firstRole } from "../../../src/server/role-end.ts"
+import type { State as ElectionState } from "../../../src/election/election.ts"
+import type { ServerOutput, VisibleServer } from "../../../src/protocol/subject.ts"
 import { rules as serverRules } from "../../../src/server/rules.ts"
+import { initial } from "../../../src/server/server.ts"
 import type { Input, Output, Server as StateMachine, Settings, State, StepResult } from "../../../src/server/state.ts"
-import { initial as zabInitial, type Input as ZabInput, type Output as ZabOutput, type State as ZabState } from "../../../src/zab/state.ts"
+import type { Input as ZabInput, Output as ZabOutput, State as ZabState } from "../../../src/zab/state.ts"
 import type { CheckedPart, PartSettings } from "../../host/checked-part.ts"
 import { type OpenSubject, partOf, subjectIn } from "../../host/subject.ts"
 import { afterInput, afterOutput } from "../zab/hosting/observed.ts"
@@ -32,11 +31,11 @@ const zabInputs: ReadonlySet<string> = new Set<ZabInput["_tag"]>([
 ])
 
 /** True if a leader resigns instead of answering a learner that has promised a later epoch. */
-const isRefusedPromise = (input: Input | undefined, outputs: readonly Output[]): boolean =>
-  input?._tag === "Received" &&
-  "acceptedEpoch" in input.packet &&
-  outputs.some((output) => output._tag === "Continue" && output.input._tag === "QuorumLost") &&
-  !outputs.some(({ _tag }) => _tag === "Zab")
+const isRefusedPromise = (input: Input | undefined, outputs: readonly ServerOutput[]): boolean => {
+  if (input?._tag !== "Received" || !("acceptedEpoch" in input.packet)) return false
+  const resigns = outputs.some((output) => output._tag === "Continue" && output.input._tag === "QuorumLost")
+  return outputs[0]?._tag === "RoleEnds" || (resigns && !outputs.some(({ _tag }) => _tag === "Zab"))
+}
 
 /** The input that Zab sees, if the input concerns Zab. The output `ReadLog` postpones it. */
 export const zabInputOf = (input: Input | undefined, outputs: readonly Output[]): ZabInput | undefined => {
@@ -99,7 +98,9 @@ const isExhausted = (input: Input | undefined, outputs: readonly Output[]): bool
 /** True if a server that must leave its role still waits for its disk. */
 const isLeaving = ({ leaving, zab }: State, input: Input | undefined, outputs: readonly Output[]): boolean =>
   !outputs.some(({ _tag }) => _tag === "Disconnect") &&
-  (leaving || (zab.role !== "LOOKING" && (input?._tag === "LeaderLost" || input?._tag === "QuorumLost" || isExhausted(input, outputs))))
+  (leaving ||
+    outputs.some(({ _tag }) => _tag === "RoleEnds") ||
+    (zab.role !== "LOOKING" && (input?._tag === "LeaderLost" || input?._tag === "QuorumLost" || isExhausted(input, outputs))))
 
 /** Connects the part `server` of an implementation to the simulated ensemble. */
 const machineOf = (part: CheckedPart): StateMachine => {
@@ -132,22 +133,7 @@ const machineOf = (part: CheckedPart): StateMachine => {
   return {
     start: (settings, recovered) => {
       const { state: own, outputs } = part.start<VisibleServer, Output>(settingsOf(settings), recovered)
-      const fresh: State = {
-        election: electionInitial(settings.election),
-        zab: zabInitial(settings.zab, recovered),
-        unfinishedTasks: 0,
-        leaving: false,
-        end: firstRole(settings.role),
-        peers: {},
-        isSuccessor: false,
-        next: undefined,
-        members: undefined,
-        founding: foundingOf(false),
-        isReadOnly: false,
-        shutdown: "none",
-        synchronizedLast: [],
-      }
-      return after(fresh, own, undefined, outputs)
+      return after(initial(settings, recovered), own, undefined, outputs)
     },
     step: (state, input) => {
       const settings = settingsOf({ election: state.election.settings, zab: state.zab.settings, role: state.end.settings })
@@ -189,6 +175,8 @@ export const serverIn = (file: string): ServerSubject => {
     const supported = (constants: Bound): Bound => ({
       ...constants,
       observers: supportsObservers ? constants.observers : 0,
+      // The inputs of these leaders are not part of the interface.
+      apacheLeaders: false,
       pauses: showsEnds && constants.pauses === true,
       removesLeaders: showsEnds && constants.removesLeaders === true,
     })

@@ -50,6 +50,7 @@ export const ofServers = {
   HasElectedRole: hasElectedRole,
   KnowsItsDisk: knowsItsDisk,
   AnswersWithItsEpoch: answersWithItsEpoch,
+  AssertionsHold: ({ failed }: Server): boolean => failed === undefined,
 } as const
 
 const clockOf = ({ peer }: Server): number => peer?.election.clock ?? 0

@@ -5,11 +5,12 @@ import { partsOfElection } from "../election/explorer/packing.ts"
 import { partsOfZab } from "../zab/explorer/packing.ts"
 import type { Server, Stage, World } from "./world.ts"
 
-/** A server as text, without two values on which no step of an exploration depends: the interval of votes, and a value for the shutdown. */
+/** A server as text, without the values on which no step of an exploration depends: the interval of votes, a value for the shutdown, and the timers of a role that ends. */
 const textOf = (server: Server): string => {
   const { peer } = server
   return contentOf({
     ...server,
+    timers: peer?.leaving === true ? 0 : server.timers,
     peer: peer && { ...peer, synchronizedLast: [], election: { ...peer.election, notificationIntervalMs: 0 } },
   })
 }

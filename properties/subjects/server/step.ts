@@ -1,8 +1,13 @@
-/** The effects of events on complete servers. Inputs and outputs of the state machine are handled as in src/runtime/server. */
+/** The effects of events on complete servers. The executor of src/server carries out their outputs. */
+import { InvariantViolation } from "../../../src/base/assert.ts"
 import type * as Zxid from "../../../src/base/zxid.ts"
 import { withRoles } from "../../../src/base/ensemble.ts"
-import { successorAmong } from "../../../src/server/members.ts"
+import type { Notification } from "../../../src/election/notification.ts"
+import type { ServerOutput } from "../../../src/protocol/subject.ts"
+import { execute, type Host, type Timer, timerEnd } from "../../../src/server/executor.ts"
 import type { Input, Output, State, StepResult } from "../../../src/server/state.ts"
+import type { DiskTask } from "../../../src/zab/disk-task.ts"
+import { successorAmong } from "../../../src/zab/leader.ts"
 import type { Packet, Txn } from "../../../src/zab/packet.ts"
 import { lastZxidOf } from "../../../src/zab/state.ts"
 import { whole } from "../../explorer/cached.ts"
@@ -11,16 +16,19 @@ import { finished } from "../zab/world/disk.ts"
 import type { Output as ZabOutput } from "../zab/world/machine.ts"
 import { changesGhosts, ghostsAfter } from "../zab/world/step.ts"
 import { type Faults, historyOf, pairBit, recoveredFrom } from "../zab/world/world.ts"
+import { apachePackets, withCompleteTree } from "./apache-leader.ts"
 import { type Event, hasRounds, isCut, isLooking, isOpen, isUp } from "./events.ts"
-import { type Ghosts, type Position, type Server, silent, type Stage } from "./world.ts"
+import { down, type Ghosts, type Position, type Server, silent, type Stage, timerBits } from "./world.ts"
 
-/** One event of a server: the inputs that it causes, and all their outputs. */
-class Turn {
+/** One event of a server: the inputs that it causes, and all their outputs. There are no clients. */
+class Turn implements Host {
   readonly #stage: Stage
   readonly #draft: Draft
   readonly #at: Position
   readonly #inputs: Input[] = []
   #ghosts: Ghosts | undefined
+  /** The state before the present step. */
+  #before: State | undefined
   server: Server
   /** The first action of the state machine that is not `Ignore`. */
   action: string | undefined
@@ -61,7 +69,13 @@ class Turn {
   #run(): void {
     for (let input = this.#inputs.shift(); input !== undefined; input = this.#inputs.shift()) {
       const { peer } = this.server
-      if (peer !== undefined) this.#done(peer, this.#stage.machine.step(peer, input))
+      try {
+        if (peer !== undefined) this.#done(peer, this.#stage.machine.step(peer, input))
+      } catch (error) {
+        if (!(error instanceof InvariantViolation)) throw error
+        this.server = { ...this.server, failed: error.message }
+        this.action ??= `the assertion "${error.message}" fails`
+      }
     }
   }
 
@@ -75,7 +89,8 @@ class Turn {
   #done(before: State | undefined, { state, outputs, action }: StepResult): void {
     if (action !== "Ignore") this.action ??= action
     this.server = { ...this.server, peer: state }
-    for (const output of outputs) this.#execute(output, before)
+    this.#before = before
+    for (const output of outputs) if (!this.#isForeign(output)) execute(this, output)
     this.#witness(before, state.zab)
   }
 
@@ -86,100 +101,93 @@ class Turn {
     this.#ghosts = ghostsAfter(ghosts, this.#id, before?.zab, { peer: zab, tree: this.server.tree })
   }
 
-  #execute(output: Output, before: State | undefined): void {
+  /** Carries out an output that only other implementations and mutants have. Returns false for all others. */
+  #isForeign(output: ServerOutput): boolean {
+    if (output._tag === "Continue") {
+      if (output.input._tag !== "QuorumLost" || hasRounds(this.#stage, this.server.peer?.election.clock)) this.#inputs.unshift(output.input)
+      return true
+    }
+    const asked = output._tag === "Zab" ? (output.output as ZabOutput) : undefined
+    if (asked?._tag === "Load") this.server = { ...this.server, tree: asked.tree }
+    return asked?._tag === "Load"
+  }
+
+  notify(to: number, notification: Notification): void {
+    this.#draft.write(this.#stage.layout.wire(this.#at, this.#positionOf(to)), notification)
+  }
+
+  connect(): void {
+    this.server = { ...this.server, unsent: [] }
+  }
+
+  disconnect(): void {
     const { layout, count } = this.#stage
-    switch (output._tag) {
-      case "Election": {
-        const { output: asked } = output
-        if (asked._tag === "Send") this.#draft.write(layout.wire(this.#at, this.#positionOf(asked.to)), asked.notification)
-        return
-      }
-      case "AcceptLearners":
-        return
-      case "Connect":
-        this.server = { ...this.server, unsent: [] }
-        return
-      case "Disconnect":
-        // The last disk task of a leader can commit transactions and end the role in the same step. The new state no longer contains these
-        // transactions, so they are recorded here.
-        if (before !== undefined) this.#witness(before, { ...before.zab, pending: [] })
-        this.server = { ...this.server, unsent: undefined }
-        for (let other = 0; other < count; other++) if (other !== this.#at) this.#draft.write(layout.channel(other, this.#at), silent)
-        return
-      case "Continue":
-        if (output.input._tag !== "QuorumLost" || hasRounds(this.#stage, this.server.peer?.election.clock))
-          this.#inputs.unshift(output.input)
-        return
-      case "ReadLog":
-        // The learner gets a snapshot, because the log has no older transactions here.
-        this.#inputs.unshift({ _tag: "LogRead", learner: output.learner, packet: output.packet, txns: undefined })
-        return
-      case "AskStandalone":
-        this.#inputs.unshift({ _tag: "StandaloneFound", zxids: {} })
-        return
-      // Timers can end at any time, and there are no clients.
-      case "AwaitStandalone":
-      case "Call":
-      case "Established":
-      case "MembersChanged":
-      case "ReadyToStop":
-      case "Serve":
-      case "SetTimer":
-      case "StopServing":
-        return
-      case "Zab":
-        return this.#executeZab(output.output, before)
-    }
+    const before = this.#before
+    // The last disk task of a leader can commit transactions and end the role in the same step. The new state no longer contains these
+    // transactions, so they are recorded here.
+    if (before !== undefined) this.#witness(before, { ...before.zab, pending: [] })
+    this.server = { ...this.server, unsent: undefined, arrived: 0 }
+    for (let other = 0; other < count; other++) if (other !== this.#at) this.#draft.write(layout.channel(other, this.#at), silent)
   }
 
-  #executeZab(output: ZabOutput, before: State | undefined): void {
-    const { tree, todo } = this.server
-    switch (output._tag) {
-      case "Send":
-        return this.#send(output.to, output.packet, before)
-      case "SendSnapshot":
-        return this.#send(output.to, { _tag: "SNAP", zxid: output.zxid, content: tree }, before)
-      case "Do":
-        this.server = { ...this.server, todo: [...todo, output.task] }
-        return
-      case "Deliver":
-        this.server = { ...this.server, tree: [...tree, output.txn] }
-        return
-      case "Close":
-        return this.#close(output.learner)
-      case "Violation":
-        return this.#close(output.from)
-      case "Load":
-        this.server = { ...this.server, tree: output.tree }
-        return
-      case "Proposed":
-        return
-    }
-  }
-
-  /**
-   * Sends a packet if the connection is open. A learner that is not connected yet keeps the packet until its leader accepts the connection.
-   */
-  #send(id: number, packet: Packet, before: State | undefined): void {
+  /** Sends a packet if the connection is open. A learner that is not connected yet keeps the packet until its leader accepts the connection. */
+  send(id: number, packet: Packet): void {
     // A PING only shows that the connection is alive.
     if (packet._tag === "PING") return
     const { unsent } = this.server
     const to = this.#positionOf(id)
+    const [leader, learner] = this.#before?.zab.role === "LEADING" ? [this.#at, to] : [to, this.#at]
     if (unsent !== undefined) this.server = { ...this.server, unsent: [...unsent, packet] }
-    else if (
-      before?.zab.role === "LEADING" ? isOpen(this.#draft, this.#stage, this.#at, to) : isOpen(this.#draft, this.#stage, to, this.#at)
-    )
-      this.#draft.append(this.#stage.layout.channel(this.#at, to), [packet])
+    else if (isOpen(this.#draft, this.#stage, leader, learner)) this.#draft.append(this.#stage.layout.channel(this.#at, to), [packet])
+  }
+
+  sendSnapshot(to: number, zxid: Zxid.Zxid): void {
+    this.send(to, { _tag: "SNAP", zxid, content: this.server.tree })
   }
 
   /** Closes a connection. The server notices that at once. */
-  #close(id: number): void {
+  close(id: number): void {
     const { layout } = this.#stage
     const { peer } = this.server
     if (peer?.zab.role === "LEADING") {
       this.#draft.write(layout.channel(this.#positionOf(id), this.#at), silent)
       this.#inputs.push({ _tag: "LearnerLost", learner: id })
     } else if (hasRounds(this.#stage, peer?.election.clock)) this.#inputs.push({ _tag: "LeaderLost" })
+  }
+
+  askStandalone(): void {
+    this.#inputs.unshift({ _tag: "StandaloneFound", zxids: {} })
+  }
+
+  submit(task: DiskTask): void {
+    this.server = { ...this.server, todo: [...this.server.todo, withCompleteTree(task)] }
+  }
+
+  deliver(txn: Txn): void {
+    this.server = { ...this.server, tree: [...this.server.tree, txn] }
+  }
+
+  /** The learner gets a snapshot, because the log has no older transactions here. */
+  readLog({ learner, packet }: Extract<Output, { _tag: "ReadLog" }>): void {
+    this.#inputs.unshift({ _tag: "LogRead", learner, packet, txns: undefined })
+  }
+
+  /** There is no clock, so a timer that is set can end at any time. */
+  setTimer(timer: Timer): void {
+    this.#setTimers(this.server.timers | (timerBits[timer] ?? 0))
+  }
+
+  stopTimer(timer: Timer): void {
+    this.#setTimers(this.server.timers & ~(timerBits[timer] ?? 0))
+  }
+
+  endTimer(timer: Timer): void {
+    this.stopTimer(timer)
+    this.feed(timerEnd(timer))
+  }
+
+  #setTimers(timers: number): void {
+    if (timers !== this.server.timers) this.server = { ...this.server, timers }
   }
 }
 
@@ -199,7 +207,7 @@ const stop = (draft: Draft, stage: Stage, at: Position, disk: Server["disk"]): v
     draft.write(layout.wire(other, at), undefined)
     draft.write(layout.channel(other, at), silent)
   }
-  draft.write(layout.server(at), { disk, peer: undefined, tree: [], todo: [], unsent: undefined })
+  draft.write(layout.server(at), down(disk))
 }
 
 const zxidsOf = (txns: readonly Txn[]): readonly Zxid.Zxid[] => txns.map(({ zxid }) => zxid)
@@ -247,7 +255,25 @@ const handOver = (turn: Turn, { ensemble, layout }: Stage, draft: Draft): void =
 
 const successorOf = ({ peer }: Server): number | undefined => peer?.end.successor
 
-const roleTimerEnds: Input = { _tag: "TimePassed", timer: "role" }
+/** Passes the next packet of the server `from` to a server. */
+const deliver = (turn: Turn, stage: Stage, draft: Draft, at: Position, from: Position): void => {
+  const channel = stage.layout.channel(from, at)
+  const id = stage.ensemble.members[from]?.id ?? 0
+  const { peer, arrived } = turn.server
+  const replaced =
+    stage.apacheLeaders && peer?.zab.role === "FOLLOWING" ? apachePackets(draft.read(channel, whole), id, peer.zab) : undefined
+  if (replaced === undefined) {
+    const packet = draft.read(channel, firstOf)
+    draft.removeFirst(channel)
+    return packet === undefined ? undefined : turn.feed({ _tag: "Received", from: id, packet })
+  }
+  const isLast = arrived + 1 === replaced.inputs.length
+  turn.server = { ...turn.server, arrived: isLast ? 0 : arrived + 1 }
+  if (isLast) draft.write(channel, restOf(draft.read(channel, whole), replaced.count))
+  turn.feed(replaced.inputs[arrived] as Input)
+}
+
+const restOf = (queue: readonly Packet[], count: number): readonly Packet[] => (count === queue.length ? silent : queue.slice(count))
 
 /** Applies an event that is possible, and returns the name of its action. */
 export const applyEvent = (stage: Stage, { _tag, server: at, other }: Event, draft: Draft): string => {
@@ -293,17 +319,14 @@ export const applyEvent = (stage: Stage, { _tag, server: at, other }: Event, dra
       break
     }
     case "TimerEnds":
-      turn.feed(draft.read(layout.server(at), isLooking) ? { _tag: "TimerEnded" } : roleTimerEnds)
+      turn.endTimer(draft.read(layout.server(at), isLooking) ? "election" : "role")
       break
     case "HalfTick":
       turn.feed({ _tag })
       break
-    case "Deliver": {
-      const packet = draft.read(layout.channel(other, at), firstOf)
-      draft.removeFirst(layout.channel(other, at))
-      if (packet !== undefined) turn.feed({ _tag: "Received", from: id, packet })
+    case "Deliver":
+      deliver(turn, stage, draft, at, other)
       break
-    }
     case "Connect": {
       const learner = draft.read(layout.server(other), whole)
       turn.feed({ _tag: "LearnerConnected", learner: id, role: ensemble.members[other]?.role ?? "participant" })
@@ -324,7 +347,8 @@ export const applyEvent = (stage: Stage, { _tag, server: at, other }: Event, dra
         break
       }
       // The timer of a new leader ends if there is no quorum.
-      turn.feed(_tag === "QuorumLost" && other === 0 ? roleTimerEnds : { _tag })
+      if (_tag === "QuorumLost" && other === 0) turn.endTimer("role")
+      else turn.feed({ _tag })
       if (other === 1) counted(draft, stage, "leave")
       break
     case "Disk":

@@ -4,8 +4,8 @@
  * identified by their position in the ensemble.
  */
 import type { Settings as ServerSettings, Server as StateMachine, State } from "../../../src/server/state.ts"
+import type { Timer } from "../../../src/server/executor.ts"
 import { createServer } from "../../../src/server/server.ts"
-import { createMember } from "../../../src/server/member.ts"
 import { type Rules as ServerRules, rules as serverRules } from "../../../src/server/rules.ts"
 import { times } from "../../../src/election/election.ts"
 import type { Notification } from "../../../src/election/notification.ts"
@@ -25,7 +25,27 @@ export type Server = Pick<Zab.Server, "disk" | "tree"> & {
   readonly peer: State | undefined
   /** A learner's packets that wait until its leader accepts the connection; undefined if the server is not connecting to a leader. */
   readonly unsent: readonly Packet[] | undefined
+  /** The timers that are set, as bits. Only these can end. */
+  readonly timers: number
+  /** The number of inputs that a learner has received of those that Apache's leader would send for the oldest packets; see apache-leader.ts. */
+  readonly arrived: number
+  /** The assertion of the state machine that has failed. */
+  readonly failed?: string
 }
+
+/** The bits of the timers that can end here. The others are about clients and about servers that cannot be reached. */
+export const timerBits: Readonly<Partial<Record<Timer, number>>> & { election: number; role: number } = { election: 1, role: 2 }
+
+/** A server that is down. */
+export const down = (disk: Server["disk"]): Server => ({
+  disk,
+  peer: undefined,
+  tree: [],
+  todo: [],
+  unsent: undefined,
+  timers: 0,
+  arrived: 0,
+})
 
 /** The disconnected pairs of servers, as bits, and the number of faults. */
 export type Rest = Pick<Zab.World, "cut" | "faults">
@@ -60,8 +80,10 @@ export const protocol: Rules = {
 export type Setting = Omit<Zab.Setting, "rules" | "anyLeader" | "commitThread"> & {
   /** The highest election round that a server begins. */
   readonly maxRound: number
-  /** True if servers remember notifications, to shorten elections; see src/server/member.ts. */
+  /** True if servers remember notifications, to shorten elections; see src/server/voting.ts. */
   readonly remembers: boolean
+  /** True if leaders synchronize learners as Apache's do, and some disks cannot truncate their logs. */
+  readonly apacheLeaders: boolean
   /** True if reconfigurations remove leaders. The removed leader stays a voter, because the other servers may still need it. */
   readonly removesLeaders: boolean
   /** True if learners pause when they lose a leader again and again. */
@@ -124,7 +146,7 @@ export const stageOf = (setting: Setting, rules: Rules): Stage => {
   return {
     ...setting,
     count: zab.count,
-    machine: rules.subject ?? (setting.remembers ? createMember(server) : server),
+    machine: rules.subject ?? server,
     settings: zab.settings.map((own) => ({
       election: { ensemble, self: own.self, configuration: "", ...times },
       zab: { ...own, lastCounter: setting.lastCounter ?? own.lastCounter },
@@ -137,6 +159,8 @@ export const stageOf = (setting: Setting, rules: Rules): Stage => {
         observerDelayMs: 0,
         readOnlyAfterMs: null,
         asksStandalone: false,
+        remembersVotes: setting.remembers,
+        lastRound: setting.maxRound,
       },
     })),
     layout: layoutOf(zab.count),
@@ -161,13 +185,7 @@ export const first = (stage: Stage): World => {
   const put = <P>(place: Place<P>, part: P): void => void (parts[place] = part)
   for (let at = 0; at < count; at++) {
     const log = stage.logs[at] ?? initialHistory
-    put(layout.server(at), {
-      disk: { accepted: epoch, current: epoch, snap: [], log, flushed: log.length },
-      peer: undefined,
-      tree: [],
-      todo: [],
-      unsent: undefined,
-    })
+    put(layout.server(at), down({ accepted: epoch, current: epoch, snap: [], log, flushed: log.length }))
     for (let to = 0; to < count; to++) if (to !== at) put(layout.channel(at, to), silent)
   }
   put(layout.rest, { cut: 0, faults: Zab.noFaults })

@@ -1,14 +1,19 @@
 /**
- * Follows the leader of a running ensemble as an observer, and keeps its tree in memory. Uses the state machine of a learner (src/zab), but
+ * Follows the leader of a running ensemble as an observer, and keeps its tree in memory. Uses the state machine of a server, but
  * no disk and no election port. So it never votes, and the leader counts it for no quorum, because its id belongs to no member. (Apache:
  * Observer.observeLeader.)
  */
 import { majority, type ServerId } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
+import { times } from "../../election/election.ts"
 import { type ConnectionEvent, type Ending, newChannelCounters } from "../../runtime/quorum-port/connection.ts"
 import { connectToLeader } from "../../runtime/quorum-port/leader-connection.ts"
 import { defaultSettings } from "../../runtime/quorum-port/settings.ts"
-import { incomingOf } from "../../runtime/server/incoming.ts"
+import { incomingOf, withCompleteSnapshot } from "../../runtime/server/incoming.ts"
+import { driverOf, type Host } from "../../server/executor.ts"
+import { pauses } from "../../server/roles.ts"
+import { server } from "../../server/server.ts"
+import type { Settings } from "../../server/state.ts"
 import { type ReplayedTree, treeReplica } from "../../storage/replica.ts"
 import { lastZxid } from "../../tree/apply.ts"
 import type { Tree } from "../../tree/tree.ts"
@@ -16,8 +21,7 @@ import type { Address } from "../../wire/address.ts"
 import type { WirePacket } from "../../wire/quorum-packet-contents.ts"
 import type { DiskResult, DiskTask } from "../../zab/disk-task.ts"
 import type { Txn } from "../../zab/packet.ts"
-import { initial, type Input, type Output, type State } from "../../zab/state.ts"
-import { zab } from "../../zab/zab.ts"
+import type { Recovered } from "../../zab/state.ts"
 import { packetLimits } from "../packet-limits.ts"
 
 /** A connection to a leader that has sent its tree, and sends each further transaction. */
@@ -63,19 +67,17 @@ const resultOf = (task: DiskTask): DiskResult => {
   }
 }
 
-/** The state of an observer without data. It has promised no epoch, so it cannot raise the epoch of a new leader. */
-const withoutData = (self: ServerId, leader: ServerId): State =>
-  initial(
-    {
-      ensemble: majority([leader], [self]),
-      self,
-      configuration: "",
-      windowSize: 0,
-      lastCounter: 0xffff_ffff,
-      lastEpoch: 0x7fff_ffff,
-    },
-    { acceptedEpoch: 0, currentEpoch: 0, lastZxid: Zxid.zero, base: Zxid.zero, window: [] },
-  )
+/** The disk of an observer without data. It has promised no epoch, so it cannot raise the epoch of a new leader. */
+const noData: Recovered = { acceptedEpoch: 0, currentEpoch: 0, lastZxid: Zxid.zero, base: Zxid.zero, window: [] }
+
+const settingsOf = (self: ServerId, leader: ServerId): Settings => {
+  const common = { ensemble: majority([leader], [self]), self, configuration: "" }
+  return {
+    election: { ...common, ...times },
+    zab: { ...common, windowSize: 0, lastCounter: 0xffff_ffff, lastEpoch: Zxid.epochMax },
+    role: { ...pauses, initLimitMs: silenceMs, observerDelayMs: 0, readOnlyAfterMs: null, asksStandalone: false },
+  }
+}
 
 /**
  * Connects to the quorum port of a server as the observer `self`. Resolves when the server has sent its tree, or with the reason why it does
@@ -83,7 +85,7 @@ const withoutData = (self: ServerId, leader: ServerId): State =>
  */
 export const follow = ({ id: leader, address }: Leader, self: ServerId, signal: AbortSignal): Promise<Following | Ending> =>
   new Promise((resolve) => {
-    let state = withoutData(self, leader)
+    let epoch = 0
     let replayed = replica.empty()
     let ending: Ending | undefined
     const recent: Txn[] = []
@@ -97,58 +99,54 @@ export const follow = ({ id: leader, address }: Leader, self: ServerId, signal: 
       for (const check of waiting) check()
     }
 
-    const execute = (output: Output): void => {
-      switch (output._tag) {
-        case "Send": {
-          const { packet } = output
-          // No client is connected to this observer, so it reports no active sessions.
-          connection.send((packet._tag === "PING" ? { ...packet, body: [] } : packet) as WirePacket)
-          if (packet._tag === "ACK") connection.synchronized()
-          return
+    const host: Host = {
+      // The connection is opened below.
+      connect: () => undefined,
+      disconnect: () => end({ reason: "left", detail: "the leader has named its successor" }),
+      send: (_to, packet) => {
+        // No client is connected to this observer, so it reports no active sessions.
+        connection.send((packet._tag === "PING" ? { ...packet, body: [] } : packet) as WirePacket)
+        if (packet._tag === "ACK") connection.synchronized()
+      },
+      // Only leaders send snapshots.
+      sendSnapshot: () => undefined,
+      close: (_peer, detail) => end({ reason: "protocol", detail }),
+      submit: (asked) => {
+        const task = withCompleteSnapshot(asked)
+        if (task._tag === "InstallSnapshot") replayed = task.content as ReplayedTree
+        driver.feed(resultOf(task))
+      },
+      deliver: (txn) => {
+        const bytes = txn.payload as Uint8Array
+        const wrong = replica.apply(replayed, bytes, 0, bytes.length)
+        if (wrong !== undefined) return end({ reason: "protocol", detail: `${Zxid.format(txn.zxid)}: ${wrong}` })
+        incoming.applied(bytes.length)
+        recent.push(txn)
+        recentBytes += bytes.length
+        if (recent.length > 2 * recentMax || recentBytes > recentBytesMax) {
+          recent.splice(0, Math.ceil(recent.length / 2))
+          recentBytes = recent.reduce((sum, { payload }) => sum + (payload as Uint8Array).length, 0)
         }
-        case "Do":
-          if (output.task._tag === "InstallSnapshot") replayed = output.task.content as ReplayedTree
-          return void inputs.push(resultOf(output.task))
-        case "Deliver": {
-          const bytes = output.txn.payload as Uint8Array
-          const wrong = replica.apply(replayed, bytes, 0, bytes.length)
-          if (wrong !== undefined) return end({ reason: "protocol", detail: `${Zxid.format(output.txn.zxid)}: ${wrong}` })
-          incoming.applied(bytes.length)
-          recent.push(output.txn)
-          recentBytes += bytes.length
-          if (recent.length > 2 * recentMax || recentBytes > recentBytesMax) {
-            recent.splice(0, Math.ceil(recent.length / 2))
-            recentBytes = recent.reduce((sum, { payload }) => sum + (payload as Uint8Array).length, 0)
-          }
-          return
-        }
-        case "Violation":
-          return end({ reason: "protocol", detail: output.violation })
-        default:
-          // Only leaders have the other outputs.
-          return
-      }
+        for (const check of waiting) check()
+      },
+      serve: (_mode, established) => {
+        epoch = established
+        resolve(following)
+      },
     }
-
-    const inputs: Input[] = []
-    let isStepping = false
-    const feed = (given: Input): void => {
-      inputs.push(given)
-      if (isStepping) return
-      isStepping = true
-      for (let input = inputs.shift(); input !== undefined; input = inputs.shift()) {
-        const step = zab(state, input)
-        state = step.state
-        for (const output of step.outputs) execute(output)
-      }
-      isStepping = false
-      if (state.phase === "BROADCAST") resolve(following)
-      for (const check of waiting) check()
-    }
+    const driver = driverOf({
+      server,
+      settings: settingsOf(self, leader),
+      recovered: noData,
+      host: () => host,
+      onDefect: (defect) => {
+        throw defect
+      },
+    })
     const incoming = incomingOf({
       database: { truncationProblem: () => Promise.resolve(undefined) },
-      state: () => ({ zab: state }),
-      feed,
+      state: driver.state,
+      feed: driver.feed,
       refuse: (_connection, why) => end({ reason: "protocol", detail: why }),
     })
     const on = (event: ConnectionEvent): void => {
@@ -182,11 +180,11 @@ export const follow = ({ id: leader, address }: Leader, self: ServerId, signal: 
     })
 
     const has = (zxid: Zxid.Zxid): boolean =>
-      Zxid.compare(zxid, lastZxid(replayed.tree)) <= 0 || (Zxid.isMarker(zxid) && zxid.epoch <= state.epoch)
+      Zxid.compare(zxid, lastZxid(replayed.tree)) <= 0 || (Zxid.isMarker(zxid) && zxid.epoch <= epoch)
     const following: Following = {
       leader,
       get epoch() {
-        return state.epoch
+        return epoch
       },
       get tree() {
         return replayed.tree
@@ -212,5 +210,6 @@ export const follow = ({ id: leader, address }: Leader, self: ServerId, signal: 
       ending: () => ending,
     }
     signal.addEventListener("abort", () => end({ reason: "left", detail: "the audit has ended the connection" }), { once: true })
-    feed({ _tag: "Follow", leader })
+    driver.start()
+    driver.feed({ _tag: "Appointed", leader })
   })

@@ -4,10 +4,9 @@
  */
 import { isVoter } from "../../base/ensemble.ts"
 import type { Output, State, Step } from "../../server/state.ts"
+import { changesOf, isUsual } from "../../server/step-text.ts"
 import type { ServerStats } from "./server-stats.ts"
 import { measure } from "./metrics.ts"
-
-const isLeading = ({ zab }: State): boolean => zab.role === "LEADING" && zab.phase === "BROADCAST"
 
 /** Returns a function that updates the metrics. It must be called after every step. */
 export const protocolMetrics = (stats: ServerStats): ((step: Step) => void) => {
@@ -74,7 +73,7 @@ export const protocolMetrics = (stats: ServerStats): ((step: Step) => void) => {
     }
   }
 
-  const countOutput = (state: State, output: Output): void => {
+  const countOutput = (output: Output): void => {
     if (output._tag !== "Zab") return
     switch (output.output._tag) {
       case "Send": {
@@ -90,25 +89,26 @@ export const protocolMetrics = (stats: ServerStats): ((step: Step) => void) => {
         proposedAtMs.push(clocks.elapsedMs())
         return
       case "Deliver": {
-        if (!isLeading(state)) return
-        commits.value += 1
+        // Only a leader has proposals.
         const madeAtMs = proposedAtMs.shift()
-        if (madeAtMs !== undefined) measure(quorumAck, Math.round(clocks.elapsedMs() - madeAtMs))
+        if (madeAtMs === undefined) return
+        commits.value += 1
+        measure(quorumAck, Math.round(clocks.elapsedMs() - madeAtMs))
         return
       }
       default:
     }
   }
 
-  return ({ before, input, state, outputs }) => {
-    if (before?.election !== state.election || before.zab.phase !== state.zab.phase || before.zab.role !== state.zab.role)
-      changed(before, state)
+  return (step) => {
+    const { input, state, outputs } = step
+    if (!isUsual(step)) for (const [before, after] of changesOf(step)) changed(before, after)
     if (input?._tag === "Received" && state.zab.role === "FOLLOWING") {
       const { _tag } = input.packet
       // As in Apache, the packets that commit a reconfiguration (COMMITANDACTIVATE and INFORMANDACTIVATE) do not count.
       if (_tag === "PROPOSAL") heardProposals.value += 1
       else if (_tag === "COMMIT" || _tag === "INFORM") heardCommits.value += 1
     }
-    for (const output of outputs) countOutput(state, output)
+    for (const output of outputs) countOutput(output)
   }
 }

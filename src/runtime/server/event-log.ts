@@ -8,13 +8,13 @@ import type { EndingReason } from "../quorum-port/connection.ts"
 import type { Connections } from "../quorum-port/connections.ts"
 import type { Log } from "./log.ts"
 import { isPowerOfTen, logRejections, rejectionsText } from "./rejections.ts"
-import type { TermOptions } from "./term.ts"
+import type { ZabHostOptions } from "./zab-host.ts"
 
 export type EventLog = {
   /** Logs changes of the server's role with their reasons, its synchronization with a leader, and established epochs. */
   readonly step: (step: Step) => void
   readonly electionPort: (event: ElectionPortEvent) => void
-  readonly quorumPort: TermOptions["on"]
+  readonly quorumPort: ZabHostOptions["on"]
   /** Logs the addresses of both ports. */
   readonly listening: (electionPort: ElectionPort, quorumPort: Connections) => void
   /** Logs how many connections were closed for each reason. */

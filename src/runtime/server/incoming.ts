@@ -1,11 +1,17 @@
 /**
- * Validates the packets of the quorum port before they reach the state machine, so that a faulty peer cannot damage the log or the tree. A
- * peer that sends an invalid packet is disconnected. (Apache: Learner.syncWithLeader, Follower.processPacket.)
+ * Turns the packets of the quorum port into inputs of the state machine. Checks the bytes that the state machine does not read, so that a
+ * faulty peer cannot damage the log or the tree, and asks the disk about truncations. Parses a snapshot while it arrives, so that memory never
+ * contains both the received bytes and the tree. (Apache: Learner.syncWithLeader, Follower.processPacket, ZKDatabase.deserializeSnapshot.)
  */
-import { format, uninitialized, type Zxid } from "../../base/zxid.ts"
-import { awaitsSynchronization, isFollowing, packetError, unexpectedSnapshot } from "../../server/expected-packets.ts"
-import { isEstablished } from "../../server/serving.ts"
+import { assert } from "../../base/assert.ts"
+import { format, type Zxid } from "../../base/zxid.ts"
 import type { Input, State } from "../../server/state.ts"
+import { type ReplayedTree, treeReplica } from "../../storage/replica.ts"
+import { inputFrom } from "../../wire/input.ts"
+import type { DiskTask } from "../../zab/disk-task.ts"
+import { snapshotError } from "../../zab/leader-sync.ts"
+import { awaitsSynchronization } from "../../zab/learner.ts"
+import { isEstablished } from "../../zab/state.ts"
 import { emptyLayout, locate } from "../../tree/txn-layout.ts"
 import * as Jute from "../../wire/jute.ts"
 import type { TxnBytes } from "../../wire/quorum-packet-data.ts"
@@ -13,13 +19,55 @@ import type { WirePacket } from "../../wire/quorum-packet-contents.ts"
 import type { Packet } from "../../zab/packet.ts"
 import type { Database } from "../disk/database.ts"
 import type { Connection } from "../quorum-port/connection.ts"
-import { type ArrivingSnapshot, arrivingSnapshot } from "./arriving-snapshot.ts"
-import { leaderSync } from "./leader-sync.ts"
+
+/** The bytes that a leader sends after a snapshot to mark its end. (Apache: LearnerHandler, "BenWasHere".) */
+export const signature = Uint8Array.from([0, 0, 0, 10, ...Array.from("BenWasHere", (one) => one.charCodeAt(0))])
+
+type ArrivingSnapshot = {
+  /** Parses the next bytes. The caller must not change them afterwards. */
+  readonly take: (piece: Uint8Array) => void
+  /** Returns the complete tree, or the reason why the snapshot is invalid. `length` is the number of received bytes, with the signature. */
+  readonly end: (length: number) => ReplayedTree | { readonly wrong: string }
+}
+
+const replica = treeReplica()
+
+/** Creates the parser of one snapshot. `label` is the zxid in the SNAP packet. */
+export const arrivingSnapshot = (label: Zxid): ArrivingSnapshot => {
+  const input = inputFrom(() => undefined)
+  const reading = replica.load(input, 0, label)
+  let step = reading.next()
+  return {
+    take: (piece) => {
+      if (step.done !== true) step = reading.next(piece)
+    },
+    end: (length) => {
+      while (step.done !== true) step = reading.next(new Uint8Array(0))
+      const { value } = step
+      if (value._tag === "Defect") return { wrong: `at byte ${value.offset}, ${value.what}` }
+      const [end, expected] = [input.offset + value.end, length - signature.length]
+      return end === expected ? value.state : { wrong: `the tree ends at byte ${end}, but the snapshot has ${expected} bytes` }
+    },
+  }
+}
+
+/** The task for a disk: applies the transactions that have arrived after a fuzzy snapshot to its tree. */
+export const withCompleteSnapshot = (task: DiskTask): DiskTask => {
+  if (task._tag !== "InstallSnapshot" || task.later === undefined) return task
+  const received = task.content as ReplayedTree
+  for (const { payload } of task.later) {
+    const bytes = payload as Uint8Array
+    assert(replica.apply(received, bytes, 0, bytes.length) === undefined, "received transactions have a valid format")
+  }
+  // Transactions on a fuzzy snapshot cause digest mismatches, which are no errors.
+  const content: ReplayedTree = { tree: received.tree, reader: undefined, differing: { count: 0, first: undefined } }
+  return { _tag: "InstallSnapshot", zxid: task.zxid, content }
+}
 
 export type IncomingOptions = {
   readonly database: Pick<Database, "truncationProblem">
-  readonly state: () => Pick<State, "zab">
-  readonly feed: (input: Extract<Input, { readonly _tag: "Received" }>) => void
+  readonly state: () => Pick<State, "zab" | "held">
+  readonly feed: (input: Input) => void
   /** Closes the connection. `why` is a clause for the log. */
   readonly refuse: (connection: Connection, why: string) => void
   /** Limit for the transactions that a learner has received, but not applied, in bytes. It applies after the synchronization. */
@@ -32,8 +80,6 @@ export type Incoming = {
   readonly piece: (bytes: Uint8Array) => void
   /** Handles the end of a snapshot. `length` is its size in bytes, including the signature that marks its end. */
   readonly snapshotEnd: (connection: Connection, length: number) => void
-  /** The reason why the log cannot be truncated as the leader requests; undefined if it can. */
-  readonly truncationProblem: () => string | undefined
   /** Must be called for each applied transaction, which then no longer counts towards `heldBytesMax`. */
   readonly applied: (bytes: number) => void
   /** Forgets everything about the leader, also a received snapshot. Must be called when this server stops following the leader. */
@@ -59,10 +105,8 @@ export const incomingOf = ({ database, state, feed, refuse, heldBytesMax = heldB
   let snapshot: { readonly from: Connection; readonly zxid: Zxid; readonly arriving: ArrivingSnapshot } | undefined
   /** Bytes of transactions that were received from the leader, but not applied. */
   let held = 0
-  let sync = leaderSync()
-  /** True after SNAP. */
-  let hasSnapshot = false
-  let truncationProblem: string | undefined
+  /** The connection whose TRUNC waits for the disk. */
+  let truncating: Connection | undefined
 
   const txnProblem = (txn: TxnBytes): string | undefined => {
     const wrong = formatError(txn)
@@ -75,48 +119,26 @@ export const incomingOf = ({ database, state, feed, refuse, heldBytesMax = heldB
     return undefined
   }
 
-  /** The reason to refuse a packet; undefined if it is valid. */
-  const problem = (packet: WirePacket): string | undefined => {
-    // Checked now and not after the snapshot, which may be large.
-    if (packet._tag === "SNAP" && hasSnapshot) return unexpectedSnapshot
-    return packetError(state().zab, packet as Packet) ?? ("txn" in packet ? txnProblem(packet.txn) : undefined)
-  }
-
-  /** Passes a packet to the state machine. `leaderSync` may hold back packets of the leader until NEWLEADER. */
-  const take = (connection: Connection, packet: Packet): void => {
-    const from = connection.peer
-    if (!isFollowing(state().zab, from)) return feed({ _tag: "Received", from, packet })
-    const arrived = sync.take(packet)
-    if ("wrong" in arrived) return refuse(connection, arrived.wrong)
-    for (const one of arrived) feed({ _tag: "Received", from, packet: one })
-  }
-
-  /**
-   * Handles TRUNC. The disk cannot always truncate the log, for example if the log does not contain the zxid, or if every snapshot is
-   * newer. In such a case, the state machine receives a TRUNC to zxid -1, which no log can satisfy, and the learner asks the leader for a
-   * snapshot. No further packets are read during this check.
-   */
+  /** Asks the disk if it can truncate the log. No further packets are read meanwhile. */
   const checkTruncation = (connection: Connection, packet: Extract<Packet, { readonly _tag: "TRUNC" }>): void => {
-    const current = sync
+    const from = connection.peer
+    truncating = connection
     connection.pause()
     void database.truncationProblem(packet.zxid).then((why) => {
-      if (sync === current && awaitsSynchronization(state().zab)) {
-        if (why !== undefined)
-          truncationProblem = `cannot truncate the log to ${format(packet.zxid)}: ${why}; the leader must send a snapshot`
-        take(connection, why === undefined ? packet : { _tag: "TRUNC", zxid: uninitialized })
-      }
+      if (truncating === connection)
+        feed(why === undefined ? { _tag: "Received", from, packet } : { _tag: "TruncationImpossible", from, zxid: packet.zxid, why })
       connection.resume()
     })
   }
 
   return {
     packet: (connection, packet) => {
-      const why = problem(packet)
-      if (why !== undefined) return refuse(connection, why)
-      if (packet._tag === "TRUNC" && !hasSnapshot && awaitsSynchronization(state().zab)) return checkTruncation(connection, packet)
-      if (packet._tag !== "SNAP") return take(connection, packet)
-      snapshot = { from: connection, zxid: packet.zxid, arriving: arrivingSnapshot(packet.zxid) }
-      hasSnapshot = true
+      const { zab, held: fuzzy } = state()
+      const why = packet._tag === "SNAP" ? snapshotError(zab, fuzzy, packet.zxid) : "txn" in packet ? txnProblem(packet.txn) : undefined
+      if (why !== undefined) refuse(connection, why)
+      else if (packet._tag === "SNAP") snapshot = { from: connection, zxid: packet.zxid, arriving: arrivingSnapshot(packet.zxid) }
+      else if (packet._tag === "TRUNC" && fuzzy === undefined && awaitsSynchronization(zab)) checkTruncation(connection, packet)
+      else feed({ _tag: "Received", from: connection.peer, packet })
     },
     piece: (bytes) => snapshot?.arriving.take(bytes),
     snapshotEnd: (connection, length) => {
@@ -125,17 +147,15 @@ export const incomingOf = ({ database, state, feed, refuse, heldBytesMax = heldB
       snapshot = undefined
       const content = arriving.end(length)
       if ("wrong" in content) refuse(connection, `the snapshot: ${content.wrong}`)
-      else take(connection, { _tag: "SNAP", zxid, content })
+      // The packet does not show if the leader is one of Apache's.
+      else feed({ _tag: "Received", from: connection.peer, packet: { _tag: "SNAP", zxid, content, isFuzzy: true } })
     },
-    truncationProblem: () => truncationProblem,
     applied: (bytes) => {
       held = Math.max(0, held - bytes)
     },
     forget: () => {
       snapshot = undefined
-      hasSnapshot = false
-      sync = leaderSync()
-      truncationProblem = undefined
+      truncating = undefined
       held = 0
     },
   }

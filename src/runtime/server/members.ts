@@ -1,5 +1,5 @@
 /** Reads configurations of the ensemble from transactions, the tree and notifications, and adds the addresses of the members. */
-import { committedConfiguration, type Members as Known, type VersionedConfiguration } from "../../server/members.ts"
+import { committedConfiguration, type Members as Known, type VersionedConfiguration } from "../../server/membership.ts"
 import { findText } from "../../tree/reading.ts"
 import * as Row from "../../tree/row.ts"
 import { dataView, type Tree } from "../../tree/tree.ts"

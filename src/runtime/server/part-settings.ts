@@ -1,9 +1,9 @@
 /** Derives the settings of the state machine (src/server) and of the ports between servers from the configuration. */
 import { epochMax } from "../../base/zxid.ts"
 import { times } from "../../election/election.ts"
-import { foundingMs } from "../../server/founding.ts"
-import { effectiveConfiguration, type Members } from "../../server/members.ts"
-import { pauses } from "../../server/role-end.ts"
+import { foundingMs } from "../../server/voting.ts"
+import { effectiveConfiguration, type Members } from "../../server/membership.ts"
+import { pauses } from "../../server/roles.ts"
 import type { Settings } from "../../server/state.ts"
 import { defaultWindow } from "../../storage/window.ts"
 import { defaultLimits } from "../../wire/quorum-packet.ts"

@@ -6,18 +6,15 @@ import type { Zxid } from "../../base/zxid.ts"
 import type { ReconfigRequest, Reconfigure } from "../../prepare/draft.ts"
 import { isStep } from "../../prepare/prepare.ts"
 import { errorCode } from "../../request/error-code.ts"
-import { nextMembers } from "../../server/member-steps.ts"
+import { nextMembers, observersAmong, turnOf } from "../../server/reconfiguration-plan.ts"
 import {
+  type ConfigurationReader,
   isInitial,
   type Members as Known,
   membersAtStart,
   newest,
-  observersAmong,
-  turnOf,
   type VersionedConfiguration,
-} from "../../server/members.ts"
-import type { ConfigurationReader } from "../../server/membership.ts"
-import { isEstablished } from "../../server/serving.ts"
+} from "../../server/membership.ts"
 import { setConfiguration, type Tree } from "../../tree/tree.ts"
 import { isWildcard } from "../../wire/address.ts"
 import type { Txn } from "../../zab/packet.ts"
@@ -70,9 +67,9 @@ export type Reconfiguration = {
   /** Writes the members into the node `/zookeeper/config`. Must be called before the server serves clients. */
   readonly begins: (timeMs: bigint) => void
   /** Must be called for each transaction that was applied to the tree. */
-  readonly delivered: (txn: Txn) => void
+  readonly delivered: (txn: Txn, isCommitted: boolean) => void
   /** Must be called when this server leads or follows in an established epoch. */
-  readonly established: () => void
+  readonly established: (members: Known | undefined) => void
 }
 
 const zxidOf = (version: bigint): Zxid => ({ epoch: Number(version >> 32n), counter: Number(BigInt.asUintN(32, version)) })
@@ -135,7 +132,7 @@ export const reconfigurationOf = ({ config, tree, log, zab, known: knownNow, mov
   warnOfNewerMembers(membershipOfTree(tree()))
 
   /**
-   * An unfinished request that needs several successive configurations (see member-steps.ts). `from` contains the members before the
+   * An unfinished request that needs several successive configurations (see src/server/reconfiguration-plan.ts). `from` contains the members before the
    * request. `version` is the version of the last configuration that was proposed.
    */
   let unfinished: { readonly request: ReconfigRequest; readonly from: Membership; readonly version: bigint } | undefined
@@ -240,20 +237,20 @@ export const reconfigurationOf = ({ config, tree, log, zab, known: knownNow, mov
       if (newest(inFiles, written) === written) return
       setConfiguration(tree(), Buffer.from(inFiles.text), zxidOf(inFiles.version), timeMs)
     },
-    delivered: (txn) => {
+    delivered: (txn, isCommitted) => {
       const membership = membershipAfter(txn)
       if (membership === undefined) return
       warnOfNewerMembers(membership)
-      if (!reconfigEnabled || !isEstablished(zab())) return
+      if (!reconfigEnabled || !isCommitted) return
       log("INFO", `the new members are ${idsText(membership)}, in version ${membership.version.toString(16)} of the configuration`)
       // Writes the configuration file only after the last step of a reconfiguration. Writing it can make this server restart, and the
       // remaining steps may need this server.
       if (!isStep(txn.payload as Uint8Array)) writing = write(membership)
     },
-    established: () => {
-      if (!reconfigEnabled) return
+    established: (now) => {
+      if (now === undefined) return
       // The ensemble may have been reconfigured while this server was not connected.
-      const committed = committedMembers(known())
+      const committed = committedMembers(now)
       if (committed.version > settings.version) writing = write(committed)
     },
   }

@@ -8,13 +8,12 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Random from "effect/Random"
 import * as Scope from "effect/Scope"
-import { isNew } from "../../server/founding.ts"
-import { createMember } from "../../server/member.ts"
-import { proposalOf } from "../../server/proposal.ts"
+import { driverOf, type Host } from "../../server/executor.ts"
 import { rules } from "../../server/rules.ts"
-import { createServer } from "../../server/server.ts"
+import { createServer, proposalOf } from "../../server/server.ts"
+import type { State, Step } from "../../server/state.ts"
+import { isNew } from "../../server/voting.ts"
 import { createZab } from "../../zab/zab.ts"
-import type { Output, State, Step } from "../../server/state.ts"
 import { contentBytesOf } from "../../tree/limits.ts"
 import { protocolMetrics } from "../administration/protocol-metrics.ts"
 import { serverStats } from "../administration/server-stats.ts"
@@ -26,19 +25,18 @@ import { openPeerSecurity } from "../peer-security/peer-security.ts"
 import type { Connections } from "../quorum-port/connections.ts"
 import { openAuditLog } from "./audit-log.ts"
 import { clocks, keyNodeIn, openService, serviceSettingsOf } from "./clients.ts"
-import { driverOf } from "./driver.ts"
 import { openEndpoints } from "./endpoints.ts"
 import { eventLogOf } from "./event-log.ts"
 import { DiskError, openFiles } from "./files.ts"
 import type { Log } from "./log.ts"
-import { memberTimers } from "./member-timers.ts"
 import { electionPortSettings, quorumPortSettings, stateMachineSettings } from "./part-settings.ts"
 import { reconfigurationOf } from "./reconfiguration.ts"
 import type { ServerError } from "./server-error.ts"
 import { clientAddress, standaloneMembers } from "./standalone-members.ts"
-import * as Term from "./term.ts"
+import { timersOf } from "./timers.ts"
 import { openTraceFile } from "./trace-file.ts"
 import { tracingOf } from "./tracing.ts"
+import { openZabHost } from "./zab-host.ts"
 import { zabTracingOf } from "./zab-tracing.ts"
 
 export type ServerOptions = {
@@ -114,61 +112,52 @@ export const open = Effect.fnUntraced(function* ({
   })
   const tracing = trace && tracingOf(trace, own.id, () => reconfiguration.members().ensemble, log)
 
-  const timers = memberTimers(
+  const timers = timersOf(
     (input) => driver.feed(input),
     () => random.nextDoubleUnsafe(),
   )
   const standalone = standaloneMembers((id) => clientAddress(reconfiguration.members().servers, id, settings.service.clientPort.plain), log)
 
-  const execute = (output: Exclude<Output, { _tag: "Continue" }>): void => {
-    switch (output._tag) {
-      case "Election":
-        if (output.output._tag === "Send") electionPort.send(output.output.to, output.output.notification)
-        else timers.election(output.output)
-        return
-      case "Call":
-        return electionPort.call(output.peer)
-      case "SetTimer":
-        return timers.set(output)
-      case "AskStandalone":
-        return void standalone.ask(output).then((zxids) => driver.feed({ _tag: "StandaloneFound", zxids }))
-      case "AwaitStandalone":
-        return standalone.warn(output)
-      case "Serve":
-        reconfiguration.begins(BigInt(clocks.wallMs()))
-        return service.serve(output.mode, output.epoch)
-      case "StopServing":
-        return service.stop()
-      case "MembersChanged": {
-        const servers = reconfiguration.servers()
-        electionPort.configure(servers)
-        return term.connections.configure(servers)
-      }
-      case "ReadyToStop":
-        // The last packets for the followers are sent at the end of this turn of the event loop.
-        return void setImmediate(() => Deferred.doneUnsafe(readyToStop, Effect.void))
-      case "Established":
-        term.connections.established()
-        return reconfiguration.established()
-      case "Disconnect":
-        timers.stop("role")
-        if (output.wasEstablished) electionPort.lookingAgain()
-        return term.execute(output)
-      default:
-        return term.execute(output)
-    }
-  }
-  const machineSettings = stateMachineSettings(config, reconfiguration.first, lastCounter)
+  const host = (): Host => ({
+    ...zab.host,
+    setTimer: timers.setTimer,
+    stopTimer: timers.stopTimer,
+    notify: electionPort.send,
+    call: electionPort.call,
+    disconnect: (wasEstablished) => {
+      if (wasEstablished) electionPort.lookingAgain()
+      zab.host.disconnect(wasEstablished)
+    },
+    membersChanged: () => {
+      const servers = reconfiguration.servers()
+      electionPort.configure(servers)
+      zab.connections.configure(servers)
+    },
+    askStandalone: (question) => void standalone.ask(question).then((zxids) => driver.feed({ _tag: "StandaloneFound", zxids })),
+    awaitStandalone: standalone.warn,
+    serve: (mode, epoch) => {
+      reconfiguration.begins(BigInt(clocks.wallMs()))
+      service.serve(mode, epoch)
+    },
+    established: (members) => {
+      zab.connections.established()
+      reconfiguration.established(members)
+    },
+    stopServing: service.stop,
+    // The last packets for the followers are sent at the end of this turn of the event loop.
+    readyToStop: () => void setImmediate(() => Deferred.doneUnsafe(readyToStop, Effect.void)),
+  })
+  const machineSettings = { ...stateMachineSettings(config, reconfiguration.first, lastCounter), reader: reconfiguration.reader }
   const driver = driverOf({
-    server: createMember(createServer(rules, zabTracing?.around(createZab(rules.zab))), reconfiguration.reader),
+    server: createServer(rules, zabTracing?.around(createZab(rules.zab))),
     settings: machineSettings,
     recovered: database.recovered,
-    execute,
+    host,
     onStep: (step) => {
       tracing?.record(step)
       eventLog.step(step)
       updateMetrics(step)
-      term.stepped()
+      zab.stepped()
       onStep(step)
     },
     onDefect: (error) => {
@@ -186,9 +175,9 @@ export const open = Effect.fnUntraced(function* ({
       authentication: authenticationOf(settings.service.authentication, keyNodeIn(tree)),
       audit: yield* openAuditLog(settings.log.audit, log),
       propose: (make) => driver.feed((state) => proposalOf(state, make)),
-      forward: (request) => term.forward(request),
-      revalidate: (session) => term.revalidate(session),
-      answerSync: (learner) => term.answerSync(learner),
+      forward: (request) => zab.forward(request),
+      revalidate: (session) => zab.revalidate(session),
+      answerSync: (learner) => zab.answerSync(learner),
     },
   })
 
@@ -201,8 +190,8 @@ export const open = Effect.fnUntraced(function* ({
   // The ports between servers have a scope of their own, which closes first. Closing the client port may take seconds, and followers must
   // notice at once that their leader stops.
   const peers = yield* Scope.fork(yield* Effect.scope)
-  const security = yield* openPeerSecurity(settings, () => reconfiguration.servers().map(({ host }) => host), log)
-  const term = yield* Term.open({
+  const security = yield* openPeerSecurity(settings, () => reconfiguration.servers().map((line) => line.host), log)
+  const zab = yield* openZabHost({
     self: own.id,
     members: reconfiguration.servers(),
     tickTimeMs: settings.tickTimeMs,
@@ -210,10 +199,10 @@ export const open = Effect.fnUntraced(function* ({
     state: driver.state,
     feed: driver.feed,
     on: eventLog.quorumPort,
-    delivered: (txn, applied) => {
+    delivered: (txn, applied, isCommitted) => {
       service.applied(applied)
       stats.applied(tree(), applied)
-      reconfiguration.delivered(txn)
+      reconfiguration.delivered(txn, isCommitted)
     },
     clients: service,
     settings: { ...quorumPortSettings(config, isNew(database.recovered)), treeBytes: () => contentBytesOf(tree()), security },
@@ -230,7 +219,7 @@ export const open = Effect.fnUntraced(function* ({
     },
     settings: { ...electionPortSettings(config), security },
   }).pipe(Scope.provide(peers))
-  const ensemble = { state: driver.state, connections: term.connections }
+  const ensemble = { state: driver.state, connections: zab.connections }
   yield* openEndpoints({ status: { config: reconfiguration.config, replica: database.state, ensemble, stats }, service, database, log })
   yield* Effect.addFinalizer((exit) =>
     Effect.gen(function* () {
@@ -241,8 +230,8 @@ export const open = Effect.fnUntraced(function* ({
       }
       driver.stop()
       timers.close()
-      term.stop()
-      eventLog.rejections(electionPort, term.connections)
+      zab.stop()
+      eventLog.rejections(electionPort, zab.connections)
       yield* Scope.close(peers, Exit.void)
     }),
   )
@@ -250,14 +239,14 @@ export const open = Effect.fnUntraced(function* ({
   if (tracing !== undefined) yield* tracing.begin(database.recovered)
   if (zabTracing !== undefined) yield* zabTracing.begin(database.recovered, machineSettings.zab.ensemble)
   log("INFO", `server ${own.id}, ${reconfiguration.roleText()}`)
-  eventLog.listening(electionPort, term.connections)
+  eventLog.listening(electionPort, zab.connections)
   started = true
   driver.start()
   return {
     state: driver.state,
     database,
     electionPort,
-    connections: term.connections,
+    connections: zab.connections,
     defect: Deferred.await(defect),
     moved: Deferred.await(moved),
   }

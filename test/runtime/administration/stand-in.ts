@@ -15,7 +15,7 @@ import { withClientAddress } from "../../../src/runtime/config/load.ts"
 import { configurationText } from "../../../src/runtime/config/membership.ts"
 import { parseZooCfg } from "../../../src/runtime/config/zoo-cfg.ts"
 import type { Connection } from "../../../src/runtime/quorum-port/connection.ts"
-import { start } from "../../../src/server/member.ts"
+import { server as protocolServer } from "../../../src/server/server.ts"
 import type { State } from "../../../src/server/state.ts"
 import { type ConnectionStats, type Mode, noCounters, noLatency, type ServiceStatus } from "../../../src/service/statistics.ts"
 import { openAcl } from "../../../src/tree/acl.ts"
@@ -24,6 +24,8 @@ import { applyBytes } from "../../../src/tree/apply.ts"
 import { emptyTree, type Tree } from "../../../src/tree/tree.ts"
 import type { Txn } from "../../../src/tree/txn.ts"
 import { encodeTxn } from "../../../src/tree/txn-codec.ts"
+
+const { start } = protocolServer
 
 /** The session in the samples that owns `/e`. */
 export const owner = 0x100002d4ff60000n

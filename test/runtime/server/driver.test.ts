@@ -5,11 +5,13 @@ import { majority } from "../../../src/base/ensemble.ts"
 import { zero } from "../../../src/base/zxid.ts"
 import { times } from "../../../src/election/election.ts"
 import type { Notification } from "../../../src/election/notification.ts"
-import { driverOf, type Driver } from "../../../src/runtime/server/driver.ts"
-import { timerOf } from "../../../src/runtime/server/timer.ts"
-import { start } from "../../../src/server/member.ts"
+import { driverOf, type Driver, type Host } from "../../../src/server/executor.ts"
+import { timerOf } from "../../../src/runtime/server/timers.ts"
+import { server as protocolServer } from "../../../src/server/server.ts"
 import type { Input, Output, Settings } from "../../../src/server/state.ts"
 import { roleSettings } from "../../server/role-settings.ts"
+
+const { start } = protocolServer
 
 const common = { ensemble: majority([1, 2, 3]), self: 1, configuration: "version=0" }
 const settings: Settings = {
@@ -41,12 +43,6 @@ const send = (to: number, electionEpoch: number): Output => ({
 const setTimer = (afterMs: number): Output => ({ _tag: "Election", output: { _tag: "SetTimer", afterMs } })
 const stopTimer: Output = { _tag: "Election", output: { _tag: "StopTimer" } }
 
-const outputText = (output: Output): string => {
-  if (output._tag !== "Election") return output._tag
-  if (output.output._tag === "Send") return `send ${output.output.notification.electionEpoch} to ${output.output.to}`
-  return output.output._tag === "SetTimer" ? `timer ${output.output.afterMs}` : "timer stops"
-}
-
 /** A driver with a simulated reducer. `happened` has the steps and outputs in their order. */
 const driven = (
   answer: (input: Input, happened: string[]) => readonly Output[],
@@ -65,7 +61,13 @@ const driven = (
     },
     settings,
     recovered,
-    execute: (output) => void happened.push(outputText(output)),
+    host: () =>
+      ({
+        notify: (to, { electionEpoch }) => void happened.push(`send ${electionEpoch} to ${to}`),
+        setTimer: (_timer, afterMs) => void happened.push(`timer ${afterMs}`),
+        stopTimer: () => void happened.push("timer stops"),
+        acceptLearners: () => void happened.push("AcceptLearners"),
+      }) satisfies Partial<Host> as unknown as Host,
     onStep: ({ input }) => void happened.push(nameOf(input)),
     onDefect: (defect) => void defects.push(defect),
   })
@@ -93,19 +95,16 @@ describe("the driver", () => {
     ])
   })
 
-  it("continues with the input that a step asks for, before later inputs", () => {
-    let putBack = false
+  it("takes an input that arrives during a step after the outputs of this step", () => {
     const { driver, happened } = driven((input) => {
-      if (input._tag !== "Notified" || putBack) return []
-      putBack = true
-      // An input during a step comes after the one that the step asks for.
+      if (input._tag !== "TimerEnded") return []
       driver.feed(received(2))
-      return [{ _tag: "Continue", input }]
+      return [stopTimer]
     })
     driver.start()
-    driver.feed(received(1))
+    driver.feed({ _tag: "TimerEnded" })
     driver.feed({ _tag: "LeaderLost" })
-    expect(happened.slice(2)).toEqual(["received 1", "received 1", "received 2", "LeaderLost"])
+    expect(happened.slice(2)).toEqual(["TimerEnded", "timer stops", "received 2", "LeaderLost"])
   })
 
   it("keeps inputs that arrive before the start", () => {

@@ -8,8 +8,8 @@ import type { Zxid } from "../../../src/base/zxid.ts"
 import type { WirePacket } from "../../../src/wire/quorum-packet-contents.ts"
 import { createOf, openIn } from "../disk/folder.ts"
 import { type RawEnd, rawLeader, type RawLeader } from "../quorum-port/connections-harness.ts"
-import { signature } from "../../../src/runtime/server/arriving-snapshot.ts"
-import { isLooking, serves, termServer, type TermServer } from "./term-harness.ts"
+import { signature } from "../../../src/runtime/server/incoming.ts"
+import { isLooking, serves, zabServer, type ZabServer } from "./zab-harness.ts"
 
 const zxid = (epoch: number, counter: number): Zxid => ({ epoch, counter })
 const proposal = (at: Zxid, path = `/${at.epoch}-${at.counter}`): WirePacket => ({
@@ -20,7 +20,7 @@ const proposal = (at: Zxid, path = `/${at.epoch}-${at.counter}`): WirePacket => 
 type Said = WirePacket | Uint8Array
 
 /** The simulated leader with its epoch, and the end of the learner's history. */
-type Round = { readonly epoch: number; readonly last: Zxid; readonly leader: RawEnd; readonly server: TermServer }
+type Round = { readonly epoch: number; readonly last: Zxid; readonly leader: RawEnd; readonly server: ZabServer; readonly ended: () => Promise<void> }
 
 const protocolVersion = 0x1_0000
 const info = ({ epoch }: Round): WirePacket => ({ _tag: "LEADERINFO", epoch, protocolVersion })
@@ -121,9 +121,13 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
   "in BROADCAST with a proposal": ["COMMIT of the next", ...anywhere],
 }
 
+/** The number of connections that each simulated leader has used. A learner that refuses a TRUNC connects again by itself. */
+const used = new WeakMap<RawLeader, number>()
+
 /** Lets the server follow the simulated leader in a new epoch. */
-const begin = async (server: TermServer, leader: RawLeader): Promise<Round> => {
-  const calls = leader.calls.entries.length
+const begin = async (server: ZabServer, leader: RawLeader): Promise<Round> => {
+  const calls = used.get(leader) ?? 0
+  used.set(leader, calls + 1)
   // The leader may have named server 2 as its successor. That server does not run, so this one soon looks for a leader again.
   while (server.state().zab.leader !== 3) {
     await server.until(isLooking)
@@ -133,16 +137,18 @@ const begin = async (server: TermServer, leader: RawLeader): Promise<Round> => {
   await server.until(({ zab }) => zab.role === "FOLLOWING")
   const { acceptedEpoch, processed } = server.state().zab
   const end = leader.calls.entries[calls] ?? expect.fail("there is no connection")
-  return { epoch: acceptedEpoch + 1, last: processed, leader: end, server }
+  const { clock } = server.state().election
+  const ended = (): Promise<void> => server.until(({ election }) => election.clock > clock)
+  return { epoch: acceptedEpoch + 1, last: processed, leader: end, server, ended }
 }
 
-const total = (server: TermServer): number => Object.values(server.ended()).reduce((sum, count) => sum + count, 0)
+const total = (server: ZabServer): number => Object.values(server.ended()).reduce((sum, count) => sum + count, 0)
 
 describe("a learner whose leader violates the protocol", () => {
   for (const [phase, script] of Object.entries(phases))
     it(`closes the connection after packets that are not allowed ${phase}, and follows the next leader`, async () => {
       const leader = await rawLeader()
-      const server = await termServer([1, leader.port])
+      const server = await zabServer([1, leader.port])
       const harmless: string[] = []
       for (const [name, packets] of Object.entries(packetsByName)) {
         const round = await begin(server, leader)
@@ -151,7 +157,7 @@ describe("a learner whose leader violates the protocol", () => {
         if (phase === "after NEWLEADER") await server.until(({ zab }) => zab.currentEpoch === round.epoch)
         round.leader.send(...packets(round))
         round.leader.socket.end()
-        await server.until(isLooking)
+        await round.ended()
         expect([name, total(server) - before]).toEqual([name, 1])
         const why = server.lost.at(-1)
         if (why === "the other side closed the connection") harmless.push(name)
@@ -178,7 +184,7 @@ describe("a learner whose leader violates the protocol", () => {
     await fc.assert(
       fc.asyncProperty(fc.array(fc.array(word, { maxLength: 10 }), { minLength: 1, maxLength: 4 }), async (rounds) => {
         const leader = await rawLeader()
-        const server = await termServer([1, leader.port])
+        const server = await zabServer([1, leader.port])
         for (const words of rounds) {
           const round = await begin(server, leader)
           const script = [...regular(round)]
@@ -189,7 +195,7 @@ describe("a learner whose leader violates the protocol", () => {
             await new Promise<void>((resolve) => void setImmediate(resolve))
           }
           round.leader.socket.end()
-          await server.until(isLooking)
+          await round.ended()
         }
         const { acceptedEpoch, currentEpoch, lastLogged } = server.state().zab
         await server.close()

@@ -2,11 +2,11 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import type { Zxid } from "../../../src/base/zxid.ts"
-import { proposalOf } from "../../../src/server/proposal.ts"
+import { proposalOf } from "../../../src/server/server.ts"
 import type { WirePacket } from "../../../src/wire/quorum-packet-contents.ts"
 import { createOf, openIn } from "../disk/folder.ts"
 import { type RawEnd, rawLearner } from "../quorum-port/connections-harness.ts"
-import { isLooking, serves, termServer, type TermServer } from "./term-harness.ts"
+import { isLooking, serves, zabServer, type ZabServer } from "./zab-harness.ts"
 
 const zxid = (epoch: number, counter: number): Zxid => ({ epoch, counter })
 const protocolVersion = 0x1_0000
@@ -39,7 +39,7 @@ const phases: Readonly<Record<string, number>> = {
 }
 
 /** Plays a correct learner up to a phase. */
-const play = async (server: TermServer, learner: RawEnd, round: Round, steps: number): Promise<void> => {
+const play = async (server: ZabServer, learner: RawEnd, round: Round, steps: number): Promise<void> => {
   const receives = (tag: WirePacket["_tag"]) => () =>
     learner.received.until((arrivals) => arrivals.some((one) => one._tag === "Packet" && one.packet._tag === tag))
   const script: readonly (readonly [WirePacket | undefined, () => Promise<void>])[] = [
@@ -90,7 +90,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
   "with a proposal": ["the ACK of NEWLEADER", "the ACK of another NEWLEADER", "the ACK of the proposal", ...anytime],
 }
 
-const begin = async (server: TermServer): Promise<Round> => {
+const begin = async (server: ZabServer): Promise<Round> => {
   server.elect(1)
   await server.until(({ zab }) => zab.role === "LEADING")
   const { acceptedEpoch, processed } = server.state().zab
@@ -98,13 +98,13 @@ const begin = async (server: TermServer): Promise<Round> => {
 }
 
 /** The reason for the end of the last connection, before or after its introduction. */
-const lastEnding = (server: TermServer): string =>
+const lastEnding = (server: ZabServer): string =>
   server.events.flatMap((event) => (event._tag === "Rejected" || event._tag === "Disconnected" ? [event.ending.reason] : [])).at(-1) ?? ""
 
-const endings = (server: TermServer): number => server.events.filter(({ _tag }) => _tag === "Rejected" || _tag === "Disconnected").length
+const endings = (server: ZabServer): number => server.events.filter(({ _tag }) => _tag === "Rejected" || _tag === "Disconnected").length
 
 /** Ends the role of the server, and waits for its disk tasks. */
-const leave = async (server: TermServer): Promise<void> => {
+const leave = async (server: ZabServer): Promise<void> => {
   server.feed({ _tag: "QuorumLost" })
   await server.until(isLooking)
 }
@@ -112,7 +112,7 @@ const leave = async (server: TermServer): Promise<void> => {
 describe("a leader whose learner violates the protocol", () => {
   for (const [phase, steps] of Object.entries(phases))
     it(`closes the connection after packets that are not allowed ${phase}`, async () => {
-      const server = await termServer()
+      const server = await zabServer()
       const harmless: string[] = []
       for (const [name, packets] of Object.entries(packetsByName)) {
         const round = await begin(server)
@@ -148,7 +148,7 @@ describe("a leader whose learner violates the protocol", () => {
     )
     await fc.assert(
       fc.asyncProperty(words, async (script) => {
-        const server = await termServer()
+        const server = await zabServer()
         const round = await begin(server)
         const ends = [await rawLearner(server.connections), await rawLearner(server.connections)]
         for (const [from, name] of script) {
@@ -169,7 +169,7 @@ describe("a leader whose learner violates the protocol", () => {
 
 describe("a learner that acknowledges a proposal before NEWLEADER, like some of Apache's", () => {
   it("counts for the proposal when it has acknowledged both", async () => {
-    const server = await termServer(undefined, pinging)
+    const server = await zabServer(undefined, pinging)
     const round = await begin(server)
     const first = await rawLearner(server.connections)
     await play(server, first, round, 4)
@@ -185,7 +185,7 @@ describe("a learner that acknowledges a proposal before NEWLEADER, like some of 
   })
 
   it("is disconnected if there was no such proposal", async () => {
-    const server = await termServer()
+    const server = await zabServer()
     const round = await begin(server)
     const learner = await rawLearner(server.connections)
     await play(server, learner, round, 2)
@@ -197,7 +197,7 @@ describe("a learner that acknowledges a proposal before NEWLEADER, like some of 
 
 describe("a learner that reconnects before its old connection has ended", () => {
   it("counts all the time, so that the leader keeps its quorum", async () => {
-    const server = await termServer(undefined, pinging)
+    const server = await zabServer(undefined, pinging)
     const round = await begin(server)
     const first = await rawLearner(server.connections)
     await play(server, first, round, 3)
@@ -213,7 +213,7 @@ describe("a learner that reconnects before its old connection has ended", () => 
 
 describe("the answer to REVALIDATE", () => {
   it("contains the last proposed zxid, which observers do not know", async () => {
-    const server = await termServer()
+    const server = await zabServer()
     const round = await begin(server)
     const learner = await rawLearner(server.connections)
     await play(server, learner, round, 4)

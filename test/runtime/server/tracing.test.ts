@@ -5,9 +5,11 @@ import { majority } from "../../../src/base/ensemble.ts"
 import { zero } from "../../../src/base/zxid.ts"
 import { times } from "../../../src/election/election.ts"
 import { tracingOf } from "../../../src/runtime/server/tracing.ts"
-import { start, step } from "../../../src/server/member.ts"
+import { server as protocolServer } from "../../../src/server/server.ts"
 import type { Input } from "../../../src/server/state.ts"
 import { roleSettings } from "../../server/role-settings.ts"
+
+const { start, step } = protocolServer
 
 const common = { ensemble: majority([1, 2, 3]), self: 1, configuration: "" }
 const first = start(

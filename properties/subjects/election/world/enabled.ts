@@ -5,6 +5,9 @@ import { type Event, applyEvent } from "./step.ts"
 
 const waits = (world: World, position: Position): boolean => world.servers[position]?.peer?.election.waiting === true
 
+const awaitsTimer = ({ servers }: World, position: Position): boolean =>
+  servers[position]?.hasTimer === true && servers[position].peer?.election.state === "LOOKING"
+
 const drained = (world: World, to: Position): boolean => {
   for (let from = 0; from < world.stage.count; from++) if (wireOf(world, from, to).length > 0 && !isCut(world, from, to)) return false
   return true
@@ -91,9 +94,8 @@ export const otherEvents = (world: World): readonly Event[] => {
   const { count, timely } = world.stage
   const timerMayEnd = !timely || quiet(world)
   for (let server = 0; server < count; server++) {
-    const election = world.servers[server]?.peer?.election
-    if (election?.state === "LOOKING") {
-      const mayEnd = election.waiting ? !timely || drained(world, server) : timerMayEnd
+    if (awaitsTimer(world, server)) {
+      const mayEnd = waits(world, server) ? !timely || drained(world, server) : timerMayEnd
       if (mayEnd) events.push({ _tag: "TimerEnds", server, replaces: always(world) })
     }
     rolesIn(world, server, timerMayEnd, events)
@@ -126,7 +128,7 @@ const mayHappen = (world: World, event: Event): boolean => {
     case "Deliver":
       return mayDeliver(world, event.from, event.to)
     case "TimerEnds":
-      return world.servers[event.server]?.peer?.election.state === "LOOKING"
+      return awaitsTimer(world, event.server)
     case "LeaveLeader":
     case "LeaveOffice":
       return mayLeave(world, event.server) === event._tag

@@ -55,15 +55,30 @@ const finalsAfter = ({ stage: { history } }: World, { peer, finals }: Server, { 
   return kept.some((vote) => vote.leader === leader && vote.round === clock) ? kept : [...kept, { leader, round: clock }]
 }
 
-/** `taken` is the sender of the message that the server has read in this step; undefined if it has read none. */
-const stepped = (world: World, position: Position, result: StepResult, taken: Position | undefined, replaces: Bits): Happened => {
+/** `taken` is the sender of the message that the server has read in this step; undefined if it has read none. `hasEnded` is true at the end of its timer. */
+const stepped = (
+  world: World,
+  position: Position,
+  result: StepResult,
+  taken: Position | undefined,
+  replaces: Bits,
+  hasEnded = false,
+): Happened => {
   const before = world.servers[position]
   if (before === undefined) return { world, action: "Ignore", outputs: nothing }
   const { state, outputs, action } = result
+  let hasTimer = before.hasTimer && !hasEnded
+  for (const { _tag } of outputs) if (_tag === "SetTimer" || _tag === "StopTimer") hasTimer = _tag === "SetTimer"
   let servers = world.servers
-  if (state !== before.peer) {
+  if (state !== before.peer || hasTimer !== before.hasTimer) {
     const entitled = entitledAfter(world, position, before, result)
-    servers = withServer(servers, position, { disk: state.disk, peer: state, entitled, finals: finalsAfter(world, before, state) })
+    servers = withServer(servers, position, {
+      disk: state.disk,
+      peer: state,
+      hasTimer,
+      entitled,
+      finals: finalsAfter(world, before, state),
+    })
   }
   const { wires, last } = linksAfter(world, position, outputs, taken, replaces)
   const { stage, cut, faults } = world
@@ -109,7 +124,13 @@ const crash = (world: World, position: Position): Happened => {
     if (!reaches) links.wires[position * stage.count + other] = []
     links.last[position * stage.count + other] = undefined
   }
-  const servers = withServer(world.servers, position, { disk: server.disk, peer: undefined, entitled: false, finals: noFinals })
+  const servers = withServer(world.servers, position, {
+    disk: server.disk,
+    peer: undefined,
+    hasTimer: false,
+    entitled: false,
+    finals: noFinals,
+  })
   const faults = { ...world.faults, crash: world.faults.crash + 1 }
   return { world: { ...world, servers, wires: links.wires, last: links.last, faults }, action: "Crash", outputs: nothing }
 }
@@ -172,7 +193,9 @@ const inputs = { TimerEnds: { _tag: "TimerEnded" }, LeaveLeader: { _tag: "Leader
 
 const own = (world: World, position: Position, input: Input, replaces: Bits): Happened => {
   const peer = peerOf(world, position)
-  return peer === undefined ? asleep(world) : stepped(world, position, world.stage.peer.step(peer, input), undefined, replaces)
+  return peer === undefined
+    ? asleep(world)
+    : stepped(world, position, world.stage.peer.step(peer, input), undefined, replaces, input._tag === "TimerEnded")
 }
 
 /**

@@ -49,6 +49,8 @@ export type Server = {
   readonly disk: Disk
   /** The state of the process; undefined while the server is down. */
   readonly peer: State | undefined
+  /** True if the server has set its timer. Only then can the timer end. */
+  readonly hasTimer: boolean
   /** Only for properties: true if no server in some quorum had a newer history when the election began. (Spec: entitled.) */
   readonly entitled: boolean
   /** Only for properties: all final votes since the start of the server, if they are recorded. (Spec: finals.) */
@@ -92,7 +94,7 @@ const empty: Wire = []
 /** The initial state: all servers are down, and there are no messages. */
 export const dark = (stage: Stage): World => ({
   stage,
-  servers: stage.disks.map((disk): Server => ({ disk, peer: undefined, entitled: false, finals: [] })),
+  servers: stage.disks.map((disk): Server => ({ disk, peer: undefined, hasTimer: false, entitled: false, finals: [] })),
   wires: Array.from({ length: stage.count * stage.count }, () => empty),
   last: Array.from({ length: stage.count * stage.count }, () => undefined),
   cut: 0,

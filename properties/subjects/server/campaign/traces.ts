@@ -116,6 +116,8 @@ export const compare = async (
   events: readonly Event[],
   only?: number,
 ): Promise<{ readonly steps: number; readonly rejected?: Rejection<Event> & { readonly server: number } }> => {
+  // Inputs and outputs do not show the packets that a learner has held back.
+  if (beginning.stage.apacheLeaders) return { steps: 0 }
   let allowed = 0
   let first: (ServerTrace & { readonly last: number; readonly rejected: string }) | undefined
   for (const one of tracesOf(beginning, events)) {

@@ -1,6 +1,6 @@
 /** Random runs of complete servers in the world of the exploration, without its bounds. A seed determines the ensemble and every event. */
 import type { Random } from "../../../../src/base/random.ts"
-import { needsElection } from "../../../../src/server/heard.ts"
+import { needsElection } from "../../../../src/server/voting.ts"
 import { actions } from "../../../../src/server/state.ts"
 import { notNext } from "../../../campaign/conformance.ts"
 import { pick } from "../../../campaign/ensembles.ts"
@@ -132,7 +132,7 @@ export const serves = ({ stage, parts }: World): boolean => servesAtRest(readerO
 
 /**
  * True if all servers that do not follow the leader have promised a later epoch, and the leader may not resign for them. They can follow the
- * next leader. (src/server/heard.ts: needsElection.)
+ * next leader. (src/server/voting.ts: needsElection.)
  */
 const awaitsElection = (world: World): boolean => {
   const { layout, ensemble } = world.stage
@@ -171,8 +171,8 @@ const shown = (steps: readonly Step<World, Event>[]): ReturnType<typeof runOf> =
 export const machineWalk: Walk<World, Event, Bound, RunOptions, ReturnType<typeof counters.empty>> = {
   nameOf: () => "machine",
   folder: "machine",
-  constantsIn: (random, { subject }) => {
-    const drawn = constantsIn(random)
+  constantsIn: (random, { subject }, seed) => {
+    const drawn = { ...constantsIn(random), ...(seed % 3 === 0 ? { apacheLeaders: true } : {}) }
     return subject === undefined ? drawn : serverIn(subject).supported(drawn)
   },
   beginning: (constants, { mutant, subject }) => beginningIn(constants, mutant, subject),

@@ -48,11 +48,14 @@ const stepped = (part: CheckedPart, state: Hosted, own: unknown, recovered: obje
   return { state: open, outputs, action }
 }
 
+/** False for the inputs that only server processes have. */
+const isOfParts = (input: Input): input is ZabPartInput => input._tag !== "WindowExtended" && input._tag !== "TruncationImpossible"
+
 /** Runs an implementation of Zab in all roles. */
 const hostedZab =
   (part: CheckedPart): Machine =>
   (state: Hosted, input) => {
-    if (input._tag === "WindowExtended") return { state, outputs: [], action: "Ignore" }
+    if (!isOfParts(input)) return { state, outputs: [], action: "Ignore" }
     const { barred: _, ...recovered } = recoveredFrom(state)
     return stepped(part, state, state.own, recovered, input)
   }
@@ -74,7 +77,7 @@ const hostedFollower =
     const { ensemble, self } = state.settings
     if (!part.declared.supportsObservers && !isVoter(ensemble, self)) return ours(state, input)
     if (input._tag === "Follow" && state.role === "LOOKING") return stepped(part, state, undefined, recoveredFrom(state), input)
-    if (state.role !== "FOLLOWING" || input._tag === "WindowExtended") return ours(state, fromOurLearner(input))
+    if (state.role !== "FOLLOWING" || !isOfParts(input)) return ours(state, fromOurLearner(input))
     const { own, isClosed: _, ...following } = state
     return input._tag === "LeaveLeader" ? ours(following, input) : stepped(part, state, own, {}, input)
   }

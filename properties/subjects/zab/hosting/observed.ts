@@ -132,6 +132,7 @@ const inputs: Required<Table<Input, Observed, [outputs: readonly Output[], refus
   Apply: (_, __, outputs) => (outputs.length === 0 ? ignored : ["Apply"]),
   Propose: (_, __, outputs) => (outputs.some(({ _tag }) => _tag === "Proposed") ? ["Propose"] : ignored),
   WindowExtended: () => ignored,
+  TruncationImpossible: () => ignored,
 }
 
 /** The state after an input, without the effects of `outputs`, which only show if the server has refused the input. */

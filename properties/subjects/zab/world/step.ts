@@ -1,8 +1,11 @@
 /** The events of a simulated ensemble between two elections, and their effects. (Spec: Next of module Synchronization.) */
 import { isQuorum as quorum } from "../../../../src/base/ensemble.ts"
+import type { Zxid } from "../../../../src/base/zxid.ts"
+import { executeZab, type ZabHost } from "../../../../src/server/executor.ts"
+import type { DiskTask } from "../../../../src/zab/disk-task.ts"
 import type { Packet, Txn } from "../../../../src/zab/packet.ts"
-import { isExhausted } from "../../../../src/zab/next-zxid.ts"
-import type { State } from "../../../../src/zab/state.ts"
+import { isExhausted } from "../../../../src/zab/leader.ts"
+import type { Output as ZabOutput, State } from "../../../../src/zab/state.ts"
 import { finished } from "./disk.ts"
 import type { Action as PeerAction, Input, Output } from "./machine.ts"
 import {
@@ -57,32 +60,52 @@ const withChannels = (world: World, change: (channels: (readonly Packet[])[]) =>
 
 const place = (world: World, from: Position, to: Position): number => from * world.stage.count + to
 
-/** Applies the outputs of a step to the tree, and collects the tasks for the log thread. */
-const carriedOut = (server: Server, outputs: readonly Output[]): Pick<Server, "tree" | "todo"> => {
-  let { tree, todo } = server
-  for (const output of outputs) {
-    if (output._tag === "Deliver") tree = [...tree, output.txn]
-    else if (output._tag === "Do") todo = [...todo, output.task]
-    else if (output._tag === "Load") tree = output.tree
-  }
-  return { tree, todo }
-}
+/** The effects of one step of a server on its tree, its log thread and the connections. (Spec: After.) */
+class Effects implements ZabHost {
+  readonly #before: World
+  readonly #at: Position
+  tree: Server["tree"]
+  todo: Server["todo"]
+  channels: World["channels"]
 
-/** Queues the sent packets on open connections. Other packets are lost. (Spec: After.) */
-const sent = (before: World, world: World, from: Position, outputs: readonly Output[]): World => {
-  const { positions } = world.stage.ensemble
-  const tree = before.servers[from]?.tree ?? []
-  let copied: World | undefined
-  for (const output of outputs) {
-    if (output._tag !== "Send" && output._tag !== "SendSnapshot") continue
-    const to = positions.get(output.to)
-    if (to === undefined || !(isOpen(before, from, to) || isOpen(before, to, from))) continue
-    const packet: Packet = output._tag === "Send" ? output.packet : { _tag: "SNAP", zxid: output.zxid, content: tree }
-    copied ??= { ...world, channels: world.channels.slice() }
-    const at = place(world, from, to)
-    ;(copied.channels as (readonly Packet[])[])[at] = [...(copied.channels[at] ?? []), packet]
+  constructor(before: World, at: Position, { tree, todo }: Server) {
+    this.#before = before
+    this.#at = at
+    this.tree = tree
+    this.todo = todo
+    this.channels = before.channels
   }
-  return copied ?? world
+
+  /** Queues a packet on an open connection. Other packets are lost. */
+  send(id: number, packet: Packet): void {
+    const [before, from] = [this.#before, this.#at]
+    const to = before.stage.ensemble.positions.get(id)
+    if (to === undefined || !(isOpen(before, from, to) || isOpen(before, to, from))) return
+    this.#replace(from, to, [...(this.channels[place(before, from, to)] ?? []), packet])
+  }
+
+  sendSnapshot(to: number, zxid: Zxid): void {
+    this.send(to, { _tag: "SNAP", zxid, content: this.#before.servers[this.#at]?.tree ?? [] })
+  }
+
+  /** A leader discards the learner's unread packets. A learner does that when it leaves its leader. */
+  close(id: number): void {
+    const from = this.#before.stage.ensemble.positions.get(id)
+    if (from !== undefined && this.#before.servers[this.#at]?.peer?.role === "LEADING") this.#replace(from, this.#at, [])
+  }
+
+  submit(task: DiskTask): void {
+    this.todo = [...this.todo, task]
+  }
+
+  deliver(txn: Txn): void {
+    this.tree = [...this.tree, txn]
+  }
+
+  #replace(from: Position, to: Position, packets: readonly Packet[]): void {
+    if (this.channels === this.#before.channels) this.channels = this.channels.slice()
+    ;(this.channels as (readonly Packet[])[])[place(this.#before, from, to)] = packets
+  }
 }
 
 /** True if a step has established an epoch, or committed a transaction. */
@@ -122,12 +145,18 @@ const stepped = (world: World, position: Position, server: Server, input: Input)
   if (peer === undefined) return asleep(world)
   const { state, outputs, action } = world.stage.zab(peer, input)
   if (action === "Ignore" || action === "Connect") return asleep(world)
-  const next = withServer(world, position, { ...server, peer: state, ...carriedOut(server, outputs) })
-  const ends = outputs.reduce((closed, output) => (output._tag === "Close" ? closedBy(closed, position, output.learner) : closed), next)
-  return { world: witnessed(world, sent(world, ends, position, outputs), position), action, outputs }
+  const effects = new Effects(world, position, server)
+  for (const output of outputs) {
+    // Only other implementations and mutants have this output, and the task `Flush`.
+    if (output._tag === "Load") effects.tree = output.tree
+    else executeZab(effects, output as ZabOutput, false)
+  }
+  const { tree, todo, channels } = effects
+  const next = { ...world, servers: world.servers.with(position, { ...server, peer: state, tree, todo }), channels }
+  return { world: witnessed(world, next, position), action, outputs }
 }
 
-/** Discards the learner's unread packets to the leader, after the leader has closed or lost the connection to this learner. */
+/** Discards the learner's unread packets to the leader, after the leader has lost the connection to this learner. */
 const closedBy = (world: World, leader: Position, learner: number): World => {
   const from = world.stage.ensemble.positions.get(learner)
   return from === undefined ? world : withChannels(world, (channels) => void (channels[place(world, from, leader)] = []))

@@ -92,7 +92,7 @@ describe("different parts of a state have different numbers", () => {
       { ...election, waiting: true },
       { ...election, settings: settings(2) },
     ]
-    const up: Server = { disk, peer, entitled: false, finals: [] }
+    const up: Server = { disk, peer, hasTimer: true, entitled: false, finals: [] }
     const down: Server = { ...up, peer: undefined }
     const all: readonly Server[] = [
       ...[up, down].flatMap((server) => [

@@ -28,6 +28,9 @@ describe("complete servers", () => {
     ["two-txns", 2947],
     ["last-zxid", 4378],
     ["early-end-crash", 3868],
+    ["apache-snapshot", 211],
+    ["apache-observer", 219],
+    ["apache-truncation", 1799],
     ...deep<[BoundName, number]>(
       ["start-lagging", 659],
       ["write-leave", 8173],

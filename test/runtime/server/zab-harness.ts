@@ -7,16 +7,18 @@ import { majority } from "../../../src/base/ensemble.ts"
 import { times } from "../../../src/election/election.ts"
 import { type ConnectionEvent, type EndingReason, endingReasons } from "../../../src/runtime/quorum-port/connection.ts"
 import type { Connections, ConnectionsOptions } from "../../../src/runtime/quorum-port/connections.ts"
-import { type Driver, driverOf } from "../../../src/runtime/server/driver.ts"
-import { memberTimers } from "../../../src/runtime/server/member-timers.ts"
-import * as Term from "../../../src/runtime/server/term.ts"
-import { start, step } from "../../../src/server/member.ts"
+import { type Driver, driverOf } from "../../../src/server/executor.ts"
+import { timersOf } from "../../../src/runtime/server/timers.ts"
+import { type ClientTraffic, openZabHost } from "../../../src/runtime/server/zab-host.ts"
+import { server as protocolServer } from "../../../src/server/server.ts"
 import type { State } from "../../../src/server/state.ts"
 import type { Txn } from "../../../src/zab/packet.ts"
 import { says, voteFor } from "../../election/conversation.ts"
 import { roleSettings } from "../../server/role-settings.ts"
 import { newFolder, openIn, type Opened } from "../disk/folder.ts"
 import { journal } from "../election-port/journal.ts"
+
+const { start, step } = protocolServer
 
 const closers: (() => Promise<void>)[] = []
 afterEach(async () => {
@@ -26,7 +28,7 @@ afterEach(async () => {
 export const limits = { initLimitMs: 60_000, syncLimitMs: 60_000, idleMs: 10_000, bindAttempts: 1, connectAttempts: 1 }
 
 /** The tests have no clients. */
-const nobody: Term.ClientTraffic = {
+const nobody: ClientTraffic = {
   forwarded: () => undefined,
   learnerLeft: () => undefined,
   touched: () => undefined,
@@ -36,7 +38,7 @@ const nobody: Term.ClientTraffic = {
   synced: () => undefined,
 }
 
-export type TermServer = {
+export type ZabServer = {
   readonly dataDir: string
   readonly database: Opened
   readonly connections: Connections
@@ -56,11 +58,11 @@ export type TermServer = {
 }
 
 /** Starts server 1 of three. `ports` are the quorum ports of the other two. */
-export const termServer = async (
+export const zabServer = async (
   ports: readonly [number, number] = [1, 1],
   given: Partial<ConnectionsOptions["settings"]> & { readonly tickTimeMs?: number } = {},
   dataDir = newFolder(),
-): Promise<TermServer> => {
+): Promise<ZabServer> => {
   const { tickTimeMs = 60_000, ...settings } = given
   const happened = journal<undefined>()
   const events: ConnectionEvent[] = []
@@ -81,34 +83,23 @@ export const termServer = async (
       role: { ...roleSettings, initLimitMs: settings.initLimitMs ?? roleSettings.initLimitMs, longestPauseMs: 0 },
     },
     recovered: database.recovered,
-    execute: (output) => {
-      switch (output._tag) {
-        case "SetTimer":
-          return timers.set(output)
-        case "Disconnect":
-          timers.stop("role")
-          return term.execute(output)
-        case "AcceptLearners":
-        case "Connect":
-        case "ReadLog":
-        case "Zab":
-          return term.execute(output)
-        default:
-          return
-      }
-    },
-    onStep: ({ before, state, input }) => {
-      if ((input?._tag === "LeaderLost" || input?._tag === "QuorumLost") && state !== before)
-        lost.push(input.why?.replace(/^lost its \w+: /, "") ?? "")
-      term.stepped()
+    host: () => ({
+      ...zab.host,
+      // The test decides the elections.
+      setTimer: (timer, ...lengths) => (timer === "election" ? undefined : timers.setTimer(timer, ...lengths)),
+      stopTimer: timers.stopTimer,
+    }),
+    onStep: ({ outputs }) => {
+      for (const output of outputs) if (output._tag === "RoleEnds") lost.push(output.why.replace(/^lost its \w+:? ?/, ""))
+      zab.stepped()
       happened.add(undefined)
     },
     onDefect: (defect) => happened.fail(defect),
   })
-  const timers = memberTimers(driver.feed, () => 0)
-  const term = await Effect.runPromise(
+  const timers = timersOf(driver.feed, () => 0)
+  const zab = await Effect.runPromise(
     Scope.provide(
-      Term.open({
+      openZabHost({
         self: 1,
         members: [0, ...ports].map((quorumPort, index) => ({ id: index + 1, host: "127.0.0.1", quorumPort })),
         settings: { ...limits, ...settings },
@@ -132,7 +123,7 @@ export const termServer = async (
     closed = true
     driver.stop()
     timers.close()
-    term.stop()
+    zab.stop()
     await Effect.runPromise(Scope.close(scope, Exit.void))
     await database.close()
   }
@@ -141,7 +132,7 @@ export const termServer = async (
   return {
     dataDir,
     database,
-    connections: term.connections,
+    connections: zab.connections,
     state: driver.state,
     feed: driver.feed,
     elect: (leader) => {
@@ -163,7 +154,7 @@ export const termServer = async (
     ended: () =>
       Object.fromEntries(
         endingReasons.flatMap((reason) => {
-          const count = term.connections.counters.ended[reason]
+          const count = zab.connections.counters.ended[reason]
           return count > 0 ? [[reason, count]] : []
         }),
       ),

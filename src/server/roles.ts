@@ -1,15 +1,18 @@
 /**
- * Decides when a server leaves its role. A learner that has lost its leader usually looks for another one at once, but pauses if this
+ * Decides when a server serves clients in its role, and when the role ends.
+ *
+ * A leader resigns if it has no quorum (`mustResign`). A learner that has lost its leader usually looks for another one at once, but pauses if this
  * happens again and again. For example, a leader whose configuration does not contain this server closes the connection at once. In the next
  * election, the other servers name the same leader. Without a pause, this server would connect and be refused as fast as the machine allows.
  *
  * Some servers need no election to find their next leader. A leader that a reconfiguration removes names its successor. The successor then
  * leads, and the others follow it. A learner that cannot truncate its log returns to its leader, because the leader may need it for a quorum.
  */
-import { isVoter, type ServerId } from "../base/ensemble.ts"
-import { hasQuorum } from "../zab/quorum-check.ts"
-import type { Action as ZabAction, State as ZabState } from "../zab/state.ts"
-import { setTimer, type SetTimer } from "./timers.ts"
+import { isVoter, positionOf, type ServerId } from "../base/ensemble.ts"
+import * as Zxid from "../base/zxid.ts"
+import { hasQuorum } from "../zab/leader.ts"
+import { type Action as ZabAction, isEstablished, lastKnown, type State as ZabState } from "../zab/state.ts"
+import { setTimer, type SetTimer, type State } from "./state.ts"
 
 /** The time limits of roles, in ms. */
 export type RoleSettings = {
@@ -26,8 +29,12 @@ export type RoleSettings = {
   readonly observerDelayMs: number
   /** The time without a leader after which the server accepts read-only clients; null if it never does. */
   readonly readOnlyAfterMs: number | null
-  /** True if the server looks for standalone members before its first role; see founding.ts. */
+  /** True if the server looks for standalone members before its first role; see `Founding`. */
   readonly asksStandalone: boolean
+  /** False if the server does not remember notifications to shorten elections (voting.ts), like the specification. (default: true) */
+  readonly remembersVotes?: boolean
+  /** A leader of this election round does not resign. Only searches of all reachable states need this limit. (Spec: MaxRound.) */
+  readonly lastRound?: number
 }
 
 /** The usual pauses. */
@@ -111,3 +118,67 @@ export const mustResign = ({ lackedQuorum }: RoleEnd, leader: ZabState, isRegula
 
 /** True if this server leads without a quorum. During the discovery, a leader still waits for its learners. */
 export const lacksQuorum = (leader: ZabState): boolean => leader.role === "LEADING" && leader.phase !== "DISCOVERY" && !hasQuorum(leader)
+
+/** The role in which a server serves clients. */
+export type ServingMode = "leader" | "follower" | "observer" | "read-only"
+
+/** The mode in which a server serves clients in an established epoch. */
+export const servingMode = ({ role, settings: { ensemble, self } }: ZabState): ServingMode =>
+  role === "LEADING" ? "leader" : isVoter(ensemble, self) ? "follower" : "observer"
+
+/**
+ * The sender of a packet about clients. Leaders and learners exchange these packets without Zab, and only in an established epoch. Returns
+ * undefined if the packet must be handled like all others.
+ */
+export const senderOfClientTraffic = (zab: ZabState, peer: ServerId): "leader" | "learner" | undefined => {
+  if (!isEstablished(zab)) return undefined
+  if (zab.role === "FOLLOWING") return "leader"
+  return zab.learners[positionOf(zab.settings.ensemble, peer) ?? -1]?.progress === "SERVING" ? "learner" : undefined
+}
+
+/**
+ * `waiting`: a stopped leader waits for its followers. `ready`: the process can end.
+ *
+ * A stopped leader proposes nothing more, and waits until all connected participants have its last
+ * transaction. Otherwise, the next leader would first have to bring them up to date. Until that is done, the loss of another server can cost
+ * acknowledged writes if Apache ZooKeeper 3.8 runs on a follower.
+ */
+export type Shutdown = "none" | "waiting" | "ready"
+
+const noLearners: readonly ServerId[] = []
+
+/**
+ * The learners that a leader has synchronized after its last proposal, after a step of Zab. Apart from NEWLEADER, they have nothing to
+ * acknowledge.
+ */
+export const synchronizedLast = (
+  learners: readonly ServerId[],
+  before: ZabState,
+  after: ZabState,
+  action: ZabAction,
+): readonly ServerId[] => {
+  if (action === "Propose") return noLearners
+  if (action !== "HearAckEpoch" && action !== "WriteCurrentEpoch") return learners
+  const begins = (position: number): boolean =>
+    after.learners[position]?.progress === "SYNCING" && before.learners[position]?.progress !== "SYNCING"
+  const begun = after.settings.ensemble.members.flatMap(({ id }, position) => (begins(position) ? [id] : []))
+  return begun.length === 0 ? learners : [...new Set([...learners, ...begun])]
+}
+
+/** The participants that are connected to this leader, and do not have all its transactions yet. */
+export const participantsBehind = ({ zab: leader, synchronizedLast: upToDate }: State): readonly ServerId[] => {
+  const last = lastKnown(leader)
+  return leader.settings.ensemble.members.flatMap(({ id, role }, position) => {
+    const learner = leader.learners[position]
+    if (learner === undefined || role !== "participant") return []
+    const hasAll = learner.progress === "SERVING" && (Zxid.compare(learner.told, last) >= 0 || upToDate.includes(id))
+    return hasAll ? [] : [id]
+  })
+}
+
+/** True if no other server can need anything from this one any more. */
+export const mayEnd = (state: State): boolean => {
+  const { zab, leaving } = state
+  const leads = zab.role === "LEADING" && zab.phase === "BROADCAST" && !leaving
+  return !leads || (zab.pending.length === 0 && participantsBehind(state).length === 0)
+}

@@ -1,31 +1,31 @@
 /**
- * Runs Zab between two elections, on a leader or a learner. Executes Zab's outputs on the quorum port, the disk and the tree, and feeds the
- * results back. Also sends the leader's PINGs. (Apache: Leader.lead, Learner, LearnerHandler.)
+ * The quorum port, the disk and the tree, as the state machine uses them between two elections. Also carries the packets about clients, which
+ * leader and learners exchange without Zab. (Apache: Leader.lead, Learner, LearnerHandler.)
  */
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type { ServerId } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
-import { isFollowing, senderOfClientTraffic } from "../../server/expected-packets.ts"
-import { isEstablished } from "../../server/serving.ts"
+import type { Host, ZabHost } from "../../server/executor.ts"
+import { senderOfClientTraffic } from "../../server/roles.ts"
 import type { Input, Output, State } from "../../server/state.ts"
 import type { Service } from "../../service/service.ts"
 import type { ServiceDependencies } from "../../service/dependencies.ts"
 import type { Applied } from "../../tree/apply.ts"
 import { withoutDigest } from "../../tree/txn-layout.ts"
 import type { WirePacket } from "../../wire/quorum-packet-contents.ts"
+import { isFollowing } from "../../zab/learner.ts"
 import type { Packet, Txn } from "../../zab/packet.ts"
-import { lastKnown, type Output as ZabOutput } from "../../zab/state.ts"
+import { lastKnown } from "../../zab/state.ts"
 import type { Database } from "../disk/database.ts"
 import { type Connections, type ConnectionsOptions, open as openConnections, type QuorumPortError } from "../quorum-port/connections.ts"
 import type { Connection, ConnectionEvent, Ending } from "../quorum-port/connection.ts"
-import { signature } from "./arriving-snapshot.ts"
-import { incomingOf } from "./incoming.ts"
+import { incomingOf, signature, withCompleteSnapshot } from "./incoming.ts"
 
 /** The functions of the service that handle messages about clients. Leader and learners exchange these messages without Zab. */
 export type ClientTraffic = Pick<Service, "forwarded" | "learnerLeft" | "touched" | "revalidate" | "takeTouched" | "revalidated" | "synced">
 
-export type TermOptions = {
+export type ZabHostOptions = {
   readonly self: ServerId
   readonly members: ConnectionsOptions["members"]
   readonly settings: ConnectionsOptions["settings"]
@@ -36,17 +36,13 @@ export type TermOptions = {
   /** Called for events of the quorum port that are logged. */
   readonly on: (event: Exclude<ConnectionEvent, { _tag: "PacketReceived" | "SnapshotPiece" | "SnapshotEnd" }>) => void
   /** Called for each transaction that was applied to the tree. */
-  readonly delivered: (txn: Txn, applied: Applied) => void
+  readonly delivered: (txn: Txn, applied: Applied, isCommitted: boolean) => void
   readonly clients: ClientTraffic
 }
 
-/** The outputs that concern the quorum port, the disk or the tree. */
-type TermOutput = "AcceptLearners" | "Connect" | "Disconnect" | "ReadLog" | "Zab"
-
-export type Term = Pick<ServiceDependencies, "forward" | "revalidate" | "answerSync"> & {
+export type OpenZabHost = Pick<ServiceDependencies, "forward" | "revalidate" | "answerSync"> & {
   readonly connections: Connections
-  /** Executes one output of a step. */
-  readonly execute: (output: Extract<Output, { _tag: TermOutput }>) => void
+  readonly host: ZabHost & Required<Pick<Host, "acceptLearners" | "connect" | "disconnect" | "readLog">>
   /** Must be called after every step. Continues to read from the leader once the disk has written enough. */
   readonly stepped: () => void
   /** Ignores later events. */
@@ -59,7 +55,9 @@ const waitingBytesMax = 32 * 1024 * 1024
 const maxZxid = (one: Zxid.Zxid, other: Zxid.Zxid = Zxid.zero): Zxid.Zxid => (Zxid.compare(one, other) > 0 ? one : other)
 
 /** Opens the quorum port until the scope closes. */
-export const open = Effect.fnUntraced(function* (options: TermOptions): Effect.fn.Return<Term, QuorumPortError, Scope.Scope> {
+export const openZabHost = Effect.fnUntraced(function* (
+  options: ZabHostOptions,
+): Effect.fn.Return<OpenZabHost, QuorumPortError, Scope.Scope> {
   const { database, feed, state, clients } = options
   let stopped = false
   /** The leader's connection while reading from it is paused. */
@@ -193,38 +191,6 @@ export const open = Effect.fnUntraced(function* (options: TermOptions): Effect.f
     if (packet._tag === "UPTODATE") connection.synchronized()
   }
 
-  const zab = (output: ZabOutput): void => {
-    switch (output._tag) {
-      case "Send":
-        return send(output.to, output.packet)
-      case "SendSnapshot": {
-        const connection = connections.with(output.to)
-        if (connection === undefined) return
-        connection.send({ _tag: "SNAP", zxid: output.zxid })
-        return connection.sendSnapshot(database.snapshot(signature))
-      }
-      case "Do":
-        return database.submit(output.task)
-      case "Deliver": {
-        // At the end of its role, a server also applies logged transactions for which it has seen no commit.
-        const applied = database.deliver(output.txn, isEstablished(state().zab))
-        incoming.applied((output.txn.payload as Uint8Array).length)
-        return options.delivered(output.txn, applied)
-      }
-      case "Proposed":
-        return undefined
-      case "Close": {
-        const connection = connections.with(output.learner)
-        return connection === undefined ? undefined : end(connection, "the learner's history is ahead of this leader's")
-      }
-      case "Violation": {
-        const connection = connections.with(output.from)
-        if (connection !== undefined) end(connection, incoming.truncationProblem() ?? output.violation)
-        return
-      }
-    }
-  }
-
   const toLeader = (packet: WirePacket): void => connections.with(state().zab.leader)?.send(packet)
 
   return {
@@ -232,21 +198,31 @@ export const open = Effect.fnUntraced(function* (options: TermOptions): Effect.f
     forward: (body) => toLeader({ _tag: "REQUEST", body }),
     revalidate: (body) => toLeader({ _tag: "REVALIDATE", zxid: Zxid.uninitialized, body }),
     answerSync: (learner) => connections.with(learner)?.send({ _tag: "SYNC", zxid: Zxid.zero }),
-    execute: (output) => {
-      switch (output._tag) {
-        case "AcceptLearners":
-          return connections.lead()
-        case "Connect":
-          return connections.follow(output.leader)
-        case "Disconnect":
-          paused = undefined
-          incoming.forget()
-          return connections.look()
-        case "ReadLog":
-          return void readLog(output)
-        case "Zab":
-          return zab(output.output)
-      }
+    host: {
+      send,
+      sendSnapshot: (to, zxid) => {
+        const connection = connections.with(to)
+        connection?.send({ _tag: "SNAP", zxid })
+        connection?.sendSnapshot(database.snapshot(signature))
+      },
+      close: (peer, why) => {
+        const connection = connections.with(peer)
+        if (connection !== undefined) end(connection, why)
+      },
+      submit: (task) => database.submit(withCompleteSnapshot(task)),
+      deliver: (txn, isCommitted) => {
+        const applied = database.deliver(txn, isCommitted)
+        incoming.applied((txn.payload as Uint8Array).length)
+        options.delivered(txn, applied, isCommitted)
+      },
+      acceptLearners: connections.lead,
+      connect: connections.follow,
+      disconnect: () => {
+        paused = undefined
+        incoming.forget()
+        connections.look()
+      },
+      readLog: (request) => void readLog(request),
     },
     stepped: resume,
     stop: () => {

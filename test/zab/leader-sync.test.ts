@@ -1,11 +1,14 @@
 /** Packets that Apache's leader may send between SNAP and NEWLEADER are converted for Zab. */
 import { describe, expect, it } from "vitest"
-import { format, type Zxid } from "../../src/base/zxid.ts"
-import { leaderSync, type LeaderSync } from "../../src/runtime/server/leader-sync.ts"
+import { majority } from "../../src/base/ensemble.ts"
+import { format, zero, type Zxid } from "../../src/base/zxid.ts"
+import { withCompleteSnapshot } from "../../src/runtime/server/incoming.ts"
 import { type ReplayedTree, treeReplica } from "../../src/storage/replica.ts"
 import { openAcl } from "../../src/tree/acl.ts"
 import { contentOf, znodeAt } from "../../src/tree/content.ts"
 import { encodeTxn } from "../../src/tree/txn-codec.ts"
+import { arrival, type HeldSnapshot } from "../../src/zab/leader-sync.ts"
+import { initial, type State } from "../../src/zab/state.ts"
 import type { LeaderPacket, Packet, Txn } from "../../src/zab/packet.ts"
 import { readBytes } from "../../src/wire/input.ts"
 
@@ -42,7 +45,7 @@ const snapshot = (label: number, nodes: readonly number[]): LeaderPacket => {
     const bytes = txn(node).payload as Uint8Array
     expect(replica.apply(made, bytes, 0, bytes.length)).toBeUndefined()
   }
-  return { _tag: "SNAP", zxid: at(label), content: reread(made, label) }
+  return { _tag: "SNAP", zxid: at(label), content: reread(made, label), isFuzzy: true }
 }
 
 const proposal = (counter: number): LeaderPacket => ({ _tag: "PROPOSAL", txn: txn(counter) })
@@ -50,7 +53,23 @@ const commit = (counter: number): LeaderPacket => ({ _tag: "COMMIT", zxid: at(co
 const inform = (counter: number): LeaderPacket => ({ _tag: "INFORM", txn: txn(counter) })
 const newLeader: LeaderPacket = { _tag: "NEWLEADER", epoch: 2, config: "" }
 
-const takeAll = (from: LeaderSync, packets: readonly Packet[]): readonly Packet[] =>
+/** An observer that has promised epoch 2, because it can get all kinds of packets. */
+const leaderSync = () => {
+  const settings = { ensemble: majority([1], [2]), self: 2, configuration: "", windowSize: 5, lastCounter: 9, lastEpoch: 9 }
+  const recovered = { acceptedEpoch: 2, currentEpoch: 1, lastZxid: zero, base: zero, window: [] }
+  let state: State = { ...initial(settings, recovered), role: "FOLLOWING", phase: "DISCOVERY", leader: 1, epoch: 2 }
+  let held: HeldSnapshot | undefined
+  const take = (packet: Packet): readonly Packet[] | { readonly wrong: string } => {
+    const arrived = arrival(state, held, packet)
+    if ("wrong" in arrived) return arrived
+    ;({ held } = arrived)
+    if (packet._tag === "NEWLEADER") state = { ...state, phase: "SYNCHRONIZATION", mode: "LOG" }
+    return arrived.packets
+  }
+  return { take }
+}
+
+const takeAll = (from: ReturnType<typeof leaderSync>, packets: readonly Packet[]): readonly Packet[] =>
   packets.flatMap((packet) => {
     const arrived = from.take(packet)
     return "wrong" in arrived ? expect.fail(arrived.wrong) : arrived
@@ -63,8 +82,13 @@ const textOf = (packets: readonly Packet[]): readonly string[] =>
     return "zxid" in packet ? `${packet._tag} ${format(packet.zxid)}` : packet._tag
   })
 
-const contentOfSnapshot = (packet: Packet | undefined): ReplayedTree =>
-  packet?._tag === "SNAP" ? (packet.content as ReplayedTree) : expect.fail("no SNAP")
+/** The tree that the disk gets for this packet. */
+const contentOfSnapshot = (packet: Packet | undefined): ReplayedTree => {
+  if (packet?._tag !== "SNAP") return expect.fail("no SNAP")
+  const { zxid, content, later = [] } = packet
+  const task = withCompleteSnapshot({ _tag: "InstallSnapshot", zxid, content, ...(later.length === 0 ? {} : { later }) })
+  return task._tag === "InstallSnapshot" ? (task.content as ReplayedTree) : expect.fail("another task")
+}
 
 /** Checks that a tree is equal to that of these transactions, also after it is written and read. */
 const expectExact = (received: ReplayedTree, counters: readonly number[]): void => {
@@ -111,9 +135,10 @@ describe("a snapshot that a leader sends during writes", () => {
     ["a gap", [proposal(4)], "0x200000004 does not follow 0x200000002"],
     ["a gap after a proposal", [proposal(3), proposal(5)], "0x200000005 does not follow 0x200000003"],
     ["a gap before an INFORM", [inform(4)], "0x200000004 does not follow 0x200000002"],
+    ["an INFORM after a proposal", [proposal(3), inform(4)], "INFORM 0x200000004 while an earlier proposal is pending"],
     ["a COMMIT without a proposal", [commit(3)], "COMMIT 0x200000003 while nothing is pending"],
     ["a COMMIT in the wrong order", [proposal(3), proposal(4), commit(4)], "COMMIT 0x200000004 while 0x200000003 is pending"],
-    ["a second snapshot", [snapshot(2, [])], "SNAP between SNAP and NEWLEADER"],
+    ["a second snapshot", [snapshot(2, [])], "unexpected SNAP: this learner does not wait for a synchronization"],
     ["a DIFF", [{ _tag: "DIFF", zxid: at(2) }], "DIFF between SNAP and NEWLEADER"],
     ["UPTODATE", [{ _tag: "UPTODATE" }], "UPTODATE between SNAP and NEWLEADER"],
   ] satisfies readonly [string, readonly LeaderPacket[], string][])("must not be followed by %s", (_, packets, wrong) => {

@@ -1,11 +1,84 @@
 /**
- * Splits a large reconfiguration into several steps. A step is safe only if every quorum of the old configuration shares a server with
+ * Decides if a leader may propose a reconfiguration, and splits a large one into several steps. A step is safe only if every quorum of the old configuration shares a server with
  * every quorum of the new one. So this module searches for a chain of configurations in which each one can safely follow the one before.
  * The leader proposes the last configuration of the chain that it can reach in one step. When that is committed, the leader plans the rest
  * again. (Spec: module Reconfiguration, action Reconfigure for each step.)
  */
-import { commonDivisor, type Ensemble, ensembleOf, type Member, type ServerId } from "../base/ensemble.ts"
-import { acknowledges, type Change, type Leading, type ReconfigurationError, reconfigurationError } from "./members.ts"
+import {
+  commonDivisor,
+  type Ensemble,
+  ensembleOf,
+  isQuorum,
+  isVoter,
+  type Member,
+  nobody,
+  positionOf,
+  quorumsMeet,
+  type ServerId,
+} from "../base/ensemble.ts"
+import type { Txn } from "../zab/packet.ts"
+import type { State as ZabState } from "../zab/state.ts"
+import { arrayOf } from "../zab/txn-list.ts"
+
+/** A reconfiguration that needs several transactions. `version` is that of its last configuration so far. */
+export type Unfinished = { readonly request: unknown; readonly version: bigint }
+
+/**
+ * Compares a request with the reconfigurations before it. It is the `first` transaction for this request, or the `next` one after a step, or
+ * it is `blocked`, because another reconfiguration is not committed or not complete. `version` is that of the last configuration.
+ */
+export const turnOf = (
+  request: unknown,
+  { pending, epoch }: Pick<ZabState, "pending" | "epoch">,
+  version: bigint,
+  unfinished: Unfinished | undefined,
+  changesMembers: (txn: Txn) => boolean,
+): "first" | "next" | "blocked" => {
+  // After a change of the leader, the request is not continued.
+  const isBetweenSteps = unfinished !== undefined && unfinished.version === version && Number(version >> 32n) === epoch
+  if (arrayOf(pending).some(changesMembers) || (isBetweenSteps && unfinished.request !== request)) return "blocked"
+  return isBetweenSteps ? "next" : "first"
+}
+
+/** Reasons why a leader must not propose a configuration. */
+export type ReconfigurationError =
+  /** The new configuration has fewer participants than required. */
+  | "too few"
+  /** A quorum of the new configuration may share no server with a quorum of the current configuration. */
+  | "disjoint quorums"
+  /** The leader and the servers that acknowledge its proposals are no quorum of the new configuration. */
+  | "no quorum"
+
+/** True for a server that acknowledges proposals: the leader and its followers. Observers receive transactions after the commit. */
+const acknowledges = ({ settings: { ensemble, self }, learners }: Leading, id: ServerId): boolean =>
+  id === self || (isVoter(ensemble, id) && learners[positionOf(ensemble, id) ?? -1]?.progress === "SERVING")
+
+/** The observers among the participants of a new configuration. They follow the leader, but cannot acknowledge the change. */
+export const observersAmong = ({ settings: { ensemble }, learners }: Leading, after: Ensemble): readonly ServerId[] =>
+  after.members
+    .filter(({ id, role }) => {
+      const position = positionOf(ensemble, id) ?? -1
+      return role === "participant" && learners[position]?.progress === "SERVING" && !isVoter(ensemble, id)
+    })
+    .map(({ id }) => id)
+
+/** A leader with its learners. */
+export type Leading = Pick<ZabState, "settings" | "learners">
+
+/** A requested reconfiguration. */
+export type Change = {
+  readonly before: Ensemble
+  readonly after: Ensemble
+  /** The minimum number of participants in `after`. */
+  readonly participantsMin: number
+}
+
+/** The reason why the leader must not propose `after`; undefined if it may. */
+export const reconfigurationError = (leading: Leading, { before, after, participantsMin }: Change): ReconfigurationError | undefined => {
+  if (after.voters.length < participantsMin || after.groups.length === 0) return "too few"
+  if (!quorumsMeet(before, after)) return "disjoint quorums"
+  return isQuorum(after, (position) => acknowledges(leading, after.members[position]?.id ?? nobody)) ? undefined : "no quorum"
+}
 
 /** The participants with a weight above 0, by id. */
 type WeightedVoters = ReadonlyMap<ServerId, Member>

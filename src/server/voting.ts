@@ -1,5 +1,6 @@
 /**
- * Decisions that depend on the last notifications of other servers. They shorten elections, and prevent that a server leads in vain.
+ * Decides when an election ends, from the last notifications of the other servers and the connections to them. Usually it ends sooner than
+ * ZooKeeper's, and no server leads in vain. Only the first election waits longer; see `Founding`.
  *
  * ZooKeeper waits in three situations, even if there is nothing to wait for. In the first two, it waits 200 ms:
  *
@@ -18,7 +19,8 @@ import * as Zxid from "../base/zxid.ts"
 import type { State as Election } from "../election/election.ts"
 import type { Notification, Vote } from "../election/notification.ts"
 import { beats, equal, mayLead } from "../election/vote.ts"
-import type { State as Zab } from "../zab/state.ts"
+import type { Recovered, State as Zab } from "../zab/state.ts"
+import { type Change, electionTimer, type Output, setTimer, type State } from "./state.ts"
 
 /** Another server, as this server knows it. */
 export type Peer = {
@@ -70,12 +72,12 @@ const others = ({ settings: { ensemble, self } }: Election): readonly ServerId[]
   ensemble.voters.flatMap((position) => ensemble.members[position]?.id ?? []).filter((id) => id !== self)
 
 /** The voters from which no notification has arrived since this server started. */
-export const unheard = (peers: Peers, election: Election): readonly ServerId[] =>
+const unheard = (peers: Peers, election: Election): readonly ServerId[] =>
   others(election).filter((id) => peerOf(peers, id).last === undefined)
 
 /** Stores a notification. */
 export const withNotification = (peers: Peers, from: ServerId, notification: Notification): Peers => {
-  // The election can hand back a notification, which then arrives again.
+  // A vote that has waited arrives again.
   if (peerOf(peers, from).last === notification) return withPeer(peers, from, { isWaiting: false })
   const { state, leader, peerEpoch, zxid } = notification
   // A server that proposes itself reports its history. So does a guest, which proposes nobody; an observer then reports a negative epoch.
@@ -84,8 +86,12 @@ export const withNotification = (peers: Peers, from: ServerId, notification: Not
   return withPeer(peers, from, { last: notification, isWaiting: false, isAnswered: false, isLearner: false, ...reported })
 }
 
+/** Forgets which servers have connected as learners, because the role of this server has changed. */
+export const withoutLearners = (peers: Peers): Peers =>
+  Object.entries(peers).reduce((all, [id, { isLearner }]) => (isLearner ? withPeer(all, Number(id), { isLearner: false }) : all), peers)
+
 /** True while the election waits for a better vote, but every other voter has sent the same vote or is gone. */
-export const hasAllVotes = (peers: Peers, election: Election): boolean =>
+const hasAllVotes = (peers: Peers, election: Election): boolean =>
   election.state === "LOOKING" &&
   election.waiting &&
   others(election).every((id) => {
@@ -136,6 +142,10 @@ export const mustWait = (peers: Peers, election: Election, from: ServerId, { sta
   )
 }
 
+/** The votes that wait, with their senders. */
+export const waitingVotes = (peers: Peers): readonly (readonly [ServerId, Notification])[] =>
+  Object.entries(peers).flatMap(([id, { isWaiting, last }]) => (isWaiting && last !== undefined ? [[Number(id), last] as const] : []))
+
 /** True if this server leads, but the voters that look for another leader prevent a quorum of followers. */
 export const isAbandoned = (peers: Peers, { state, clock, settings: { ensemble, self } }: Election): boolean => {
   const mayFollow = (id: ServerId): boolean => {
@@ -178,3 +188,144 @@ export const needsElection = (
   const { history } = peerOf(peers, learner)
   return history !== undefined && (history.peerEpoch - currentEpoch || Zxid.compare(history.zxid, processed)) <= 0
 }
+
+/**
+ * The pause before a server without a leader tries again to reach another server, in ms. After a long network failure, the protocol sends the
+ * next notification only after up to a minute.
+ */
+const callAgainMs = 2000
+
+/** Handles the end of the connection to another server. This server's vote may have been lost with it. */
+export const peerDisconnected = (state: State, peer: ServerId): Change => {
+  const { election } = state
+  const mayCall = election.state === "LOOKING" && peerOf(state.peers, peer).calledIn !== election.clock
+  const peers = withPeer(state.peers, peer, mayCall ? { connection: "lost", calledIn: election.clock } : { connection: "lost" })
+  return { state: { ...state, peers }, outputs: mayCall ? [{ _tag: "Call", peer }] : [] }
+}
+
+/** Handles a failed attempt to reach another server. */
+export const peerUnreachable = (state: State, peer: ServerId): Change => {
+  const { connection } = peerOf(state.peers, peer)
+  const isWaiting = Object.values(state.peers).some(({ isCallDue }) => isCallDue)
+  const peers = withPeer(state.peers, peer, { isCallDue: true, connection: connection === "lost" ? "gone" : connection })
+  const isGone = connection === "lost" || connection === "gone"
+  return {
+    state: { ...state, peers },
+    outputs: [
+      ...(isWaiting ? [] : [setTimer("calls", callAgainMs)]),
+      ...(isGone && hasAllVotes(peers, state.election) ? [electionTimer(0)] : []),
+    ],
+  }
+}
+
+/** Tries again to reach other servers, unless there is a leader by now. */
+export const callsDue = (state: State): Change => {
+  const due = Object.entries(state.peers).flatMap(([id, { isCallDue }]) => (isCallDue ? [Number(id)] : []))
+  const peers = due.reduce((all, id) => withPeer(all, id, { isCallDue: false }), state.peers)
+  return {
+    state: { ...state, peers },
+    outputs: state.election.state === "LOOKING" ? due.map((peer): Output => ({ _tag: "Call", peer })) : [],
+  }
+}
+
+/** The time for which a new ensemble waits for members that are about to start. */
+export const startingMs = 3000
+
+/** The time limit for the answers of other servers, and the pause before a standalone server is asked again. */
+const askEveryMs = 1000
+
+/**
+ * The time limit for the answers if the proposed leader has data. It is shorter than `askEveryMs`, because a voter whose machine is down
+ * delays every start of the ensemble by this time.
+ */
+const askBrieflyMs = 500
+
+/**
+ * The time that servers without data need to elect a leader. During this time, the quorum port of a new server keeps incoming connections
+ * open. An Apache server in the same ensemble does not wait for missing members, so it may connect to its leader before that server leads.
+ * If the connection were closed, the Apache server would search in vain for another leader until initLimit is over.
+ */
+export const foundingMs = startingMs + 2 * askEveryMs
+
+/**
+ * The checks of a server that has not had an established leader since its start.
+ *
+ * They prevent data loss when a standalone server becomes an ensemble. Two new servers and the old one are an ensemble of three, in which the
+ * new ones are a majority. Without these checks, they could elect a leader among themselves, and the old server would have to discard its
+ * data to follow that leader. (This happens with Apache's servers.)
+ *
+ * So before a server first leads or follows, it asks all voters from which it has not received a notification since its start. While one of
+ * them runs in standalone mode with newer data than the proposed leader, the server waits. If no server has a transaction yet, it also waits
+ * briefly for members that are about to start.
+ */
+export type Founding = {
+  /** False once this server has led or followed in an established epoch: later elections need not wait for members that are down. */
+  readonly isActive: boolean
+  /** The wait for members that are about to start. It begins when a quorum first agrees on a leader without data. */
+  readonly starting: "later" | "now" | "over"
+  /** True if the timer of the election has ended, but the checks have not. */
+  readonly isDue: boolean
+  /**
+   * Standalone members with newer data, by id, with their last zxids. A member stays here even if it never restarts, because only an operator
+   * can decide to continue without its data.
+   */
+  readonly newer: Readonly<Record<ServerId, Zxid.Zxid>>
+}
+
+/** True for a server that has never led or followed in an established epoch. */
+export const isNew = ({ currentEpoch }: Pick<Recovered, "currentEpoch">): boolean => currentEpoch === 0
+
+/** The checks of a server that has just started. */
+export const foundingOf = (isActive: boolean): Founding => ({ isActive, starting: "later", isDue: false, newer: {} })
+
+/** True if a quorum agrees on a leader, but the checks are not complete. */
+export const isDeciding = ({ founding, election, peers }: State): boolean =>
+  founding.isActive && election.state === "LOOKING" && election.waiting && unheard(peers, election).length > 0
+
+/** True if `isDeciding` returns true, and the proposed leader has no transaction. */
+const isFounding = (state: State): boolean => {
+  const { vote } = state.election
+  return isDeciding(state) && vote.peerEpoch === 0 && Zxid.equal(vote.zxid, Zxid.zero)
+}
+
+/** Handles the start of the election's timer. */
+export const electionTimerSet = (state: State): Change => {
+  const { founding } = state
+  if (!founding.isActive) return { state, outputs: [] }
+  const begins = founding.starting === "later" && isFounding(state)
+  if (!begins && !founding.isDue) return { state, outputs: [] }
+  return {
+    state: { ...state, founding: { ...founding, isDue: false, starting: begins ? "now" : founding.starting } },
+    outputs: begins ? [setTimer("founding", startingMs)] : [],
+  }
+}
+
+/** Lets the election wait if a standalone member has newer data than the proposed leader; otherwise returns undefined. */
+const awaitStandalone = (state: State): Change | undefined => {
+  const { founding, election, peers } = state
+  // The proposed leader may have received the data meanwhile, for example with a copy of the standalone member's files.
+  const ahead = unheard(peers, election).flatMap((server): Output[] => {
+    const zxid = founding.newer[server]
+    return zxid !== undefined && Zxid.compare(zxid, election.vote.zxid) > 0 ? [{ _tag: "AwaitStandalone", server, zxid }] : []
+  })
+  if (ahead.length === 0) return undefined
+  return { state: { ...state, founding: { ...founding, isDue: false } }, outputs: [...ahead, electionTimer(askEveryMs)] }
+}
+
+/** Handles the end of the election's timer while `isDeciding` returns true. */
+export const decisionDue = (state: State): Change => {
+  const now = { ...state, founding: { ...state.founding, isDue: true } }
+  const hasNoData = isFounding(state)
+  if (hasNoData && state.founding.starting === "now") return { state: now, outputs: [] }
+  const servers = unheard(state.peers, state.election)
+  return (
+    awaitStandalone(now) ?? { state: now, outputs: [{ _tag: "AskStandalone", servers, withinMs: hasNoData ? askEveryMs : askBrieflyMs }] }
+  )
+}
+
+/**
+ * Handles the answers of other servers: the last zxids of those that run in standalone mode. Returns undefined if the election can be
+ * completed.
+ */
+export const answered = (state: State, zxids: Founding["newer"]): Change | undefined =>
+  awaitStandalone({ ...state, founding: { ...state.founding, newer: { ...state.founding.newer, ...zxids } } })

@@ -2,8 +2,7 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { type Ensemble, ensembleOf, isQuorum, isVoter, majority, type Member, withRoles } from "../../src/base/ensemble.ts"
-import { nextMembers } from "../../src/server/member-steps.ts"
-import type { Leading, ReconfigurationError } from "../../src/server/members.ts"
+import { type Leading, nextMembers, type ReconfigurationError } from "../../src/server/reconfiguration-plan.ts"
 import { initial } from "../../src/zab/state.ts"
 import { ensembles } from "../base/arbitrary-ensembles.ts"
 

@@ -5,11 +5,13 @@ import { createElection, initial, type State } from "../../src/election/election
 import type { Notification } from "../../src/election/notification.ts"
 import { rules } from "../../src/election/rules.ts"
 import { notificationOf } from "../../src/election/vote.ts"
-import { answerWithinMs, isAbandoned, type Peers, timerLength, withNotification, withPeer } from "../../src/server/heard.ts"
-import { start, step } from "../../src/server/member.ts"
+import { answerWithinMs, isAbandoned, type Peers, timerLength, withNotification, withPeer } from "../../src/server/voting.ts"
+import { server as protocolServer } from "../../src/server/server.ts"
 import type { Input } from "../../src/server/state.ts"
 import { settingsOf } from "../election/conversation.ts"
 import { roleSettings } from "./role-settings.ts"
+
+const { start, step } = protocolServer
 
 const usualMs = 200
 const third = 3

@@ -5,12 +5,12 @@ import { runInNewContext } from "node:vm"
 import { describe, expect, it } from "vitest"
 import type { Zxid } from "../../../src/base/zxid.ts"
 import { incomingOf } from "../../../src/runtime/server/incoming.ts"
-import { signature } from "../../../src/runtime/server/arriving-snapshot.ts"
+import { signature } from "../../../src/runtime/server/incoming.ts"
 import type { Connection } from "../../../src/runtime/quorum-port/connection.ts"
 import type { WirePacket } from "../../../src/wire/quorum-packet-contents.ts"
 import { createOf, newFolder, openIn } from "../disk/folder.ts"
 import { type RawEnd, rawLeader, rawLearner } from "../quorum-port/connections-harness.ts"
-import { isLooking, serves, termServer, type TermServer } from "./term-harness.ts"
+import { isLooking, serves, zabServer, type ZabServer } from "./zab-harness.ts"
 
 const zxid = (epoch: number, counter: number): Zxid => ({ epoch, counter })
 const protocolVersion = 0x1_0000
@@ -20,7 +20,7 @@ const receives = (end: RawEnd, tag: WirePacket["_tag"], times = 1): Promise<void
   end.received.until((arrivals) => arrivals.filter((one) => one._tag === "Packet" && one.packet._tag === tag).length >= times)
 
 /** Lets the server lead epoch 1, with a learner that has acknowledged NEWLEADER. */
-const led = async (server: TermServer): Promise<RawEnd> => {
+const led = async (server: ZabServer): Promise<RawEnd> => {
   server.elect(1)
   const learner = await rawLearner(server.connections, introduction)
   await receives(learner, "LEADERINFO")
@@ -33,14 +33,14 @@ const led = async (server: TermServer): Promise<RawEnd> => {
 
 describe("a leader", () => {
   it("sends PING to its learners repeatedly", async () => {
-    const server = await termServer(undefined, { tickTimeMs: 40, syncLimitMs: 60_000 })
+    const server = await zabServer(undefined, { tickTimeMs: 40, syncLimitMs: 60_000 })
     const learner = await led(server)
     await receives(learner, "PING", 3)
     expect(server.lost).toEqual([])
   })
 
   it("disconnects a learner that sends nothing for syncLimit, and stops leading without a quorum", async () => {
-    const server = await termServer(undefined, { syncLimitMs: 50 })
+    const server = await zabServer(undefined, { syncLimitMs: 50 })
     const learner = await led(server)
     await server.until(isLooking)
     await learner.closed
@@ -49,7 +49,7 @@ describe("a leader", () => {
   })
 
   it("stops leading if no quorum forms within initLimit, in every phase before BROADCAST", async () => {
-    const server = await termServer(undefined, { initLimitMs: 150 })
+    const server = await zabServer(undefined, { initLimitMs: 150 })
     server.elect(1)
     await server.until(isLooking)
     expect(server.lost).toEqual(["no quorum formed within initLimit"])
@@ -67,7 +67,7 @@ describe("a leader", () => {
 describe("a learner", () => {
   it("answers PING after synchronization, and leaves a leader that sends nothing for syncLimit", async () => {
     const elsewhere = await rawLeader()
-    const server = await termServer([1, elsewhere.port], { syncLimitMs: 50 })
+    const server = await zabServer([1, elsewhere.port], { syncLimitMs: 50 })
     server.elect(3)
     const leader = await elsewhere.call()
     await receives(leader, "FOLLOWERINFO")
@@ -85,7 +85,7 @@ describe("a learner", () => {
   it("leaves an unreachable leader, and one that sends nothing for initLimit", async () => {
     const elsewhere = await rawLeader()
     elsewhere.close()
-    const server = await termServer([1, elsewhere.port], { initLimitMs: 200 })
+    const server = await zabServer([1, elsewhere.port], { initLimitMs: 200 })
     server.elect(3)
     await server.until(isLooking)
     expect(server.lost).toEqual([`127.0.0.1:${elsewhere.port} cannot be reached in 1 attempts (ECONNREFUSED)`])
@@ -98,7 +98,7 @@ describe("a learner", () => {
 
   it("stops reading from its leader while 32 MiB wait for the disk, and loses nothing", async () => {
     const elsewhere = await rawLeader()
-    const server = await termServer([1, elsewhere.port])
+    const server = await zabServer([1, elsewhere.port])
     server.elect(3)
     const leader = await elsewhere.call()
     leader.send({ _tag: "LEADERINFO", epoch: 1, protocolVersion })
@@ -137,7 +137,7 @@ describe("a learner whose leader fails between SNAP and NEWLEADER", () => {
     const data = new Uint8Array(1_000_000)
     for (let counter = 1; counter <= 30; counter += 1) source.deliver(createOf(zxid(1, counter), `/n${counter}`, data), true)
     const elsewhere = await rawLeader()
-    const server = await termServer([1, elsewhere.port])
+    const server = await zabServer([1, elsewhere.port])
     const before = bufferBytes()
     server.elect(3)
     const leader = await elsewhere.call()
@@ -157,7 +157,7 @@ describe("a learner that cannot truncate its log as its leader requests", () => 
     const source = await openIn(newFolder())
     for (let counter = 1; counter <= 5; counter += 1) source.deliver(createOf(zxid(1, counter), `/n${counter}`), true)
     const elsewhere = await rawLeader()
-    const server = await termServer([1, elsewhere.port])
+    const server = await zabServer([1, elsewhere.port])
     let calls = 0
     /** Accepts the next connection of the learner, up to its ACKEPOCH. */
     const next = async (epoch: number): Promise<RawEnd> => {
@@ -183,7 +183,7 @@ describe("a learner that cannot truncate its log as its leader requests", () => 
     const second = await next(2)
     expect(promised(second)).toEqual({ _tag: "ACKEPOCH", epoch: 1, lastZxid: zxid(1, 5) })
     second.send({ _tag: "TRUNC", zxid: zxid(1, 3) })
-    await server.until(isLooking)
+    await server.until(() => server.lost.length === 2)
     expect(server.lost.at(-1)).toMatch(/the leader must send a snapshot$/)
 
     const third = await next(2)
