@@ -5,8 +5,7 @@
 import { isAbsolute, join } from "node:path"
 import type { Environment } from "../../runtime/config/java-properties.ts"
 import type { ServerSettings } from "../../runtime/config/zoo-cfg.ts"
-import type { Output } from "../../runtime/server/log.ts"
-import { openLogFile } from "../../runtime/server/log-file.ts"
+import { openLogFile, type Output } from "../../runtime/server/log.ts"
 import { logFolderOf, logNameOf } from "./script-paths.ts"
 
 /**

@@ -1,18 +1,21 @@
 /** Runs the service for clients (src/service): derives its settings from the configuration, and gives it clocks and a timer. */
+import { userInfo } from "node:os"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type { AccessSettings } from "../../prepare/access.ts"
 import { errorCode } from "../../request/error-code.ts"
-import { type Service, serviceOf } from "../../service/service.ts"
+import { type Audit, auditLine } from "../../service/auditing.ts"
 import type { ServiceDependencies, Settings } from "../../service/dependencies.ts"
+import { type Service, serviceOf } from "../../service/service.ts"
 import { findText } from "../../tree/reading.ts"
 import * as Row from "../../tree/row.ts"
 import { dataView, type Tree } from "../../tree/tree.ts"
 import { defaultLimits } from "../../wire/quorum-packet.ts"
 import type { Clocks } from "../administration/server-stats.ts"
 import { readClock } from "../clock.ts"
+import type { LogSettings } from "../config/log-keys.ts"
 import type { ServiceSettings } from "../config/service-settings.ts"
-import type { Log } from "./log.ts"
+import { auditPart, type Log } from "./log.ts"
 import { logRefusals, treeLimits } from "./tree-limits.ts"
 
 /** The server id that a standalone server puts into its session ids. */
@@ -111,7 +114,7 @@ export const serviceSettingsOf = (
   }
 }
 
-export type ServiceOptions = {
+type ServiceOptions = {
   readonly settings: Settings
   /** The value of the key `leaderServes`. If it is false, the server accepts no clients while it leads. */
   readonly leaderServes: boolean
@@ -151,3 +154,25 @@ export const openService = ({ settings, leaderServes, dependencies }: ServiceOpt
         service.stop()
       }),
   ).pipe(Effect.map(({ service }) => service))
+
+// Connects the service with the audit log. (Apache: ZKAuditProvider.)
+
+const serverUser = (): string => {
+  try {
+    return userInfo().username
+  } catch {
+    // The system has no name for this user.
+    return String(process.getuid?.() ?? "")
+  }
+}
+
+/** Records the start of the server, and its end when the scope closes. Returns undefined if the audit log is disabled. */
+export const openAuditLog = (settings: LogSettings["audit"], log: Log): Effect.Effect<Audit | undefined, never, Scope.Scope> =>
+  Effect.gen(function* () {
+    if (settings === null) return undefined
+    const user = serverUser()
+    const line: Audit["line"] = (text, isFailure) => log(isFailure ? "ERROR" : "INFO", text, auditPart)
+    line(auditLine({ user, operation: "serverStart" }, "success"), false)
+    yield* Effect.addFinalizer(() => Effect.sync(() => line(auditLine({ user, operation: "serverStop" }, "invoked"), false)))
+    return { line, serverUser: user }
+  })

@@ -21,8 +21,7 @@ import type { Database } from "../disk/database.ts"
 import { openAutopurge } from "../disk/autopurge.ts"
 import { backupsOf } from "./backups.ts"
 import { accessSettingsOf } from "./clients.ts"
-import type { Log } from "./log.ts"
-import { logRejections } from "./rejections.ts"
+import { type Log, logRejections } from "./log.ts"
 
 /** A port cannot be opened, or its TLS keys cannot be read. The message is one line that begins with the configuration key. */
 export type EndpointError = ClientPortError | HttpPortError | TlsError

@@ -6,8 +6,7 @@ import type { ElectionPort } from "../election-port/election-port.ts"
 import type { ElectionPortEvent } from "../election-port/events.ts"
 import type { EndingReason } from "../quorum-port/connection.ts"
 import type { Connections } from "../quorum-port/connections.ts"
-import type { Log } from "./log.ts"
-import { isPowerOfTen, logRejections, rejectionsText } from "./rejections.ts"
+import { isPowerOfTen, type Log, logRejections, rejectionsText } from "./log.ts"
 import type { ZabHostOptions } from "./zab-host.ts"
 
 export type EventLog = {

@@ -1,6 +1,9 @@
 /** Log lines in ZooKeeper's format. */
+import { closeSync, existsSync, fstatSync, openSync, renameSync, rmSync, writeSync } from "node:fs"
+import { dirname } from "node:path"
 import type { ServerId } from "../../base/ensemble.ts"
 import { logLevels, type LogThreshold } from "../config/log-keys.ts"
+import { makeFolder } from "../disk/folders.ts"
 
 export type LogLevel = "DEBUG" | "INFO" | "WARN" | "ERROR"
 
@@ -30,7 +33,7 @@ const controlsWithoutTab = /[\u0000-\u0008\u000a-\u001f\u007f-\u009f]/g
 const thread = "main"
 
 /** The origin of a log line: a part of the server, and the line number in the code. */
-export type Origin = { readonly part: string; readonly line: string }
+type Origin = { readonly part: string; readonly line: string }
 
 /**
  * Formats one line of the log, with its line end: `2026-03-01 18:02:18,123 [myid:1] - INFO  [main:Server@354] - listening`. This is
@@ -66,4 +69,98 @@ export const logTo = (outputs: readonly Output[], self: ServerId | null, audit?:
     for (const { write } of chosen) write(line)
   }
   return log
+}
+
+// A log file that is rotated by size. (Apache: RollingFileAppender.)
+
+/** Writes the complete text, because one system call may write only a part. @throws system errors */
+export const writeAll = (file: number, text: string): number => {
+  const bytes = Buffer.from(text)
+  for (let written = 0; written < bytes.length;) written += writeSync(file, bytes, written)
+  return bytes.length
+}
+
+/**
+ * Renames the log file to `.1`, `.1` to `.2` and so on. Keeps `kept` renamed files. Has no effect if an operator or another program has
+ * deleted or renamed the log file.
+ */
+const shift = (path: string, kept: number): void => {
+  if (!existsSync(path)) return
+  if (kept === 0) return rmSync(path, { force: true })
+  for (let number = kept - 1; number >= 1; number -= 1)
+    if (existsSync(`${path}.${number}`)) renameSync(`${path}.${number}`, `${path}.${number + 1}`)
+  renameSync(path, `${path}.1`)
+}
+
+/**
+ * Opens a log file for appending. The file is rotated before it exceeds `bytesMax`. If the rotation fails, the file continues to grow.
+ * @throws system errors of opening. `write` throws system errors of writing
+ */
+export const openLogFile = (path: string, { bytesMax, keptFiles }: { readonly bytesMax: number; readonly keptFiles: number }) => {
+  makeFolder(dirname(path))
+  let file = openSync(path, "a")
+  let size = fstatSync(file).size
+  const rotate = (): void => {
+    // Another program, such as logrotate, may have truncated the file.
+    size = fstatSync(file).size
+    if (size === 0) return
+    try {
+      shift(path, keptFiles)
+      makeFolder(dirname(path))
+      const next = openSync(path, "a")
+      closeSync(file)
+      file = next
+      size = fstatSync(file).size
+    } catch {
+      size = 0
+    }
+  }
+  return {
+    write: (text: string): void => {
+      if (size + text.length > bytesMax) rotate()
+      size += writeAll(file, text)
+    },
+    close: (): void => closeSync(file),
+  }
+}
+
+// Logs closed connections, but not each of them, so that a flood of connections does not flood the log.
+
+/** True for 1, 10, 100 and so on. */
+export const isPowerOfTen = (n: number): boolean => /^10*$/.test(String(n))
+
+/**
+ * Reasons that also occur in a healthy ensemble, and are no warnings: two servers connect to each other at the same time and drop one
+ * connection, or clients connect before the server serves them.
+ */
+const harmless: ReadonlySet<string> = new Set(["handshake-missing", "not_serving"])
+
+/** Reasons with a line for each connection. Only a client with a trusted certificate can cause them, and its operator needs its address. */
+const alwaysLogged: ReadonlySet<string> = new Set(["certificate_name"])
+
+/** Above this number of different details, only the reasons count. */
+const detailsMax = 20
+
+/** Logs the first, tenth, hundredth … closed connection for each reason and detail. `detail` and `remote` may be empty. */
+export const logRejections = (log: Log, port: string): ((reason: string, detail: string, remote: string) => void) => {
+  const counts = new Map<string, number>()
+  return (reason, detail, remote) => {
+    const exact = `${reason}: ${detail}`
+    const kind = counts.has(exact) || counts.size < detailsMax ? exact : reason
+    const count = (counts.get(kind) ?? 0) + 1
+    counts.set(kind, count)
+    const isAlwaysLogged = alwaysLogged.has(reason)
+    if (!isAlwaysLogged && !isPowerOfTen(count)) return
+    const repetition = count === 1 || isAlwaysLogged ? "" : `; the ${count}th for this reason`
+    // A client that disconnects during the TLS handshake has no address any more.
+    const caller = remote === "" ? "an unknown address" : remote
+    const why = detail === "" ? reason : `${reason}: ${detail}`
+    log(harmless.has(reason) ? "INFO" : "WARN", `${port}: closed a connection from ${caller}: ${why}${repetition}`)
+  }
+}
+
+/** The number of closed connections for each reason, such as `frame-length 3, own-id 1`; undefined if there are none. */
+export const rejectionsText = (rejected: Readonly<Record<string, number>>): string | undefined => {
+  const occurred = Object.entries(rejected).filter(([, count]) => count > 0)
+  return occurred.length === 0 ? undefined : occurred.map(([reason, count]) => `${reason} ${count}`).join(", ")
 }

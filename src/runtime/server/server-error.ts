@@ -5,7 +5,7 @@ import type { ElectionPortError } from "../election-port/election-port.ts"
 import type { QuorumPortError } from "../quorum-port/connections.ts"
 import type { EndpointError } from "./endpoints.ts"
 import type { DiskError } from "./files.ts"
-import type { TraceFileError } from "./trace-file.ts"
+import type { TraceFileError } from "./tracing.ts"
 
 /** The server cannot start or continue. The message is one line. */
 export type ServerError = EndpointError | ElectionPortError | QuorumPortError | TraceFileError | DiskError

@@ -20,7 +20,13 @@ const proposal = (at: Zxid, path = `/${at.epoch}-${at.counter}`): WirePacket => 
 type Said = WirePacket | Uint8Array
 
 /** The simulated leader with its epoch, and the end of the learner's history. */
-type Round = { readonly epoch: number; readonly last: Zxid; readonly leader: RawEnd; readonly server: ZabServer; readonly ended: () => Promise<void> }
+type Round = {
+  readonly epoch: number
+  readonly last: Zxid
+  readonly leader: RawEnd
+  readonly server: ZabServer
+  readonly ended: () => Promise<void>
+}
 
 const protocolVersion = 0x1_0000
 const info = ({ epoch }: Round): WirePacket => ({ _tag: "LEADERINFO", epoch, protocolVersion })

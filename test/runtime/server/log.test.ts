@@ -5,10 +5,8 @@ import { describe, expect, it } from "vitest"
 import { majority } from "../../../src/base/ensemble.ts"
 import { zero } from "../../../src/base/zxid.ts"
 import { times } from "../../../src/election/election.ts"
-import { openLogFile } from "../../../src/runtime/server/log-file.ts"
-import { logLine, type LogLevel, logTo } from "../../../src/runtime/server/log.ts"
+import { type LogLevel, logLine, logRejections, logTo, openLogFile, rejectionsText } from "../../../src/runtime/server/log.ts"
 import { roleText } from "../../../src/server/step-text.ts"
-import { rejectionsText, logRejections } from "../../../src/runtime/server/rejections.ts"
 import { quorumPeer } from "../../../properties/subjects/election/world/quorum-peer.ts"
 
 const origin = { part: "Server", line: "12" }
