@@ -64,16 +64,13 @@ const types: Plugin = {
 }
 
 /**
- * The folder of `zoocheck/client/effect`. Node.js resolves all imports before it runs any code, so a missing package `effect` cannot be
- * reported by an own message. But the message of Node.js contains the path of the importing file, and this path names the remedy.
+ * `zoocheck/client/effect` is an ES module, like `effect` itself, and takes the client from the library. Its imports are static, and Node.js names the
+ * package if it is missing. An own message would need `await import`, which `require` and bundles in CommonJS refuse.
  */
-const effectFolder = "run npm install effect@4"
-
-/** `effect` is a module, so that what needs it is one as well. It takes the client from the library. */
 const client: Plugin = {
   name: "client",
   resolveId: (source, importer) =>
-    importer === undefined ? null : { id: source.startsWith(".") ? "../client.mjs" : source, external: true },
+    importer === undefined ? null : { id: source.startsWith(".") ? "./client.mjs" : source, external: true },
   // Node.js and TypeScript take it for a module by the names of its files.
   writeBundle: async () => {
     await written
@@ -116,10 +113,10 @@ export default defineConfig([
   },
   simulation(root, [references(root, find, "zoocheck"), commands, builtins]),
   {
-    input: { effect: "src/client/effect.ts" },
+    input: { "client-effect": "src/client/effect.ts" },
     platform: "node",
     transform: { target: "node20" },
     plugins: [client],
-    output: { dir: `dist/${effectFolder}`, format: "esm", entryFileNames: "[name].mjs" },
+    output: { dir: "dist", format: "esm", entryFileNames: "[name].mjs" },
   },
 ])

@@ -175,14 +175,17 @@ describe("the published package", () => {
   })
 
   it("can be used with Effect if that is installed", () => {
-    const { peerDependencies } = JSON.parse(textOf("package.json")) as { readonly peerDependencies: { readonly effect: string } }
-    const [, major = ""] = /^\^(\d+)\./.exec(peerDependencies.effect) ?? []
-    for (const loading of ['import("zoocheck/client/effect")', 'require("zoocheck/client/effect")'])
+    const loadings = ['import("zoocheck/client/effect")', 'require("zoocheck/client/effect")']
+    for (const loading of loadings)
       expect(run(process.execPath, ["-e", loading])).toMatchObject({
         status: 1,
-        output: expect.stringMatching(new RegExp(`Cannot find package 'effect'.*run npm install effect@${major}/`)) as unknown,
+        output: expect.stringMatching(/Cannot find package 'effect' imported from .*zoocheck/) as unknown,
       })
     install("effect")
+    for (const loading of loadings) {
+      const names = `Promise.resolve(${loading}).then((all) => console.log(Object.keys(all).join()))`
+      expect(run(process.execPath, ["-e", names])).toEqual({ status: 0, output: "Client,make,operationsOf\n" })
+    }
     // The check of Effect's own types takes long. documentation.test.ts compiles examples with both.
     if (isDeep) expect(compile("nodenext", "effect.ts")).toEqual({ status: 0, output: "" })
     expect(run(process.execPath, ["effect.ts"])).toEqual({ status: 0, output: "function\n" })
