@@ -33,17 +33,26 @@ const isHeapFull = (): boolean => {
   return needed >= oldObjects * usableShare * usableShare
 }
 
-/** The memory of the machine or of the container. Reading it takes long. */
 let machine: number | null = null
-const machineBytes = (): number => (machine ??= Math.min(totalmem(), process.constrainedMemory() || Infinity))
+
+/** The memory of the machine or of the container. Reading it takes long. */
+export const machineBytes = (): number => (machine ??= Math.min(totalmem(), process.constrainedMemory() || Infinity))
+
+/** The share of the memory at which a search ends. It leaves room for other programs, unless the user has set the limit. */
+let fullShare = usableShare * 0.95
+
+/** Lets this thread treat the machine as if it had only this memory. */
+export const limitMemory = (mib: number | null): void => {
+  if (mib === null || mib * 2 ** 20 >= machineBytes()) return
+  machine = mib * 2 ** 20
+  fullShare = 0.95
+}
 
 /** True if this process needs most of the memory. */
 const isMachineFull = (): boolean => {
-  const limit = machineBytes() * usableShare
-  if (process.memoryUsage.rss() < limit) return false
+  if (process.memoryUsage.rss() < machineBytes() * usableShare) return false
   collectGarbage()
-  // Little free memory would only last until the next measurement.
-  return process.memoryUsage.rss() >= limit * 0.95
+  return process.memoryUsage.rss() >= machineBytes() * fullShare
 }
 
 const mebibytes = (bytes: number): number => Math.round(bytes / 2 ** 20)

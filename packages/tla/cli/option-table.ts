@@ -262,6 +262,12 @@ export const optionTable: readonly Option[] = [
   { names: ["modelcheck"], values: "", help: "checks all states, which is the default", read: () => undefined },
   ignored(["fp", "fpbits", "fpmem"], "NUMBER", exactStates),
   {
+    names: ["memory"],
+    values: "MIB",
+    help: "the memory of a search, beyond which it uses the disk; the default is that of the machine",
+    read: (draft, words, name) => void (draft.memoryMiB = integer(words, name, 256)),
+  },
+  {
     names: ["metadir"],
     values: "FOLDER",
     help: "the folder for checkpoints, and for states that do not fit into the memory",
@@ -293,7 +299,7 @@ export const optionTable: readonly Option[] = [
     },
   },
   ignored(["teSpecOutDir"], "FOLDER", noTraceModule),
-  ignored(["lncheck"], "STRATEGY", "liveness is checked once, at the end"),
+  ignored(["lncheck"], "STRATEGY", "liveness is checked during the search, and at its end"),
   ignored(["aril"], "NUMBER", "the seed alone determines a simulation"),
   ignored(["dfid"], "NUMBER", "the search goes by levels, and finds shortest counterexamples"),
   ignored(["terse", "view", "debug"], "", "the output has one form"),

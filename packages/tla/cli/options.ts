@@ -39,6 +39,8 @@ export type CheckArguments = {
   isHtml: boolean
   userFile: string | null
   maxSeconds: number | null
+  /** The memory of the process in MiB; null for that of the machine or the container. */
+  memoryMiB: number | null
   /** The time between two checkpoints, in minutes; 0 for none. */
   checkpointMinutes: number
   /** The folder with the checkpoint with which the search continues. */
@@ -76,6 +78,7 @@ export const noArguments = (): CheckArguments => ({
   isHtml: false,
   userFile: null,
   maxSeconds: null,
+  memoryMiB: null,
   checkpointMinutes: 5,
   recover: null,
   stateFolder: null,

@@ -3,7 +3,7 @@ import type { CheckOptions, CheckProgress, CheckResult } from "../src/explore/re
 import type { Spec } from "../src/spec.ts"
 import { checkpointFolder, type CheckpointMessages } from "./checkpoint-folder.ts"
 import { interruptible } from "./interruptible.ts"
-import { fullMemory } from "./memory.ts"
+import { fullMemory, limitMemory } from "./memory.ts"
 import type { CheckArguments } from "./options.ts"
 import { grouped, timeText } from "./output/clock.ts"
 import { dumpWriter } from "./output/dump.ts"
@@ -35,6 +35,7 @@ const statusText = ({ distinct, queue, depth, seconds }: CheckProgress): string 
 
 /** Searches all states. */
 export const searchStates = (spec: Spec, given: CheckArguments, printer: Printer): SearchRun => {
+  limitMemory(given.memoryMiB)
   let hasInitialStates = given.recover !== null
   let nextLineMs = lineMs
   const userFile = given.userFile === null ? null : openFile(given.userFile)
@@ -49,7 +50,7 @@ export const searchStates = (spec: Spec, given: CheckArguments, printer: Printer
   }
   const dump = given.dump === null ? null : dumpWriter(given.dump)
   // With these options, the search reports single steps, in the order in which one thread finds them.
-  const threads = given.workers === 1 || given.continues || dump !== null ? null : searchThreads(spec, given.workers - 1)
+  const threads = given.workers === 1 || given.continues || dump !== null ? null : searchThreads(spec, given.workers - 1, given.memoryMiB)
   const checkpoints = given.checkpointMinutes === 0 && given.recover === null ? null : checkpointFolder(spec, given, messages)
   if (given.recover !== null) printer.message(codes.recovery, `Starting recovery from checkpoint ${given.recover}`)
   const options: CheckOptions = {
@@ -61,7 +62,7 @@ export const searchStates = (spec: Spec, given: CheckArguments, printer: Printer
       printer.status(statusText(progress))
       if (progress.seconds >= threadsAfter) threads?.start()
       if (progress.seconds * 1000 < nextLineMs) return
-      nextLineMs += lineMs
+      nextLineMs = progress.seconds * 1000 + lineMs
       if (!printer.hasStatus) printer.message(codes.progress, progressText(progress))
     },
     onPrint: (text) => (userFile === null ? printer.line(text) : userFile.write(`${text}\n`)),

@@ -1,11 +1,12 @@
 /** The file for the states that do not fit into the memory. */
 import { mkdirSync, mkdtempSync, openSync, rmSync } from "node:fs"
-import { totalmem, tmpdir } from "node:os"
+import { tmpdir } from "node:os"
 import { join } from "node:path"
 import type { StateOverflow } from "../src/store/state-store.ts"
+import { machineBytes } from "./memory.ts"
 import { numberFile } from "./number-file.ts"
 
-/** The share of the memory for states and their hash table. The rest is for the values. */
+/** The share of the memory for states, values and their hash tables. The rest is for the heap, and for copies of tables that grow. */
 const stateShare = 0.6
 
 /** Opens a new file that disappears when this process ends. */
@@ -20,6 +21,6 @@ const openTemporary = (folder: string): number => {
 
 /** A disk that creates its file at the first use. `folder` is null for the temporary folder of the system. */
 export const stateFile = (folder: string | null): StateOverflow => ({
-  bytes: Math.min(totalmem(), process.constrainedMemory() || Infinity) * stateShare,
+  bytes: machineBytes() * stateShare,
   disk: numberFile(() => openTemporary(folder ?? tmpdir())),
 })

@@ -4,18 +4,20 @@ import type { Config } from "../../src/config.ts"
 import { loadModel } from "../../src/files.ts"
 import { help, type Assignment } from "../../src/parallel/assisting.ts"
 import type { Source } from "../../src/syntax/ast.ts"
-import { fullMemory } from "../memory.ts"
+import { fullMemory, limitMemory } from "../memory.ts"
 
 /** The specification: its modules, beginning with the root module, and its configuration. */
 export type ThreadInput = {
   readonly sources: readonly Source[]
   readonly config: Config
+  readonly memoryMiB: number | null
   /** Its element `index` becomes the number of texts in the specification, as soon as this is loaded. */
   readonly loaded: Int32Array
   readonly index: number
 }
 
-const { sources, config, loaded, index } = workerData as ThreadInput
+const { sources, config, memoryMiB, loaded, index } = workerData as ThreadInput
+limitMemory(memoryMiB)
 const [root] = sources
 
 const nameOf = ({ file }: Source): string => file.replace(/^.*[\\/]/, "").replace(/\.tla$/, "")

@@ -10,7 +10,7 @@ const threadUrl = new URL("./search-thread.ts", import.meta.url)
 export type SearchThreads = Helpers & { readonly start: () => void }
 
 /** Creates the helpers for a search. They do not keep the process alive. */
-export const searchThreads = (spec: Spec, count: number): SearchThreads => {
+export const searchThreads = (spec: Spec, count: number, memoryMiB: number | null = null): SearchThreads => {
   const loaded = new Int32Array(new SharedArrayBuffer(count * Int32Array.BYTES_PER_ELEMENT))
   const workers: Worker[] = []
   const readyWorkers = (textCount: number): readonly Worker[] => workers.filter((_, i) => Atomics.load(loaded, i) === textCount)
@@ -19,7 +19,7 @@ export const searchThreads = (spec: Spec, count: number): SearchThreads => {
     start: () => {
       if (workers.length > 0) return
       for (let index = 0; index < count; index++) {
-        const input: ThreadInput = { sources: spec.sources, config: spec.config, loaded, index }
+        const input: ThreadInput = { sources: spec.sources, config: spec.config, memoryMiB, loaded, index }
         const worker = new Worker(threadUrl, { workerData: input })
         // Without this thread, the search only takes longer.
         worker.on("error", () => undefined)

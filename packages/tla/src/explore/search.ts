@@ -64,6 +64,7 @@ export class Search implements ThreadSearch {
       keyWidth: this.#expansion.keys.width,
       overflow,
       states: this.#checkpoints?.recoveredStates ?? 0,
+      valueBytes: () => model.valueTable.byteEstimate,
     })
     this.#guard = new Guard(options, {
       ownBytes: () => this.states.bytes + model.valueTable.byteEstimate + (this.#graph?.bytes ?? 0),

@@ -133,7 +133,11 @@ export class Team {
   /** Copies the states to memory of this thread. */
   #leave(tables: Tables): void {
     const { model, states, steps } = this.#search
-    const own = new StateStore(model.variables.length, { keyWidth: this.#keyWidth, overflow: this.#overflow })
+    const own = new StateStore(model.variables.length, {
+      keyWidth: this.#keyWidth,
+      overflow: this.#overflow,
+      valueBytes: () => model.valueTable.byteEstimate,
+    })
     this.#copy(states, own)
     this.#search.share(own, steps, false)
     end(tables)

@@ -2,6 +2,7 @@
 // `ValueTable`. The index of a row never changes, so it identifies the state. A hash table finds known states. It compares complete rows or
 // keys, not only their hashes, so hash collisions cannot merge states.
 import { RowStore, rowsPerChunk, type Disk, type Overflow } from "./row-store.ts"
+import { free } from "./tables.ts"
 import type { StateSet } from "./state-set.ts"
 
 const initialSlotBits = 13
@@ -9,8 +10,17 @@ const initialSlotBits = 13
 /** The memory for states, in bytes, and the disk for all others. */
 export type StateOverflow = { readonly disk: Disk; readonly bytes: number }
 
-/** `states` is the expected number of states. */
-type StoreOptions = { readonly keyWidth?: number; readonly overflow?: StateOverflow | null; readonly states?: number }
+type StoreOptions = {
+  readonly keyWidth?: number
+  readonly overflow?: StateOverflow | null
+  /** The expected number of states. */
+  readonly states?: number
+  /** The part of the memory of `overflow` that the values of the states need now. */
+  readonly valueBytes?: () => number
+}
+
+/** The share of the memory that rows always keep. Most steps lead to recent states, which must not be on the disk. */
+const leastRowShare = 1 / 16
 
 /** The largest share of used slots. Large tables are fuller, because they would otherwise need most of the memory. */
 const usedShare = (slotBits: number): number => (slotBits < 24 ? 0.5 : 0.8)
@@ -33,12 +43,14 @@ export class StateStore implements StateSet {
   private slots: Int32Array
   private slotBits = initialSlotBits
   private stored = 0
+  private readonly valueBytes: () => number
 
   /**
    * `keyWidth` is the number of integers in a key. If it is 0, the row is the key. The states that do not fit into the memory of `overflow` are moved
    * to its disk, the oldest ones first. The hash table stays in the memory.
    */
-  constructor(variableCount: number, { keyWidth = 0, overflow = null, states = 0 }: StoreOptions = {}) {
+  constructor(variableCount: number, { keyWidth = 0, overflow = null, states = 0, valueBytes = () => 0 }: StoreOptions = {}) {
+    this.valueBytes = valueBytes
     while (states >= 2 ** this.slotBits * usedShare(this.slotBits)) this.slotBits += 1
     this.slots = new Int32Array(1 << this.slotBits)
     const bytesPerChunk = 4 * rowsPerChunk * (variableCount + keyWidth + 1)
@@ -82,6 +94,7 @@ export class StateStore implements StateSet {
     this.predecessors.appendNumber(predecessor)
     this.stored = index + 1
     if (this.stored >= slots.length * usedShare(slotBits)) this.grow(identity)
+    else if (this.stored % rowsPerChunk === 0) this.limitRows(slots.byteLength)
     return index
   }
 
@@ -100,17 +113,20 @@ export class StateStore implements StateSet {
     return this.predecessors.first(index)
   }
 
-  /** Moves rows to the disk if they and this number of bytes for slots do not fit into the memory. */
+  /**
+   * Moves rows to the disk if they do not fit into the memory. They leave room for the growth of the slots and of the values, because the system
+   * rarely gets the memory of rows back.
+   */
   private limitRows(slotBytes: number): void {
     if (this.limit === null) return
     const { bytes, bytesPerChunk, overflow } = this.limit
-    overflow.chunks = Math.max(1, Math.floor((bytes - slotBytes) / bytesPerChunk))
+    const rowBytes = Math.max(bytes * leastRowShare, bytes - 3 * (slotBytes + this.valueBytes()))
+    overflow.chunks = Math.max(1, Math.floor(rowBytes / bytesPerChunk))
     for (const rows of [this.rows, this.keys, this.predecessors]) rows?.moveOldest()
   }
 
   private grow(identity: RowStore) {
-    // Both tables are in the memory for a while.
-    this.limitRows(3 * this.slots.byteLength)
+    free(this.slots)
     this.slotBits += 1
     const slots = new Int32Array(1 << this.slotBits)
     const mask = slots.length - 1

@@ -28,6 +28,12 @@ export class CanonicalObjects {
   readonly #old = new Map<number, Value>()
   #bytes = 0
 
+  /** Releases objects if they need more than this number of bytes. Also the array of their places must be much smaller. */
+  limit(bytes: number): void {
+    if (this.#recent.length > Math.max(4 * firstObjects, bytes / 64)) this.#releaseOlderHalf()
+    if (this.bytes > bytes) this.releaseAll()
+  }
+
   /** An estimate of the memory, in bytes. */
   get bytes(): number {
     return this.#bytes + 8 * (this.#recent.length + this.#first.length + 8 * this.#old.size)

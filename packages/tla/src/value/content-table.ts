@@ -2,6 +2,7 @@
 // numbers only, so several threads can share them.
 import type { SavedList } from "../checkpoint/saved-list.ts"
 import type { StateOverflow } from "../store/state-store.ts"
+import { free, lengthAbove } from "../store/tables.ts"
 import { mix } from "./hash.ts"
 import { blockLength, keptContents, MovedContents } from "./moved-contents.ts"
 
@@ -38,6 +39,9 @@ export const memoryFull = Symbol("the shared memory is full")
 
 const initialSlots = 1 << 12
 
+/** The largest share of used slots. */
+const usedShare = 0.8
+
 /** The entry of a slot that another thread is filling. */
 const reserved = -1
 
@@ -53,8 +57,8 @@ export class ContentTable {
   #moved: MovedContents | null = null
   #base = 0
   #shift = 0
-  /** The largest length of `#contents` before some of them are moved. */
-  #lengthMax = Number.POSITIVE_INFINITY
+  /** The memory for states and values, in bytes. */
+  #bytesMax = Number.POSITIVE_INFINITY
   /**
    * An entry consists of an index, and of a part of the hash in the remaining bits, so that few different contents are compared. A free slot is 0.
    */
@@ -194,10 +198,16 @@ export class ContentTable {
     return this.#base > 0
   }
 
-  /** Uses a disk if the contents need more than a sixth of the memory for states. */
+  /** Uses a disk if the contents need too much of the memory. */
   useDisk({ disk, bytes }: StateOverflow): void {
     this.#moved ??= new MovedContents(disk)
-    this.#lengthMax = Math.max(4 * keptContents, bytes / 24)
+    this.#bytesMax = bytes
+  }
+
+  /** The largest length of `#contents` before some of them are moved. They leave room for the tables that cannot be moved. */
+  get #lengthMax(): number {
+    const room = this.#bytesMax / 4 - Int32Array.BYTES_PER_ELEMENT * (this.#slots.length + this.end)
+    return Math.floor(Math.max(4 * keptContents, Math.max(this.#bytesMax / 16, room) / Int32Array.BYTES_PER_ELEMENT))
   }
 
   /** Adds the contents that are not in these lists yet. All threads must then call `startNewBlocks`. */
@@ -207,7 +217,7 @@ export class ContentTable {
       const from = contents.length
       if (from >= this.#base) contents.append(this.#contents.subarray(from - this.#shift, this.#contentsEnd - this.#shift))
       else if (from < keptContents) contents.append(this.#contents.subarray(from, Math.min(keptContents, this.#contentsEnd)))
-      else contents.append(Int32Array.from({ length: Math.min(blockLength, this.#base - from) }, (_, i) => this.#at(from + i)))
+      else contents.append(this.#moved!.restOfBlock(from))
     }
     this.startNewBlocks()
   }
@@ -215,7 +225,7 @@ export class ContentTable {
   /** Continues with the contents in these lists. */
   restore(positions: SavedList, contents: SavedList): void {
     this.#index = positions.length
-    this.#positions = positions.all(Math.max(initialSlots, Math.ceil(this.#index * 1.25)))
+    this.#positions = positions.all(Math.max(initialSlots, lengthAbove(this.#index)))
     this.#indexEnd = this.#positions.length
     this.#position = 0
     for (const portion of contents.portions()) {
@@ -223,7 +233,7 @@ export class ContentTable {
       this.#contents.set(portion, this.#position - this.#shift)
       this.#position += portion.length
     }
-    while (this.#index * 4 >= 3 * 2 ** this.#slotBits) this.#slotBits += 1
+    while (this.#index >= usedShare * 2 ** this.#slotBits) this.#slotBits += 1
     this.#slots = new Int32Array(2 ** this.#slotBits)
     this.#fillSlots()
   }
@@ -295,10 +305,11 @@ export class ContentTable {
     const entry = ((hash >>> this.#slotBits) << this.#slotBits) | index
     // Other threads see the contents as soon as they see the entry.
     if (this.#memory !== null) Atomics.store(this.#slots, slot, entry)
-    else if (index * 4 < this.#slots.length * 3) this.#slots[slot] = entry
+    else if (index < usedShare * this.#slots.length) this.#slots[slot] = entry
     else {
-      this.#slots = new Int32Array(2 * this.#slots.length)
+      free(this.#slots)
       this.#slotBits += 1
+      this.#slots = new Int32Array(2 ** this.#slotBits)
       this.#fillSlots()
     }
     return index
@@ -307,7 +318,7 @@ export class ContentTable {
   /** Provides memory for a value with this number of parts. */
   #provide(length: number): void {
     if (this.#memory === null) {
-      if (this.#index === this.#indexEnd) this.#positions = withLength(this.#positions, this.#index * 1.25)
+      if (this.#index === this.#indexEnd) this.#positions = withLength(this.#positions, lengthAbove(this.#index))
       if (this.#position + length >= this.#positionEnd) this.#enlarge(length)
       this.#indexEnd = this.#positions.length
       this.#positionEnd = this.#contents.length + this.#shift
@@ -341,7 +352,7 @@ export class ContentTable {
     const start = from - this.#shift
     this.#moved.add(this.#contents.subarray(start, start + count))
     const rest = this.#contents.subarray(start + count, used)
-    // The memory that threads have shared is larger than necessary.
+    // The limit sinks while the tables grow, and the memory that threads have shared is larger than necessary.
     if (this.#contents.length > this.#lengthMax) {
       const smaller = new Int32Array(Math.max(this.#lengthMax, start + rest.length + length + 1))
       smaller.set(this.#contents.subarray(0, start))
@@ -376,5 +387,6 @@ export class ContentTable {
 const withLength = (numbers: Int32Array, length: number): Int32Array => {
   const larger = new Int32Array(Math.ceil(length))
   larger.set(numbers)
+  free(numbers)
   return larger
 }

@@ -7,8 +7,8 @@ export const keptContents = 1 << 20
 /** Contents are moved in blocks of this length. */
 export const blockLength = 1 << 16
 
-const pageBits = 12
-const pageCount = 1 << 10
+const pageBits = 10
+const pageCount = 1 << 12
 
 /** The contents from `keptContents` on that are on the disk. The pages that were read last are also in the memory. */
 export class MovedContents {
@@ -27,6 +27,14 @@ export class MovedContents {
   add(numbers: Int32Array): void {
     const position = this.#disk.write(numbers)
     for (let at = 0; at < numbers.length; at += blockLength) this.#blocks.push(position + at)
+  }
+
+  /** The numbers from a position to the end of its block. */
+  restOfBlock(position: number): Int32Array {
+    const first = position - keptContents
+    const numbers = new Int32Array(blockLength - (first % blockLength))
+    this.#disk.read(this.#blocks[Math.floor(first / blockLength)]! + (first % blockLength), numbers)
+    return numbers
   }
 
   /** The number at a position of the contents. */

@@ -226,7 +226,7 @@ export class ValueTable {
 
   /** Releases the objects if they need too much memory. The values of states that wait for their expansion are the largest part. */
   releaseSurplus(): void {
-    if (this.#objects.bytes > this.#objectBytesMax) this.#objects.releaseAll()
+    this.#objects.limit(this.#objectBytesMax)
   }
 
   /** True if some contents are on a disk, so that other threads cannot join. */
