@@ -8,7 +8,8 @@
 (* In ZabCore, messages and decisions are facts that never disappear. Here *)
 (* they end with the role of their sender. Therefore this module records   *)
 (* them in variables that no action reads. The models separate at least    *)
-(* the grains "count", "sync" and "delivery".                              *)
+(* the grains "count", "sync" and "delivery". With "log" they also need    *)
+(* "links", or several servers would flush their logs in one step.         *)
 (***************************************************************************)
 EXTENDS Zab
 
