@@ -4,8 +4,9 @@ import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as FileSystem from "effect/FileSystem"
-import { startServer } from "../../src/cli/server/start.ts"
+import { type ServerOptions, startServer } from "../../src/cli/server/start.ts"
 import { type Ensemble, type EnsembleOptions, type Member, noFaults, type Proxy, type ServerProcess } from "../rounds/ensemble.ts"
+import { traceFileIn } from "./core-steps.ts"
 import { phases } from "./event-queue.ts"
 import type { FileTree } from "./file-tree.ts"
 import type { LogEntry } from "./judging.ts"
@@ -91,8 +92,8 @@ const commonSettings = ["initLimit=10", "syncLimit=5", "maxClientCnxns=0", "admi
  * Starts a server in the current simulated process. Returns a function that stops the server as SIGTERM does. `ended` gets the exit code,
  * or a description of the error that has ended the server.
  */
-const startProgram = (config: string, out: (text: string) => void, ended: (code: number | string) => void): (() => void) => {
-  const server = startServer({ config, trace: null }, { out, err: out }, {})
+const startProgram = (options: ServerOptions, out: (text: string) => void, ended: (code: number | string) => void): (() => void) => {
+  const server = startServer(options, { out, err: out }, {})
   const fiber = Effect.runFork(server.pipe(Effect.provideService(FileSystem.FileSystem, FileSystem.makeNoop({}))))
   fiber.addObserver((exit) => ended(Exit.isSuccess(exit) ? exit.value : Cause.hasInterruptsOnly(exit.cause) ? 0 : Cause.pretty(exit.cause)))
   return () => fiber.interruptUnsafe()
@@ -147,7 +148,7 @@ const serverProcessOf = (
       })
       const own = world.spawn(machine, () => {
         stop = startProgram(
-          config,
+          { config, trace: null, traceZab: traceFileIn(world) },
           (text) => {
             isLoaded = true
             for (const line of text.split("\n")) if (line !== "") onLine(line)

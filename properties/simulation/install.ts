@@ -15,6 +15,7 @@ import os from "node:os"
 import timers from "node:timers"
 import timersPromises from "node:timers/promises"
 import v8 from "node:v8"
+import { withTraceDevice } from "./core-steps.ts"
 import type { FileTree } from "./file-tree.ts"
 import { filesOf } from "./files.ts"
 import { sqliteOf } from "./locks.ts"
@@ -32,7 +33,7 @@ type Functions = Readonly<Record<string, unknown>>
 /** The simulated world with its functions. */
 type Scene = {
   readonly world: World
-  readonly files: ReturnType<typeof filesOf>
+  readonly files: ReturnType<typeof withTraceDevice>
   readonly sockets: ReturnType<typeof socketsOf>
   readonly timers: ReturnType<typeof timersOf>
   readonly sqlite: ReturnType<typeof sqliteOf>
@@ -141,7 +142,14 @@ export const install = (): EnterWorld => {
 
   return (world, tree, network) => {
     const sockets = socketsOf(world, network)
-    scene = { world, files: filesOf(world, tree), sockets, timers: timersOf(world), sqlite: sqliteOf(world, tree), network }
+    scene = {
+      world,
+      files: withTraceDevice(world, filesOf(world, tree)),
+      sockets,
+      timers: timersOf(world),
+      sqlite: sqliteOf(world, tree),
+      network,
+    }
     // From here on, Node.js itself creates only TLS sockets, so the class can be replaced for all other code.
     replace(net, "Socket", function (this: unknown, options?: object) {
       return this instanceof RealSocket ? Reflect.apply(RealSocket, this, [options]) : sockets.Socket(options)

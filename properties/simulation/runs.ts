@@ -5,6 +5,7 @@ import { type ClientProcesses, recipePopulation } from "../subjects/recipes/popu
 import { servicePopulation } from "../subjects/service/population.ts"
 import { Random } from "../../src/base/random.ts"
 import { apacheAcknowledgements } from "./acknowledgements.ts"
+import { compareWithCore } from "./core-steps.ts"
 import {
   folderOf,
   hostOf,
@@ -96,6 +97,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun): Promise
   }
   const world = worldOf({ seed, failed })
   ;({ current } = world)
+  const wrongSteps = compareWithCore(world, seed)
   const tree = fileTree()
   const traffic = quorumTraffic({
     durability: durabilityOf(tree),
@@ -208,6 +210,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun): Promise
     ...refusalProblems(log),
     ...(round?.wrong ?? (notifications.isExceeded() ? [] : [endlessProblem(log, endlessMs / 1000)])),
     ...packets.wrong,
+    ...wrongSteps(),
   ]
   return {
     ...failedOutcome(""),

@@ -5,11 +5,12 @@ import { flag, helpOf, integer, readWords, runWithHelp, someOf, UsageError } fro
 import { diagnose } from "./diagnosis.ts"
 import { checkEmbedded } from "./embedded.ts"
 import { linesOf, readBytes, TraceError } from "./lines.ts"
-import type { TraceFile } from "./reading.ts"
+import type { Recorded, TraceFile } from "./reading.ts"
 import { openSessionTrace } from "./sessions/trace-file.ts"
 import { checkTlc } from "./tlc.ts"
 import { openTrace } from "./trace-file.ts"
 import { tracePage } from "./page.ts"
+import { wrongStepIn } from "./zab/core.ts"
 import { openServerTrace } from "./zab/server-trace.ts"
 import { openZabTrace } from "./zab/trace-file.ts"
 import { type Verdict, verdictOf, verdictText } from "./verdict.ts"
@@ -59,6 +60,25 @@ const withEmbedded = async (trace: TraceFile, missing: number): Promise<Result> 
   return { verdict: "rejected", events: outcome.events, line, event: text, diagnosis }
 }
 
+/** The events before the first invalid line, which can follow a rejected event. */
+const validLinesOf = function* (trace: TraceFile): Generator<Recorded> {
+  try {
+    yield* trace.events()
+  } catch (error) {
+    if (!(error instanceof TraceError)) throw error
+  }
+}
+
+/** Compares the trace of Zab on one server also with module ZabCore. The earlier of both objections decides. */
+const withCore = (trace: TraceFile, result: Result): Result => {
+  if (trace.protocol !== "zab" || trace.observed === null || result.verdict === "not checked") return result
+  const wrong = wrongStepIn(validLinesOf(trace))
+  if (wrong === undefined) return result
+  const { line, rule, events, text } = wrong
+  const isFirst = line < (result.line ?? Number.POSITIVE_INFINITY)
+  return { ...(isFirst ? { verdict: "rejected", events, line, event: text } : result), core: { line, rule } }
+}
+
 const withTlc = async (trace: TraceFile, missing: number): Promise<Result> => {
   if (trace.protocol !== "election")
     return refused(`only the embedded engine can check traces of ${titles[trace.protocol]}; use --engine embedded`)
@@ -88,7 +108,7 @@ const check = async (file: string, engine: EngineName, missing: number): Promise
     throw new TraceError(file, 1, `--missing only works for traces of elections, but this is a trace of ${titles[trace.protocol]}`)
   if (missing > 0 && trace.observed !== null)
     throw new TraceError(file, 1, "--missing needs a closed trace, which contains the steps of all servers")
-  return (engine === "tlc" ? withTlc : withEmbedded)(trace, missing)
+  return engine === "tlc" ? withTlc(trace, missing) : withCore(trace, await withEmbedded(trace, missing))
 }
 
 /** Checks a file with all engines. An unreadable file is reported once. */

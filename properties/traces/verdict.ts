@@ -15,6 +15,8 @@ export type Verdict = {
   readonly line: number | null
   readonly event: string | null
   readonly diagnosis: Diagnosis | null
+  /** The first event of a server that module ZabCore does not allow, with the rule that it breaks. */
+  readonly core: { readonly line: number; readonly rule: string } | null
   /** The reason if the file was not checked. */
   readonly reason: string | null
 }
@@ -25,6 +27,7 @@ export const verdictOf = (verdict: Pick<Verdict, "file" | "engine" | "verdict" |
   line: null,
   event: null,
   diagnosis: null,
+  core: null,
   reason: null,
   ...verdict,
 })
@@ -84,7 +87,7 @@ export const explainRejection = async (trace: TraceFile): Promise<readonly strin
 }
 
 export const verdictText = (verdict: Verdict): readonly string[] => {
-  const { file, engine, events, seconds, line, event, diagnosis, reason } = verdict
+  const { file, engine, events, seconds, line, event, diagnosis, core, reason } = verdict
   const time = `${seconds.toFixed(2)} s, ${engine}`
   switch (verdict.verdict) {
     case "allowed":
@@ -99,6 +102,7 @@ export const verdictText = (verdict: Verdict): readonly string[] => {
         `${file}:${line}: rejected, the specification does not allow this event after the ${counted(events ?? 0)} before it (${time})`,
         `  ${text}`,
         ...(diagnosis === null ? [] : diagnosisText(diagnosis, event)),
+        ...(core === null ? [] : [`  line ${core.line} breaks the rule ${core.rule} of the proved module ZabCore`]),
       ].map(withNobody)
     }
   }

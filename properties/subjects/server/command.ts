@@ -3,6 +3,7 @@ import type { ExploredSubject, Run } from "../../explorer/command.ts"
 import { serverMutantNamed, type ServerMutantName, serverMutantNames } from "../../mutants/server.ts"
 import { plainPacket } from "../zab/world/abstraction.ts"
 import { txnsText as historyText } from "../zab/report/words.ts"
+import { coreRules } from "../zab/checks/core.ts"
 import { stateNames as invariants } from "../zab/checks/invariants.ts"
 import { type BoundName, boundNames } from "./bounds.ts"
 import type { Event } from "./events.ts"
@@ -84,13 +85,14 @@ export const runOf = (steps: readonly Step[]): Run => {
 export const serverSubject: ExploredSubject<BoundName, ServerMutantName> = {
   subject: "server",
   about: `Runs the state machine of complete servers (elections, Zab, disks) in every state within a bound, also after crashes and
-power losses. Checks the invariants of module SyncProperties, and properties that connect the parts of a server.`,
+power losses. Checks the invariants of module SyncProperties, and properties that connect the parts of a server. Compares each
+step with the proved module ZabCore.`,
   aboutBounds: "their names describe the events, and with `delays` notifications can be late",
   bounds: boundNames,
   defaultBound: "write-crash",
   mutants: serverMutantNames,
   boundOf: (mutant) => serverMutantNamed(mutant).bound,
-  properties: [...serverProperties, ...invariants],
+  properties: [...serverProperties, ...invariants, ...coreRules],
   threadsMax: 16,
   hasHosts: true,
   goal: { actions: ["Finalize", "HearUptodate", "HearCommit"], missing: "no server has completed an election or a transaction" },

@@ -11,15 +11,16 @@ import { decorated } from "../../mutants/machine.ts"
 import type { ServerMutantName } from "../../mutants/server.ts"
 import { stateNames as invariants } from "../zab/checks/invariants.ts"
 import { specificationOf } from "../zab/checks/specification.ts"
+import { withCore, withDamage } from "../zab/explorer/core.ts"
 import { type Bound, type BoundName, boundNamed, settingOf } from "./bounds.ts"
 import { codeOf, type Event, eventOf, isFault, type Listing, listings, notificationListings } from "./events.ts"
 import { serverIn } from "./hosting.ts"
-import { serverChecks } from "./invariants.ts"
+import { serverChecks, serverProperties } from "./invariants.ts"
 import { Packing } from "./packing.ts"
 import { after, begun, notificationsMax, settled, settling, type Step } from "./running.ts"
 import { applyEvent } from "./step.ts"
 import { first, protocol, stageOf, type World } from "./world.ts"
-import { asZabWorld, zabChecks } from "./zab-checks.ts"
+import { asZabServer, asZabWorld, zabChecks } from "./zab-checks.ts"
 
 /** The task of an exploration. */
 export type Task = SubjectTask<BoundName, ServerMutantName>
@@ -111,7 +112,7 @@ const prepareFrom = async (beginning: World, delays: boolean, properties?: reado
   const packing = new Packing(stage)
   const ofServers = serverChecks(packing, properties)
   const checksZab = properties === undefined || properties.some((name) => invariants.includes(name))
-  return {
+  const prepared = {
     subject: subjectOf(packing, delays),
     checks: checksZab
       ? together(ofServers, zabChecks(packing, (await specificationOf(asZabWorld(first(stage)))).inspector, properties))
@@ -119,11 +120,21 @@ const prepareFrom = async (beginning: World, delays: boolean, properties?: reado
     first: packing.pack(beginning),
     settings: stage.settings.flatMap(({ election, zab, role }) => [election, zab, role]),
   }
+  const places = stage.settings.map((_, at) => ({
+    place: stage.layout.server(at),
+    serverOf: (part: number) => asZabServer(stage, at, packing.servers.part(part)),
+  }))
+  return withCore(prepared, asZabWorld(beginning), places, properties)
 }
 
 /** Explores a bound. */
-export const explore = async (task: Task, limits: Limits, callbacks: SearchCallbacks, threads = 1): Promise<Found> =>
-  searchWith(threads, await prepare(task), { program: new URL("worker.ts", import.meta.url), task }, limits, callbacks)
+export const explore = async (task: Task, limits: Limits, callbacks: SearchCallbacks, threads = 1): Promise<Found> => {
+  const searchFor = async (properties: readonly string[] | undefined): Promise<Found> => {
+    const own = properties === undefined ? task : { ...task, properties }
+    return searchWith(threads, await prepare(own), { program: new URL("worker.ts", import.meta.url), task: own }, limits, callbacks)
+  }
+  return withDamage(searchFor, task.properties, [...serverProperties, ...invariants])
+}
 
 /** Replays a path without the caches of the search. The result also has the events that take no time, which the path does not contain. */
 export const replay = (task: Task, path: readonly number[]): readonly Step[] => {

@@ -13,7 +13,7 @@ import { partOf, type Position, type Server, type Stage, type World } from "./wo
  * Converts a server to a server of the simulation of Zab. A server that is down, or that waits for its connection to a leader, is LOOKING
  * there. A server that is down has only what a power loss leaves. The rest of its log is in `todo`, because the next start flushes it.
  */
-const asZabServer = ({ zab }: Stage, position: Position, { disk, peer, tree, todo, unsent }: Server): Zab.Server => {
+export const asZabServer = ({ zab }: Stage, position: Position, { disk, peer, tree, todo, unsent }: Server): Zab.Server => {
   if (peer === undefined) {
     const unflushed = disk.log.slice(disk.flushed).map((txn) => ({ _tag: "Append", txn }) as const)
     return { ...Zab.started(zab, position, { ...disk, log: disk.log.slice(0, disk.flushed) }), todo: unflushed }

@@ -3,11 +3,11 @@
  * none. ZabCore remembers all promises, acknowledgements and commits. Here, the sets of histories are lengths, because each of them contains the
  * beginnings of one log.
  */
-import { isQuorum } from "../../../../src/base/ensemble.ts"
+import { type Ensemble, isQuorum } from "../../../../src/base/ensemble.ts"
 import * as Zxid from "../../../../src/base/zxid.ts"
 import type { Txn } from "../../../../src/zab/packet.ts"
 import { lastZxidOf } from "../../../../src/zab/state.ts"
-import { leaderOf, type Position, sameTxn, type World } from "../world/world.ts"
+import { type Position, sameTxn, type Server as Simulated, type World } from "../world/world.ts"
 import { durableOn } from "./histories.ts"
 
 /** The rules of ZabCore: each one is a condition of an action. spec/properties.md explains them. */
@@ -45,6 +45,8 @@ type Server = {
   role: { readonly epoch: number; readonly leader: Position | undefined }
 }
 
+type Peer = Simulated["peer"]
+
 const noRole = { epoch: 0, leader: undefined } as const
 
 /** The length of the longest common beginning of two histories. */
@@ -58,13 +60,15 @@ const shared = (one: readonly Txn[], other: readonly Txn[]): number => {
 /** Follows one run. Each state must follow the one before. */
 export class CoreRun {
   readonly epochs = new Map<number, Epoch>()
-  readonly servers: readonly Server[]
+  servers: readonly Server[]
   /** Called after each step of ZabCore, with the name of its action. */
   readonly #took: (action: string) => void
-  #world: World
+  readonly #ensemble: Ensemble
+  #last: readonly Simulated[]
 
   constructor(first: World, took: (action: string) => void = () => undefined) {
-    this.#world = first
+    this.#ensemble = first.stage.ensemble
+    this.#last = first.servers
     this.#took = took
     this.servers = first.servers.map(({ disk }) => ({
       accepted: disk.accepted,
@@ -73,7 +77,21 @@ export class CoreRun {
       shown: [],
       role: noRole,
     }))
+    for (const [at, { peer }] of first.servers.entries()) this.#takeRole(at, peer)
     this.#remember()
+  }
+
+  /** All facts as text. Setting them continues the run from which they come. */
+  get facts(): string {
+    const epochs = [...this.epochs].map(([number, epoch]) => [number, { ...epoch, promised: [...epoch.promised] }])
+    return JSON.stringify([this.servers, epochs])
+  }
+
+  set facts(text: string) {
+    const [servers, epochs] = JSON.parse(text) as [Server[], [number, Omit<Epoch, "promised"> & { promised: [Position, number][] }][]]
+    this.servers = servers
+    this.epochs.clear()
+    for (const [number, epoch] of epochs) this.epochs.set(number, { ...epoch, leader: epoch.leader, promised: new Map(epoch.promised) })
   }
 
   /** The facts that the disks at the start prove. They had one leader in their last epoch. (Spec: FactsInit in module ZabCoreRefinement.) */
@@ -87,7 +105,8 @@ export class CoreRun {
     epoch.log.push(...this.servers[longest]!.history)
     epoch.initial = epoch.log.filter(({ zxid }) => zxid.epoch < last).length
     const proposer = epoch.log.length === epoch.initial ? undefined : epoch.log.at(-1)?.payload
-    epoch.leader = this.#world.stage.ensemble.positions.get(proposer as number) ?? longest
+    const running = this.servers.find(({ role }) => role.epoch === last)?.role.leader
+    epoch.leader = running ?? this.#ensemble.positions.get(proposer as number) ?? longest
     const promised = this.servers.reduce((bits, { accepted }, at) => (accepted >= last ? bits | (1 << at) : bits), 0)
     epoch.promised.set(epoch.leader, promised)
     while (epoch.committed < epoch.log.length && this.#hasQuorum(epoch, epoch.committed + 1)) epoch.committed += 1
@@ -96,7 +115,7 @@ export class CoreRun {
   #epoch(number: number): Epoch {
     let epoch = this.epochs.get(number)
     if (epoch === undefined) {
-      const acked = this.#world.servers.map(() => -1)
+      const acked = this.servers.map(() => -1)
       epoch = { promised: new Map(), leader: undefined, initial: 0, log: [], acked, committed: -1 }
       this.epochs.set(number, epoch)
     }
@@ -104,33 +123,40 @@ export class CoreRun {
   }
 
   #hasQuorum({ acked }: Epoch, length: number): boolean {
-    return isQuorum(this.#world.stage.ensemble, (at) => acked[at]! >= length)
+    return isQuorum(this.#ensemble, (at) => acked[at]! >= length)
   }
 
   /** True if a quorum without this server has acknowledged all commits. (Spec: ResendCommits.) */
   #isHeldWithout(at: Position, { acked, committed }: Epoch): boolean {
-    return isQuorum(this.#world.stage.ensemble, (one) => one !== at && acked[one]! >= committed)
+    return isQuorum(this.#ensemble, (one) => one !== at && acked[one]! >= committed)
   }
 
   /** The first rule that the step to this state breaks. */
-  broken(world: World): CoreRule | undefined {
-    const before = this.#world
-    this.#world = world
-    for (const [at, { peer }] of world.servers.entries())
-      if (peer === undefined) this.servers[at]!.role = noRole
-      else if (peer.role !== "LOOKING")
-        this.servers[at]!.role = { epoch: peer.epoch, leader: peer.role === "LEADING" ? at : leaderOf(world, at) }
-    for (let at = 0; at < world.servers.length; at++) {
-      if (world.servers[at] === before.servers[at]) continue
-      this.#ofLearners(at, before)
-      const rule = this.#ofDisk(at) ?? this.#ofLeader(at, before) ?? this.#ofTree(at)
+  broken({ servers }: World): CoreRule | undefined {
+    const before = this.#last
+    this.#last = servers
+    for (let at = 0; at < servers.length; at++) {
+      const rule = servers[at] === before[at] ? undefined : this.brokenBy(at, before[at]!, servers[at]!)
       if (rule !== undefined) return rule
     }
     return undefined
   }
 
-  #ofDisk(at: Position): CoreRule | undefined {
-    const { disk } = this.#world.servers[at]!
+  /** The first rule that one server breaks by changing from `was` to `is`. */
+  brokenBy(at: Position, was: Simulated, is: Simulated): CoreRule | undefined {
+    const { peer } = is
+    this.#takeRole(at, peer)
+    this.#ofLearners(was.peer, peer)
+    return this.#ofDisk(at, is) ?? this.#ofLeader(at, was.peer, peer) ?? this.#ofTree(at, is)
+  }
+
+  #takeRole(at: Position, peer: Peer): void {
+    if (peer === undefined) this.servers[at]!.role = noRole
+    else if (peer.role !== "LOOKING")
+      this.servers[at]!.role = { epoch: peer.epoch, leader: peer.role === "LEADING" ? at : this.#ensemble.positions.get(peer.leader) }
+  }
+
+  #ofDisk(at: Position, { disk }: Simulated): CoreRule | undefined {
     const server = this.servers[at]!
     if (disk.accepted !== server.accepted) {
       if (disk.accepted < server.accepted) return "PromisesLaterEpoch"
@@ -170,7 +196,7 @@ export class CoreRun {
     const epoch = this.#epoch(number)
     const adopts = role.leader === at && role.epoch === number
     const promised = epoch.promised.get(at) ?? 0
-    const isPromised = adopts ? isQuorum(this.#world.stage.ensemble, (one) => (promised & (1 << one)) !== 0) : epoch.leader !== undefined
+    const isPromised = adopts ? isQuorum(this.#ensemble, (one) => (promised & (1 << one)) !== 0) : epoch.leader !== undefined
     if (accepted !== number || !isPromised) return "AdoptsWithPromises"
     if (adopts) {
       epoch.leader = at
@@ -214,9 +240,7 @@ export class CoreRun {
    * Only the acknowledgements of the initial history and of committed transactions still count while a leader synchronizes a learner again. The others
    * count again after the learner has acknowledged NEWLEADER. (Spec: Rejoin, Log.)
    */
-  #ofLearners(at: Position, before: World): void {
-    const { peer } = this.#world.servers[at]!
-    const was = before.servers[at]!.peer
+  #ofLearners(was: Peer, peer: Peer): void {
     if (peer?.role !== "LEADING" || peer.learners === was?.learners) return
     const { acked, committed, initial, log } = this.#epoch(peer.epoch)
     for (const [learner, one] of peer.learners.entries()) {
@@ -235,9 +259,7 @@ export class CoreRun {
   }
 
   /** A leader can commit transactions and stop leading in the same step, and nothing in its state then shows these commits. (Spec: Commit.) */
-  #ofFormerLeader(at: Position, before: World): void {
-    const { peer } = this.#world.servers[at]!
-    const was = before.servers[at]!.peer
+  #ofFormerLeader(was: Peer, peer: Peer): void {
     if (was?.role !== "LEADING" || was.phase !== "BROADCAST" || peer?.role === "LEADING") return
     const epoch = this.#epoch(was.epoch)
     const { committed } = epoch
@@ -246,9 +268,8 @@ export class CoreRun {
   }
 
   /** (Spec: Propose, Establish, Commit.) */
-  #ofLeader(at: Position, before: World): CoreRule | undefined {
-    const { peer } = this.#world.servers[at]!
-    this.#ofFormerLeader(at, before)
+  #ofLeader(at: Position, was: Peer, peer: Peer): CoreRule | undefined {
+    this.#ofFormerLeader(was, peer)
     if (peer?.role !== "LEADING" || peer.phase !== "BROADCAST") return undefined
     const epoch = this.#epoch(peer.epoch)
     if (epoch.leader !== at) return "AdoptsWithPromises"
@@ -275,8 +296,7 @@ export class CoreRun {
   }
 
   /** (Spec: Deliver.) */
-  #ofTree(at: Position): CoreRule | undefined {
-    const { peer, tree } = this.#world.servers[at]!
+  #ofTree(at: Position, { peer, tree }: Simulated): CoreRule | undefined {
     const server = this.servers[at]!
     if (peer?.phase !== "BROADCAST" || tree === server.shown) return undefined
     const { log, committed } = this.#epoch(peer.epoch)
@@ -287,7 +307,15 @@ export class CoreRun {
   }
 }
 
-const isRule = (name: string): name is CoreRule => coreRules.some((rule) => rule === name)
+/** The parts of a server that the comparison reads. */
+export const comparedIn = ({ disk, peer, tree }: Simulated): unknown => [
+  [disk.accepted, disk.current, durableOn(disk)],
+  peer && [peer.role, peer.epoch, peer.leader, peer.phase === "BROADCAST" && tree],
+  peer?.role === "LEADING" && [[...peer.pending], peer.learners.map((learner) => learner?.progress)],
+]
+
+/** True for the name of a rule. */
+export const isRule = (name: string): name is CoreRule => coreRules.some((rule) => rule === name)
 
 /** The comparison for a run, or undefined if `only` is another property. */
 export const coreRunFor = (first: World, only: string | undefined): CoreRun | undefined =>

@@ -3,6 +3,7 @@ import type { ExploredSubject } from "../../../explorer/command.ts"
 import { zabMutantNamed, type ZabMutantName, zabMutantNames } from "../../../mutants/zab.ts"
 import { type BoundName, boundNames } from "./bounds.ts"
 import { explore, replay, worldOf } from "./exploration.ts"
+import { coreRules } from "../checks/core.ts"
 import { stateNames } from "../checks/invariants.ts"
 import { causeOf } from "../checks/specification.ts"
 import { hidden } from "../hosting/hosting.ts"
@@ -12,13 +13,13 @@ import { zabRun } from "../report/picture.ts"
 export const zabSubject: ExploredSubject<BoundName, ZabMutantName> = {
   subject: "zab",
   about: `Runs the code of Zab in every state that simulated servers can reach within a bound, and checks the invariants of module
-SyncProperties in each state.`,
+SyncProperties in each state. Compares each step with the proved module ZabCore.`,
   aboutBounds: "spec/models.md describes the bounds that begin with sync",
   bounds: boundNames,
   defaultBound: "sync-crash",
   mutants: zabMutantNames,
   boundOf: (mutant) => zabMutantNamed(mutant).bound,
-  properties: stateNames,
+  properties: [...stateNames, ...coreRules],
   hasHosts: true,
   goal: { actions: ["HearNewLeaderAck", "HearUptodate"], missing: "no server has completed its synchronization" },
   notes: () => [`not checked: ${hidden}`],

@@ -6,13 +6,15 @@ import type { Subject } from "../../../explorer/subject.ts"
 import { alone } from "../../../explorer/team.ts"
 import type { ZabMutantName } from "../../../mutants/zab.ts"
 import { UsageError } from "../../../options.ts"
+import { stateNames } from "../checks/invariants.ts"
 import { specificationOf } from "../checks/specification.ts"
 import { rulesFor } from "../hosting/hosting.ts"
 import { type Step, stepsOf } from "../report/lines.ts"
 import { candidates } from "../world/enabled.ts"
 import type { Event } from "../world/step.ts"
-import type { World } from "../world/world.ts"
+import type { Server, World } from "../world/world.ts"
 import { type Bound, type BoundName, boundNamed, firstWorld } from "./bounds.ts"
+import { withCore, withDamage } from "./core.ts"
 import { Packing, stepOf } from "./packing.ts"
 import { checksOf } from "./judging.ts"
 
@@ -48,13 +50,20 @@ const subjectOf = (packing: Packing): Subject<Move> => {
   return { ...steps, moves: (rows, offset) => [candidates(packing.unpack(rows, offset)).map(moveOf)] }
 }
 
-/** Explores all states, and checks the invariants in `properties`; undefined for all. */
+/** Explores all states, and checks the invariants and the rules of ZabCore in `properties`; undefined for all. */
 export const explore = async (task: Task, limits: Limits, callbacks: SearchCallbacks): Promise<Found> => {
   const first = worldOf(task)
-  const packing = new Packing(first.stage)
-  const { properties } = task
-  const judge = properties?.length === 0 ? undefined : checksOf(packing, (await specificationOf(first)).inspector, properties)
-  return search(alone(subjectOf(packing), judge, packing.pack(first)), limits, callbacks)
+  const searchFor = async (only: readonly string[] | undefined): Promise<Found> => {
+    const packing = new Packing(first.stage)
+    const judge = only?.length === 0 ? undefined : checksOf(packing, (await specificationOf(first)).inspector, only)
+    const places = first.servers.map((_, at) => {
+      const place = packing.server(at)
+      return { place, serverOf: (part: number) => packing.store.parts[place]!.part(part) as Server }
+    })
+    const prepared = withCore({ subject: subjectOf(packing), checks: judge, first: packing.pack(first), settings: [] }, first, places, only)
+    return search(alone(prepared.subject, prepared.checks, prepared.first), limits, callbacks)
+  }
+  return withDamage(searchFor, task.properties, stateNames)
 }
 
 /** Replays a path with the simulated ensemble, without the caches of the search. */

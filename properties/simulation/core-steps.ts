@@ -1,0 +1,71 @@
+/**
+ * Compares the steps of simulated servers with module ZabCore. Each server records its trace of Zab on a device that judges the lines at once. The
+ * device has no faults and takes no time, so it does not change a run.
+ */
+import type { ZabEvent, ZabTraceHeader } from "../../src/trace/event.ts"
+import { coreOfServer } from "../traces/zab/core.ts"
+import type { filesOf } from "./files.ts"
+import type { Machine, World } from "./world.ts"
+
+const traceDevice = "/dev/zab-trace"
+
+/** Simulated files have descriptors above 1000. */
+const device = 999
+
+type Files = ReturnType<typeof filesOf>
+
+/** The first wrong step of each server, for the worlds whose steps are compared. */
+const problems = new WeakMap<World, Map<Machine, string>>()
+
+/** Recording and comparing takes a fifth of the time of a run, so it is done for one of this number of seeds. */
+const sampling = 3
+
+/** Begins the comparison if this seed is a sample. Returns a function that describes the wrong steps. */
+export const compareWithCore = (world: World, seed: number): (() => readonly string[]) => {
+  const wrong = new Map<Machine, string>()
+  if (seed % sampling === 0) problems.set(world, wrong)
+  return () => [...wrong.values()]
+}
+
+/** The file for `--trace-zab`; null if the steps are not compared. */
+export const traceFileIn = (world: World): string | null => (problems.has(world) ? traceDevice : null)
+
+/** Adds the device to the files of a world. It always seems to be an empty file. */
+export const withTraceDevice = (world: World, files: Files): Omit<Files, "sync"> & { readonly sync: Readonly<Record<string, unknown>> } => {
+  const { sync } = files
+  const servers = new Map<Machine, ReturnType<typeof coreOfServer>>()
+  const judge = (bytes: Buffer): number => {
+    const wrong = problems.get(world)!
+    const { machine } = world.current()!
+    if (!servers.has(machine)) servers.set(machine, coreOfServer())
+    for (const line of wrong.has(machine) ? [] : bytes.toString("latin1").trimEnd().split("\n")) {
+      const event = JSON.parse(line) as ZabEvent | ZabTraceHeader
+      if ("trace" in event) continue
+      const rule = servers.get(machine)!(event)
+      const time = `${(world.now() / 1000).toFixed(3)} s`
+      if (rule !== undefined)
+        wrong.set(machine, `${rule}: ZabCore does not allow the step of server ${event.server} at ${time}: ${line.slice(0, 600)}`)
+    }
+    return bytes.length
+  }
+  const forDevice =
+    (ofDevice: (bytes: Buffer) => unknown, ofFiles: (...args: never[]) => unknown) =>
+    (target: string | number, ...rest: unknown[]): unknown =>
+      target === device || target === traceDevice ? ofDevice(rest[0] as Buffer) : Reflect.apply(ofFiles, undefined, [target, ...rest])
+  const notSimulated = (): never => {
+    throw new Error("fs.ftruncateSync is not simulated")
+  }
+  const nothing = (): number => 0
+  return {
+    ...files,
+    sync: {
+      ...sync,
+      openSync: forDevice(() => device, sync.openSync),
+      fstatSync: forDevice(() => ({ size: 0, isFile: () => true }), sync.fstatSync),
+      readSync: forDevice(nothing, sync.readSync),
+      ftruncateSync: forDevice(nothing, notSimulated),
+      writeSync: forDevice(judge, sync.writeSync),
+      closeSync: forDevice(nothing, sync.closeSync),
+    },
+  }
+}

@@ -1,0 +1,255 @@
+/**
+ * Compares the recorded steps of one server with module ZabCore. Each action there belongs to one server, and its conditions are about the disk of
+ * this server and about facts, which never become false. So one server can be compared alone: a received packet counts as a fact, and a sent packet
+ * must be true. If all servers pass, their ensemble takes only steps of ZabCore. A history is known by its last zxid.
+ */
+import { type Ensemble, ensembleOf, isQuorum } from "../../../src/base/ensemble.ts"
+import type { TracedMember, TracedZabPacket, TracedZabServer, ZabEvent } from "../../../src/trace/event.ts"
+import type { CoreRule } from "../../subjects/zab/checks/core.ts"
+
+type Step = Extract<ZabEvent, { readonly after: unknown }>
+type Broken = CoreRule | undefined
+
+const zxidIn = ({ zxid = "0" }: TracedZabPacket): bigint => BigInt(zxid)
+const epochOf = (zxid: bigint): number => Number(zxid >> 32n)
+const isMarker = (zxid: bigint): boolean => (zxid & 0xffff_ffffn) === 0n
+const later = (one: bigint, other: bigint): bigint => (one > other ? one : other)
+const beginsSync = ({ type }: TracedZabPacket): boolean => type === "DIFF" || type === "TRUNC" || type === "SNAP"
+
+/** The disk of the server. `logged` is the end of its history. */
+type Disk = { accepted: number; current: number; logged: bigint }
+
+/** The conditions of ZabCore for a server in a role. Each function is called before the disk changes. */
+type Role = {
+  readonly hear: (from: number, packet: TracedZabPacket) => void
+  readonly promise: (epoch: number) => void
+  /** `isRecovered` is true after a start, when any part of the outstanding disk tasks can be done. */
+  readonly write: (logged: bigint, isRecovered: boolean) => Broken
+  readonly adopt: (epoch: number) => Broken
+  /** Compares the sent packets and the shown history. */
+  readonly act: (step: Step) => Broken
+}
+
+const wrongWrite = ({ logged: old }: Disk, logged: bigint): CoreRule => (logged < old ? "KeepsWhatCounts" : "WritesForItsLeader")
+
+const looking = (disk: Disk): Role => ({
+  hear: () => undefined,
+  promise: () => undefined,
+  write: (logged) => wrongWrite(disk, logged),
+  adopt: () => "AdoptsWithPromises",
+  act: () => undefined,
+})
+
+/** (Spec: AcceptEpoch, TakeHistory, TakeEpoch, Log, Deliver.) */
+const learning = (disk: Disk): Role => {
+  let epoch = 0
+  let hasPromised = false
+  let isAdopted = false
+  let reported = disk.logged
+  /** The leader's history is known from `base` to `heard`. The initial history ends with `initial`. */
+  let known: { readonly base: bigint; heard: bigint; initial: bigint; committed: bigint } | undefined
+  /** True until the disk has lost what the leader's history lacks. */
+  let differs = true
+  const hasInitial = (): boolean => known !== undefined && !differs && disk.logged >= known.initial
+  const send = (packet: TracedZabPacket): Broken => {
+    const zxid = zxidIn(packet)
+    if (packet.type === "ACKEPOCH") {
+      reported = zxid
+      if (packet.epoch === -1) return undefined
+      if (!hasPromised) return "PromisesLaterEpoch"
+      return (packet.epoch ?? 0) < disk.current || zxid < disk.logged ? "AdoptsWithPromises" : undefined
+    }
+    if (packet.type !== "ACK") return undefined
+    if (disk.current !== epoch || !hasInitial()) return "AdoptsWithHistory"
+    return !isMarker(zxid) && zxid > disk.logged ? "CommitsWithQuorum" : undefined
+  }
+  return {
+    hear: (_, packet) => {
+      const { type } = packet
+      if (type === "LEADERINFO") epoch = packet.epoch ?? 0
+      else if (type === "NEWLEADER") isAdopted = packet.epoch === epoch
+      else if (beginsSync(packet)) {
+        const base = type === "DIFF" ? reported : zxidIn(packet)
+        known = { base, heard: base, initial: base, committed: base }
+        differs = base !== disk.logged
+      } else if (known !== undefined) {
+        const zxid = type === "UPTODATE" ? known.initial : zxidIn(packet)
+        if (type !== "PROPOSAL") known.committed = later(known.committed, zxid)
+        if (type === "PROPOSAL" || type === "INFORM") known.heard = later(known.heard, zxid)
+        if (epochOf(zxid) < epoch) known.initial = later(known.initial, zxid)
+      }
+    },
+    promise: (promised) => void (hasPromised = promised === epoch),
+    write: (logged, isRecovered) => {
+      if (known === undefined || disk.accepted !== epoch) return wrongWrite(disk, logged)
+      // A truncation removes one file after the other.
+      const isOnTheWay = differs && isRecovered && logged < disk.logged
+      if (logged < (differs ? known.base : disk.logged)) return wrongWrite(disk, logged)
+      if (!isOnTheWay && logged > (differs && !isRecovered ? known.base : known.heard)) return "WritesForItsLeader"
+      differs = false
+      return undefined
+    },
+    adopt: (adopted) => (!isAdopted || adopted !== epoch ? "AdoptsWithPromises" : hasInitial() ? undefined : "AdoptsWithHistory"),
+    act: ({ sent = {}, after }) =>
+      firstBroken(Object.values(sent).flat(), send) ??
+      (after.phase === "BROADCAST" && BigInt(after.processed) > (known?.committed ?? 0n) ? "ShowsCommitted" : undefined),
+  }
+}
+
+/** (Spec: ChooseEpoch, AdoptEpoch, Rejoin, Establish, Propose, Commit.) */
+const leading = (disk: Disk, hasQuorum: (has: (id: number) => boolean, hasSelf: boolean) => boolean): Role => {
+  let epoch = 0
+  let mayAdopt = false
+  let isEstablished = false
+  const initial = disk.logged
+  let committed = initial
+  let proposed = initial
+  const promised = new Set<number>()
+  const reported = new Map<number, bigint>()
+  /** The learners that have acknowledged the initial history at any time, and those that have since their last synchronization. */
+  const [synchronized, counted] = [new Set<number>(), new Set<number>()]
+  const acked = new Map<number, bigint>()
+
+  /** The learner's history must become a beginning of the leader's log that contains the initial history. */
+  const synchronize = (to: number, header: TracedZabPacket, packets: readonly TracedZabPacket[], { window }: Step): Broken => {
+    counted.delete(to)
+    acked.delete(to)
+    const own = reported.get(to) ?? 0n
+    const base = header.type === "DIFF" ? own : zxidIn(header)
+    // Apache's learners can report the beginning of an epoch, which does not name their last transaction.
+    if (header.type === "DIFF" && isMarker(base) && base !== 0n) return undefined
+    if (base > committed) return "ShowsCommitted"
+    const sent = packets.flatMap((packet) => (packet.type === "PROPOSAL" && zxidIn(packet) > base ? [zxidIn(packet)] : []))
+    if ((sent.at(-1) ?? base) < initial) return "AdoptsWithHistory"
+    const recent = window?.map((zxid) => BigInt(zxid))
+    if (recent === undefined || header.type === "SNAP") return undefined
+    if (header.type === "TRUNC" && base < own && recent.includes(own)) return "KeepsWhatCounts"
+    const isInLog = base === committed || recent.includes(base)
+    return isInLog && recent.filter((zxid) => zxid > base).every((zxid, at) => sent[at] === zxid) ? undefined : "WritesForItsLeader"
+  }
+  const send = (packet: TracedZabPacket, { action }: Step): Broken => {
+    const { type } = packet
+    if (type === "LEADERINFO") return packet.epoch === epoch ? undefined : "PromisesLaterEpoch"
+    if (type === "NEWLEADER") return packet.epoch === epoch && disk.current === epoch ? undefined : "AdoptsWithPromises"
+    if (type === "UPTODATE") return isEstablished ? undefined : "CommitsWithQuorum"
+    if (type === "COMMIT" || type === "INFORM") return zxidIn(packet) > committed ? "CommitsWithQuorum" : undefined
+    if (type !== "PROPOSAL" || action !== "Propose") return undefined
+    return epochOf(zxidIn(packet)) === epoch && zxidIn(packet) > proposed ? undefined : "ProposesInItsEpoch"
+  }
+  const commit = ({ phase, processed }: TracedZabServer): Broken => {
+    if (phase !== "BROADCAST") return undefined
+    isEstablished ||= hasQuorum((id) => synchronized.has(id), disk.current === epoch)
+    const zxid = BigInt(processed)
+    const has = (id: number): boolean => counted.has(id) && (acked.get(id) ?? 0n) >= zxid
+    if (!isEstablished || (zxid > committed && !hasQuorum(has, disk.logged >= zxid))) return "CommitsWithQuorum"
+    committed = later(committed, zxid)
+    return undefined
+  }
+  return {
+    hear: (from, packet) => {
+      const zxid = zxidIn(packet)
+      if (packet.type === "ACKEPOCH") {
+        reported.set(from, zxid)
+        const { epoch: current = -1 } = packet
+        if (current !== -1 && (current < disk.current || (current === disk.current && zxid <= disk.logged))) promised.add(from)
+      } else if (packet.type === "ACK" && !isMarker(zxid)) acked.set(from, later(acked.get(from) ?? 0n, zxid))
+      else if (packet.type === "ACK" && epochOf(zxid) === epoch) for (const learners of [synchronized, counted]) learners.add(from)
+    },
+    promise: (chosen) => void (epoch = chosen),
+    write: (logged) =>
+      logged < disk.logged || disk.current !== epoch
+        ? wrongWrite(disk, logged)
+        : epochOf(logged) === epoch
+          ? undefined
+          : "ProposesInItsEpoch",
+    adopt: (adopted) => (mayAdopt && adopted === epoch ? undefined : "AdoptsWithPromises"),
+    act: (step) => {
+      // The members can change while the epoch is written.
+      mayAdopt ||= hasQuorum((id) => promised.has(id), epoch !== 0)
+      const receivers = Object.entries(step.sent ?? {})
+      const broken =
+        commit(step.after) ??
+        firstBroken(receivers, ([to, packets]) =>
+          firstBroken(packets, (packet) => (beginsSync(packet) ? synchronize(Number(to), packet, packets, step) : send(packet, step))),
+        )
+      if (step.action === "Propose") proposed = later(proposed, zxidIn(receivers[0]?.[1][0] ?? { type: "" }))
+      return broken
+    },
+  }
+}
+
+const firstBroken = <T>(items: readonly T[], brokenBy: (item: T) => Broken): Broken => {
+  for (const item of items) {
+    const rule = brokenBy(item)
+    if (rule !== undefined) return rule
+  }
+  return undefined
+}
+
+/** Files can omit the weight and the group. */
+const membersOf = (members: readonly (Pick<TracedMember, "id" | "role"> & Partial<TracedMember>)[]): Ensemble =>
+  ensembleOf(members.map(({ id, role, weight = 1, group = 0 }) => ({ id, role, weight, group })))
+
+/** Follows the trace of one server, which begins with `Start`. The result for each event is the first rule that it breaks. */
+export const coreOfServer = (): ((event: ZabEvent) => Broken) => {
+  let ensemble: Ensemble | undefined
+  const disk: Disk = { accepted: 0, current: 0, logged: 0n }
+  let role = looking(disk)
+
+  const store = (files: Pick<TracedZabServer, "acceptedEpoch" | "currentEpoch" | "logged">, isRecovered: boolean): Broken => {
+    const { acceptedEpoch, currentEpoch } = files
+    const logged = BigInt(files.logged)
+    if (acceptedEpoch < disk.accepted) return "PromisesLaterEpoch"
+    if (acceptedEpoch > disk.accepted) role.promise(acceptedEpoch)
+    disk.accepted = acceptedEpoch
+    const written = logged === disk.logged ? undefined : role.write(logged, isRecovered)
+    disk.logged = logged
+    const adopted =
+      currentEpoch === disk.current ? undefined : currentEpoch === acceptedEpoch ? role.adopt(currentEpoch) : "AdoptsWithPromises"
+    disk.current = currentEpoch
+    return written ?? adopted
+  }
+
+  return (event) => {
+    if ("members" in event) {
+      const isFirst = ensemble === undefined
+      ensemble = membersOf(event.members)
+      if (!("disk" in event)) return undefined
+      const broken = store(event.disk, true)
+      role = looking(disk)
+      return isFirst ? undefined : broken
+    }
+    const { action, server, from, packet, after } = event
+    if (action === "Follow") role = learning(disk)
+    else if (action === "Lead")
+      role = leading(disk, (has, hasSelf) =>
+        isQuorum(ensemble!, (at) => (ensemble!.members[at]!.id === server ? hasSelf : has(ensemble!.members[at]!.id))),
+      )
+    if (from !== undefined && packet !== undefined) role.hear(from, packet)
+    const broken = store(after, false) ?? role.act(event)
+    if (after.role === "LOOKING") role = looking(disk)
+    return broken
+  }
+}
+
+const isComplete = (event: Partial<Step>): boolean =>
+  "members" in event ||
+  (event.sent !== undefined &&
+    Object.values(event.sent).every((packets) => packets.every((packet) => Object.keys(packet).length > 1 || packet.type === "UPTODATE")) &&
+    ["acceptedEpoch", "currentEpoch", "logged", "role", "phase", "processed"].every((field) => field in (event.after ?? {})))
+
+/** The first of these valid lines that breaks a rule. Servers record all fields. The comparison ends at a line that lacks one. */
+export const wrongStepIn = (
+  lines: Iterable<{ readonly line: number; readonly text: string }>,
+): { readonly line: number; readonly text: string; readonly rule: CoreRule; readonly events: number } | undefined => {
+  const brokenBy = coreOfServer()
+  let events = 0
+  for (const { line, text } of lines) {
+    const event = JSON.parse(text) as ZabEvent
+    if (!isComplete(event) || (events === 0 && event.action !== "Start")) return undefined
+    const rule = brokenBy(event)
+    if (rule !== undefined) return { line, text, rule, events }
+    events += 1
+  }
+  return undefined
+}
