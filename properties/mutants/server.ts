@@ -1,6 +1,8 @@
 /**
  * The mutants of complete servers: faults where election, Zab and disk meet. Each one replaces rules, or wraps the server's state machine.
  */
+import { isMarker, type Zxid } from "../../src/base/zxid.ts"
+import type { Packet } from "../../src/zab/packet.ts"
 import type { Output, Server as StateMachine, State, StepResult } from "../../src/server/state.ts"
 import type { Rules as ServerRules } from "../../src/server/rules.ts"
 import type { BoundName } from "../subjects/server/bounds.ts"
@@ -24,6 +26,27 @@ const withOutputs = (changed: (output: Output) => readonly Output[]) => (): Part
   const wrong = (result: StepResult): StepResult => ({ ...result, outputs: result.outputs.flatMap(changed) })
   return { around: ({ start, step }) => ({ start: (...given) => wrong(start(...given)), step: (...given) => wrong(step(...given)) }) }
 }
+
+/** A state with the zxids that learners have reported on earlier connections, by id. */
+type WithReports = State & { readonly reported?: Readonly<Record<number, Zxid>> }
+
+/** Lets a leader remember zxids of its learners, and count them as acknowledgements while these learners synchronize again. */
+const countsReported = (zxidIn: (packet: Packet) => Zxid | undefined) =>
+  stepping((step, state: WithReports, input) => {
+    const { role, learners, settings } = state.zab
+    const { reported = {} } = state
+    if (role !== "LEADING") return step(state.reported === undefined ? state : ({ ...state, reported: {} } as WithReports), input)
+    if (input._tag === "Received") {
+      const zxid = zxidIn(input.packet)
+      return step(zxid === undefined ? state : ({ ...state, reported: { ...reported, [input.from]: zxid } } as WithReports), input)
+    }
+    if (input._tag !== "Logged" || state.leaving) return step(state, input)
+    const counted = settings.ensemble.members.map(({ id }, at) => {
+      const told = reported[id]
+      return learners[at]?.progress === "SYNCING" && told !== undefined ? { progress: "SYNCED" as const, told } : learners[at]
+    })
+    return withZab(step({ ...state, zab: { ...state.zab, learners: counted } }, input), { learners })
+  })
 
 const withZab = (result: StepResult, changed: Partial<State["zab"]>): StepResult => ({
   ...result,
@@ -167,6 +190,17 @@ const serverMutants = {
         input._tag === "TruncationImpossible" ? { _tag: "Received", from: input.from, packet: { _tag: "DIFF", zxid: input.zxid } } : input,
       ),
     ),
+  ),
+  // A learner that returns with a proposal that is not committed yet must remove it, and gets it again before NEWLEADER.
+  AcksOutliveConnection: mutant(
+    "a leader counts the acknowledgements of a learner's earlier connection while this learner synchronizes again",
+    ["CommittedIsDurable", "write-leave", 12],
+    countsReported((packet) => (packet._tag === "ACK" && !isMarker(packet.zxid) ? packet.zxid : undefined)),
+  ),
+  LastZxidCountsAsAck: mutant(
+    "a leader counts the last zxid of a returning learner as an acknowledgement, although the learner must truncate its log",
+    ["CommittedIsDurable", "write-leave", 11],
+    countsReported((packet) => (packet._tag === "ACKEPOCH" ? packet.lastZxid : undefined)),
   ),
 } as const satisfies Readonly<Record<string, ServerMutant>>
 

@@ -28,6 +28,8 @@ export type Bound = {
   readonly remembers?: boolean
   /** True if leaders synchronize learners as Apache's do, and some disks cannot truncate their logs. */
   readonly apacheLeaders?: boolean
+  /** Only for random runs: true if a learner often leaves and returns while the disks of the others are slow. */
+  readonly returns?: boolean
   /** True if reconfigurations remove leaders. */
   readonly removesLeaders?: boolean
   /** True if learners pause when they lose a leader again and again. */

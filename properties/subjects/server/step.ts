@@ -152,7 +152,10 @@ class Turn implements Host {
     if (peer?.zab.role === "LEADING") {
       this.#draft.write(layout.channel(this.#positionOf(id), this.#at), silent)
       this.#inputs.push({ _tag: "LearnerLost", learner: id })
-    } else if (hasRounds(this.#stage, peer?.election.clock)) this.#inputs.push({ _tag: "LeaderLost" })
+    } else if (hasRounds(this.#stage, peer?.election.clock)) {
+      // A learner's connection lasts as long as its role here. So the pause of a learner that already wants to leave ends now.
+      this.#inputs.push(peer?.end.isPausing === true ? timerEnd("role") : { _tag: "LeaderLost" })
+    }
   }
 
   askStandalone(): void {

@@ -64,6 +64,12 @@ const otherConstants = (random: Random): Omit<Bound, "voters" | "history" | "wei
   delays: true,
 })
 
+/** The special conditions of a run. They take no random numbers, so that the other runs do not depend on them. */
+const specialOf = (seed: number): Partial<Bound> => {
+  if (seed % 4 === 3) return { apacheLeaders: true }
+  return seed % 8 === 5 ? { returns: true, splitFlush: true } : {}
+}
+
 /** The relative frequency of events. Each run multiplies them by random factors, so that each situation is frequent in some runs. */
 const usual: Readonly<Record<Tag, number>> = {
   Deliver: 1,
@@ -97,6 +103,17 @@ const spuriousFactor = 0.03
 
 const weightOf = (weight: number, event: Event): number =>
   isFault(event) && (event._tag === "LeaderLost" || event._tag === "QuorumLost") ? weight * spuriousFactor : weight
+
+/**
+ * The weights of runs in which the first server acknowledges proposals, leaves and returns, while the others have not flushed these proposals. It
+ * then lacks them for a while.
+ */
+const weightWithReturns = (event: Event): number => {
+  const { _tag, server } = event
+  if (_tag === "Flush" && server > 0) return 0.1
+  if (!isFault(event)) return 3 * usual[_tag]
+  return _tag === "LeaderLost" && server === 0 ? 0.3 : _tag === "Propose" ? 0.05 : 0.02 * usual[_tag]
+}
 
 const serverNames = Object.keys(ofServers) as readonly (keyof typeof ofServers)[]
 
@@ -172,13 +189,13 @@ export const machineWalk: Walk<World, Event, Bound, RunOptions, ReturnType<typeo
   nameOf: () => "machine",
   folder: "machine",
   constantsIn: (random, { subject }, seed) => {
-    const drawn = { ...constantsIn(random), ...(seed % 3 === 0 ? { apacheLeaders: true } : {}) }
+    const drawn = { ...constantsIn(random), ...specialOf(seed) }
     return subject === undefined ? drawn : serverIn(subject).supported(drawn)
   },
   beginning: (constants, { mutant, subject }) => beginningIn(constants, mutant, subject),
-  faulty: (random, { stage }) => {
+  faulty: (random, { stage }, { returns = false }) => {
     const weights = weightsIn(random)
-    const choice = new Choice(stage, (event) => weightOf(weights.get(event._tag) ?? 0, event))
+    const choice = new Choice(stage, (event) => (returns ? weightWithReturns(event) : weightOf(weights.get(event._tag) ?? 0, event)))
     return { steps: random.between(100, 600), draw: (own, world) => choice.draw(own, world) }
   },
   faultFree: ({ stage }) => {

@@ -27,13 +27,13 @@ describe("a random run", () => {
   })
 
   it.each(serverMutantNames)("finds the mutant %s", async (name) => {
-    expect(await firstViolating(seeds.length, { mutant: name })).toBeDefined()
+    expect(await firstViolating(2000, { mutant: name })).toBeDefined()
   })
 
   it.each(["MarkerEarly", "CountObserversInZab", "AckBeforeLog", "HeaderAdvances"] as const)(
     "finds the mutant %s, which the simulations of elections or of Zab have as well",
     async (name) => {
-      expect(await firstViolating(seeds.length, { mutant: name })).toBeDefined()
+      expect(await firstViolating(2000, { mutant: name })).toBeDefined()
     },
   )
 
