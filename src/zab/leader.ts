@@ -39,10 +39,6 @@ export const lastProposed = (state: State): Zxid.Zxid => {
 export const nextZxid = ({ next }: Pick<Rules, "next">, state: State): Zxid.Zxid | undefined =>
   next(lastProposed(state), state.settings.lastCounter)
 
-/** True if this leader can propose nothing more, because its epoch has no zxid left. (Spec: Exhausted.) */
-export const isExhausted = (rules: Pick<Rules, "next">, state: State): boolean =>
-  state.role === "LEADING" && state.phase === "BROADCAST" && nextZxid(rules, state) === undefined
-
 /**
  * True if this leader and its connected participants form a quorum. A learner that still follows as an observer does not
  * count, even if a reconfiguration has made it a participant: it must reconnect to learn its new role. (Spec: StepDown in module Sessions.

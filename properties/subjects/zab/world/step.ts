@@ -4,7 +4,7 @@ import type { Zxid } from "../../../../src/base/zxid.ts"
 import { executeZab, type ZabHost } from "../../../../src/server/executor.ts"
 import type { DiskTask } from "../../../../src/zab/disk-task.ts"
 import type { Packet, Txn } from "../../../../src/zab/packet.ts"
-import { isExhausted } from "../../../../src/zab/leader.ts"
+import { nextZxid } from "../../../../src/zab/leader.ts"
 import type { Output as ZabOutput, State } from "../../../../src/zab/state.ts"
 import { finished } from "./disk.ts"
 import type { Action as PeerAction, Input, Output } from "./machine.ts"
@@ -274,7 +274,11 @@ export const isSpurious = (world: World, position: Position): boolean => {
     const barred = peer.phase === "DISCOVERY" && peer.epoch !== 0 && peer.barred === peer.epoch
     return isOpen(world, leader, position) && !barred && !(packet?._tag === "LEADERINFO" && packet.epoch < peer.acceptedEpoch)
   }
-  return peer?.role === "LEADING" && hasQuorum(world, peer) && !isExhausted(world.stage.rules.zab, peer)
+  return (
+    peer?.role === "LEADING" &&
+    hasQuorum(world, peer) &&
+    (peer.phase !== "BROADCAST" || nextZxid(world.stage.rules.zab, peer) !== undefined)
+  )
 }
 
 const hasQuorum = ({ stage: { ensemble } }: World, peer: State): boolean => {
