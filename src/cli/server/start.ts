@@ -4,6 +4,7 @@ import { memoryUsage, resourceUsage, uptime, version } from "node:process"
 import * as Effect from "effect/Effect"
 import type * as FileSystem from "effect/FileSystem"
 import type * as Scope from "effect/Scope"
+import { InvariantViolation } from "../../base/assert.ts"
 import type { Environment } from "../../runtime/config/java-properties.ts"
 import { loadServerConfig } from "../../runtime/config/load.ts"
 import { type Log, logTo, writeAll } from "../../runtime/server/log.ts"
@@ -18,8 +19,9 @@ import { configFileOf } from "./script-paths.ts"
 export type Streams = { readonly out: (text: string) => void; readonly err: (text: string) => void }
 
 /**
- * ZooKeeper's exit codes: a wrong configuration, unusable files, the AdminServer's port in use, another port in use. (Apache: ExitCode.)
+ * ZooKeeper's exit codes: a bug, a wrong configuration, unusable files, the AdminServer's port in use, another port in use. (Apache: ExitCode.)
  */
+const defectCode = 1
 const refusedCode = 2
 export const filesCode = 3
 const adminPortCode = 4
@@ -30,6 +32,9 @@ const exitCodeOf = ({ _tag }: ServerError): number => {
   if (_tag === "HttpPortError") return adminPortCode
   return _tag === "DiskError" ? filesCode : portCode
 }
+
+const assertionLine = ({ message }: InvariantViolation): string =>
+  `the server stops to protect its data, because this assertion has failed: ${message}; start it again, and report this bug of zoocheck`
 
 /** The options on the command line. */
 export type ServerOptions = {
@@ -86,6 +91,9 @@ export const startServer = Effect.fnUntraced(function* (
           Effect.scoped,
           Effect.as(undefined),
           Effect.catch((error) => fail(exitCodeOf(error), [errorLine(config, error)])),
+          Effect.catchDefect((defect) =>
+            defect instanceof InvariantViolation ? fail(defectCode, [assertionLine(defect)]) : Effect.die(defect),
+          ),
           Effect.ensuring(
             Effect.sync(() => {
               stopLogging()
