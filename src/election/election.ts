@@ -200,7 +200,7 @@ export const createElection = (rules: Rules): ((state: State, input: Input) => S
     return { state: next, outputs: broadcast(next, proposal, restartTimer(next)), action: "LookForLeader" }
   }
 
-  const takeRole = (state: State, vote: Vote, clock: number, action: Action): StepResult => {
+  const decide = (state: State, vote: Vote, clock: number, action: Action): StepResult => {
     const { ensemble, self } = state.settings
     const role = vote.leader === self ? "LEADING" : isVoter(ensemble, self) ? "FOLLOWING" : "OBSERVING"
     // Clear the fields that only a looking server uses. Otherwise, tests that explore all reachable states would distinguish states that
@@ -251,7 +251,7 @@ export const createElection = (rules: Rules): ((state: State, input: Input) => S
         return kept !== undefined && same(kept, arrived)
       }) && rules.checkLeader(ensemble, self, state.clock, table, arrived)
     if ((inRound && decides(received, rules.sameVoteInRound)) || decides(outside, rules.sameVote))
-      return takeRole(state, voteIn(arrived), arrived.electionEpoch, "HearDecision")
+      return decide(state, voteIn(arrived), arrived.electionEpoch, "HearDecision")
     return { state: { ...state, received, outside }, outputs: [restartTimer(state)], action: "HearDecision" }
   }
 
@@ -295,7 +295,7 @@ export const createElection = (rules: Rules): ((state: State, input: Input) => S
    */
   const timerEnded = (state: State): StepResult => {
     if (state.state !== "LOOKING") return unchanged(state, "Ignore", [])
-    if (state.waiting) return takeRole(state, state.vote, state.clock, "Finalize")
+    if (state.waiting) return decide(state, state.vote, state.clock, "Finalize")
     const next: State = {
       ...state,
       notificationIntervalMs: Math.min(2 * state.notificationIntervalMs, state.settings.maxNotificationIntervalMs),
@@ -309,7 +309,7 @@ export const createElection = (rules: Rules): ((state: State, input: Input) => S
    */
   const appointed = (state: State, leader: ServerId): StepResult => {
     if (state.state !== "LOOKING" || !mayLead(state.settings.ensemble, leader)) return unchanged(state, "Ignore", [])
-    return takeRole(state, { ...state.own, leader }, state.clock, "Appoint")
+    return decide(state, { ...state.own, leader }, state.clock, "Appoint")
   }
 
   return (state, input) => {

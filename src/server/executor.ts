@@ -140,7 +140,7 @@ export type Driver = {
   /** Processes an input after all earlier ones. A function is called with the state before this step, and returns undefined for no step. */
   readonly feed: (input: Input | Prepare) => void
   readonly stop: () => void
-  /** The current state. Throws before `start`. */
+  /** The current state; while outputs are carried out, the state after their whole step. Throws before `start`. */
   readonly state: () => State
 }
 

@@ -16,7 +16,7 @@ import type { Zxid } from "../base/zxid.ts"
 import { createElection, initial as electionInitial, type Input as ElectionInput } from "../election/election.ts"
 import type { Notification } from "../election/notification.ts"
 import { nextZxid } from "../zab/leader.ts"
-import { arrival } from "../zab/leader-sync.ts"
+import { arrival } from "../zab/arrival.ts"
 import { isFollowing } from "../zab/learner.ts"
 import type { Packet } from "../zab/packet.ts"
 import {
@@ -268,6 +268,7 @@ const serve = (step: Draft, members: Membership.Members | undefined): void => {
   const { zab, founding } = step.state
   assert(isEstablished(zab), "a server serves clients only in an established epoch")
   if (founding.isActive) update(step, { founding: { ...founding, isActive: false } })
+  ;(step.moves ??= []).push({ action: "RaiseEpoch", state: step.state, received: undefined, outputs: [] })
   step.outputs.push({ _tag: "Serve", mode: Roles.servingMode(zab), epoch: zab.epoch }, { _tag: "Established", members })
 }
 

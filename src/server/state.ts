@@ -17,7 +17,7 @@ import {
   type Settings as ZabSettings,
   type State as ZabState,
 } from "../zab/state.ts"
-import type { HeldSnapshot } from "../zab/leader-sync.ts"
+import type { HeldSnapshot } from "../zab/arrival.ts"
 import type { Configuration, ConfigurationReader, Members, VersionedConfiguration } from "./membership.ts"
 import type { RoleEnd, RoleSettings, ServingMode, Shutdown } from "./roles.ts"
 import type { Founding, Peers } from "./voting.ts"
@@ -85,7 +85,10 @@ export const setTimer = (timer: TimerName, afterMs: number, randomMs = 0): SetTi
 /** The output that starts the timer of the election. */
 export const electionTimer = (afterMs: number): Output => ({ _tag: "Election", output: { _tag: "SetTimer", afterMs } })
 
-/** Inputs of a server. */
+/**
+ * Inputs of a server. A process never feeds `LeaderLost`, `QuorumLost`, `SuccessorNamed`, `Configured` and `Committed`: the server draws these
+ * conclusions itself. Simulations use them as short cuts.
+ */
 export type Input =
   | Extract<ElectionInput, { _tag: "TimerEnded" } | { _tag: "Appointed" }>
   /** A notification has arrived at the election port. */

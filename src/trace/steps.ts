@@ -14,7 +14,7 @@ export const changesElection = ({ moves = [] }: Step): boolean => moves.some(({ 
 /** The events of a step, and the last written state of Zab as text. `written` is that text before the step. */
 export const eventsOf = (
   self: ServerId,
-  { before: first, state, moves = [] }: Step,
+  { before: first, moves = [] }: Step,
   written: string,
 ): { readonly events: readonly TraceEvent[]; readonly served: string } => {
   const events: TraceEvent[] = []
@@ -29,7 +29,8 @@ export const eventsOf = (
   for (const { action, state: moved, received, outputs } of moves) {
     const after = peerStateOf(moved)
     const event = stepEvent({ server: self, action, state: after, outputs, ...(received === undefined ? {} : { received }) })
-    if (event !== undefined) {
+    if (action === "RaiseEpoch") serve(servedOf(after))
+    else if (event !== undefined) {
       // The action can reset `synced`, the established epoch, to 0. So the trace contains the value from before it.
       if (before !== undefined && before.zab.role !== "LOOKING") serve(servedOf({ ...after, synced: peerStateOf(before).synced }))
       events.push(event)
@@ -37,7 +38,5 @@ export const eventsOf = (
     }
     before = moved
   }
-  const last = peerStateOf(state)
-  if (before !== undefined && before.zab.role !== "LOOKING" && last.synced > peerStateOf(before).synced) serve(servedOf(last))
   return { events, served }
 }

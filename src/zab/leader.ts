@@ -116,7 +116,7 @@ export const createLeader = (rules: Rules) => {
   const forEachLearner = (state: State, outputsFor: (id: ServerId, learner: LearnerState) => readonly Output[]): readonly Output[] => {
     const outputs: Output[] = []
     state.learners.forEach((learner, position) => {
-      if (learner !== undefined) outputs.push(...outputsFor(idAt(state, position), learner))
+      if (learner !== undefined) for (const output of outputsFor(idAt(state, position), learner)) outputs.push(output)
     })
     return outputs
   }
@@ -359,7 +359,8 @@ export const createLeader = (rules: Rules) => {
     const learners = state.learners.map((learner, position): LearnerState | undefined => {
       if (learner?.progress !== "ACKEPOCH" && learner?.progress !== "REJOINED") return learner
       const syncing = synchronize(next, idAt(state, position), learner, learner.told)
-      outputs.push(...syncing.outputs)
+      // A DIFF can have more packets than a call can have arguments.
+      for (const output of syncing.outputs) outputs.push(output)
       return syncing.learner
     })
     return { state: { ...next, learners }, outputs, action: "WriteCurrentEpoch" }

@@ -23,7 +23,7 @@ import {
   type StepResult,
   upTo,
 } from "./state.ts"
-import { appended, lastAfter, withoutFirst } from "./txn-list.ts"
+import { appended, arrayOf, lastAfter, withoutFirst } from "./txn-list.ts"
 
 /** The content of an empty snapshot. A simulation reads it as an empty history, a database as an empty tree. */
 export const emptySnapshot: readonly Txn[] = []
@@ -122,7 +122,7 @@ export const createLearner = (rules: Rules) => {
       return violation(state, `COMMIT ${Zxid.format(zxid)} while ${txn === undefined ? "nothing" : Zxid.format(txn.zxid)} is pending`)
     const rest = { ...state, pending: withoutFirst(state.pending, 1) }
     if (state.phase !== "BROADCAST")
-      return { state: { ...rest, commitQueue: [...state.commitQueue, txn] }, outputs: [], action: "HearCommit" }
+      return { state: { ...rest, commitQueue: appended(state.commitQueue, [txn]) }, outputs: [], action: "HearCommit" }
     return { ...applied(rest, [txn]), action: "HearCommit" }
   }
 
@@ -134,7 +134,7 @@ export const createLearner = (rules: Rules) => {
     const heard = { ...state, heard: txn.zxid }
     const log: Output = { _tag: "Do", task: { _tag: "Append", txn } }
     if (state.phase !== "BROADCAST")
-      return { state: { ...heard, commitQueue: [...state.commitQueue, txn] }, outputs: [log], action: "HearInform" }
+      return { state: { ...heard, commitQueue: appended(state.commitQueue, [txn]) }, outputs: [log], action: "HearInform" }
     const now = applied(heard, [txn])
     return { state: now.state, outputs: [log, ...now.outputs], action: "HearInform" }
   }
@@ -157,7 +157,7 @@ export const createLearner = (rules: Rules) => {
       upTo(state.pending, state.lastLogged).map(({ zxid }) => zxid),
     )
     const serving: State = { ...state, phase: "BROADCAST", mode: "NONE" }
-    const now = applied({ ...serving, commitQueue: [] }, state.commitQueue)
+    const now = applied({ ...serving, commitQueue: [] }, arrayOf(state.commitQueue))
     return { state: now.state, outputs: [ackOfEpoch(state), ...held, ...now.outputs], action: "HearUptodate" }
   }
 
@@ -239,7 +239,7 @@ export const createLearner = (rules: Rules) => {
    * the ACK tells the leader that this learner has them. (Spec: LearnerAdopted.)
    */
   const adopted = (state: State): StepResult => {
-    const now = applied({ ...state, commitQueue: [] }, state.commitQueue)
+    const now = applied({ ...state, commitQueue: [] }, arrayOf(state.commitQueue))
     return { state: now.state, outputs: [...now.outputs, ackOfEpoch(state)], action: "WriteCurrentEpoch" }
   }
 

@@ -58,7 +58,7 @@ export type LeaderPacket =
   | { readonly _tag: "TRUNC"; readonly zxid: Zxid.Zxid }
   /**
    * The leader's whole tree. With the transactions in `later`, it is complete up to `zxid`. `isFuzzy` is true if the tree may also contain
-   * effects of transactions after `zxid`; see leader-sync.ts.
+   * effects of transactions after `zxid`; see arrival.ts.
    */
   | { readonly _tag: "SNAP"; readonly zxid: Zxid.Zxid; readonly content: unknown; readonly later?: readonly Txn[]; readonly isFuzzy?: true }
   /**

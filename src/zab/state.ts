@@ -75,7 +75,7 @@ export type State = {
   /** Proposed transactions that are not committed, in order. (Apache: Leader.outstandingProposals, FollowerZooKeeperServer.pendingTxns.) */
   readonly pending: TxnList
   /** Committed transactions that are not applied, in order. A learner has them during its synchronization. */
-  readonly commitQueue: readonly Txn[]
+  readonly commitQueue: TxnList
   /** A learner's last received zxid, which the next proposal must follow. (Spec: Heard.) */
   readonly heard: Zxid.Zxid
   /** True while the leader writes currentEpoch. */

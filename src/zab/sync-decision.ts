@@ -6,14 +6,14 @@
 import * as Zxid from "../base/zxid.ts"
 import type { Txn } from "./packet.ts"
 import { above, follows, lastZxidOf, upTo } from "./state.ts"
-import type { TxnList } from "./txn-list.ts"
+import { arrayOf, type TxnList } from "./txn-list.ts"
 
 /** The leader's committed history. */
 export type LeaderHistory = {
   /** The most recent commits, applied or not. */
   readonly window: TxnList
   /** Committed transactions that are not applied yet. */
-  readonly commitQueue: readonly Txn[]
+  readonly commitQueue: TxnList
   /** The last zxid applied to the tree. */
   readonly processed: Zxid.Zxid
 }
@@ -28,7 +28,11 @@ export type Decide = (history: LeaderHistory, peer: Zxid.Zxid) => Decision
 export const lastCommitted = ({ processed, commitQueue }: LeaderHistory): Zxid.Zxid => commitQueue.at(-1)?.zxid ?? processed
 
 /** Sends the tree, then the transactions that are committed and not yet applied to it. */
-export const snap = ({ processed, commitQueue }: LeaderHistory): Decision => ({ header: "SNAP", zxid: processed, txns: commitQueue })
+export const snap = ({ processed, commitQueue }: LeaderHistory): Decision => ({
+  header: "SNAP",
+  zxid: processed,
+  txns: arrayOf(commitQueue),
+})
 
 /** Sends every transaction after the learner's last one. */
 export const diff = (history: LeaderHistory, peer: Zxid.Zxid): Decision => ({

@@ -116,19 +116,19 @@ export const open = Effect.fnUntraced(function* ({
   const standalone = standaloneMembers((id) => clientAddress(reconfiguration.members().servers, id, settings.service.clientPort.plain), log)
 
   const host = (): Host => ({
-    ...zab.host,
+    ...zabHost.host,
     setTimer: timers.setTimer,
     stopTimer: timers.stopTimer,
     notify: electionPort.send,
     call: electionPort.call,
     disconnect: (wasEstablished) => {
       if (wasEstablished) electionPort.lookingAgain()
-      zab.host.disconnect(wasEstablished)
+      zabHost.host.disconnect(wasEstablished)
     },
     membersChanged: () => {
       const servers = reconfiguration.servers()
       electionPort.configure(servers)
-      zab.connections.configure(servers)
+      zabHost.connections.configure(servers)
     },
     askStandalone: (question) => void standalone.ask(question).then((zxids) => driver.feed({ _tag: "StandaloneFound", zxids })),
     awaitStandalone: standalone.warn,
@@ -137,7 +137,7 @@ export const open = Effect.fnUntraced(function* ({
       service.serve(mode, epoch)
     },
     established: (members) => {
-      zab.connections.established()
+      zabHost.connections.established()
       reconfiguration.established(members)
     },
     stopServing: service.stop,
@@ -154,7 +154,7 @@ export const open = Effect.fnUntraced(function* ({
       tracing?.record(step)
       eventLog.step(step)
       updateMetrics(step)
-      zab.stepped()
+      zabHost.stepped()
       onStep(step)
     },
     onDefect: (error) => {
@@ -172,9 +172,9 @@ export const open = Effect.fnUntraced(function* ({
       authentication: authenticationOf(settings.service.authentication, keyNodeIn(tree)),
       audit: yield* openAuditLog(settings.log.audit, log),
       propose: (make) => driver.feed((state) => proposalOf(state, make)),
-      forward: (request) => zab.forward(request),
-      revalidate: (session) => zab.revalidate(session),
-      answerSync: (learner) => zab.answerSync(learner),
+      forward: (request) => zabHost.forward(request),
+      revalidate: (session) => zabHost.revalidate(session),
+      answerSync: (learner) => zabHost.answerSync(learner),
     },
   })
 
@@ -188,7 +188,7 @@ export const open = Effect.fnUntraced(function* ({
   // notice at once that their leader stops.
   const peers = yield* Scope.fork(yield* Effect.scope)
   const security = yield* openPeerSecurity(settings, () => reconfiguration.servers().map((line) => line.host), log)
-  const zab = yield* openZabHost({
+  const zabHost = yield* openZabHost({
     self: own.id,
     members: reconfiguration.servers(),
     tickTimeMs: settings.tickTimeMs,
@@ -216,7 +216,7 @@ export const open = Effect.fnUntraced(function* ({
     },
     settings: { ...electionPortSettings(config), security },
   }).pipe(Scope.provide(peers))
-  const ensemble = { state: driver.state, connections: zab.connections }
+  const ensemble = { state: driver.state, connections: zabHost.connections }
   yield* openEndpoints({ status: { config: reconfiguration.config, replica: database.state, ensemble, stats }, service, database, log })
   yield* Effect.addFinalizer((exit) =>
     Effect.gen(function* () {
@@ -227,8 +227,8 @@ export const open = Effect.fnUntraced(function* ({
       }
       driver.stop()
       timers.close()
-      zab.stop()
-      eventLog.rejections(electionPort, zab.connections)
+      zabHost.stop()
+      eventLog.rejections(electionPort, zabHost.connections)
       yield* Scope.close(peers, Exit.void)
     }),
   )
@@ -236,14 +236,14 @@ export const open = Effect.fnUntraced(function* ({
   if (tracing !== undefined) yield* tracing.begin(database.recovered)
   if (zabTracing !== undefined) yield* zabTracing.begin(database.recovered, machineSettings.zab.ensemble)
   log("INFO", `server ${own.id}, ${reconfiguration.roleText()}`)
-  eventLog.listening(electionPort, zab.connections)
+  eventLog.listening(electionPort, zabHost.connections)
   started = true
   driver.start()
   return {
     state: driver.state,
     database,
     electionPort,
-    connections: zab.connections,
+    connections: zabHost.connections,
     defect: Deferred.await(defect),
     moved: Deferred.await(moved),
   }

@@ -161,7 +161,7 @@ export const openZabHost = Effect.fnUntraced(function* (
         return incoming.snapshotEnd(event.connection, event.length)
       case "Connected":
         options.on(event)
-        // Without a role, this server has reached its leader.
+        // An event without the field `role` says that this server has reached its leader.
         if ("role" in event) feed({ _tag: "LearnerConnected", learner: event.connection.peer, role: event.role })
         return
       case "Disconnected":

@@ -14,7 +14,7 @@ import { arrayOf } from "../../../../src/zab/txn-list.ts"
 export const isServing = (peer: State | undefined): peer is State => peer?.phase === "BROADCAST"
 
 /** The transactions that a server knows to be committed. (Spec: Known, CommittedHistory.) */
-export const knownTo = ({ tree, peer }: Server): readonly Txn[] => (peer === undefined ? tree : joined(tree, peer.commitQueue))
+export const knownTo = ({ tree, peer }: Server): readonly Txn[] => (peer === undefined ? tree : joined(tree, arrayOf(peer.commitQueue)))
 
 const everyChanged = (change: Change, holds: (server: Server, before: Server | undefined) => boolean): boolean => {
   const { servers } = change.world
@@ -53,7 +53,7 @@ export const committedAgree = (change: Change): boolean => {
     const { tree, peer } = server
     if (!prefixOf(tree, committed)) return false
     // The queued transactions follow those of the tree.
-    for (let i = 0; i < peer.commitQueue.length; i++) if (!holdsAt(committed, tree.length + i, peer.commitQueue[i]!)) return false
+    for (let i = 0; i < peer.commitQueue.length; i++) if (!holdsAt(committed, tree.length + i, peer.commitQueue.at(i)!)) return false
   }
   return true
 }
@@ -148,7 +148,7 @@ export const noGaps = (change: Change): boolean =>
     if (tree !== before?.tree && !gapless(tree)) return false
     if (peer === undefined) return true
     if (peer.window !== before?.peer?.window && !gapless(arrayOf(peer.window))) return false
-    return isEndOf(arrayOf(peer.window), tree, peer.role === "LEADING" ? peer.commitQueue : none)
+    return isEndOf(arrayOf(peer.window), tree, peer.role === "LEADING" ? arrayOf(peer.commitQueue) : none)
   })
 
 /**
@@ -209,7 +209,8 @@ const legalToLeader = (world: World, leader: Position, learner: Position): boole
     case "SERVING":
       if (zxid.epoch !== peer.epoch) return false
       return (
-        Zxid.isMarker(zxid) || [arrayOf(peer.pending), peer.commitQueue, world.servers[leader]!.tree].some((some) => contains(some, zxid))
+        Zxid.isMarker(zxid) ||
+        [arrayOf(peer.pending), arrayOf(peer.commitQueue), world.servers[leader]!.tree].some((some) => contains(some, zxid))
       )
     default:
       return true

@@ -160,7 +160,7 @@ const shownBy = (state: State, output: Output): Partial<State> | undefined => {
   const { role, pending, commitQueue } = state
   if (output._tag === "Deliver") {
     const { txn } = output
-    const left = { pending: without(arrayOf(pending), txn.zxid), commitQueue: without(commitQueue, txn.zxid) }
+    const left = { pending: without(arrayOf(pending), txn.zxid), commitQueue: without(arrayOf(commitQueue), txn.zxid) }
     return { processed: txn.zxid, window: withLast(state, [txn]), ...left }
   }
   if (output._tag === "Proposed") return { pending: [...pending, output.txn] }

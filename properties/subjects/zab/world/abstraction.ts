@@ -99,7 +99,7 @@ export const ofServer: Readonly<Record<string, (server: Server, stage: Stage) =>
   tree: ({ tree }) => plainHistory(tree),
   window: ({ peer }) => plainHistory(arrayOf(peer?.window ?? [])),
   pending: ({ peer }) => plainHistory(arrayOf(peer?.pending ?? [])),
-  commitQueue: ({ peer }) => plainHistory(peer?.commitQueue ?? []),
+  commitQueue: ({ peer }) => plainHistory([...(peer?.commitQueue ?? [])]),
   todo: ({ todo }) => todo.map(plainTask),
   at: ({ peer }, stage) => ofLearners(stage, peer?.learners, (learner) => learner?.progress ?? "NONE"),
   told: ({ peer }, stage) => ofLearners(stage, peer?.learners, toldBy),
