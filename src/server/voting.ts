@@ -278,9 +278,26 @@ export const isNew = ({ currentEpoch }: Pick<Recovered, "currentEpoch">): boolea
 /** The checks of a server that has just started. */
 export const foundingOf = (isActive: boolean): Founding => ({ isActive, starting: "later", isDue: false, newer: {} })
 
+/**
+ * The standalone members that have newer data than the proposed leader, which may have received the data meanwhile, for example with a copy of
+ * their files. A member also counts after its restart, because it can fail before another server has its data. Its own vote then shows its
+ * last zxid. A zxid of a later epoch shows that a quorum has its data.
+ */
+const ahead = ({ founding, election, peers }: State): readonly Output[] =>
+  others(election).flatMap((server): Output[] => {
+    const answer = founding.newer[server]
+    const { last, history } = peerOf(peers, server)
+    const zxid = last === undefined ? answer : history?.zxid
+    const isAhead = zxid !== undefined && zxid.epoch === answer?.epoch && Zxid.compare(zxid, election.vote.zxid) > 0
+    return isAhead ? [{ _tag: "AwaitStandalone", server, zxid }] : []
+  })
+
 /** True if a quorum agrees on a leader, but the checks are not complete. */
-export const isDeciding = ({ founding, election, peers }: State): boolean =>
-  founding.isActive && election.state === "LOOKING" && election.waiting && unheard(peers, election).length > 0
+export const isDeciding = (state: State): boolean => {
+  const { founding, election, peers } = state
+  if (!founding.isActive || election.state !== "LOOKING" || !election.waiting) return false
+  return unheard(peers, election).length > 0 || ahead(state).length > 0
+}
 
 /** True if `isDeciding` returns true, and the proposed leader has no transaction. */
 const isFounding = (state: State): boolean => {
@@ -302,14 +319,9 @@ export const electionTimerSet = (state: State): Change => {
 
 /** Lets the election wait if a standalone member has newer data than the proposed leader; otherwise returns undefined. */
 const awaitStandalone = (state: State): Change | undefined => {
-  const { founding, election, peers } = state
-  // The proposed leader may have received the data meanwhile, for example with a copy of the standalone member's files.
-  const ahead = unheard(peers, election).flatMap((server): Output[] => {
-    const zxid = founding.newer[server]
-    return zxid !== undefined && Zxid.compare(zxid, election.vote.zxid) > 0 ? [{ _tag: "AwaitStandalone", server, zxid }] : []
-  })
-  if (ahead.length === 0) return undefined
-  return { state: { ...state, founding: { ...founding, isDue: false } }, outputs: [...ahead, electionTimer(askEveryMs)] }
+  const awaited = ahead(state)
+  if (awaited.length === 0) return undefined
+  return { state: { ...state, founding: { ...state.founding, isDue: false } }, outputs: [...awaited, electionTimer(askEveryMs)] }
 }
 
 /** Handles the end of the election's timer while `isDeciding` returns true. */
