@@ -26,8 +26,8 @@ const pendingMax = 64
 const httpSecurityOf: (settings: HttpSettings, log: Log) => Effect.Effect<HttpSecurity | undefined, TlsError, Scope.Scope> =
   Effect.fnUntraced(function* ({ secure, idleTimeoutMs }, log) {
     if (secure === null) return undefined
-    const tls = yield* readTls(secure.tls, "ssl.quorum.")
     const renewals = yield* openRenewals(secure.tls, "ssl.quorum.", log)
+    const tls = yield* readTls(secure.tls, "ssl.quorum.")
     const checkRevocation = revocationCheckOf(secure.tls, tls, renewals)
     const refused = logRejections(log, "AdminServer")
     return (add) => {

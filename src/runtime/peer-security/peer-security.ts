@@ -210,9 +210,9 @@ const readPeerTls = Effect.fnUntraced(function* (
   members: () => readonly string[],
   log: Log,
 ): Effect.fn.Return<TlsOfPeers, TlsError, Scope.Scope> {
+  const renewals = yield* openRenewals(tls, "ssl.quorum.", log)
   const server = yield* readTls(tls, "ssl.quorum.")
   const client = isCalling ? clientOptions(server) : null
-  const renewals = yield* openRenewals(tls, "ssl.quorum.", log)
   if (client !== null) renewals?.((renewed) => void Object.assign(client, clientOptions(renewed)))
   const names = { ofServers: tls.serverNames, ofCallers: tls.clientNames }
   const checkRevocation = revocationCheckOf(tls, server, renewals)

@@ -41,8 +41,8 @@ const configurationText = (file: string): string | null => {
 
 const securityOf = Effect.fnUntraced(function* ({ clientPort, tls, authentication }: ServiceSettings, log: Log) {
   if (clientPort.secure === null && !clientPort.tlsOnPlainPort) return null
-  const options = yield* readTls(tls)
   const renewals = yield* openRenewals(tls, "ssl.", log)
+  const options = yield* readTls(tls)
   return {
     tls: options,
     renewals,

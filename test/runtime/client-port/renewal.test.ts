@@ -66,6 +66,10 @@ it("a revoked certificate and a new key of the server count for new connections,
   expect(answers).toEqual([Uint8Array.of(7), Uint8Array.of(7), Uint8Array.of(7)])
   expect(socket.getPeerX509Certificate()?.subject).toBe("CN=renewed")
 
+  const late: unknown[] = []
+  renewals?.(({ cert }) => late.push(cert))
+  expect(late).toEqual([socket.getPeerX509Certificate()?.toString()])
+
   writeFileSync(server, "no key")
   await log.until((lines) => lines.length === 3)
   expect(log.entries[2]).toMatch(/^WARN the former keys and certificates remain in use: ssl.keyStore.location: /)

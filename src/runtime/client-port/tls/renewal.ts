@@ -31,7 +31,7 @@ const stateOf = async (paths: readonly string[]): Promise<string> => {
 
 /**
  * Watches the files until the scope closes. If they cannot be used, the server logs the reason, keeps the former keys, and tries again. Returns
- * undefined if that is not configured.
+ * undefined if that is not configured. Must be called before the files are read for the first time, or a change in between is never noticed.
  */
 export const openRenewals = (
   settings: TlsSettings,
@@ -44,6 +44,7 @@ export const openRenewals = (
     const paths = [settings.keys, settings.trusted].flatMap((file) => (file === null ? [] : [file.path]))
     const listeners: ((tls: ServerTls) => void)[] = []
     let known = yield* Effect.promise(() => stateOf(paths))
+    let latest: ServerTls | undefined
     let warning = ""
     const check = async (): Promise<void> => {
       const now = await stateOf(paths)
@@ -51,6 +52,7 @@ export const openRenewals = (
       const read = await Effect.runPromise(Effect.result(readTls(settings, prefix)))
       if (read._tag === "Success") {
         known = now
+        latest = read.success
         warning = ""
         for (const listener of listeners) listener(read.success)
         return log("INFO", `new connections use the keys and certificates that were changed: ${paths.join(", ")}`, "Tls")
@@ -66,5 +68,9 @@ export const openRenewals = (
     }, everyMs)
     timer.unref()
     yield* Effect.addFinalizer(() => Effect.sync(() => clearInterval(timer)))
-    return (listener) => void listeners.push(listener)
+    return (listener) => {
+      listeners.push(listener)
+      // A port can open long after the files were read, for example if its address was in use.
+      if (latest !== undefined) listener(latest)
+    }
   })
