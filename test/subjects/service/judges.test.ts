@@ -253,6 +253,30 @@ describe("a server without a quorum", () => {
   })
 })
 
+describe("watches that a client registers again with several requests", () => {
+  const accepted: Reply = { _tag: "setWatches" }
+  /** The first request has other paths, and the second one the node that was created meanwhile. */
+  const divided = (firstZxid: number, ...rest: readonly Fact[]): Run => ({
+    ...returning(),
+    facts: [
+      ...returning().facts.slice(0, -2),
+      asked(2, { ...restore, exist: [] }),
+      asked(3, restore),
+      answered(2, firstZxid, accepted),
+      ...rest,
+    ],
+  })
+
+  it("have their events before the last reply", () => {
+    for (const firstZxid of [1, 2]) expect(violated(divided(firstZxid, told("created", "/a"), answered(3, 2, accepted)))).toEqual([])
+    expect(violated(divided(2, answered(3, 2, accepted)))).toEqual(["WatchesNotLost"])
+  })
+
+  it("need no events if the connection ends before the last reply", () => {
+    expect(violated(divided(2, lost))).toEqual([])
+  })
+})
+
 describe("containers and TTL nodes", () => {
   const ttl = 10n
   const timed: Request = { ...create, _tag: "createTTL", flags: 5, ttl }

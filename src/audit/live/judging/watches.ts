@@ -1,7 +1,7 @@
 /** Derives the watch events that servers must send, and checks the events that clients have received. */
 import { parentOf } from "../../../client/protocol/path.ts"
 import type { Acl } from "../../../tree/acl.ts"
-import { type Answered, type Asked, type Entry, type EventName, type History, type Sight, zxidText } from "../clients/history.ts"
+import { type Answered, type Entry, type EventName, type History, type Sight, zxidText } from "../clients/history.ts"
 import { firstIndex, type Known, noSession, unsure, withoutNumber } from "./evidence.ts"
 import type { Stories } from "./nodes.ts"
 import { type Guarantee, type Place, type Violation, violation } from "./violation.ts"
@@ -163,6 +163,14 @@ const isSame = (one: Pick<Told, "event" | "path">, other: Pick<Told, "event" | "
 const setsWatch = (entry: Entry | undefined, path: string): boolean =>
   entry?._tag === "answered" && "watch" in entry.asked && entry.asked.watch && entry.asked.path === path
 
+/** True if the request after the reply `index` registers watches again. Clients divide many watches among several requests. */
+const hasFurtherRenewal = (entries: readonly Entry[], index: number): boolean => {
+  let at = index + 1
+  while (entries[at]?._tag === "told") at += 1
+  const next = entries[at]
+  return (next?._tag === "answered" ? next.asked : next?._tag === "lost" ? next.unanswered[0] : undefined)?._tag === "watches"
+}
+
 /** True if the client receives the event after the reply `index`. The watch can have been set again by then, and have another event. */
 const comesLater = (entries: readonly Entry[], index: number, due: WatchEvent, { mode, path, events }: Watch): boolean => {
   const reply = entries[index] as Answered
@@ -206,6 +214,8 @@ export const watchProblems = (
   /** The last change with an event on this connection. */
   let newest: { readonly event: WatchEvent; readonly place: Place } | undefined
   let last = 0
+  /** The zxid of the first reply to several requests that register the watches again, until the last reply. */
+  let firstRenewal: number | undefined
 
   const report = (guarantee: Guarantee, what: string, ...evidence: readonly (Place | undefined)[]): void =>
     void wrong.push(violation(guarantee, `${client}: ${what}`, ...evidence))
@@ -258,9 +268,11 @@ export const watchProblems = (
     }
   }
 
-  /** Checks the events for the changes that the client has missed before another server has accepted its watches. */
-  const renew = (asked: Extract<Asked, { readonly _tag: "watches" }>, answer: Answered, place: Place): void => {
+  /** Checks the events for the changes that the client has missed before another server has accepted all of its watches. */
+  const renew = (answer: Answered, place: Place): void => {
     const { zxid } = answer
+    // A watch in an earlier request can have had its event for any change up to now.
+    const isExact = (firstRenewal ?? zxid) === zxid
     const renewed = [...watches.values()].filter(({ state }) => state === "lost")
     for (const watch of renewed) {
       const { mode, path, events, next, returned, isOfAbsent, hasOlder, since } = watch
@@ -269,6 +281,7 @@ export const watchProblems = (
       const isChanged = isOfAbsent ? isThere === true : isThere === false || (missed !== undefined && missed.zxid <= zxid)
       const event = isThere === false ? "deleted" : isOfAbsent ? "created" : mode === "child" ? "childrenChanged" : "dataChanged"
       end(watch)
+      if (!isExact && (returned !== undefined || isChanged)) continue
       if (returned !== undefined) {
         if (hasOlder && isThere === true && returned.event === "created") {
           forgotten.set(path, watch)
@@ -282,8 +295,7 @@ export const watchProblems = (
       // The event for a deletion can also belong to the other watch of the node.
       else if (!renewed.some((other) => other.path === path && other.returned?.event === "deleted")) checkDue(watch, answer, place)
     }
-    for (const path of asked.followed) set("recursive", path, zxid, place)
-    for (const path of asked.persisted ?? []) set("persistent", path, zxid, place)
+    firstRenewal = undefined
   }
 
   const answered = (answer: Answered, index: number): void => {
@@ -296,7 +308,12 @@ export const watchProblems = (
       newest = undefined
     }
     for (const watch of watches.values()) if (watch.state !== "lost") checkDue(watch, answer, here)
-    if (asked._tag === "watches" && err === 0) renew(asked, answer, here)
+    if (asked._tag === "watches" && err === 0) {
+      if (hasFurtherRenewal(entries, index)) firstRenewal ??= zxid
+      else renew(answer, here)
+      for (const path of asked.followed) set("recursive", path, zxid, here)
+      for (const path of asked.persisted ?? []) set("persistent", path, zxid, here)
+    }
     last = Math.max(last, zxid)
     if (!("path" in asked)) return
     const [sight] = answer.sights as readonly (Sight | undefined)[]
@@ -374,6 +391,7 @@ export const watchProblems = (
       forgotten.clear()
       late.length = 0
       newest = undefined
+      firstRenewal = undefined
       for (const watch of watches.values())
         if (!isOnce(watch.mode) || watch.returned !== undefined) end(watch)
         else {
