@@ -6,9 +6,7 @@ import { readFileSync } from "node:fs"
 import { relative } from "node:path"
 import { brotliCompressSync } from "node:zlib"
 import type { Plugin, RolldownOptions } from "rolldown"
-import { edited } from "./properties/mutants/edit.ts"
-import { variableFirstCounter } from "./properties/simulation/first-counter.ts"
-import { sourceMutants } from "./properties/simulation/plant.ts"
+import { planted, sourceMutants } from "./properties/simulation/plant.ts"
 
 /** The modules that the simulation loads first: the complete server, the world of a thread, and the programs of threads that run mutants. */
 const entries = [
@@ -47,9 +45,11 @@ const mutants = (root: string): Plugin => ({
     filter: { id: /\/src\// },
     handler(id) {
       const [path = "", name = ""] = id.split(mark)
-      const edits = [variableFirstCounter, ...(sourceMutants[name]?.edits ?? [])].filter(({ file }) => path === `${root}/src/${file}`)
-      if (edits.length === 0) return null
-      return { code: edits.reduce((source, edit) => edited(edit, source), readFileSync(path, "utf8")), moduleType: "ts" }
+      const sources = `${root}/src/`
+      if (!path.startsWith(sources)) return null
+      const source = readFileSync(path, "utf8")
+      const code = planted(path.slice(sources.length), source, sourceMutants[name]?.edits ?? [])
+      return code === source ? null : { code, moduleType: "ts" }
     },
   },
 })

@@ -10,8 +10,17 @@ import { type History, zxidText } from "../../src/audit/live/clients/history.ts"
 import { populate, type Population, type PopulationOptions, type Totals } from "../../src/audit/live/clients/population.ts"
 import { type Status, statusOf } from "../../src/audit/live/clients/status.ts"
 import type { Ensemble, EnsembleOptions, OtherProgram } from "./ensemble.ts"
-import { changingKinds, type EndFault, type Fault, faultKinds, faultsOf } from "./faults.ts"
+import { changingKinds, type EndFault, type Fault, faultKinds, faultsOf, type FaultsOptions } from "./faults.ts"
 import { lastTree } from "./disks.ts"
+
+/** The steps of a round that an opening can use: `work` lets the clients work, and `disturb` starts and ends one or two of these faults. */
+export type OpeningSteps<Of extends Ensemble> = FaultsOptions<Of> & {
+  readonly work: () => Promise<void>
+  readonly disturb: (faults: readonly Fault<Of>[]) => Promise<void>
+}
+
+/** Starts all servers in a special way, while the clients already run. Returns the problems. */
+export type Opening<Of extends Ensemble> = (steps: OpeningSteps<Of>) => Promise<readonly string[]>
 
 export type RoundOptions<Of extends Ensemble = Ensemble> = {
   readonly participants: number
@@ -25,6 +34,8 @@ export type RoundOptions<Of extends Ensemble = Ensemble> = {
   /** Starts the clients. By default, they use the client of `src/client`. */
   readonly startClients?: (options: PopulationOptions) => Population
   readonly open: (options: EnsembleOptions) => Promise<Of>
+  /** By default, all servers start at once. */
+  readonly opening?: Opening<Of> | undefined
   /** Finds the leader for faults. By default, its log shows it, which only works for servers that run zoocheck. */
   readonly leader?: (ensemble: Ensemble) => Promise<number | undefined>
   /** The average pause of a client between two actions is this time multiplied by `clients`, in milliseconds. */
@@ -186,6 +197,7 @@ export const playRound = async <Of extends Ensemble>({
   reconfigures = false,
   faults = faultsOf(reconfigures ? changingKinds : faultKinds),
   open,
+  opening,
   leader = async ({ log }) => leaderIn(log),
   startClients = populate,
   pauseMs,
@@ -208,7 +220,7 @@ export const playRound = async <Of extends Ensemble>({
   const counts = new Map<string, number>()
   const count = (name: string, by = 1): void => void counts.set(name, (counts.get(name) ?? 0) + by)
   const wrong: string[] = []
-  for (const { process } of ensemble.members) process.start()
+  if (opening === undefined) for (const { process } of ensemble.members) process.start()
   const connectString = (client: number): string =>
     ensemble
       .clientProxies(client % clientGroups)
@@ -239,10 +251,10 @@ export const playRound = async <Of extends Ensemble>({
   }
   const options = { random, ensemble, clientGroups, leader: () => leader(ensemble), count }
   let drawn = 0
-  const startFaults = async (): Promise<void> => {
+  const startFaults = async (possible = faults): Promise<void> => {
     const endings: EndFault[] = []
     for (let together = random.chance(0.3) ? 2 : 1; together > 0; together -= 1) {
-      const fault = faults[random.between(0, faults.length - 1)]
+      const fault = possible[random.between(0, possible.length - 1)]
       drawn += 1
       const number = drawn
       if (fault === undefined || leftOut.has(number)) continue
@@ -290,9 +302,10 @@ export const playRound = async <Of extends Ensemble>({
         wrong.push(`a server ${name}`)
   }
 
-  const deadline = Date.now() + seconds * 1000
   let isFinished = false
   try {
+    if (opening !== undefined) wrong.push(...(await opening({ ...options, work, disturb: startFaults })))
+    const deadline = Date.now() + seconds * 1000
     await settle()
     for (let cycles = 0; (cycles < cyclesMin || Date.now() < deadline) && wrong.length === 0; cycles += 1) {
       // Several faults, some of them at the same time, and then a phase without faults.

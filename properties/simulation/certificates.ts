@@ -1,31 +1,95 @@
 /**
- * The keys and certificates with which simulated servers connect to each other. They are fixed, so that a repeated run is the same. Nobody else trusts
- * them. Ed25519 signatures always have the same length, unlike those of ECDSA.
+ * Creates the keys, certificates and revocation lists of simulated machines. The keys are fixed, and Ed25519 signs without random numbers,
+ * so a repeated run is the same. (RFC 5280, RFC 8410.)
  */
+import { createHash, createPrivateKey, createPublicKey, type KeyObject, sign } from "node:crypto"
 
-const pem = (kind: string, base64: string): string => `-----BEGIN ${kind}-----\n${base64}\n-----END ${kind}-----\n`
+/** One of the two certificate authorities. */
+export type Authority = 0 | 1
 
-const authority =
-  "MIH8MIGvoAMCAQICAQEwBQYDK2VwMA0xCzAJBgNVBAMMAkNBMCAXDTIwMDEwMTAwMDAwMFoYDzIxMDAwMTAxMDAwMDAwWjANMQswCQYDVQQDDAJDQTAqMAUGAytlcAMhABlDHqfl7GXoWFy4u6Y6J6JhRtCpGEJjs8upsBqC3GbfozIwMDAPBgNVHRMBAf8EBTADAQH/MB0GA1UdDgQWBBRwhhpuU7FG73i3+XO4a3Zw6KDEwzAFBgMrZXADQQAqwDIU6+vE7r67cjpMwhA7s4H9mXYlL+T+G+6nYhueSHzPc0lgUKFh9eGwc/3wzrneW57qUx4K+PXEbaXT2wII"
-
-/** The private key of all servers. */
-const key = "MC4CAQAwBQYDK2VwBCIEII9FaRl16pJfkioUaINX8iydznwU73ffCBTtM98twsed"
-
-/** The certificates for the addresses 10.0.0.1 to 10.0.0.5. */
-const certificates = [
-  "MIIBHTCB0KADAgECAgECMAUGAytlcDANMQswCQYDVQQDDAJDQTAgFw0yMDAxMDEwMDAwMDBaGA8yMTAwMDEwMTAwMDAwMFowDTELMAkGA1UEAwwCczEwKjAFBgMrZXADIQBBOPhmUYjZP6NZ4dwBjULn2OKjWn2XWjZLecBM5Q6W56NTMFEwDwYDVR0RBAgwBocECgAAATAdBgNVHQ4EFgQUMDdr0lI+b9Gfk8FEPt1//EcOfu4wHwYDVR0jBBgwFoAUcIYablOxRu94t/lzuGt2cOigxMMwBQYDK2VwA0EAbQreuGjY/ZT9Z4GTvTonZ0W3aUWv1QQompBci8OdwcTk4Bf5ZnAfRJCOqqF/tm4X3Dd7V91chCqfQq/cE7b7Bw==",
-  "MIIBHTCB0KADAgECAgEDMAUGAytlcDANMQswCQYDVQQDDAJDQTAgFw0yMDAxMDEwMDAwMDBaGA8yMTAwMDEwMTAwMDAwMFowDTELMAkGA1UEAwwCczIwKjAFBgMrZXADIQBBOPhmUYjZP6NZ4dwBjULn2OKjWn2XWjZLecBM5Q6W56NTMFEwDwYDVR0RBAgwBocECgAAAjAdBgNVHQ4EFgQUMDdr0lI+b9Gfk8FEPt1//EcOfu4wHwYDVR0jBBgwFoAUcIYablOxRu94t/lzuGt2cOigxMMwBQYDK2VwA0EAIsjFYJhFS6dZKWzlDOdJ5bYQg2GikKYbYRuixnbEnTHGk1vz+Uj+VRDNHfjz7e+7nbaiqGRbd4TbxkHF9SVGBw==",
-  "MIIBHTCB0KADAgECAgEEMAUGAytlcDANMQswCQYDVQQDDAJDQTAgFw0yMDAxMDEwMDAwMDBaGA8yMTAwMDEwMTAwMDAwMFowDTELMAkGA1UEAwwCczMwKjAFBgMrZXADIQBBOPhmUYjZP6NZ4dwBjULn2OKjWn2XWjZLecBM5Q6W56NTMFEwDwYDVR0RBAgwBocECgAAAzAdBgNVHQ4EFgQUMDdr0lI+b9Gfk8FEPt1//EcOfu4wHwYDVR0jBBgwFoAUcIYablOxRu94t/lzuGt2cOigxMMwBQYDK2VwA0EA95ZUm0fb8Mw9PPU2xFuERu0YXN2axL7VwFC/ZyyAWvQUVaMJR48GT2lcSnJdwGaJKghFJpiWvxjhsgY2Vn7cCg==",
-  "MIIBHTCB0KADAgECAgEFMAUGAytlcDANMQswCQYDVQQDDAJDQTAgFw0yMDAxMDEwMDAwMDBaGA8yMTAwMDEwMTAwMDAwMFowDTELMAkGA1UEAwwCczQwKjAFBgMrZXADIQBBOPhmUYjZP6NZ4dwBjULn2OKjWn2XWjZLecBM5Q6W56NTMFEwDwYDVR0RBAgwBocECgAABDAdBgNVHQ4EFgQUMDdr0lI+b9Gfk8FEPt1//EcOfu4wHwYDVR0jBBgwFoAUcIYablOxRu94t/lzuGt2cOigxMMwBQYDK2VwA0EAlb2CiPIXzoElHg7t3TYr34s3xQc5wTSaa2DsFnGdUazUNJUtJNEMFPHYM9KZp/nVKgyK5QP4qu07bhw4GUxODA==",
-  "MIIBHTCB0KADAgECAgEGMAUGAytlcDANMQswCQYDVQQDDAJDQTAgFw0yMDAxMDEwMDAwMDBaGA8yMTAwMDEwMTAwMDAwMFowDTELMAkGA1UEAwwCczUwKjAFBgMrZXADIQBBOPhmUYjZP6NZ4dwBjULn2OKjWn2XWjZLecBM5Q6W56NTMFEwDwYDVR0RBAgwBocECgAABTAdBgNVHQ4EFgQUMDdr0lI+b9Gfk8FEPt1//EcOfu4wHwYDVR0jBBgwFoAUcIYablOxRu94t/lzuGt2cOigxMMwBQYDK2VwA0EAkST+m4VwxTtJR1i2TvHhDDROpaQKddgdCW7wINaIIYBZjmk2klLKxn56hKzWmPEEtX8p3b7+g8HwLQqhQjTVAw==",
-] as const
-
-/** The file with the trusted authority. */
-export const trustStore = pem("CERTIFICATE", authority)
-
-/** The file with the key and the certificate of a server. */
-export const keyStoreOf = (id: number): string => {
-  const certificate = certificates[id - 1]
-  if (certificate === undefined) throw new RangeError(`there is no certificate for server ${id}`)
-  return pem("PRIVATE KEY", key) + pem("CERTIFICATE", certificate)
+/** An element in the encoding DER. */
+const element = (tag: number, ...parts: readonly Uint8Array[]): Buffer => {
+  const content = Buffer.concat(parts)
+  const { length } = content
+  const size = length < 0x80 ? [length] : length < 0x100 ? [0x81, length] : [0x82, length >> 8, length & 0xff]
+  return Buffer.concat([Uint8Array.of(tag, ...size), content])
 }
+
+const sequence = (...parts: readonly Uint8Array[]): Buffer => element(0x30, ...parts)
+const integer = (value: number): Buffer => element(0x02, Uint8Array.of(value))
+const identifier = (hex: string): Buffer => element(0x06, Buffer.from(hex, "hex"))
+const octets = (bytes: Uint8Array): Buffer => element(0x04, bytes)
+const nameOf = (commonName: string): Buffer =>
+  sequence(element(0x31, sequence(identifier("550403"), element(0x0c, Buffer.from(commonName)))))
+
+const ed25519 = sequence(identifier("2b6570"))
+const validFrom = element(0x17, Buffer.from("200101000000Z"))
+const validUntil = element(0x18, Buffer.from("21000101000000Z"))
+const extensions = { basicConstraints: "551d13", subjectAltName: "551d11", subjectKey: "551d0e", authorityKey: "551d23" }
+
+const pem = (kind: string, bytes: Buffer): string => `-----BEGIN ${kind}-----\n${bytes.toString("base64")}\n-----END ${kind}-----\n`
+
+/** Calls `make` only once for each name, because signatures take longer than most events of a run. */
+const made = new Map<string, string>()
+const once = (name: string, make: () => string): string => made.get(name) ?? (made.set(name, make()).get(name) as string)
+
+const privateBytesOf = (owner: string): Buffer => sequence(integer(0), ed25519, octets(octets(createHash("sha256").update(owner).digest())))
+const keyOf = (owner: string): KeyObject => createPrivateKey({ key: privateBytesOf(owner), format: "der", type: "pkcs8" })
+const publicBytesOf = (owner: string): Buffer => createPublicKey(keyOf(owner)).export({ format: "der", type: "spki" })
+const keyIdOf = (owner: string): Buffer => createHash("sha1").update(publicBytesOf(owner)).digest()
+
+const names = ["CA", "CB"] as const
+
+const signed = (kind: string, authority: Authority, content: Buffer): string =>
+  pem(kind, sequence(content, ed25519, element(0x03, Uint8Array.of(0), sign(null, content, keyOf(names[authority])))))
+
+const certificateOf = (authority: Authority, serial: number, subject: string, owner: string, further: readonly Buffer[]): string =>
+  signed(
+    "CERTIFICATE",
+    authority,
+    sequence(
+      element(0xa0, integer(2)),
+      integer(serial),
+      ed25519,
+      nameOf(names[authority]),
+      sequence(validFrom, validUntil),
+      nameOf(subject),
+      publicBytesOf(owner),
+      element(0xa3, sequence(...further, sequence(identifier(extensions.subjectKey), octets(octets(keyIdOf(owner)))))),
+    ),
+  )
+
+const isTrue = element(0x01, Uint8Array.of(0xff))
+
+/** The certificate of an authority, for trust stores. */
+export const authorityCertificate = (authority: Authority): string =>
+  once(names[authority], () => {
+    const constraints = sequence(identifier(extensions.basicConstraints), isTrue, octets(sequence(isTrue)))
+    return certificateOf(authority, 1, names[authority], names[authority], [constraints])
+  })
+
+const lastPartOf = (address: string): number => Number(address.split(".").at(-1))
+
+/** The serial numbers of machines follow that of the authority. */
+const serialOf = (address: string): number => lastPartOf(address) + 1
+
+/** The private key of a machine, and its certificate for this IP address. The last part of the address must be unique, and below 127. */
+export const keyStoreOf = (address: string, authority: Authority): string =>
+  once(`${address} ${authority}`, () => {
+    const owner = `${address} ${authority}`
+    const further = [
+      sequence(identifier(extensions.subjectAltName), octets(sequence(element(0x87, Uint8Array.from(address.split("."), Number))))),
+      sequence(identifier(extensions.authorityKey), octets(sequence(element(0x80, keyIdOf(names[authority]))))),
+    ]
+    return (
+      pem("PRIVATE KEY", privateBytesOf(owner)) + certificateOf(authority, serialOf(address), `s${lastPartOf(address)}`, owner, further)
+    )
+  })
+
+/** The list in which an authority revokes the certificates of the machines with these addresses. */
+export const revocationList = (authority: Authority, revoked: readonly string[]): string =>
+  once(`list ${authority} ${revoked.join()}`, () => {
+    const entries = revoked.map((address) => sequence(integer(serialOf(address)), validFrom))
+    const listed = entries.length === 0 ? [] : [sequence(...entries)]
+    return signed("X509 CRL", authority, sequence(integer(1), ed25519, nameOf(names[authority]), validFrom, validUntil, ...listed))
+  })

@@ -14,11 +14,14 @@ import type { Endpoint, LateReset, Network, Route } from "./network.ts"
 import { loginLine, loginLines, logins } from "./settings.ts"
 import type { Shape } from "./shape.ts"
 import { lastStep, tlsLines, writeStores } from "./tls-change.ts"
+import { type Troubles, troublesOf } from "./troubles.ts"
 import type { Machine, SimulatedProcess, World } from "./world.ts"
 
 /** The process of a simulated server, with functions that only simulations need. */
 export type SimulatedServer = ServerProcess & {
   readonly running: () => SimulatedProcess | undefined
+  /** The simulated time of the last start. */
+  readonly startedAtMs: () => number
   /**
    * Until the returned function is called, no end of this server is reported as unexpected. This also applies after the server has been
    * restarted.
@@ -34,6 +37,8 @@ export type SimulatedEnsemble = Omit<Ensemble, "members"> & {
   readonly members: readonly SimulatedMember[]
   /** The log lines of all servers and the faults, with their simulated times. */
   readonly entries: readonly LogEntry[]
+  /** The faulty times of servers and links. Faults that do not use the functions of the ensemble must add theirs. */
+  readonly troubles: Troubles
   /** Loses all further data of the current connections between two servers. */
   readonly stall: (one: number, other: number) => void
   /** Lets a learner reconnect to its leader before the last data of its former connection has arrived. See `Network`. */
@@ -46,8 +51,9 @@ export type SimulatedEnsemble = Omit<Ensemble, "members"> & {
 
 export type Simulation = { readonly world: World; readonly tree: FileTree; readonly network: Network }
 
-const quorumPort = 2888
-const electionPort = 3888
+/** The ports between servers. */
+export const quorumPort = 2888
+export const electionPort = 3888
 const firstClientPort = 2180
 /** The ports of links between clients and servers: 100 for each group of clients. */
 const firstLinkPort = 10_000
@@ -106,6 +112,7 @@ const serverProcessOf = (
   config: string,
   onLine: (line: string) => void,
   onUnexpectedEnd: (code: number | string) => void,
+  setTrouble: (cause: "down" | "paused", isActive: boolean) => void,
 ): SimulatedServer => {
   const observer = world.current()
   let process: SimulatedProcess | undefined
@@ -114,6 +121,7 @@ const serverProcessOf = (
   /** The number of faults that may end the server at any time. */
   let threats = 0
   let isLoaded = false
+  let startedAtMs = 0
   let tellEnd: (code: number | string) => void = () => undefined
   let gone: Promise<number | string> = Promise.resolve(0)
 
@@ -121,14 +129,18 @@ const serverProcessOf = (
     const ended = process
     if (ended === undefined) return
     process = undefined
+    setTrouble("down", true)
+    setTrouble("paused", false)
     if (!isExpected && threats === 0) onUnexpectedEnd(code)
     // The code that waits for this end runs in the clients' process, so `tell` is called there.
     const tell = tellEnd
     world.schedule(observer, 0, phases.arrival, () => tell(code))
     world.end(ended)
   }
+  setTrouble("down", true)
   return {
     running: () => process,
+    startedAtMs: () => startedAtMs,
     expectEnd: () => {
       threats += 1
       return () => {
@@ -142,6 +154,8 @@ const serverProcessOf = (
       if (process !== undefined) return
       isExpected = false
       isLoaded = false
+      startedAtMs = world.now()
+      setTrouble("down", false)
       tree.diskOf(machine.host).fileBytesMax = Number.POSITIVE_INFINITY
       gone = new Promise((resolve) => {
         tellEnd = resolve
@@ -168,19 +182,23 @@ const serverProcessOf = (
     stop: async () => {
       isExpected = true
       if (process !== undefined) {
+        setTrouble("down", true)
         world.resume(process)
         world.schedule(process, 0, phases.arrival, () => stop())
       }
       return gone as Promise<number>
     },
     pause: () => {
+      setTrouble("paused", process !== undefined)
       if (process !== undefined) world.pause(process)
     },
     resume: () => {
+      setTrouble("paused", false)
       if (process !== undefined) world.resume(process)
     },
     limitFiles: (bytes) => {
       isExpected = true
+      setTrouble("down", true)
       tree.diskOf(machine.host).fileBytesMax = bytes
       return true
     },
@@ -213,6 +231,7 @@ export const openSimulated = (
   const log: string[] = []
   const entries: LogEntry[] = []
   const unexpectedEnds: string[] = []
+  const troubles = troublesOf(world.now)
   const lineOf: Ensemble["lineOf"] = (id, role) =>
     `server.${id}=${hostOf(id)}:${quorumPort}:${electionPort}:${role};${firstClientPort + id}`
   const between = (from: number, to: number): string => `${hostOf(from)}-${hostOf(to)}`
@@ -228,7 +247,7 @@ export const openSimulated = (
     const changing = reconfigures ? ["reconfigEnabled=true", "skipACL=yes"] : []
     const secured = settings.includes(loginLine) ? [...loginLines(`${folder}/logins.conf`)] : []
     if (secured.length > 0) writeFileSync(`${folder}/logins.conf`, logins)
-    if (tls !== undefined) writeStores(folder, id)
+    if (tls !== undefined) writeStores(folder, machine.host)
     if (tls === "always") secured.push(...tlsLines(folder, lastStep))
     writeFileSync(
       `${folder}/zoo.cfg`,
@@ -245,6 +264,7 @@ export const openSimulated = (
         entries.push({ atMs: world.now(), server: id, text: line })
       },
       (code) => void unexpectedEnds.push(`server ${id} has ended with ${code}`),
+      (cause, isActive) => troubles.set([id], cause, isActive),
     )
     return {
       id,
@@ -267,33 +287,46 @@ export const openSimulated = (
       return { port, set: (state) => network.setLink(link, state), cut: () => network.cut(link), close: async () => undefined }
     }),
   )
+  const setLink: Ensemble["setLink"] = (from, to, state) => {
+    // Delays are far below the time limits of servers.
+    troubles.set([from, to], "link", !state.forward || !state.backward || state.refuses)
+    network.setLink(between(from, to), state)
+  }
   return {
     folder: "/",
     members,
     lineOf,
-    setLink: (from, to, state) => network.setLink(between(from, to), state),
+    setLink,
     cut: (one, other) => {
+      troubles.add([one, other])
       network.cut(between(one, other))
       network.cut(between(other, one))
     },
-    resetLate: (learner, leader, times) => network.resetLate(between(learner, leader), times),
+    resetLate: (learner, leader, times) => {
+      troubles.add([learner, leader], times.lateMs)
+      network.resetLate(between(learner, leader), times)
+    },
     swallow: (one, other) => {
       const ends = [network.swallow(between(one, other)), network.swallow(between(other, one))]
+      troubles.set([one, other], "firewall", true)
       return () => {
+        troubles.set([one, other], "firewall", false)
         for (const end of ends) end()
       }
     },
     stall: (one, other) => {
+      troubles.add([one, other])
       network.stall(between(one, other))
       network.stall(between(other, one))
     },
     clientProxies: (group) => proxies[group] ?? [],
     endLinkFaults: () => {
-      for (const from of ids) for (const to of ids) network.setLink(between(from, to), noFaults)
+      for (const from of ids) for (const to of ids) setLink(from, to, noFaults)
       for (const proxy of proxies.flat()) proxy.set(noFaults)
     },
     log,
     entries,
+    troubles,
     note: (text) => void entries.push({ atMs: world.now(), server: undefined, text }),
     unexpectedEnds,
     close: async () => {

@@ -39,6 +39,21 @@ export const drawFaults = (random: Random, all: readonly SimulatedFault[], count
     count,
   )
 
+/** True for a fault of a single server, whatever its role is. */
+export const isOfOneServer = ({ name }: SimulatedFault): boolean =>
+  /^(?:kill|pause) another$| one$|disk|within a call|clock jump|busy process/.test(name)
+
+/** Restricts faults of single servers to some victims. */
+export const faultsAmong = (
+  faults: readonly SimulatedFault[],
+  victimsIn: (options: Options) => Promise<readonly SimulatedMember[]>,
+): readonly SimulatedFault[] =>
+  faults.map(({ name, start }) => ({
+    name,
+    start: async (options) =>
+      start({ ...options, ensemble: { ...options.ensemble, members: await victimsIn(options) }, leader: async () => undefined }),
+  }))
+
 /** The longest delay of a call on a slow disk. */
 const slowWriteTicks = 2.5
 
@@ -99,6 +114,7 @@ export const simulatedFaults = ({ world, tree }: Simulation, tickTimeMs: number)
     const { random } = options
     const disk = tree.diskOf(victim.machine.host)
     const endThreat = victim.process.expectEnd()
+    options.ensemble.troubles.set([victim.id], "disk error", true)
     disk.fault = {
       code: random.chance(0.7) ? "EIO" : "ENOSPC",
       concerns: pick(random, files),
@@ -109,16 +125,21 @@ export const simulatedFaults = ({ world, tree }: Simulation, tickTimeMs: number)
     return async () => {
       disk.fault = undefined
       await restart(victim, options, "faulty")
+      options.ensemble.troubles.set([victim.id], "disk error", false)
       endThreat()
     }
   }),
   killWithinCall("kill within a call", false),
   killWithinCall("power loss within a call", true),
-  ofServer("slow disk", ({ machine }, { random }) => {
+  ofServer("slow disk", ({ id, machine }, { random, ensemble: { troubles } }) => {
     const disk = tree.diskOf(machine.host)
+    troubles.set([id], "slow disk", true)
     disk.delayMs = random.skewed(5, slowWriteTicks * tickTimeMs)
     return () => {
       disk.delayMs = 0
+      // The last slow call can still be under way.
+      troubles.add([id], slowWriteTicks * tickTimeMs)
+      troubles.set([id], "slow disk", false)
     }
   }),
   {
@@ -135,9 +156,12 @@ export const simulatedFaults = ({ world, tree }: Simulation, tickTimeMs: number)
     machine.wallOffsetMs += random.between(-hourMs, hourMs)
     return noEnd
   }),
-  ofServer("busy process", (victim, { random }) => {
+  ofServer("busy process", (victim, { random, ensemble }) => {
     const process = victim.process.running()
-    if (process !== undefined) process.busyUntil = world.now() + random.skewed(1, 3.75 * tickTimeMs)
+    if (process === undefined) return noEnd
+    const busyMs = random.skewed(1, 3.75 * tickTimeMs)
+    ensemble.troubles.add([victim.id], busyMs)
+    process.busyUntil = world.now() + busyMs
     return noEnd
   }),
 ]

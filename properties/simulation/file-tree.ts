@@ -5,7 +5,20 @@
 import { normalize } from "node:path"
 import { getSystemErrorMap } from "node:util"
 import type { Random } from "../../src/base/random.ts"
-import { changeNames, type File, type Folder, losePower, newFile, newFolder, type Node, syncAll } from "./disk.ts"
+import {
+  beginSync,
+  bytesOf,
+  changeNames,
+  type File,
+  type Folder,
+  losePower,
+  newFile,
+  newFolder,
+  type Node,
+  syncAll,
+  truncate,
+  write,
+} from "./disk.ts"
 
 /** The messages of Node.js by error code. */
 const texts = new Map(getSystemErrorMap().values())
@@ -51,6 +64,8 @@ export type DiskState = {
   skipsSyncs: boolean
   /** The longest additional time of a call, in ms. */
   delayMs: number
+  /** Called with the path of each file that a process closes. */
+  closed?: ((path: string) => void) | undefined
 }
 
 export type FileTree = ReturnType<typeof fileTree>
@@ -91,6 +106,13 @@ export const fileTree = () => {
     const parts = partsOf(path)
     return { folder: folderOr(follow(parts, parts.length - 1), path, call), name: parts.at(-1) ?? "" }
   }
+  /** @throws an error with a code such as ENOENT */
+  const fileAt = (path: string, call: string): File => {
+    const node = find(path)
+    if (node === undefined) throw systemError("ENOENT", call, path)
+    if (node._tag === "Folder") throw systemError("EISDIR", call, path)
+    return node
+  }
   return {
     find,
     /** The node that remains at a path if a power loss removes all changes. */
@@ -102,12 +124,18 @@ export const fileTree = () => {
       return node
     },
     folderAt,
-    /** @throws an error with a code such as ENOENT */
-    fileAt: (path: string, call: string): File => {
-      const node = find(path)
-      if (node === undefined) throw systemError("ENOENT", call, path)
-      if (node._tag === "Folder") throw systemError("EISDIR", call, path)
-      return node
+    fileAt,
+    /** Reads a file as an operator does, without a system call of a process. */
+    text: (path: string): string => Buffer.from(bytesOf(fileAt(path, "open"))).toString(),
+    /** Gives a file new content at once, which a power loss cannot undo. Unless `isInPlace` is true, the path then leads to another file. */
+    replace: (path: string, text: string, atMs: number, isInPlace = false): void => {
+      const { folder, name } = placeOf(path, "open")
+      const former = folder.written.get(name)
+      const file = isInPlace && former?._tag === "File" ? former : newFile(0o644, atMs)
+      truncate(file, 0, atMs)
+      write(file, 0, Buffer.from(text), atMs)
+      changeNames(folder, [[name, file]])
+      for (const node of [file, folder]) beginSync(node)()
     },
     create: (path: string, mode: number, atMs: number): File => {
       const { folder, name } = placeOf(path, "open")

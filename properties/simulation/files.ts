@@ -86,8 +86,9 @@ export const filesOf = (world: World, tree: FileTree) => {
     return descriptors
   }
   const close = (process: SimulatedProcess, descriptor: number): void => {
-    openOf(process, descriptor, "close")
+    const { path } = openOf(process, descriptor, "close")
     filesOfProcess(process).delete(descriptor)
+    tree.diskOf(process.machine.host).closed?.(path)
   }
   const read = (
     process: SimulatedProcess,

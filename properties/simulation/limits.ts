@@ -12,7 +12,6 @@ import * as Jute from "../../src/wire/jute.ts"
 import { encodeUtf8 } from "../../src/wire/utf8.ts"
 import { connectFrame, exchange, openConnection, requestFrame } from "../subjects/service/clients/connection.ts"
 import type { SimulatedMember } from "./ensemble.ts"
-import { phases } from "./event-queue.ts"
 import type { World } from "./world.ts"
 
 /** The limits of a server. For connections, 0 means that there is no limit. */
@@ -146,18 +145,10 @@ const problemsAt = async (port: number, limits: Limits): Promise<readonly string
 }
 
 /** Checks all servers from a machine of its own. Must be called while nothing is faulty. */
-export const checkLimits = (world: World, members: readonly SimulatedMember[], limits: Limits): Promise<readonly string[]> => {
-  const caller = world.current()
-  return new Promise((resolve) => {
-    const own = world.spawn(world.machineAt("limits"), () => {
-      const checks = members.map(async ({ id, clientPort }) =>
-        (await problemsAt(clientPort, limits)).map((problem) => `LimitsHold: server ${id} ignores ${problem}`),
-      )
-      void Promise.all(checks).then((found) => {
-        world.end(own)
-        // The caller must continue in its own process.
-        world.schedule(caller, 0, phases.arrival, () => resolve(found.flat()))
-      })
-    })
+export const checkLimits = (world: World, members: readonly SimulatedMember[], limits: Limits): Promise<readonly string[]> =>
+  world.callOn("limits", async () => {
+    const checks = members.map(async ({ id, clientPort }) =>
+      (await problemsAt(clientPort, limits)).map((problem) => `LimitsHold: server ${id} ignores ${problem}`),
+    )
+    return (await Promise.all(checks)).flat()
   })
-}

@@ -19,6 +19,9 @@ const general = {
   LinksStay: /although nothing was faulty$/,
   LimitsHold: /^server \d+ ignores /,
   LivingSessionsStay: /has ended without a fault$/,
+  LeaderStays: /^server \d+ (?:stops leading|leaves server|begins \d+ elections)/,
+  NewServersWait: /^the new servers have established |does not report the standalone server/,
+  CredentialsApply: /^a visit of server /,
 } as const
 
 /** If all transactions are known, these guarantees of `zoocheck audit live` follow from the others. */

@@ -6,6 +6,8 @@ import { servicePopulation } from "../subjects/service/population.ts"
 import { Random } from "../../src/base/random.ts"
 import { apacheAcknowledgements } from "./acknowledgements.ts"
 import { compareWithCore } from "./core-steps.ts"
+import { setConstants } from "./constants.ts"
+import { credentialsOf } from "./credentials.ts"
 import {
   folderOf,
   hostOf,
@@ -19,17 +21,20 @@ import {
 import { drawFaults, lateData, longFaults, type SimulatedFault, simulatedFaults } from "./faults.ts"
 import { phases } from "./event-queue.ts"
 import { fileTree } from "./file-tree.ts"
-import { setFirstCounter } from "./first-counter.ts"
+import { growthOf } from "./growth.ts"
 import type { EnterWorld } from "./install.ts"
 import { durabilityOf } from "./durability.ts"
 import { endlessProblem, leaderProblems, type LogEntry, notificationCount, refusalProblems, silenceProblems } from "./judging.ts"
 import { checkLimits } from "./limits.ts"
 import { memberFault } from "./member-faults.ts"
+import { minorityFaults } from "./minority-faults.ts"
 import { networkOf } from "./network.ts"
 import { packetLog } from "./packet-log.ts"
 import { failedOutcome, type Outcome, type Plan } from "./plan.ts"
 import { quorumTraffic } from "./quorum-traffic.ts"
+import { stabilityProblems } from "./stability.ts"
 import { tlsChange } from "./tls-change.ts"
+import { visitorHost } from "./visits.ts"
 import { wireChecks } from "./wire-checks.ts"
 import { shapeOf } from "./shape.ts"
 import { type SimulatedProcess, worldOf } from "./world.ts"
@@ -59,6 +64,9 @@ const eventsPerSign = 10_000
  */
 const afterEffectTicks = 10
 
+/** The time in which a fault can end a role, in ticks. After the effects of the fault, a learner can pause before it leaves its role. */
+const roleEffectTicks = afterEffectTicks + 5
+
 /** With slow links, each link between two servers has a random minimum latency up to this limit, in ms. */
 const latencyMaxMs = 60
 
@@ -84,9 +92,13 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun): Promise
     firstCounter,
     apacheLearners,
     tls,
+    constants,
+    standalone,
+    changesCredentials = false,
+    sparesQuorum = false,
     ...shape
   } = shapeOf(plan)
-  setFirstCounter(firstCounter ?? 1)
+  setConstants(constants, firstCounter)
   let broken: { readonly error: unknown } | undefined
   failed = (thrower, error) => {
     if (thrower?.isAlive === false) return
@@ -103,11 +115,20 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun): Promise
     durability: durabilityOf(tree),
     folderOf,
     // The participants at the time of a write are known only if they never change.
-    participants: () => (shape.reconfigures ? undefined : ensemble?.members.slice(0, shape.participants).map(({ folder }) => folder)),
+    participants: (): readonly string[] | undefined => {
+      const alone = growth?.alone()
+      if (alone !== undefined) return [alone.folder]
+      return shape.reconfigures ? undefined : ensemble?.members.slice(0, shape.participants).map(({ folder }) => folder)
+    },
     found: (what) => ensemble?.note(what),
   })
   const notifications = notificationCount()
-  const packets = wireChecks({ ...shape, skipsFlushes: skipsSyncs, acknowledgesEarly: apacheLearners !== undefined })
+  const packets = wireChecks({
+    ...shape,
+    reconfigures: shape.reconfigures || standalone === "shrunk",
+    skipsFlushes: skipsSyncs,
+    acknowledgesEarly: apacheLearners !== undefined,
+  })
   const latencies = new Random(seed * 10_000 + 2)
   const recorded = plan.isRecorded === true ? packetLog(world.now, () => ensemble?.entries.length ?? 0) : undefined
   const early: string[] = []
@@ -121,6 +142,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun): Promise
     })
   const network = networkOf(world, routeIn(world.machineAt), {
     sent: (endpoint, bytes, sendLater) => {
+      if (endpoint.local.address === visitorHost || endpoint.remote.address === visitorHost) return bytes
       if (isElectionPort(endpoint)) notifications.sent(world.now())
       if (!isQuorumPort(endpoint)) return bytes
       const passed = translate?.(endpoint, bytes, sendLater) ?? bytes
@@ -143,6 +165,20 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun): Promise
     ...(apacheLearners === undefined ? [] : [lateData(tickTimeMs)]),
     ...(shape.membersAtFirst === undefined ? [] : [memberFault(tree, shape.membersAtFirst)]),
   ]
+  const growth = standalone && growthOf(simulation, { participants: shape.participants, shrinks: standalone === "shrunk", faults })
+  // With a high first counter, an epoch can end during a check, and the server would not answer.
+  const checkedLimits = firstCounter === undefined ? limits : undefined
+  const servesAlways = firstCounter === undefined && limits?.leaderServes !== false
+  const credentials = changesCredentials ? credentialsOf(simulation, { random: new Random(seed * 10_000 + 9100), servesAlways }) : undefined
+  const checkServers = async (): Promise<readonly string[]> => {
+    if (ensemble === undefined) return []
+    const problems = checkedLimits === undefined ? [] : await checkLimits(world, ensemble.members, checkedLimits)
+    await credentials?.check(ensemble)
+    return problems
+  }
+  const drawn = sparesQuorum
+    ? minorityFaults(faults, shape.participants, tickTimeMs)
+    : [...drawFaults(new Random(seed), faults, shape.faultKinds), ...faults.filter(({ name }) => name === certainFault)]
   const clientMachine = world.machineAt("clients")
   const processes: ClientProcesses = {
     start: (run) => {
@@ -166,19 +202,14 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun): Promise
       open: async (options) => {
         const settings = [...shape.settings, `tickTime=${tickTimeMs}`]
         ensemble = openSimulated(simulation, { ...options, settings, membersAtFirst: shape.membersAtFirst, tls })
+        credentials?.install(ensemble)
         return ensemble
       },
+      opening: growth?.opening,
       ...(hasRecipes && { startClients: (options) => recipePopulation({ ...options, processes }) }),
       ...(serviceClients && { startClients: (options) => servicePopulation({ ...options, ...serviceClients }) }),
-      // With a high first counter, an epoch can end during the check, and the server would not answer.
-      ...(limits === undefined || firstCounter !== undefined
-        ? {}
-        : { checkServers: () => checkLimits(world, ensemble?.members ?? [], limits) }),
-      faults: [
-        ...drawFaults(new Random(seed), faults, shape.faultKinds),
-        ...faults.filter(({ name }) => name === certainFault),
-        ...(tls === "switched on" ? [tlsChange()] : []),
-      ],
+      ...((checkedLimits ?? credentials) && { checkServers }),
+      faults: [...drawn, ...(tls === "switched on" ? [tlsChange()] : []), ...(credentials?.faults ?? [])],
       acknowledged: traffic.acknowledged,
       afterEffectMs: afterEffectTicks * tickTimeMs,
       noted: (line) => ensemble?.note(line),
@@ -208,6 +239,12 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun): Promise
     ...leaderProblems(log),
     ...silenceProblems(log),
     ...refusalProblems(log),
+    ...(credentials?.wrong ?? []),
+    ...stabilityProblems(log, ensemble?.troubles.all ?? [], {
+      servers: ensemble?.members.map(({ id }) => id) ?? [],
+      participants: shape.reconfigures ? undefined : shape.participants,
+      effectMs: roleEffectTicks * tickTimeMs,
+    }),
     ...(round?.wrong ?? (notifications.isExceeded() ? [] : [endlessProblem(log, endlessMs / 1000)])),
     ...packets.wrong,
     ...wrongSteps(),

@@ -27,10 +27,10 @@ export const leftOut: Readonly<Record<string, RegExp>> = {
   "all files of a simulated server are in one folder, which does not exist before its first start":
     /^(?:dataDir|dataLogDir|datadir\.autocreate|db\.autocreate)$/,
   "the checks read the log on the standard output, at the level INFO": /^(?:root\.logger|console\.|log\.|audit)/,
-  "the clients of the simulation use no TLS": /^(?:secureClientPort|client\.|X509|ssl\.(?!quorum))/,
+  "the condition `credentials` decides the TLS of clients": /^(?:secureClientPort|client\.|X509|ssl\.(?!quorum))/,
   "the condition `tls` decides it": /^(?:sslQuorum|portUnification|ssl\.quorum\.)/,
   "all servers have the same logins, or none": /^quorum\.auth\.(?:server|learner)/,
-  "the clients of the simulation have no SASL": /^(?!quorum).*sasl|^superUser$|^java\.security/i,
+  "the condition `credentials` decides the SASL of clients": /^(?!quorum).*sasl|^superUser$|^java\.security/i,
   "the clients of a run connect again too often": /^connection_throttle_/,
   "HTTP is not simulated": /^(?:admin|metricsProvider)\./,
   "it has the same effect as globalOutstandingLimit": /^request_throttle_max_requests$/,
@@ -102,7 +102,8 @@ export const loginLine = "quorum.auth.enableSasl=true"
 /** The lines of zoo.cfg. */
 export const linesOf = (settings: Drawn): readonly string[] => Object.entries(settings).map(([key, value]) => `${key}=${value}`)
 
-const loginModule = "org.apache.zookeeper.server.auth.DigestLoginModule required"
+/** The module of all sections in the file with the logins. */
+export const loginModule = "org.apache.zookeeper.server.auth.DigestLoginModule required"
 
 /** The logins of all servers. */
 export const logins = `QuorumServer { ${loginModule} user_zoo="secret"; };\nQuorumLearner { ${loginModule} username="zoo" password="secret"; };\n`

@@ -5,10 +5,11 @@ import type { RoundOptions } from "../rounds/round.ts"
 import type { ServiceHabits } from "../subjects/service/population.ts"
 import { settingsOfUsers } from "../subjects/service/clients/users.ts"
 import { ttlMaxMs } from "../subjects/service/clients/workload.ts"
+import { type Constants, lowConstantsIn } from "./constants.ts"
 import type { Limits } from "./limits.ts"
 import type { Plan } from "./plan.ts"
-import { type Drawn, drawSettings, furtherChoices, linesOf, usualChoices } from "./settings.ts"
-import type { Subject } from "./subject.ts"
+import { type Drawn, drawSettings, furtherChoices, linesOf, loginLine, usualChoices } from "./settings.ts"
+import type { Condition, Subject } from "./subject.ts"
 
 /** The servers, clients and faults of a run. */
 export type Shape = Required<
@@ -32,7 +33,7 @@ export type Shape = Required<
   /** The servers that acknowledge as learners of Apache ZooKeeper do. */
   readonly apacheLearners?: readonly number[]
   /** The counter of the first transaction in each epoch, instead of 1. */
-  readonly firstCounter?: number
+  readonly firstCounter?: number | undefined
   /** The limits that each server must apply. Undefined for the usual ones, which are not checked. */
   readonly limits?: Limits
   /**
@@ -43,6 +44,14 @@ export type Shape = Required<
   readonly tls?: "always" | "switched on"
   /** True if some connections between servers always have a high latency, so that these servers are behind their leader. */
   readonly slowLinks?: boolean
+  /** The constants of the code that have other values. */
+  readonly constants?: Constants
+  /** The origin of a standalone server that becomes the ensemble. Undefined if all servers start as members. */
+  readonly standalone?: "new" | "shrunk" | undefined
+  /** True if certificates, passwords and zoo.cfg change. */
+  readonly changesCredentials?: boolean
+  /** True if faults spare the leader and a quorum. */
+  readonly sparesQuorum?: boolean
 }
 
 const sizes = [
@@ -196,13 +205,26 @@ const recipesShape = (random: Random, { tickTimeMs, settings }: Shape): Partial<
   timeoutsMs: random.chance(0.5) ? [2.5 * tickTimeMs, 5 * tickTimeMs] : [10 * tickTimeMs, 20 * tickTimeMs],
 })
 
-/** Draws the servers, clients and faults of a run. */
-export const shapeOf = ({
-  seed,
-  subject = "server",
-  tickTimeMs,
-  conditions = [],
-}: Omit<Plan, "seconds" | "leftOut" | "skipsSyncs">): Shape => {
+/** Conditions that replace parts of a shape, in this order. Each has random numbers of its own, so that it does not change other runs. */
+const replacing: readonly (readonly [Condition, (random: Random, shape: Shape) => Partial<Shape>])[] = [
+  ["amounts", (random) => ({ constants: lowConstantsIn(random) })],
+  [
+    "standalone",
+    (random, { settings }) => ({
+      standalone: random.chance(0.3) ? "shrunk" : "new",
+      // The members change by restarts, and a standalone server begins with the counter 1.
+      reconfigures: false,
+      settings: [...settings, "reconfigEnabled=false"],
+      firstCounter: undefined,
+    }),
+  ],
+  ["credentials", (_, { settings }) => ({ changesCredentials: true, tls: "always", settings: [...settings, loginLine] })],
+  ["minority", (_, { tls }) => ({ sparesQuorum: true, reconfigures: false, ...(tls && { tls: "always" }) })],
+]
+
+type Drawing = Omit<Plan, "seconds" | "leftOut" | "skipsSyncs">
+
+const firstShapeOf = ({ seed, subject = "server", tickTimeMs, conditions = [] }: Drawing): Shape => {
   const random = new Random(seed * 10_000 + 4)
   const ofSubject = shapes[subject](new Random(seed), tickTimeMs)
   const usual = conditions.includes("recipes") ? { ...ofSubject, ...recipesShape(new Random(seed * 10_000 + 9), ofSubject) } : ofSubject
@@ -218,4 +240,12 @@ export const shapeOf = ({
     }),
     ...(conditions.includes("acknowledgements") ? { apacheLearners, certainFault: shape.certainFault ?? lateDataName } : {}),
   }
+}
+
+/** Draws the servers, clients and faults of a run. */
+export const shapeOf = (plan: Drawing): Shape => {
+  let shape = firstShapeOf(plan)
+  for (const [index, [condition, change]] of replacing.entries())
+    if (plan.conditions?.includes(condition) === true) shape = { ...shape, ...change(new Random(plan.seed * 10_000 + 9000 + index), shape) }
+  return shape
 }

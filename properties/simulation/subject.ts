@@ -16,15 +16,19 @@ const conditions = {
   settings: "the servers have random values for all settings, such as limits and the read-only mode",
   tls: "servers connect to each other with TLS, and some ensembles switch it on while they run",
   recipes: "clients use recipes, lose connections, and are paused, while some servers are behind their leader",
+  amounts: "buffers, blocks and other amounts in the code are so small that a few requests fill them",
+  standalone: "a standalone server becomes the ensemble, while its clients continue",
+  credentials: "certificates, passwords and zoo.cfg change while servers and visitors connect",
+  minority: "faults spare the leader and a quorum of its followers",
 } as const
 
 export type Condition = keyof typeof conditions
 
 const available: Readonly<Record<Subject, readonly Condition[]>> = {
-  server: ["counters", "acknowledgements", "settings", "recipes", "tls"],
-  service: ["counters", "acknowledgements", "acl", "settings", "tls"],
-  soak: ["counters", "acknowledgements", "settings", "recipes", "tls"],
-  members: ["counters", "acknowledgements"],
+  server: ["counters", "acknowledgements", "settings", "recipes", "tls", "amounts", "standalone", "credentials", "minority"],
+  service: ["counters", "acknowledgements", "acl", "settings", "tls", "amounts", "standalone", "credentials", "minority"],
+  soak: ["counters", "acknowledgements", "settings", "recipes", "tls", "amounts", "credentials", "minority"],
+  members: ["counters", "acknowledgements", "amounts"],
 }
 
 /** The conditions that a campaign can use. */
@@ -33,13 +37,16 @@ export const conditionsOf = (subject: Subject): readonly Condition[] => availabl
 /** The probability of each condition in a run that has another one. */
 const furtherShare = 0.3
 
+/** Lower probabilities, for conditions that take long, or leave out what other conditions need. */
+const furtherShares: { readonly [condition in Condition]?: number } = { standalone: 0.1, credentials: 0.1, minority: 0.05 }
+
 /** The conditions of a run in a campaign. Every other run has none. The others have each condition in turn, and possibly further ones. */
 export const conditionsIn = (subject: Subject, seed: number, number: number): readonly Condition[] => {
   if (number % 2 === 0) return []
   const random = new Random(seed * 10_000 + 3)
   const possible = conditionsOf(subject)
   const first = ((number - 1) / 2) % possible.length
-  return possible.filter((_, index) => index === first || random.chance(furtherShare))
+  return possible.filter((name, index) => index === first || random.chance(furtherShares[name] ?? furtherShare))
 }
 
 /** Reads a list such as `counters,acl`; `none` is the empty list. @throws UsageError if the campaign does not have a condition */

@@ -4,7 +4,7 @@
  */
 import { closeSync, fsyncSync, openSync, readFileSync, writeFileSync } from "node:fs"
 import { noEnd } from "../rounds/faults.ts"
-import { keyStoreOf, trustStore } from "./certificates.ts"
+import { authorityCertificate, keyStoreOf } from "./certificates.ts"
 import type { SimulatedFault } from "./faults.ts"
 
 /** The settings before the first step and after each step. */
@@ -26,9 +26,9 @@ export const tlsLines = (folder: string, step: number): readonly string[] => {
 }
 
 /** Writes the keys and certificates of a server. */
-export const writeStores = (folder: string, id: number): void => {
-  writeFileSync(`${folder}/keys.pem`, keyStoreOf(id))
-  writeFileSync(`${folder}/trusted.pem`, trustStore)
+export const writeStores = (folder: string, host: string): void => {
+  writeFileSync(`${folder}/keys.pem`, keyStoreOf(host, 0))
+  writeFileSync(`${folder}/trusted.pem`, authorityCertificate(0))
 }
 
 /** Replaces a file, which a power loss cannot undo. */

@@ -3,6 +3,7 @@
  * stay the same, so a repeated run is the same.
  */
 import { constants } from "node:crypto"
+import net from "node:net"
 import type { ConnectionOptions, SecureContext, TlsOptions, TLSSocket } from "node:tls"
 import { phases } from "./event-queue.ts"
 import type { Endpoint, Network } from "./network.ts"
@@ -17,6 +18,12 @@ type Chunk = { readonly chunk: Buffer; readonly encoding: BufferEncoding }
  * long with the default of OpenSSL 3.5.
  */
 const ecdhCurve = "X25519"
+
+/** The encoding with which streams mark a chunk that is no string. */
+const asBytes = "buffer" as BufferEncoding
+
+const bytesOf = (chunk: Buffer | string, encoding: BufferEncoding): Buffer =>
+  typeof chunk === "string" ? Buffer.from(chunk, encoding) : chunk
 
 /** The simulated socket below a TLS socket. */
 export type LowerSocket = {
@@ -80,12 +87,14 @@ export const simulateTls = (tls: Tls, isSimulated: (socket: unknown) => socket i
       return push.call(this, bytes, ...rest)
     },
     _write(this: TLSSocket, bytes, encoding, done) {
-      const now = passed(this, bytes)
+      const now = passed(this, bytesOf(bytes, encoding))
       if (now.length === 0) process.nextTick(done)
-      else _write.call(this, now, encoding, done)
+      else _write.call(this, now, asBytes, done)
     },
     _writev(this: TLSSocket, chunks, done) {
-      const now = chunks.map(({ chunk, encoding }) => ({ chunk: passed(this, chunk), encoding })).filter(({ chunk }) => chunk.length > 0)
+      const now = chunks
+        .map(({ chunk, encoding }) => ({ chunk: passed(this, bytesOf(chunk, encoding)), encoding: asBytes }))
+        .filter(({ chunk }) => chunk.length > 0)
       if (now.length === 0) process.nextTick(done)
       else _writev.call(this, now, done)
     },
@@ -107,19 +116,19 @@ export const simulateTls = (tls: Tls, isSimulated: (socket: unknown) => socket i
   }
 
   const { connect, createServer, createSecureContext } = tls
-  /** The contexts of connecting servers by certificate. A new context for each connection would take longer. */
+  /** The contexts of callers, by their certificate and their trusted authorities. A new context for each connection would take longer. */
   const contexts = new Map<string, SecureContext>()
   const contextOf = (options: ConnectionOptions): SecureContext => {
-    const certificate = String(options.cert)
-    const context = contexts.get(certificate) ?? createSecureContext({ ...options, ecdhCurve })
-    contexts.set(certificate, context)
+    const key = `${String(options.cert)} ${String(options.ca)}`
+    const context = contexts.get(key) ?? createSecureContext({ ...options, ecdhCurve })
+    contexts.set(key, context)
     return context
   }
   return {
     ...tls,
     connect: (options: ConnectionOptions) => {
-      if (!isSimulated(options.socket)) throw new Error("tls.connect without a simulated socket is not simulated")
-      return connect({ ...options, secureContext: contextOf(options) })
+      const { host = "", port = 0, socket = net.connect({ host, port }) } = options
+      return connect({ ...options, socket, secureContext: contextOf(options) })
     },
     // Tickets for later sessions have different sizes, and the servers do not use them.
     createServer: (options: TlsOptions) => createServer({ ...options, ecdhCurve, secureOptions: constants.SSL_OP_NO_TICKET }),

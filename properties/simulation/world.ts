@@ -139,6 +139,22 @@ export const worldOf = ({ seed, failed }: WorldOptions) => {
     process.closers.clear()
   }
 
+  const machineAt = (host: string): Machine => {
+    const known = machines.get(host)
+    if (known !== undefined) return known
+    const machine: Machine = { host, isUp: true, wallOffsetMs: 0, whenUp: [] }
+    machines.set(host, machine)
+    return machine
+  }
+  /** Starts a process with this function. */
+  const spawn = (machine: Machine, run: () => void): SimulatedProcess => {
+    const process = new SimulatedProcess(machine)
+    machine.isUp = true
+    for (const started of machine.whenUp.splice(0)) started()
+    schedule(process, 0, phases.immediate, run)
+    return process
+  }
+
   return {
     random,
     /** The simulated time in ms, including the time for which the running process is busy. */
@@ -151,20 +167,19 @@ export const worldOf = ({ seed, failed }: WorldOptions) => {
     /** The process whose callback is running; undefined outside of the simulation. */
     current: (): SimulatedProcess | undefined => current,
     schedule,
-    machineAt: (host: string): Machine => {
-      const known = machines.get(host)
-      if (known !== undefined) return known
-      const machine: Machine = { host, isUp: true, wallOffsetMs: 0, whenUp: [] }
-      machines.set(host, machine)
-      return machine
-    },
-    /** Starts a process with this function. */
-    spawn: (machine: Machine, run: () => void): SimulatedProcess => {
-      const process = new SimulatedProcess(machine)
-      machine.isUp = true
-      for (const started of machine.whenUp.splice(0)) started()
-      schedule(process, 0, phases.immediate, run)
-      return process
+    machineAt,
+    spawn,
+    /** Calls a function in a new process on another machine, which ends with the function. The caller continues in its own process. */
+    callOn: <A>(host: string, call: () => Promise<A>): Promise<A> => {
+      const caller = current
+      return new Promise((resolve) => {
+        const own = spawn(machineAt(host), () => {
+          void call().then((result) => {
+            end(own)
+            schedule(caller, 0, phases.arrival, () => resolve(result))
+          })
+        })
+      })
     },
     end,
     pause: (process: SimulatedProcess): void => {

@@ -102,6 +102,9 @@ export const readerOfCopy = ({ copy, from, bytes }: Pending): Reader => {
 /** True if every request is answered. */
 export const isIdle = ({ pending, pendingFrom }: Connection): boolean => pendingFrom === pending.length
 
+/** The least number of answered requests for which the others are copied to a new array. */
+const answeredMin = 1024
+
 /**
  * Removes the oldest unanswered request. This takes constant time on average, because the other requests are copied only when at
  * least half of the array is unused.
@@ -111,7 +114,7 @@ export const shiftPending = (connection: Connection): void => {
   if (connection.pendingFrom === connection.pending.length) {
     connection.pending = []
     connection.pendingFrom = 0
-  } else if (connection.pendingFrom >= 1024 && 2 * connection.pendingFrom >= connection.pending.length) {
+  } else if (connection.pendingFrom >= answeredMin && 2 * connection.pendingFrom >= connection.pending.length) {
     connection.pending = connection.pending.slice(connection.pendingFrom)
     connection.pendingFrom = 0
   }

@@ -58,6 +58,23 @@ describe("a simulated run", () => {
     expect(outcome.counts["servers restarted for TLS"]).toBeGreaterThan(1)
   })
 
+  it.each([
+    ["amounts", 301, "snapshots written"],
+    ["standalone", 214, "standalone servers awaited by new ones"],
+    ["credentials", 705, "new certificates"],
+    ["minority", 801, "starts"],
+  ] as const)("with the condition %s finds nothing wrong, repeats itself, and changes no later run", async (condition, seed, counted) => {
+    const [one, other] = players
+    const run: Plan = { ...plan, seed, conditions: [condition] }
+    const usual = await one.play({ ...plan, seed })
+    const outcome = await one.play(run)
+    expect(outcome.wrong).toEqual([])
+    expect(outcome.counts[counted]).toBeGreaterThan(0)
+    expect(outcome.fingerprint).not.toBe(usual.fingerprint)
+    expect((await other.play(run)).fingerprint).toBe(outcome.fingerprint)
+    expect((await one.play({ ...plan, seed })).fingerprint).toBe(usual.fingerprint)
+  })
+
   it("finds writes that are acknowledged before they are durable", async () => {
     const { wrong } = await players[0].play({ ...plan, skipsSyncs: true })
     expect(wrong[0]).toMatch(

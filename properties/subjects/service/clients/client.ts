@@ -72,6 +72,8 @@ export const clientOf = ({
   let connection: Connection | undefined
   let isConnected = false
   let lastZxid = Zxid.zero
+  /** The zxid after which events may be missing, until a server has answered all requests that register the watches again. */
+  let restoringSince: Zxid.Zxid | undefined
   let lastXid = 0
   let waiting: Waiting[] = []
   let watched = watchingNothing()
@@ -125,6 +127,7 @@ export const clientOf = ({
     watched = watchingNothing()
     keepsWatches = false
     lastZxid = Zxid.zero
+    restoringSince = undefined
     silence = silenceOf()
   }
 
@@ -145,8 +148,9 @@ export const clientOf = ({
     const readOnly = isReadOnly ? ({ readOnly: acceptsReadOnly ? "accepted" : "refused" } as const) : {}
     tell({ _tag: "opened", session: sessionText(session.sessionId), timeoutMs, atMs: receivedAtMs, server, ...readOnly })
     for (const user of users) connection?.send(requestFrame(authXid, { _tag: "auth", scheme: "digest", auth: encodeUtf8(user) }))
-    const [restore] = setWatchesOf({ paths: (kind) => [...watched[kind]] }, lastZxid)
-    if (restore !== undefined) send(setWatchesXid, restore)
+    restoringSince ??= lastZxid
+    for (const restore of setWatchesOf({ paths: (kind) => [...watched[kind]] }, restoringSince)) send(setWatchesXid, restore)
+    if (waiting.length === 0) restoringSince = undefined
     settle(true)
   }
 
@@ -188,6 +192,7 @@ export const clientOf = ({
     const { request } = sent
     silence.contact(sentMs)
     waiting = waiting.filter((one) => one !== found)
+    if (waiting[0]?.sent.xid !== setWatchesXid) restoringSince = undefined
     const reply = err === errorCode.ok ? readReply(reader, request) : undefined
     if (reply !== undefined && Jute.isMalformed(reply)) return garbled(reply)
     if (zxid.counter > 0) lastZxid = zxid

@@ -1,0 +1,34 @@
+/** Records the times in which a server, or the link between two servers, is faulty. At all other times, checks can demand more of them. */
+
+/** `servers` has one id for a server, two for a link, and none for the whole ensemble. `untilMs` is infinite while the trouble lasts. */
+export type Trouble = { readonly servers: readonly number[]; readonly fromMs: number; untilMs: number }
+
+export type Troubles = ReturnType<typeof troublesOf>
+
+/** Creates an empty record. `now` returns the simulated time. */
+export const troublesOf = (now: () => number) => {
+  const all: Trouble[] = []
+  const lasting = new Map<string, Trouble>()
+  return {
+    all: all as readonly Trouble[],
+    /** Records a trouble that begins now, and ends by itself. */
+    add: (servers: readonly number[], forMs = 0): void => void all.push({ servers, fromMs: now(), untilMs: now() + forMs }),
+    /** Begins or ends the trouble with this cause. */
+    set: (servers: readonly number[], cause: string, isActive: boolean): void => {
+      const key = `${cause} ${servers.join()}`
+      const known = lasting.get(key)
+      if (isActive && known === undefined) {
+        const trouble = { servers, fromMs: now(), untilMs: Number.POSITIVE_INFINITY }
+        all.push(trouble)
+        lasting.set(key, trouble)
+      } else if (!isActive && known !== undefined) {
+        known.untilMs = now()
+        lasting.delete(key)
+      }
+    },
+  }
+}
+
+/** True if one of these servers, or a link between two of them, was faulty at some time in this period. */
+export const isTroubled = (troubles: readonly Trouble[], servers: readonly number[], fromMs: number, untilMs: number): boolean =>
+  troubles.some((one) => one.fromMs <= untilMs && one.untilMs >= fromMs && one.servers.every((id) => servers.includes(id)))
