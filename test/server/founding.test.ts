@@ -71,14 +71,14 @@ describe("a server that agrees on its first leader", () => {
 
   describe("and has heard the vote of a former standalone member that is no longer proposed", () => {
     const answer = { epoch: 0, counter: 6 }
-    /** Server 1 has voted in round 1. In round 2, the others agree on server 3 again. */
-    const after = (zxid: Zxid): ReturnType<typeof take> => {
-      const hears = (from: number, vote: Zxid, round: number): Input => ({
-        _tag: "Notified",
-        notification: { _tag: "Received", from, notification: says("LOOKING", { ...voteFor(from), zxid: vote }, round) },
-      })
-      return take(deciding(five).state, timerEnded, found({ 1: answer }), hears(1, zxid, 1), hears(3, five, 2), timerEnded)
-    }
+    const hears = (from: number, zxid: Zxid, round: number): Input => ({
+      _tag: "Notified",
+      notification: { _tag: "Received", from, notification: says("LOOKING", { ...voteFor(from), zxid }, round) },
+    })
+    const heard = (zxid: Zxid): State => take(deciding(five).state, timerEnded, found({ 1: answer }), hears(1, zxid, 1), timerEnded).state
+    /** Server 1 is elected, and fails. In round 2, the others agree on server 3 again. */
+    const after = (zxid: Zxid): ReturnType<typeof take> =>
+      take(heard(zxid), { _tag: "ConnectionLost", other: 1, why: "closed", isReplaced: false }, hears(3, five, 2), timerEnded)
 
     it("still waits, because that member has failed before any other one had its data", () => {
       const last = { epoch: 0, counter: 8 }
@@ -86,11 +86,11 @@ describe("a server that agrees on its first leader", () => {
     })
 
     it("does not wait if that member no longer has newer data", () => {
-      expect(after(five).state.election.state).toBe("FOLLOWING")
+      expect(heard(five).election).toMatchObject({ state: "FOLLOWING", vote: { leader: 3 } })
     })
 
     it("does not wait for transactions of a later epoch, which no quorum needs to have", () => {
-      expect(after({ epoch: 1, counter: 1 }).state.election.state).toBe("FOLLOWING")
+      expect(after({ epoch: 1, counter: 1 }).state.election).toMatchObject({ state: "FOLLOWING", vote: { leader: 3 } })
     })
   })
 

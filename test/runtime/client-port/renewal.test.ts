@@ -1,4 +1,5 @@
 /** Keys, certificates and revocation lists that change while the server runs. */
+import { X509Certificate } from "node:crypto"
 import { readFileSync, writeFileSync } from "node:fs"
 import { connect, type ConnectionOptions } from "node:tls"
 import * as Effect from "effect/Effect"
@@ -66,9 +67,9 @@ it("a revoked certificate and a new key of the server count for new connections,
   expect(answers).toEqual([Uint8Array.of(7), Uint8Array.of(7), Uint8Array.of(7)])
   expect(socket.getPeerX509Certificate()?.subject).toBe("CN=renewed")
 
-  const late: unknown[] = []
-  renewals?.(({ cert }) => late.push(cert))
-  expect(late).toEqual([socket.getPeerX509Certificate()?.toString()])
+  const ofLaterPort: string[] = []
+  renewals?.(({ cert }) => ofLaterPort.push(new X509Certificate(String(cert)).subject))
+  expect(ofLaterPort).toEqual(["CN=renewed"])
 
   writeFileSync(server, "no key")
   await log.until((lines) => lines.length === 3)
