@@ -203,9 +203,9 @@ export const credentialsOf = ({ world, tree }: Simulation, { random, servesAlway
       }
       if (random.chance(0.5)) await restart(member)
       else tree.replace(path, former[name], world.now())
-      for (let waitedMs = 0; readsLeft > 0 && waitedMs < reloadMs; waitedMs += 250) await sleep(250)
-      disk.closed = undefined
+      for (let waitedMs = 0; disk.closed !== undefined && waitedMs < reloadMs; waitedMs += 250) await sleep(250)
       if (readsLeft === 0) return
+      disk.closed = undefined
     }
     complete()
   }

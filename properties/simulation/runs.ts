@@ -5,8 +5,8 @@ import { type ClientProcesses, recipePopulation } from "../subjects/recipes/popu
 import { servicePopulation } from "../subjects/service/population.ts"
 import { Random } from "../../src/base/random.ts"
 import { apacheAcknowledgements } from "./acknowledgements.ts"
-import { compareWithCore } from "./core-steps.ts"
 import { setConstants } from "./constants.ts"
+import { compareWithCore } from "./core-steps.ts"
 import { credentialsOf } from "./credentials.ts"
 import {
   folderOf,
@@ -109,7 +109,8 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun): Promise
   }
   const world = worldOf({ seed, failed })
   ;({ current } = world)
-  const wrongSteps = compareWithCore(world, seed)
+  // ZabCore has no steps for a member that writes in standalone mode, or whose files an operator removes.
+  const wrongSteps = standalone === "shrunk" ? () => [] : compareWithCore(world, seed)
   const tree = fileTree()
   const traffic = quorumTraffic({
     durability: durabilityOf(tree),
