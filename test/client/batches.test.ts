@@ -101,6 +101,21 @@ describe("parallel changes", () => {
     }
   })
 
+  it("do not include an addition that was aborted while the client created its receipt", async () => {
+    const world = worldOf(3)
+    const client = await connected(world)
+    await world.until(client.create("/visits", "0"))
+    const stop = new AbortController()
+    const create: Client["create"] = (...creation) => {
+      stop.abort("enough")
+      return client.create(...creation)
+    }
+    const visits = counter({ ...client, create }, "/visits")
+    const results = await world.until(Promise.allSettled([visits.add(1, { signal: stop.signal }), visits.add(10)]))
+    expect(results).toMatchObject([{ reason: "enough" }, { value: { before: 0n, after: 10n } }])
+    expect(await world.until(visits.value())).toBe(10n)
+  })
+
   it("do not fail because another one is refused", async () => {
     const world = worldOf(4)
     const client = await connected(world)

@@ -48,13 +48,18 @@ export const counter = (client: TransactionClient, path: string): Counter => {
     while (true) {
       try {
         const { value, version } = await retryOnLoss(() => read({ signal }))
-        let after = value
-        const made = changes().map((next) => {
-          const before = after
-          after = next(before)
-          return withJson({ before, after })
-        })
-        await transactOnce(client, path, [{ _tag: "setData", path, data: String(after), version }], { signal })
+        let made: readonly CounterChange[] = []
+        // Calls can be aborted while the client creates its receipt, so each attempt computes the value again.
+        const parts = (): readonly TransactionPart[] => {
+          let after = value
+          made = changes().map((next) => {
+            const before = after
+            after = next(before)
+            return withJson({ before, after })
+          })
+          return [{ _tag: "setData", path, data: String(after), version }]
+        }
+        await transactOnce(client, path, parts, { signal })
         return made
       } catch (error) {
         if (error instanceof NoNode) await provideNode(client, path, "0", { parents: true, signal })
