@@ -89,6 +89,8 @@ export type Violation = {
   readonly cause?: Cause | null | undefined
   readonly lines: readonly string[]
   readonly diagram: readonly string[]
+  /** The first effect of a seeded fault, and the end of the run. */
+  readonly explanation: readonly string[]
   readonly picture: () => Pick<Run, "lanes" | "initial" | "steps" | "messages">
   readonly json: object
 }
@@ -138,7 +140,7 @@ const violatedIn = (property: string): ReturnType<typeof violationsOf> =>
 
 const violationText = (
   { property, mutant, subject }: ViolatingRun,
-  { again, about, difference = [], cause, lines, diagram }: Violation,
+  { again, about, difference = [], cause, lines, diagram, explanation }: Violation,
 ): readonly string[] => [
   "",
   `VIOLATED: ${property}${mutant === undefined ? "" : ` by the mutant ${mutant}`}${subject === undefined ? "" : ` by ${subject}`}`,
@@ -148,7 +150,8 @@ const violationText = (
   "",
   ...shortened(lines),
   "",
-  ...shortened(diagram),
+  ...(diagram.length === 0 ? [] : [...shortened(diagram), ""]),
+  ...explanation,
 ]
 
 type Missing = string | { readonly kind: string; readonly name: string }
@@ -185,7 +188,7 @@ const page = (title: string, summary: Summary, { sentence, missing, exitCode }: 
   const { property, violation } = first
   const picture = violation.picture()
   const run = {
-    summary: violation.about,
+    summary: [...violation.about, ...violation.explanation.map((line) => line.trim())],
     violations: violatedIn(property).map((one) => withCause(one, violation.cause)),
     command: violation.again,
   }

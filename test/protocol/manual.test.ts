@@ -1,8 +1,10 @@
-// Runs the program in examples/README.md, and compares its output with the one on the page.
+// Compares examples/README.md with the code: the output of its program, and the limits and rules for other implementations.
 import { spawnSync } from "node:child_process"
 import { readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { expect, it } from "vitest"
+import { zabMutantNamed } from "../../properties/mutants/zab.ts"
+import { counterLimit } from "../../properties/traces/counters.ts"
 
 const page = readFileSync(new URL("../../examples/README.md", import.meta.url), "utf8")
 
@@ -16,3 +18,14 @@ it("the program in examples/README.md elects a leader", () => {
   const { stdout, stderr } = spawnSync(process.execPath, ["--input-type=module", "-e", source], { encoding: "utf8" })
   expect([stdout, stderr]).toEqual([output, ""])
 })
+
+it("names the highest simulated counter, and the bound that finds a follower that writes its epoch before its history", () => {
+  expect(page).toContain(`Simulated zxids have counters up to ${counterLimit - 1},`)
+  expect(page).toContain(`writes its epoch before its history needs \`${zabMutantNamed("EpochBeforeHistory").bound}\``)
+})
+
+it.each([
+  ["observers", "An observer first votes for nobody, adopts better votes"],
+  ["weights", "more than half of the weight in more than half of the groups"],
+  ["the first Append after NEWLEADER", "| `PROPOSAL` after `NEWLEADER` | requests an `Append` at once."],
+])("has the rule for %s", (_, rule) => expect(page).toContain(rule))

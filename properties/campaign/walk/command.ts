@@ -71,7 +71,7 @@ export const walkCommand = <World, Event, Constants, Options extends WalkOptions
     Partial<Pick<Campaign<Options, Tally, Finding<Event, Constants>>, "instead" | "progressOf">>,
 ) => {
   const { report } = walk
-  const { beginningOf, keep, repeated } = findingsOf(walk)
+  const { beginningOf, explain, keep, repeated } = findingsOf(walk)
 
   /** Repeats the run of a seed. If it does not show the fault of a mutant, other runs are tried, because the seed may be from an earlier version. */
   const repeatSeed = async (options: Options, seed: number, isEarlier: boolean, tally: Tally) => {
@@ -116,7 +116,7 @@ export const walkCommand = <World, Event, Constants, Options extends WalkOptions
       const steps = stepsFrom(walk.step, first, events)
       const { replay } = options
       const again = commandOf(walk, { ...options, mutant, subject }, typeof replay === "object" && "file" in replay ? replay.file : seed)
-      const run = { lines: walk.lines(steps), diagram: report.diagram?.(first, steps) ?? [] }
+      const run = { lines: walk.lines(steps), diagram: report.diagram?.(first, steps) ?? [], explanation: explain(finding) }
       const last = steps.at(-1)
       const cause = last && (await report.causeOf?.(property, last.before, last.after))
       return {

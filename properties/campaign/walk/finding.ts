@@ -4,7 +4,8 @@ import { notNext, shortenedDifference } from "../conformance.ts"
 import { fileOfRun, keepRun, type Kept, readFindings } from "../corpus.ts"
 import type { Tested } from "../replay.ts"
 import { type Attempt, played, shorten } from "../shrinking.ts"
-import { type Run, runFaultFreePhase, type RunOptions, type Walk, type WalkTally } from "./walk.ts"
+import { explanationOf } from "./explanation.ts"
+import { type Run, runFaultFreePhase, type RunOptions, stepsFrom, type Walk, type WalkTally } from "./walk.ts"
 
 /** A violating run as data, with everything that is necessary to repeat it. */
 export type Finding<Event, Constants> = {
@@ -58,22 +59,32 @@ export const findingsOf = <World, Event, Constants, Options extends RunOptions, 
   }
 
   /** Shortens a run up to its first step that the specification does not allow, and explains this step. Returns undefined if it allows all steps. */
-  const shortenedRejection = async (first: World, events: readonly Event[]) => {
+  const shortenedRejection = async ({ events, ...about }: Pick<Found, "constants" | "events"> & Tested) => {
+    const first = beginningOf(about)
     const { rejected } = await compare(first, events)
     const rejectionIn = async (some: readonly Event[]) =>
       (await compare(first, played(take, first, some).events, rejected?.server)).rejected
-    return rejected && shortenedDifference(rejected.events, rejectionIn, placesOf)
+    const found = await (rejected && shortenedDifference(rejected.events, rejectionIn, placesOf))
+    if (found === undefined || about.subject === undefined) return found
+    const note = [
+      `a difference need not be a fault: in Apache ZooKeeper, ${walk.report.harmless}`,
+      "--validate 0 checks only the properties",
+    ]
+    return { ...found, difference: [...found.difference, ...note] }
   }
 
-  /** The first steps without faults, for a run that needs no other events to violate a liveness property. */
-  const firstSteps = (first: World): readonly Event[] => {
+  /** The events of the phase without faults that follows a state. */
+  const faultFreeAfter = (start: World): readonly Event[] => {
     const events: Event[] = []
-    runFaultFreePhase(walk, first, new Random(phaseSeed), (world, event) => {
-      if (events.length < firstStepsMax) events.push(event)
+    runFaultFreePhase(walk, start, new Random(phaseSeed), (world, event) => {
+      events.push(event)
       return walk.step(world, event).world
     })
     return events
   }
+
+  /** The first steps without faults, for a run that needs no other events to violate a liveness property. */
+  const firstSteps = (first: World): readonly Event[] => faultFreeAfter(first).slice(0, firstStepsMax)
 
   /** Shortens a violating run. A phase without faults is not stored, because `attemptFor` repeats it. */
   const shortened = async (property: string, { constants, events, faulty }: Run<Event, Constants>, tested: Tested) => {
@@ -93,7 +104,7 @@ export const findingsOf = <World, Event, Constants, Options extends RunOptions, 
     others: readonly Run<Event, Constants>[] = [],
   ): Promise<Found> => {
     const about = { property, ...tested, seed, constants: run.constants, found: run.events.length }
-    if (property === notNext) return { ...about, events: run.events, ...(await shortenedRejection(beginningOf(about), run.events)) }
+    if (property === notNext) return { ...about, events: run.events, ...(await shortenedRejection({ ...about, events: run.events })) }
     const candidates = [run, ...others].toSorted((one, other) => one.events.length - other.events.length).slice(0, shortenedMax)
     const runs = await Promise.all(candidates.map((one) => shortened(property, one, tested)))
     return { ...about, ...runs.reduce((best, one) => (one.events.length < best.events.length ? one : best)) }
@@ -106,7 +117,7 @@ export const findingsOf = <World, Event, Constants, Options extends RunOptions, 
   /** Repeats a stored run. Returns undefined if it no longer violates its property. */
   const repeated = async (finding: Found): Promise<Found | undefined> => {
     if (finding.property !== notNext) return (await violatesAgain(finding)) ? finding : undefined
-    const rejection = await shortenedRejection(beginningOf(finding), finding.events)
+    const rejection = await shortenedRejection(finding)
     return rejection && { ...finding, ...rejection }
   }
 
@@ -118,5 +129,15 @@ export const findingsOf = <World, Event, Constants, Options extends RunOptions, 
 
   const readCorpus = (): readonly Kept<Found>[] => readFindings(folder)
 
-  return { beginningOf, findingOf, violatesAgain, repeated, fileOf, keep, readCorpus }
+  /** Explains the way to a violation. The violation of a liveness property shows only after the phase without faults, which is not stored. */
+  const explain = (finding: Found): readonly string[] => {
+    const first = beginningOf(finding)
+    const steps = stepsFrom(walk.step, first, finding.events)
+    const last = steps.at(-1)?.after ?? first
+    const faultFree = liveness.includes(finding.property) ? stepsFrom(walk.step, last, faultFreeAfter(last)) : []
+    const correct = finding.mutant === undefined ? undefined : beginningOf({ ...finding, mutant: undefined })
+    return explanationOf({ steps, faultFree, correct }, walk.report.view, take)
+  }
+
+  return { beginningOf, explain, findingOf, violatesAgain, repeated, fileOf, keep, readCorpus }
 }

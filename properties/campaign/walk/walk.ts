@@ -10,6 +10,7 @@ import type { CampaignOptions, Summary } from "../campaign.ts"
 import { anySafety, type Rejection } from "../conformance.ts"
 import { type Counters, countersOf } from "../counters.ts"
 import type { Tested } from "../replay.ts"
+import type { View } from "./explanation.ts"
 
 export type Step<World, Event> = { readonly before: World; readonly event: Event; readonly action: string; readonly after: World }
 
@@ -127,8 +128,11 @@ export type Walk<World, Event, Constants, Options extends RunOptions, Tally exte
   readonly report: {
     /** Describes the ensemble of a run. */
     readonly about: (constants: Constants) => string
+    /** A step of Apache's servers that the specification does not have. Reports about other implementations name it as no fault. */
+    readonly harmless: string
     /** The part of a property that is false after a step. Null if the specification does not define the property. */
     readonly causeOf?: (property: string, before: World, after: World) => Promise<Cause | null>
+    readonly view: (world: World) => View
     readonly diagram?: (first: World, steps: readonly Step<World, Event>[]) => readonly string[]
     readonly picture: (first: World, steps: readonly Step<World, Event>[]) => Pick<Picture, "lanes" | "initial" | "steps" | "messages">
     /** The trace of a run as text, for `--trace`. */

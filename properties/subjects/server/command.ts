@@ -45,7 +45,8 @@ export const eventText = (world: World, { _tag, server, other }: Event): string 
   }
 }
 
-const serverText = ({ peer, disk, tree }: Server): string => {
+/** The role, the disk and the tree of a server in one line. */
+export const serverText = ({ peer, disk, tree }: Server): string => {
   const { election, zab } = peer ?? {}
   const role =
     election === undefined || zab === undefined

@@ -73,4 +73,25 @@ const correct =`,
     )
     expect(await findings.repeated(finding!)).toMatchObject({ property: "Next", events: finding?.events })
   })
+
+  it("violates no property if it answers observers in later rounds, and the report says that this is no fault", async () => {
+    const subject = await changed(
+      "export const election =",
+      `export const election = {
+  supportsObservers: true,
+  supportsWeights: true,
+  preferredId: "lowest",
+  start: (settings) => correct.start(settings),
+  step: (state, input) => {
+    const isObserver = state.settings.ensemble.members.some(({ id, role }) => id === input.from && role === "observer")
+    const isLater = isObserver && state.state === "LOOKING" && input.notification.electionEpoch > state.clock
+    return correct.step(state, isLater ? { ...input, notification: { ...input.notification, electionEpoch: state.clock } } : input)
+  },
+}
+const correct =`,
+    )
+    expect(await firstFinding(40, { ...compared, validate: 0, subject })).toBeUndefined()
+    const finding = await firstFinding(40, { ...compared, subject })
+    expect(finding?.difference?.join("\n")).toMatch(/need not be a fault: .* observers in later rounds\n--validate 0 checks only/)
+  })
 })

@@ -7,7 +7,7 @@ import { moduleWith } from "../modules.ts"
 import { findings, playZab } from "./runs.ts"
 
 /** Writes a module with the correct follower and a changed function `step`, and runs it until a property is violated. */
-const findingWith = async (step: string, only?: string): ReturnType<typeof playZab> => {
+const findingWith = async (step: string, only?: string, seeds = 3, validate = 1): ReturnType<typeof playZab> => {
   const correct = moduleWith("follower", "followerPart()")
   const file = join(dirname(correct), "changed.mjs")
   writeFileSync(
@@ -15,8 +15,8 @@ const findingWith = async (step: string, only?: string): ReturnType<typeof playZ
     `import { follower as correct } from ${JSON.stringify(correct)}\nexport const follower = { ...correct, step: (state, input) => { ${step} } }\n`,
   )
   await openSubject(file)
-  for (const seed of [1, 2, 3]) {
-    const finding = await playZab(seed, { subject: file, only, validate: 1 })
+  for (let seed = 1; seed <= seeds; seed += 1) {
+    const finding = await playZab(seed, { subject: file, only, validate })
     if (finding !== undefined) return finding
   }
   return undefined
@@ -53,5 +53,18 @@ describe("a follower that takes a step of its own", () => {
     expect(difference).toMatch(/the specification allows these steps:\n {4}HearNewLeader\n {6}after\.tasks: specified 1, recorded 2/)
     if (finding === undefined) throw new Error("nothing was found")
     expect(await findings.repeated(finding)).toEqual(finding)
+  })
+
+  it("violates no property if it logs like Apache's learner, and the report says that this is no fault", async () => {
+    const logsLate = `const { held, ...own } = state
+      const { state: next, outputs } = correct.step(own, input)
+      const packet = input.packet?._tag
+      if (packet === "UPTODATE") return { state: next, outputs: [...held, ...outputs] }
+      if (held === undefined) return { state: packet === "NEWLEADER" ? { ...next, held: [] } : next, outputs }
+      const isAppend = ({ task }) => task?._tag === "Append"
+      return { state: { ...next, held: [...held, ...outputs.filter(isAppend)] }, outputs: outputs.filter((one) => !isAppend(one)) }`
+    expect(await findingWith(logsLate, undefined, 100, 0)).toBeUndefined()
+    const finding = await findingWith(logsLate, "Next", 20)
+    expect(finding?.difference?.join("\n")).toMatch(/need not be a fault: .* only at UPTODATE\n--validate 0 checks only the properties$/)
   })
 })

@@ -10,6 +10,7 @@ import { causeOf, historyChecks } from "../checks/specification.ts"
 import { checkedText, electionIn, rulesOf, uncheckedIn } from "../implementation.ts"
 import { lines, placesOf, spaceTimeDiagram } from "../report/lines.ts"
 import { electionRun } from "../report/picture.ts"
+import { standingText } from "../report/words.ts"
 import { enabled, mayLeave, take } from "../world/enabled.ts"
 import type { Disk } from "../world/quorum-peer.ts"
 import { applyEvent, type Event } from "../world/step.ts"
@@ -206,7 +207,14 @@ export const electionWalk: Walk<World, Event, Constants, Options, Tally> = {
             `${members[at]?.id}: epoch ${currentEpoch}, accepted ${acceptedEpoch}, zxid (${lastZxid.epoch}, ${lastZxid.counter})`,
         )
         .join("; ")}`,
+    harmless: "a server that is LOOKING also answers observers in later rounds",
     causeOf,
+    view: (world) => ({
+      ids: world.stage.ensemble.members.map(({ id }) => id),
+      server: (at) => world.servers[at],
+      messages: (from, to) => world.wires[from * world.stage.count + to],
+      text: (at) => standingText(world, at),
+    }),
     diagram: spaceTimeDiagram,
     picture: (first, steps) => electionRun(first, steps, true),
     trace: ({ stage }, events, about) => traceOf(stage, events, about),

@@ -8,10 +8,11 @@ import { type RunOptions, type Step, type Walk, walkCounters } from "../../../ca
 import { firstViolated, invariantNames, type InvariantName, twins } from "../../zab/checks/invariants.ts"
 import { changeOf } from "../../zab/checks/change.ts"
 import { coreRules, coreRunFor } from "../../zab/checks/core.ts"
+import { lateLogging } from "../../zab/report/words.ts"
 import type { World as ZabWorld } from "../../zab/world/world.ts"
 import { unbounded } from "../../zab/world/world.ts"
 import type { Bound } from "../bounds.ts"
-import { runOf } from "../command.ts"
+import { runOf, serverText } from "../command.ts"
 import { codeOf, type Event, isFault, type Tag, tags } from "../events.ts"
 import { beginningIn } from "../exploration.ts"
 import { serverIn, uncheckedText } from "../hosting.ts"
@@ -224,6 +225,16 @@ export const machineWalk: Walk<World, Event, Bound, RunOptions, ReturnType<typeo
   lines: (steps) => shown(steps).lines,
   report: {
     about: ({ voters, observers }) => `${voters} voters, ${observers} observers`,
+    harmless: lateLogging,
+    view: (world) => {
+      const { ensemble, layout } = world.stage
+      return {
+        ids: ensemble.members.map(({ id }) => id),
+        server: (at) => partOf(world, layout.server(at)),
+        messages: (from, to) => ({ packets: partOf(world, layout.channel(from, to)), notification: partOf(world, layout.wire(from, to)) }),
+        text: (at) => serverText(partOf(world, layout.server(at))),
+      }
+    },
     picture: (_, steps) => shown(steps).picture(),
     summary: ({ events, actions: counted }, options) => ({
       lines: options.subject === undefined ? [] : checkedText(options.subject, options),

@@ -16,7 +16,7 @@ import { causeOf, judgeOf } from "../checks/specification.ts"
 import { hidden, mutantsIn, rulesFor } from "../hosting/hosting.ts"
 import { lines, spaceTimeDiagram, stepsOf } from "../report/lines.ts"
 import { zabRun } from "../report/picture.ts"
-import { placesOf } from "../report/words.ts"
+import { lateLogging, placesOf, standingText } from "../report/words.ts"
 import { candidates, take } from "../world/enabled.ts"
 import { type Event, applyEvent } from "../world/step.ts"
 import {
@@ -319,7 +319,14 @@ export const zabWalk: Walk<World, Event, Constants, Options, Tally> = {
         `flushes are ${splitFlush ? "separate steps" : "part of writing"}`,
         `commits are applied ${commitThread ? "by a separate thread" : "at once"}`,
       ].join("; "),
+    harmless: lateLogging,
     causeOf,
+    view: (world) => ({
+      ids: world.stage.ensemble.members.map(({ id }) => id),
+      server: (at) => world.servers[at],
+      messages: (from, to) => world.channels[from * world.stage.count + to],
+      text: (at) => standingText(world, at),
+    }),
     diagram: spaceTimeDiagram,
     picture: (initial, steps) => zabRun(initial, steps, true),
     trace: ({ stage }, events, about) => traceOfRun(stage, events, about),
