@@ -1,4 +1,5 @@
 /** Seeded faults that replace passages of source files when Node.js loads them. The files on the disk do not change. */
+import type { Condition } from "../simulation/subject.ts"
 
 export type Edit = {
   /** The path of the source file, relative to `src`. */
@@ -17,6 +18,8 @@ export type SourceMutant = {
   readonly issues?: readonly number[]
   /** True if Apache ZooKeeper 3.8.0 has this fault, and no issue reports it. */
   readonly isInApache?: true
+  /** The conditions of the runs that search for the fault, if they are not those of its family. */
+  readonly conditions?: readonly Condition[]
   /** For faults of the storage, the test that finds them. If undefined, a test with a single crash finds them. */
   readonly kind?: "two crashes" | "damage"
 }

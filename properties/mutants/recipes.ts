@@ -1,6 +1,8 @@
 /** The mutants of the client's recipes. Each one changes passages of `src/client`. */
 import { mutant, type SourceMutants } from "./edit.ts"
 
+const inRaces = { conditions: ["races"] } as const
+
 export const recipesMutants: SourceMutants = {
   LostWriteBySync: mutant("a client that gets no reply to a transaction calls sync to find out if it was executed")`
 client/recipes/retry.ts
@@ -59,4 +61,25 @@ client/recipes/wait-queue.ts
 +    const isSlow = new Promise((resolve) => setTimeout(resolve, 1000, "slow"))
 +    const first = await Promise.race([untilChanged(client, childOf(queue, name), { signal }), isSlow])
 +    if (first === "slow") await unless(NoNode, client.delete(childOf(queue, name), { signal }))`,
+  ResultsOfAborted: mutant("the results of a shared transaction go to the first calls, also to aborted ones that it has left out", inRaces)`
+client/recipes/transactions.ts
+-of made.entries()) resolve(
++of jobs.entries()) resolve(`,
+  AbortEndsAll: mutant("the abort of one call ends the transaction that it shares with others", inRaces)`
+client/recipes/transactions.ts
+-if (!jobs.some(isActive)) abandoned.abort(
++if (!jobs.every(isActive)) abandoned.abort(`,
+  AbortedPutWaits: mutant("a transaction that waits for a connection keeps the elements whose puts are aborted meanwhile", inRaces)`
+client/recipes/queue.ts
+-    if (canShrink) await retryOnLoss(() => client.exists(path, { signal }))
++`,
+  DeletedNodeReturns: mutant("a cache stores the result of a read although the event of the node's deletion has arrived with it", inRaces)`
+client/recipes/cache.ts
+-    reads.delete(path)
+-    remove(path)
++    remove(path)`,
+  DeletedParentFails: mutant("a cache fails if a node is deleted between the read of its data and that of its children", inRaces)`
+client/recipes/cache.ts
+-const listed = await readable(() => client.getChildren(path))
++const listed = await unless(NoAuth, retryOnLoss(() => client.getChildren(path)))`,
 }

@@ -68,6 +68,8 @@ export type RoundOptions<Of extends Ensemble = Ensemble> = {
   readonly checkServers?: () => Promise<readonly string[]>
   /** The time limit for the ensemble to converge after the faults. */
   readonly convergenceTimeoutMs?: number
+  /** Gets the clients as soon as they have started. */
+  readonly started?: (population: Population) => void
   readonly report: (line: string) => void
 }
 
@@ -213,6 +215,7 @@ export const playRound = async <Of extends Ensemble>({
   removalMs = 0,
   checkServers,
   convergenceTimeoutMs = convergenceDefaultTimeoutMs,
+  started,
   report,
 }: RoundOptions<Of>): Promise<Round> => {
   const random = new Random(seed)
@@ -227,6 +230,7 @@ export const playRound = async <Of extends Ensemble>({
       .map(({ port }) => `127.0.0.1:${port}`)
       .join(",")
   const population = startClients({ count: clients, seed, connectString, pauseMs, timeoutsMs, acknowledged })
+  started?.(population)
   /** Lets the clients work for some time, so that there are transactions to lose. */
   const work = async (): Promise<void> => {
     const until = Date.now() + workMaxMs

@@ -11,6 +11,7 @@ import { count, rate, table } from "../report/table.ts"
 import { sometimes, type SometimesName, sometimesNames } from "../subjects/service/sometimes.ts"
 import { replayCommandOf } from "../campaign/replay.ts"
 import { runSeedOf } from "../campaign/run-seed.ts"
+import { causesOf } from "./causes.ts"
 import { type Finding, keep, planOf, replayOf, shorten } from "./finding.ts"
 import { mutantNamesOf } from "./mutants.ts"
 import type { Outcome, Plan } from "./plan.ts"
@@ -90,7 +91,20 @@ const speedText = ({ runs, faults, simulatedMs }: Tally, seconds: number): strin
 const commandOf = ({ plan, mutant }: Finding): string =>
   `${replayCommandOf(plan.subject ?? "server", replayOf(plan), { mutant })}${plan.skipsSyncs ? " --lying-disks" : ""}`
 
-const findingText = (finding: Finding, { wrong, log, simulatedMs }: Outcome): readonly string[] => [
+/** Repeats a violating run, and the same run without its mutant, to explain the way to the violations. */
+const explain = async (player: Player, { plan, mutant }: Finding): Promise<readonly string[]> => {
+  const recorded = { ...plan, isRecorded: true }
+  const outcome = await player.play(recorded)
+  if (mutant === undefined) return causesOf(outcome)
+  const correct = playerOf(undefined)
+  try {
+    return causesOf(outcome, await correct.play(recorded))
+  } finally {
+    correct.close()
+  }
+}
+
+const findingText = (finding: Finding, { wrong, log, simulatedMs }: Outcome, causes: readonly string[]): readonly string[] => [
   "",
   ...wrong.map((line) => `VIOLATED: ${line}`),
   `  repeat with: ${commandOf(finding)}`,
@@ -99,6 +113,7 @@ const findingText = (finding: Finding, { wrong, log, simulatedMs }: Outcome): re
     .filter((line) => !minor.test(line))
     .slice(-linesMax)
     .map((line) => `  ${line}`),
+  ...(causes.length === 0 ? [] : ["", ...causes.map((line) => `  ${line}`)]),
 ]
 
 /** Processor time in seconds that a campaign needs before a missing situation counts as a failure. */
@@ -127,7 +142,7 @@ const campaign = async (options: Options): Promise<number> => {
   const began = performance.now()
   const elapsed = (): number => (performance.now() - began) / 1000
   const tally = counters.empty()
-  let found: { readonly finding: Finding; readonly outcome: Outcome } | undefined
+  let found: { readonly finding: Finding; readonly outcome: Outcome; readonly causes: readonly string[] } | undefined
   let isOver = false
 
   const players = Array.from({ length: threads }, () => playerOf(mutant, options.property))
@@ -145,7 +160,8 @@ const campaign = async (options: Options): Promise<number> => {
         stream.write(`a violation was found in run ${plan.seed} after ${elapsed().toFixed(1)} s; shortening the run\n`)
         const { plan: shorter, outcome: last } = await shorten(player, plan, outcome)
         const shown = html ? await player.play({ ...shorter, isRecorded: true }) : last
-        found = { finding: { plan: shorter, mutant, what: last.wrong[0] ?? "" }, outcome: shown }
+        const finding = { plan: shorter, mutant, what: last.wrong[0] ?? "" }
+        found = { finding, outcome: shown, causes: html ? [] : await explain(player, finding) }
       }
       const line = `${count(tally.runs)} runs  ${count(tally.steps)} events  ${count(tally.answers)} answers  ${speedText(tally, processorSeconds())}`
       if (!isOver) progress.show(`${count(elapsed())} s  ${line}`, elapsed())
@@ -183,6 +199,7 @@ const campaign = async (options: Options): Promise<number> => {
         again: found === undefined ? "" : commandOf(found.finding),
       })),
       finding: found?.finding,
+      causes: found?.causes,
       file,
     } satisfies CampaignResult & object
     console.log(JSON.stringify(result, undefined, 2))
@@ -217,7 +234,7 @@ const campaign = async (options: Options): Promise<number> => {
             : "The campaign tests too little. These situations never occurred:",
           ...missing.map((name) => `  ${name}: ${sometimes[name]}`),
         ]),
-    ...(found === undefined ? ["", `no violation (seed ${seed})`] : findingText(found.finding, found.outcome)),
+    ...(found === undefined ? ["", `no violation (seed ${seed})`] : findingText(found.finding, found.outcome, found.causes)),
     ...(file === undefined ? [] : [`kept as ${file}`]),
   ]
   console.log(lines.join("\n"))
@@ -234,7 +251,7 @@ const replay = async (run: string, options: Options): Promise<number> => {
     const finding: Finding = { plan, mutant, what: outcome.wrong[0] ?? "" }
     if (json) console.log(JSON.stringify({ plan, mutant, ...outcome }, undefined, 2))
     else if (html) process.stdout.write(runPage({ title: `Run ${run} of the campaign ${subject}`, command: commandOf(finding), outcome }))
-    else if (outcome.wrong.length > 0) console.log(findingText(finding, outcome).join("\n"))
+    else if (outcome.wrong.length > 0) console.log(findingText(finding, outcome, await explain(player, finding)).join("\n"))
     else console.log(`no violation in ${count(outcome.steps)} events; the fingerprint is ${outcome.fingerprint}`)
     return outcome.wrong.length > 0 ? 1 : 0
   } finally {

@@ -136,7 +136,7 @@ const killOf = async (
   healthy: Healthy,
   { seed, seconds, runsMax }: { readonly seed: number; readonly seconds: number; readonly runsMax: number },
 ): Promise<Kill | undefined> => {
-  const { campaigns, conditions: usual }: Family = families[family]
+  const { campaigns, mutants, conditions: usual }: Family = families[family]
   const player = playerOf(name)
   const elapsed = (): number => Math.round(player.processorMs() / 100) / 10
   try {
@@ -145,7 +145,7 @@ const killOf = async (
       const own = campaign === "server" ? {} : { subject: campaign }
       const number = Math.ceil(runs / campaigns.length)
       const runSeed = runSeedOf(seed, number)
-      const conditions = usual ?? conditionsIn(campaign, runSeed, number + 1)
+      const conditions = mutants[name]?.conditions ?? usual ?? conditionsIn(campaign, runSeed, number + 1)
       const plan: Plan = { seed: runSeed, seconds: runSecondsOf(campaign), leftOut: [], skipsSyncs: false, conditions, ...own }
       const outcome = await player.play(plan)
       if (outcome.wrong.length === 0) continue

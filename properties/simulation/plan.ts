@@ -1,4 +1,5 @@
 /** The plan and the result of a simulated run. The plan determines everything that happens in the run. */
+import type { History } from "../../src/audit/live/clients/history.ts"
 import { countHistories } from "../../src/audit/live/clients/population.ts"
 import type { Round } from "../rounds/round.ts"
 import type { PacketEvent } from "./packet-log.ts"
@@ -22,7 +23,7 @@ export type Plan = {
   readonly conditions?: readonly Condition[]
   /** The tickTime of the servers, if it is not the usual one of the campaign. */
   readonly tickTimeMs?: number
-  /** True to return the log and the packets of the run, even if nothing is wrong. */
+  /** True to return the log, the packets and the histories of the run, even if nothing is wrong. */
   readonly isRecorded?: boolean
 }
 
@@ -39,6 +40,8 @@ export type Outcome = Omit<Round, "counts" | "kept"> & {
   readonly log: readonly string[]
   /** The packets between leaders and learners, if the plan asks for them. */
   readonly packets?: readonly PacketEvent[]
+  /** The replies and events of all clients, if the plan asks for them. */
+  readonly histories?: readonly History[]
 }
 
 /** The result of a run that has no other result than this problem. */

@@ -3,6 +3,7 @@ import { changingKinds, faultKinds, faultsOf } from "../rounds/faults.ts"
 import { playRound, type Round } from "../rounds/round.ts"
 import { type ClientProcesses, recipePopulation } from "../subjects/recipes/population.ts"
 import { servicePopulation } from "../subjects/service/population.ts"
+import type { Population } from "../../src/audit/live/clients/population.ts"
 import { Random } from "../../src/base/random.ts"
 import { apacheAcknowledgements } from "./acknowledgements.ts"
 import { setConstants } from "./constants.ts"
@@ -77,10 +78,11 @@ const latencyMaxMs = 60
 const lineOf = ({ atMs, server, text }: LogEntry): string =>
   `${(atMs / 1000).toFixed(3).padStart(8)} s  ${server === undefined ? "" : `server ${server}: `}${text.replace(/^.* - ([A-Z]+) +\[\S+\] - /, "$1 ")}`
 
-const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun): Promise<Outcome> => {
+const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: (hasFaults: boolean) => void): Promise<Outcome> => {
   const { seed, seconds, leftOut, skipsSyncs } = plan
   let ensemble: SimulatedEnsemble | undefined
   let round: Round | undefined
+  let population: Population | undefined
   const {
     hasRecipes = false,
     serviceClients,
@@ -207,14 +209,18 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun): Promise
         return ensemble
       },
       opening: growth?.opening,
-      ...(hasRecipes && { startClients: (options) => recipePopulation({ ...options, processes }) }),
+      ...(hasRecipes && { startClients: (options) => recipePopulation({ ...options, processes, conditions: plan.conditions }) }),
       ...(serviceClients && { startClients: (options) => servicePopulation({ ...options, ...serviceClients }) }),
       ...((checkedLimits ?? credentials) && { checkServers }),
       faults: [...drawn, ...(tls === "switched on" ? [tlsChange()] : []), ...(credentials?.faults ?? [])],
       acknowledged: traffic.acknowledged,
       afterEffectMs: afterEffectTicks * tickTimeMs,
-      noted: (line) => ensemble?.note(line),
-      report: () => undefined,
+      noted: (line) => {
+        phase?.(true)
+        ensemble?.note(line)
+      },
+      started: (clients) => (population = clients),
+      report: () => phase?.(false),
     })
     void played.then((result) => {
       round = result
@@ -260,8 +266,11 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun): Promise
     steps: world.events(),
     simulatedMs: Math.round(world.now()),
     log: wrong.length === 0 && recorded === undefined ? [] : log.map(lineOf),
-    ...(recorded === undefined ? {} : { packets: recorded.events }),
+    ...(recorded === undefined ? {} : { packets: recorded.events, histories: population?.histories() ?? [] }),
   }
 }
 
-export const functionsOf = (enterWorld: EnterWorld): Runs => ({ play: (run) => play(enterWorld, run) })
+/** Creates the functions of a thread. `phase` is called when faults begin or end, and when the servers agree again. */
+export const functionsOf = (enterWorld: EnterWorld, phase?: (hasFaults: boolean) => void): Runs => ({
+  play: (run) => play(enterWorld, run, phase),
+})

@@ -205,6 +205,13 @@ const recipesShape = (random: Random, { tickTimeMs, settings }: Shape): Partial<
   timeoutsMs: random.chance(0.5) ? [2.5 * tickTimeMs, 5 * tickTimeMs] : [10 * tickTimeMs, 20 * tickTimeMs],
 })
 
+/** With the condition `races`, all containers must disappear in the end, also those whose client has failed before it created a child. */
+const racesShape = (shape: Shape): Shape => ({
+  ...shape,
+  settings: [...shape.settings, `znode.container.maxNeverUsedIntervalMs=${shape.tickTimeMs}`],
+  removalMs: removalTicks * shape.tickTimeMs,
+})
+
 /** Conditions that replace parts of a shape, in this order. Each has random numbers of its own, so that it does not change other runs. */
 const replacing: readonly (readonly [Condition, (random: Random, shape: Shape) => Partial<Shape>])[] = [
   ["amounts", (random) => ({ constants: lowConstantsIn(random) })],
@@ -227,7 +234,8 @@ type Drawing = Omit<Plan, "seconds" | "leftOut" | "skipsSyncs">
 const firstShapeOf = ({ seed, subject = "server", tickTimeMs, conditions = [] }: Drawing): Shape => {
   const random = new Random(seed * 10_000 + 4)
   const ofSubject = shapes[subject](new Random(seed), tickTimeMs)
-  const usual = conditions.includes("recipes") ? { ...ofSubject, ...recipesShape(new Random(seed * 10_000 + 9), ofSubject) } : ofSubject
+  const withRecipes = { ...ofSubject, ...recipesShape(new Random(seed * 10_000 + 9), ofSubject) }
+  const usual = conditions.includes("races") ? racesShape(withRecipes) : conditions.includes("recipes") ? withRecipes : ofSubject
   const shape = conditions.includes("settings") ? { ...usual, ...withSettings(new Random(seed * 10_000 + 7), usual) } : usual
   const [firstCounter, apacheLearners, isSwitchedOn] = [highCounterIn(random), apacheLearnersIn(random, shape), random.chance(0.5)]
   return {

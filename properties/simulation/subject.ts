@@ -16,6 +16,7 @@ const conditions = {
   settings: "the servers have random values for all settings, such as limits and the read-only mode",
   tls: "servers connect to each other with TLS, and some ensembles switch it on while they run",
   recipes: "clients use recipes, lose connections, and are paused, while some servers are behind their leader",
+  races: "clients abort calls of recipes that share a transaction, delete nodes that caches read, and end watches beside others",
   amounts: "buffers, blocks and other amounts in the code are so small that a few requests fill them",
   standalone: "a standalone server becomes the ensemble, while its clients continue",
   credentials: "certificates, passwords and zoo.cfg change while servers and visitors connect",
@@ -25,9 +26,9 @@ const conditions = {
 export type Condition = keyof typeof conditions
 
 const available: Readonly<Record<Subject, readonly Condition[]>> = {
-  server: ["counters", "acknowledgements", "settings", "recipes", "tls", "amounts", "standalone", "credentials", "minority"],
+  server: ["counters", "acknowledgements", "settings", "recipes", "tls", "amounts", "standalone", "credentials", "minority", "races"],
   service: ["counters", "acknowledgements", "acl", "settings", "tls", "amounts", "standalone", "credentials", "minority"],
-  soak: ["counters", "acknowledgements", "settings", "recipes", "tls", "amounts", "credentials", "minority"],
+  soak: ["counters", "acknowledgements", "settings", "recipes", "tls", "amounts", "credentials", "minority", "races"],
   members: ["counters", "acknowledgements", "amounts"],
 }
 

@@ -2,7 +2,7 @@
 import { afterAll, describe, expect, it } from "vitest"
 import type { Plan } from "../../properties/simulation/plan.ts"
 import { playerOf } from "../../properties/simulation/player.ts"
-import { paths, problemsOf, type Results, type Use } from "../../properties/subjects/recipes/judging.ts"
+import { noResults, paths, problemsOf, type Results, type SharedCall, type Use } from "../../properties/subjects/recipes/judging.ts"
 import type { Node } from "../../src/audit/live/clients/history.ts"
 
 describe("a simulated run with recipes", () => {
@@ -11,22 +11,21 @@ describe("a simulated run with recipes", () => {
     for (const player of players) player.close()
   })
 
-  it("finds nothing wrong, and repeats itself", async () => {
-    const plan: Plan = { seed: 61, seconds: 0, leftOut: [], skipsSyncs: false, conditions: ["recipes"] }
+  it.each([
+    ["recipes", 61],
+    ["races", 6],
+  ] as const)("finds nothing wrong, and repeats itself: %s", async (condition, seed) => {
+    const plan: Plan = { seed, seconds: 0, leftOut: [], skipsSyncs: false, conditions: [condition] }
     const outcome = await players[0].play(plan)
     expect(outcome.wrong).toEqual([])
     expect(outcome.acknowledged).toBeGreaterThan(20)
-    expect((await players[1].play(plan)).fingerprint).toBe(outcome.fingerprint)
+    // Reports repeat a run to record it.
+    expect((await players[1].play({ ...plan, isRecorded: true })).fingerprint).toBe(outcome.fingerprint)
   })
 })
 
 describe("the judges of recipes", () => {
-  const results = (some: Partial<Results>): Results => ({
-    uses: [],
-    additions: [],
-    elements: { put: new Map(), removed: [], unclear: [] },
-    ...some,
-  })
+  const results = (some: Partial<Results>): Results => ({ ...noResults(), ...some })
   const nodes = (data: Readonly<Record<string, string>> = {}): { readonly nodes: ReadonlyMap<string, Node> } => ({
     nodes: new Map(Object.entries(data).map(([path, text]) => [path, { data: text, czxid: 1, mzxid: 1, version: 0, owner: "" }])),
   })
@@ -61,6 +60,40 @@ describe("the judges of recipes", () => {
     expect(problemsOf(results({ additions: same }), nodes({ [paths.counter]: "4" }))).toEqual([
       "CounterIsExact: c3 has added 1 and got 2, but another client has passed this value",
     ])
+  })
+
+  const burst = (...calls: readonly SharedCall[]): Results => results({ bursts: [{ client: "c1", path: "/shared", calls }] })
+  const call = (change: string | number, promised: SharedCall["promised"]): SharedCall => ({ change, promised, because: "has ended" })
+
+  it("find additions of a shared transaction with another effect than the promised one", () => {
+    const calls = burst(call(0, "made"), call(1, "unknown"), call(2, "not made"))
+    const problems = ["1", "11", "10", "21", "101"].map((value) => problemsOf(calls, nodes({ "/shared": value })).join())
+    expect(problems).toEqual([
+      "",
+      "",
+      "CallsKeepResults: the addition of 10^0 by c1 at /shared has ended, but is made 0 times",
+      "CallsKeepResults: the addition of 10^1 by c1 at /shared has ended, but is made 2 times",
+      "CallsKeepResults: the addition of 10^2 by c1 at /shared has ended, but is made once",
+    ])
+    const swapped = burst({ ...call(1, "made"), result: { before: 0n, after: 1n } })
+    expect(problemsOf(swapped, nodes({ "/shared": "10" }))).toEqual([expect.stringContaining("has the result of another call")])
+  })
+
+  it("find puts in another order than their calls", () => {
+    const calls = burst(call("a", "made"), call("b", "made"))
+    expect(problemsOf(calls, nodes({ "/shared/1": "a", "/shared/2": "b  " }))).toEqual([])
+    expect(problemsOf(calls, nodes({ "/shared/1": "b", "/shared/2": "a" }))).toEqual([
+      "CallsKeepResults: the put of b by c1 at /shared has overtaken the put of a",
+    ])
+  })
+
+  it("find transactions of which only some parts have taken effect, and parents that remain", () => {
+    const of = (data: Readonly<Record<string, string>>) => problemsOf(results({ orders: ["a"] }), nodes(data))
+    const [order, parcel, counted] = [{ [`${paths.orders}/1`]: "a" }, { [`${paths.parcels}/1`]: "a" }, { [paths.packed]: "1" }]
+    expect([of(order), of({ ...parcel, ...counted })]).toEqual([[], []])
+    for (const data of [{}, parcel, { ...order, ...counted }, { ...order, ...parcel, ...counted }])
+      expect(of(data)).toEqual([expect.stringMatching(/^PartsStayTogether: /)])
+    expect(of({ ...order, [paths.users]: "" })).toEqual(["NothingRemains: /recipes/users still exists"])
   })
 
   it("find elements that were lost or removed twice", () => {

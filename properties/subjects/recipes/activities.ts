@@ -1,9 +1,4 @@
 /** The work of simulated clients with the recipes of `src/client`. Every activity ends by itself, so that a run can wait for all of them. */
-import { setTimeout as sleep } from "node:timers/promises"
-import type { Random } from "../../../src/base/random.ts"
-import type { Client } from "../../../src/client/client.ts"
-import { ConnectionLoss, NodeExists, NoNode, SessionExpired, SessionMoved } from "../../../src/client/error.ts"
-import { isClientError } from "../../../src/client/failure.ts"
 import {
   barrier,
   campaign,
@@ -19,19 +14,8 @@ import {
   tryLock,
   writeLock,
 } from "../../../src/client/recipes/index.ts"
-import { paths, type Results } from "./judging.ts"
-
-/** A client and its state. */
-export type Worker = {
-  readonly client: Client
-  readonly name: string
-  readonly random: Random
-  readonly results: Results
-  /** Returns data that no other client writes. */
-  readonly data: () => string
-}
-
-export type Activity = (worker: Worker) => Promise<void>
+import { paths } from "./judging.ts"
+import { type Activities, type Activity, insist, isLegal, isUnclear, pause, tried, type Worker } from "./worker.ts"
 
 /** The node to which clients write while they have a lease. */
 export const usedPath = "/recipes/used"
@@ -45,34 +29,6 @@ const patienceMs = 500
 const shardsMs = 3000
 /** The part of a lock that a reader has. All readers together have less than the whole, and a writer has the whole. */
 const readerShare = 1 / 1024
-
-/** True for errors that a recipe may have: the session has ended, or there was no connection for the session timeout. */
-export const isLegal = (error: unknown): boolean =>
-  error instanceof ConnectionLoss || error instanceof SessionExpired || error instanceof SessionMoved
-
-/** The result of a request; undefined if the client cannot know it, or if another client was faster. */
-const tried = async <A>(request: Promise<A>): Promise<A | undefined> => {
-  try {
-    return await request
-  } catch (error) {
-    if (isLegal(error) || error instanceof NodeExists || error instanceof NoNode) return undefined
-    throw error
-  }
-}
-
-const isUnclear = (error: unknown): boolean => isClientError(error) && error.mayBeDone
-
-/** Repeats a request until it succeeds. */
-const insist = async (request: () => Promise<unknown>): Promise<void> => {
-  while (true)
-    try {
-      return void (await request())
-    } catch (error) {
-      if (!isLegal(error)) throw error
-    }
-}
-
-const pause = ({ random }: Worker, maxMs = 50): Promise<void> => sleep(random.skewed(1, maxMs))
 
 /** Writes some times until a lease is lost. Notes the writes that the servers have accepted in the session that owns the lease. */
 const write = async (worker: Worker, lost: AbortSignal, resource: string, share: number): Promise<void> => {
@@ -246,15 +202,15 @@ const closeBarrier: Activity = async (worker) => {
 }
 
 /** Changes the nodes that caches copy. */
-const change: Activity = async ({ client, data, random }) => {
+export const change: Activity = async ({ client, data, random }) => {
   const folder = `${cachedPath}/${random.between(0, 2)}`
   const path = random.chance(0.5) ? folder : `${folder}/${random.between(0, 2)}`
   if (random.chance(0.3)) await tried(client.delete(path, { recursive: true }))
   else if ((await tried(client.setData(path, data()))) === undefined) await tried(client.create(path, data(), { parents: true }))
 }
 
-/** All activities, with the description of what a client waits for. */
-export const activities: readonly (readonly [what: string, activity: Activity])[] = [
+/** The activities of the condition `recipes`. */
+export const activities: Activities = [
   ["a lock", using("the lock", 1, ({ client }) => lock(client, "/recipes/lock"))],
   ["a lock for a short time", using("the lock", 1, lockInTime)],
   ["tryLock", using("the lock", 1, ({ client }) => tryLock(client, "/recipes/lock"))],

@@ -7,6 +7,11 @@ export const properties = {
   ElementsGoOnce: "each element of a queue goes to exactly one client",
   CounterIsExact: "each addition to a counter is made once, and its result is correct",
   CachesCatchUp: "when nothing changes any more, each cache is equal to the tree of the servers",
+  CachesOnlyAdvance: "the changes that a cache reports lead to its nodes, and never to an earlier state or to a deleted node",
+  CallsKeepResults: "calls that share a transaction are made once and in order, unless they fail or are aborted before they are sent",
+  PartsStayTogether: "the parts of recipes in one transaction take effect together",
+  WatchesEndAlone: "an ended watch reports nothing and leaves the server, and the other watches of the node continue",
+  NothingRemains: "the servers delete the parents that recipes have created, after the last node below them",
   MembersStay: "after the faults, the node of each member of a group exists",
   RecipesSucceed: "recipes only fail if the session has ended or there was no connection",
   RecipesFinish: "after the faults, every recipe returns",
@@ -40,11 +45,54 @@ export type Elements = {
   readonly unclear: (string | undefined)[]
 }
 
-/** The results of all recipes of a run. */
-export type Results = { readonly uses: Use[]; readonly additions: Addition[]; readonly elements: Elements }
+/** A call that can share its transaction with other calls. */
+export type SharedCall = {
+  /** The data of an element, or the position of the digit that an addition increases by 1. */
+  readonly change: string | number
+  /** The effect that the client has promised. It is unknown after `mayBeDone`, and if the call was aborted after it was sent. */
+  promised: "made" | "not made" | "unknown"
+  /** The reason for the promise, for messages. */
+  because: string
+  /** The result of an addition. */
+  result?: { readonly before: bigint; readonly after: bigint }
+}
+
+/** Calls of one client at a queue or a counter, in their order. */
+export type Burst = { readonly client: string; readonly path: string; readonly calls: readonly SharedCall[] }
+
+/** The results of all recipes of a run. `orders` are the confirmed elements of the queue `paths.orders`. */
+export type Results = {
+  readonly uses: Use[]
+  readonly additions: Addition[]
+  readonly elements: Elements
+  readonly bursts: Burst[]
+  readonly orders: string[]
+}
+
+export const noResults = (): Results => ({
+  uses: [],
+  additions: [],
+  elements: { put: new Map(), removed: [], unclear: [] },
+  bursts: [],
+  orders: [],
+})
 
 /** The nodes that the judges read in the last tree. */
-export const paths = { counter: "/recipes/counter", queue: "/recipes/queue" } as const
+export const paths = {
+  counter: "/recipes/counter",
+  queue: "/recipes/queue",
+  /** One transaction moves an element from the orders to the parcels, and counts it. */
+  orders: "/recipes/orders",
+  parcels: "/recipes/parcels",
+  packed: "/recipes/packed",
+  /** All nodes below this one are ephemeral, or parents that recipes have created. */
+  users: "/recipes/users",
+} as const
+
+/** A digit of a counter. Position 0 is the last one. */
+export const digitOf = (value: bigint, position: number): number => Number((value / 10n ** BigInt(position)) % 10n)
+
+type Nodes = LastTree["nodes"]
 
 const wrong = (property: PropertyName, what: string): string => `${property}: ${what}`
 
@@ -87,12 +135,63 @@ const elementProblems = ({ put, removed, unclear }: Elements, left: ReadonlySet<
   ]
 }
 
+/** The data of the nodes below a node, in the order of their names. */
+const dataBelow = (nodes: Nodes, parent: string): readonly string[] =>
+  [...nodes.keys()]
+    .filter((path) => path.startsWith(`${parent}/`))
+    .toSorted()
+    .map((path) => nodes.get(path)?.data ?? "")
+
+const burstProblems = ({ client, path, calls }: Burst, nodes: Nodes): readonly string[] => {
+  const elements = dataBelow(nodes, path).map((data) => data.trimEnd())
+  const timesOf = ({ change }: SharedCall): number =>
+    typeof change === "string" ? elements.filter((one) => one === change).length : digitOf(BigInt(nodes.get(path)?.data ?? 0), change)
+  const nameOf = ({ change }: SharedCall): string => (typeof change === "string" ? `the put of ${change}` : `the addition of 10^${change}`)
+  const isAfter = ({ change, result }: SharedCall, earlier: SharedCall): boolean =>
+    typeof change === "string"
+      ? elements.indexOf(change) > elements.indexOf(String(earlier.change))
+      : (result?.before ?? 0n) >= (earlier.result?.after ?? 0n)
+  const problemOf = (call: SharedCall, index: number): string | undefined => {
+    const { change, promised, because, result } = call
+    const times = timesOf(call)
+    if (times > (promised === "not made" ? 0 : 1) || (times === 0 && promised === "made"))
+      return `${because}, but is made ${times === 1 ? "once" : `${times} times`}`
+    if (result !== undefined && result.after - result.before !== 10n ** BigInt(change))
+      return `has the result of another call: from ${result.before} to ${result.after}`
+    const earlier = calls.slice(0, index).findLast((one) => one.promised === "made")
+    return promised !== "made" || earlier === undefined || isAfter(call, earlier) ? undefined : `has overtaken ${nameOf(earlier)}`
+  }
+  return calls.flatMap((call, index) => {
+    const problem = problemOf(call, index)
+    return problem === undefined ? [] : [wrong("CallsKeepResults", `${nameOf(call)} by ${client} at ${path} ${problem}`)]
+  })
+}
+
+const partProblems = (orders: readonly string[], nodes: Nodes): readonly string[] => {
+  const parcels = dataBelow(nodes, paths.parcels)
+  const all = [...dataBelow(nodes, paths.orders), ...parcels]
+  const packed = Number(nodes.get(paths.packed)?.data ?? 0)
+  return [
+    ...(packed === parcels.length ? [] : [`${paths.packed} is ${packed}, but ${paths.parcels} has ${parcels.length} elements`]),
+    ...orders.flatMap((order) => {
+      const times = all.filter((one) => one === order).length
+      return times === 1 ? [] : [`${paths.orders} and ${paths.parcels} have the element ${order} ${times} times`]
+    }),
+  ].map((what) => wrong("PartsStayTogether", what))
+}
+
 /** Finds broken promises. `nodes` are the last nodes of the servers. */
-export const problemsOf = ({ uses, additions, elements }: Results, { nodes }: Pick<LastTree, "nodes">): readonly string[] => {
-  const left = [...nodes].flatMap(([path, { data = "" }]) => (path.startsWith(`${paths.queue}/`) && elements.put.has(data) ? [data] : []))
+export const problemsOf = (
+  { uses, additions, elements, bursts, orders }: Results,
+  { nodes }: Pick<LastTree, "nodes">,
+): readonly string[] => {
+  const remaining = [...nodes.keys()].filter((path) => `${path}/`.startsWith(`${paths.users}/`)).toSorted()
   return [
     ...usesProblems(uses),
     ...counterProblems(additions, BigInt(nodes.get(paths.counter)?.data ?? 0)),
-    ...elementProblems(elements, new Set(left)),
+    ...elementProblems(elements, new Set(dataBelow(nodes, paths.queue).filter((data) => elements.put.has(data)))),
+    ...bursts.flatMap((burst) => burstProblems(burst, nodes)),
+    ...partProblems(orders, nodes),
+    ...remaining.slice(-1).map((path) => wrong("NothingRemains", `${path} still exists`)),
   ]
 }

@@ -1,20 +1,24 @@
 /**
  * Clients that use the recipes of `src/client`. Each client is a simulated process. It loses its connections, continues on other servers, and is
- * paused for less than its session timeout.
+ * paused for less than its session timeout. With the condition `races`, both also happen directly after a request.
  */
 import { setTimeout as sleep } from "node:timers/promises"
 import type { History } from "../../../src/audit/live/clients/history.ts"
 import { countHistories, type Population, type PopulationOptions } from "../../../src/audit/live/clients/population.ts"
-import { type Common, type Recording, recordingOf, sessionText } from "../../../src/audit/live/clients/recorder.ts"
+import { type Common, recordingOf, sessionText } from "../../../src/audit/live/clients/recorder.ts"
 import { Random } from "../../../src/base/random.ts"
 import type { Client } from "../../../src/client/client.ts"
 import { clientAt } from "../../../src/client/connect.ts"
 import { NodeExists } from "../../../src/client/error.ts"
 import { group, retry } from "../../../src/client/recipes/index.ts"
 import { nodeTransport } from "../../../src/client/transport.ts"
-import { activities, isLegal, usedPath, type Worker } from "./activities.ts"
-import { type CheckCache, createCache } from "./caches.ts"
-import { problemsOf, type Results } from "./judging.ts"
+import { pick } from "../../campaign/ensembles.ts"
+import { activities, usedPath } from "./activities.ts"
+import { cacheActivities, type CheckCache, createCache } from "./caches.ts"
+import { noResults, problemsOf } from "./judging.ts"
+import { requestBytesMax, transactionActivities } from "./transactions.ts"
+import { watchActivities } from "./watches.ts"
+import { isLegal, type Worker } from "./worker.ts"
 
 /** The simulated processes of the clients. */
 export type ClientProcesses = {
@@ -24,12 +28,18 @@ export type ClientProcesses = {
   readonly pause: (ms: number) => void
 }
 
-export type RecipePopulationOptions = PopulationOptions & { readonly processes: ClientProcesses }
+export type RecipePopulationOptions = PopulationOptions & {
+  readonly processes: ClientProcesses
+  /** The conditions of the run. `recipes` and `races` select the activities. */
+  readonly conditions?: readonly string[] | undefined
+}
 
 /** The average time between two disturbances of a client, in ms. */
 const disturbMs = 400
 /** The share of new connections that a client loses at once. */
 const lostAgainShare = 0.1
+/** The shares of requests after which a client is paused, so that replies and events arrive together, or loses its connection. */
+const afterRequest = { pauseShare: 0.03, pauseMaxMs: 300, moveShare: 0.003 }
 /** The maximum number of activities that a client begins at the same time. */
 const togetherMax = 3
 /** The interval at which a client looks if a pause of the run has begun or ended, in ms. */
@@ -63,9 +73,16 @@ export const recipePopulation = ({
   timeoutsMs = [3000, 8000],
   acknowledged,
   processes,
+  conditions = [],
 }: RecipePopulationOptions): Population => {
   const common: Common = { newest: 0, acknowledged }
-  const results: Results = { uses: [], additions: [], elements: { put: new Map(), removed: [], unclear: [] } }
+  const hasRaces = conditions.includes("races")
+  const possible = [
+    ...(conditions.includes("recipes") ? activities : []),
+    ...(hasRaces ? [...transactionActivities, ...cacheActivities, ...watchActivities] : []),
+  ]
+  const results = noResults()
+  const trees = new Set<string>()
   const wrong: string[] = []
   /** `isQuiet` is true when all clients have paused. */
   const now = { isPaused: false, isQuiet: false }
@@ -92,7 +109,7 @@ export const recipePopulation = ({
     const checkCache = await retry(client, () => createCache(client, random), forever)
     await retry(client, () => group(client, "/recipes/members").join(name), forever)
     const act = async (): Promise<void> => {
-      const [what, activity] = activities[random.between(0, activities.length - 1)]!
+      const [what, activity] = pick(random, possible)
       const own = `${what} (${worker.data()})`
       seen.doing.add(own)
       try {
@@ -115,14 +132,14 @@ export const recipePopulation = ({
       }
     }
   }
-  const disturb = async ({ move }: Recording, client: Client, random: Random, timeoutMs: number): Promise<never> => {
+  const disturb = async ({ client, random, recording: { move } }: Worker, isSpared: () => boolean, timeoutMs: number): Promise<never> => {
     client.onState((state) => {
       // The client has sent its watches, but has no reply yet.
-      if (state === "connected" && !now.isPaused && random.chance(lostAgainShare)) setImmediate(move)
+      if (state === "connected" && !isSpared() && random.chance(lostAgainShare)) setImmediate(move)
     })
     while (true) {
       await sleep(random.between(1, 2 * disturbMs))
-      if (now.isPaused) continue
+      if (isSpared()) continue
       if (random.chance(0.7)) move()
       else processes.pause(random.skewed(1, timeoutMs / 2))
     }
@@ -133,7 +150,16 @@ export const recipePopulation = ({
       const random = new Random(seed * 10_000 + 100 + index)
       const sessionTimeoutMs = random.between(...timeoutsMs)
       const recording = recordingOf(nodeTransport(undefined), common)
-      const client = clientAt(recording.place, connectString(index), { sessionTimeoutMs, renewSession: true })
+      let checks = 0
+      const isSpared = (): boolean => now.isPaused || checks > 0
+      const send = (frame: Uint8Array): void => {
+        recording.place.send(frame)
+        if (!hasRaces || isSpared()) return
+        if (random.chance(afterRequest.pauseShare)) setImmediate(() => processes.pause(random.skewed(1, afterRequest.pauseMaxMs)))
+        else if (random.chance(afterRequest.moveShare)) setImmediate(recording.move)
+      }
+      const options = { sessionTimeoutMs, renewSession: true, requestBytesMax }
+      const client = clientAt({ ...recording.place, send }, connectString(index), options)
       const seen: Seen = {
         name,
         history: { client: name, entries: recording.entries },
@@ -145,8 +171,14 @@ export const recipePopulation = ({
       clients.push(seen)
       let written = 0
       const data = (): string => `${name}.${(written += 1)}`
-      void run(client, seen, { client, name, random, results, data })
-      void disturb(recording, client, random, sessionTimeoutMs)
+      const undisturbed: Worker["undisturbed"] = (work) => {
+        checks += 1
+        return work().finally(() => (checks -= 1))
+      }
+      const violated: Worker["violated"] = (property, what) => void wrong.push(`${property}: ${what}`)
+      const worker: Worker = { client, name, random, results, data, recording, undisturbed, violated, trees }
+      void run(client, seen, worker)
+      void disturb(worker, isSpared, sessionTimeoutMs)
     }),
   )
 
