@@ -57,12 +57,15 @@ describe("a follower that takes a step of its own", () => {
 
   it("violates no property if it logs like Apache's learner, and the report says that this is no fault", async () => {
     const logsLate = `const { held, ...own } = state
-      const { state: next, outputs } = correct.step(own, input)
       const packet = input.packet?._tag
-      if (packet === "UPTODATE") return { state: next, outputs: [...held, ...outputs] }
-      if (held === undefined) return { state: packet === "NEWLEADER" ? { ...next, held: [] } : next, outputs }
-      const isAppend = ({ task }) => task?._tag === "Append"
-      return { state: { ...next, held: [...held, ...outputs.filter(isAppend)] }, outputs: outputs.filter((one) => !isAppend(one)) }`
+      if (held !== undefined && ["PROPOSAL", "COMMIT", "INFORM"].includes(packet)) return { state: { ...own, held: [...held, input] }, outputs: [] }
+      let [next, outputs] = [own, []]
+      for (const one of packet === "UPTODATE" ? [...held, input] : [input]) {
+        const result = correct.step(next, one)
+        next = result.state
+        outputs = [...outputs, ...result.outputs]
+      }
+      return { state: packet === "UPTODATE" ? next : { ...next, held: packet === "NEWLEADER" ? [] : held }, outputs }`
     expect(await findingWith(logsLate, undefined, 100, 0)).toBeUndefined()
     const finding = await findingWith(logsLate, "Next", 20)
     expect(finding?.difference?.join("\n")).toMatch(/need not be a fault: .* only at UPTODATE\n--validate 0 checks only the properties$/)
