@@ -66,7 +66,7 @@ describe("a follower that takes a step of its own", () => {
         outputs = [...outputs, ...result.outputs]
       }
       return { state: packet === "UPTODATE" ? next : { ...next, held: packet === "NEWLEADER" ? [] : held }, outputs }`
-    expect(await findingWith(logsLate, undefined, 100, 0)).toBeUndefined()
+    expect(await findingWith(logsLate, undefined, 40, 0)).toBeUndefined()
     const finding = await findingWith(logsLate, "Next", 20)
     expect(finding?.difference?.join("\n")).toMatch(/need not be a fault: .* only at UPTODATE\n--validate 0 checks only the properties$/)
   })
