@@ -67,8 +67,8 @@ const deleteIn = async (worker: Worker, root: string): Promise<void> => {
   if (random.chance(0.6)) await Promise.all(subtree.map((one) => tried(client.create(one, data()))))
 }
 
-/** Follows the changes that a cache reports until it is closed. Returns the last zxids of the nodes that they lead to. */
-const follow = async ({ name, violated }: Worker, cache: Cache): Promise<ReadonlyMap<string, bigint>> => {
+/** Follows the changes that a cache reports until it is closed. Returns the last zxids of the nodes that they lead to, or undefined after a reset. */
+const follow = async ({ name, violated }: Worker, cache: Cache): Promise<ReadonlyMap<string, bigint> | undefined> => {
   const present = new Map<string, bigint>()
   const newest = new Map<string, bigint>()
   const problemOf = (reported: Exclude<CacheChange, { type: "reset" }>): string | undefined => {
@@ -78,7 +78,8 @@ const follow = async ({ name, violated }: Worker, cache: Cache): Promise<Readonl
     return isOld ? "with a state that it has left before" : undefined
   }
   for await (const reported of cache.changes()) {
-    if (reported.type === "reset") throw new Error("a cache reports a reset, although its changes are read at once")
+    // With the condition `amounts`, a few changes in one turn exceed the limit of unread ones.
+    if (reported.type === "reset") return undefined
     const problem = problemOf(reported)
     if (problem !== undefined)
       violated("CachesOnlyAdvance", `the cache of ${name} reports ${reported.path} as ${reported.type}, ${problem}`)
@@ -134,7 +135,7 @@ const cacheDuringDeletions: Activity = async (worker) => {
   await cache.close()
   const reported = await followed
   if (path !== undefined) return violated("CachesCatchUp", `the cache of ${name} does not have the last state of ${path}`)
-  const unreported = places.map((place) => `${root}${place}`).find((one) => reported.get(one) !== cache.get(one)?.stat.mzxid)
+  const unreported = reported && places.map((place) => `${root}${place}`).find((one) => reported.get(one) !== cache.get(one)?.stat.mzxid)
   if (unreported !== undefined) violated("CachesOnlyAdvance", `the cache of ${name} has not reported the last change of ${unreported}`)
   else await tried(client.delete(root, { recursive: true }))
 }
