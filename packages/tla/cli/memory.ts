@@ -46,6 +46,8 @@ export const limitMemory = (mib: number | null): void => {
   if (mib === null || mib * 2 ** 20 >= machineBytes()) return
   machine = mib * 2 ** 20
   fullShare = 0.95
+  // Node.js has chosen the sizes of its heap for the whole machine, so it would keep 400 MB of garbage.
+  if (mib < 4096) for (const flag of ["--semi-space-growth-factor=1", "--heap-growing-percent=30"]) setFlagsFromString(flag)
 }
 
 /** True if this process needs most of the memory. */
@@ -72,6 +74,8 @@ export const fullMemory = (): string | null => {
   if (isHeapFull())
     return `the heap of ${mebibytes(heap)} MiB is full (NODE_OPTIONS=--max-old-space-size=${mebibytes(2 * heap)} doubles it)`
   if (now < nextProcessMeasurement) return null
-  nextProcessMeasurement = now + processMeasurementMs
-  return isMachineFull() ? `the memory of ${mebibytes(machineBytes())} MiB is full` : null
+  const isFull = isMachineFull()
+  // Near the limit, each measurement collects garbage, which must not take most of the time.
+  nextProcessMeasurement = now + Math.max(processMeasurementMs, 10 * (performance.now() - now))
+  return isFull ? `the memory of ${mebibytes(machineBytes())} MiB is full` : null
 }

@@ -11,6 +11,9 @@ const firstObjects = 1 << 16
 /** The largest number of values with a place of their own in an array. Above it, the older half of the objects is released. */
 const recentMax = 1 << 23
 
+/** The most places that the array gets at once. After a checkpoint is restored, the first index is as large as the number of all values. */
+const gapMax = 1 << 20
+
 /** An estimate of the memory of an object without its parts, in bytes. */
 const bytesOf = (object: FunctionValue | FiniteSet): number =>
   64 + 8 * (object instanceof FunctionValue ? object.values.length : object.items.length)
@@ -30,7 +33,7 @@ export class CanonicalObjects {
 
   /** Releases objects if they need more than this number of bytes. Also the array of their places must be much smaller. */
   limit(bytes: number): void {
-    if (this.#recent.length > Math.max(4 * firstObjects, bytes / 64)) this.#releaseOlderHalf()
+    if (this.#recent.length > Math.max(4 * firstObjects, bytes / 64)) this.#releaseOldest(this.#recent.length >>> 1)
     if (this.bytes > bytes) this.releaseAll()
   }
 
@@ -55,10 +58,11 @@ export class CanonicalObjects {
       else this.#old.set(index, value)
       return
     }
+    if (index - this.#start - this.#recent.length > 2 * gapMax) this.#releaseOldest(index - this.#start - gapMax)
     // An array with gaps would be slow.
     while (this.#recent.length <= index - this.#start) this.#recent.push(undefined)
     this.#recent[index - this.#start] = value
-    if (this.#recent.length > recentMax) this.#releaseOlderHalf()
+    if (this.#recent.length > recentMax) this.#releaseOldest(this.#recent.length >>> 1)
   }
 
   /** Releases an object, but not its parts. Returns false if there is none, or if it must remain. */
@@ -89,16 +93,16 @@ export class CanonicalObjects {
     for (const value of this.#recent) if (value !== undefined) yield value
   }
 
-  #releaseOlderHalf(): void {
+  /** Removes this number of places from the array, which can have fewer. */
+  #releaseOldest(count: number): void {
     const recent = this.#recent
-    const half = recent.length >>> 1
     if (this.#start === 0) this.#first = recent.slice(0, firstObjects)
-    for (let place = this.#start === 0 ? firstObjects : 0; place < half; place += 1) {
+    for (let place = this.#start === 0 ? firstObjects : 0; place < Math.min(count, recent.length); place += 1) {
       const index = this.#start + place
       const object = recent[place]
       if (object !== undefined && !this.release(index)) this.#old.set(index, object)
     }
-    this.#recent = recent.slice(half)
-    this.#start += half
+    this.#recent = recent.slice(count)
+    this.#start += count
   }
 }

@@ -221,7 +221,7 @@ export class ValueTable {
   /** Uses a disk for contents that do not fit into a part of the memory, and limits the memory for objects (see `releaseSurplus`). */
   useDisk(overflow: StateOverflow): void {
     this.#contents.useDisk(overflow)
-    this.#objectBytesMax = overflow.bytes / 8
+    this.#objectBytesMax = overflow.bytes / 16
   }
 
   /** Releases the objects if they need too much memory. The values of states that wait for their expansion are the largest part. */
