@@ -19,7 +19,7 @@ import { benchLive } from "./audit/live.ts"
 import { benchClientPort } from "./client-port/bench.ts"
 import { benchElection, electionParts } from "./election/bench.ts"
 import { benchReal } from "./election/real.ts"
-import { benchExamples } from "../packages/tla/bench/examples.ts"
+import { benchExamples, benchWorkers } from "../packages/tla/bench/examples.ts"
 import { examples } from "../packages/tla/bench/example-models.ts"
 import { benchLimit } from "./limit/bench.ts"
 import { benchRelease, releaseParts } from "./release/bench.ts"
@@ -79,6 +79,11 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
       seed: integer("seed of the random walks", 1, 20_240_601),
     },
     ({ model = modelNames, part = parts, ...values }) => benchTla({ ...values, models: model, parts: part }),
+  ),
+  workers: benchmark(
+    "comparison of `zoocheck tla` with TLC, with one worker and with several",
+    { model: someOf("models", modelNames, "all"), workers: integer("workers of both checkers", 1, 2), rounds },
+    ({ model = modelNames, ...values }) => benchWorkers({ ...values, models: model }),
   ),
   examples: {
     about: "comparison of `zoocheck tla` with TLC on public specifications; FOLDER contains those of tlaplus/Examples",

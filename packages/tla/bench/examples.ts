@@ -1,20 +1,18 @@
-/** The benchmark `examples`: compares `zoocheck tla` with TLC on public specifications, as whole processes with one worker each. */
+/** Compares `zoocheck tla` with TLC as whole processes: on public specifications with one worker, and on own ones with several. */
 import { existsSync, mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
-import { join } from "node:path"
+import { delimiter, dirname, join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { median } from "../../../bench/statistics.ts"
 import { run } from "./process.ts"
 import { findTlc, type Tlc } from "./tlc.ts"
-import { examples, type Example } from "./example-models.ts"
+import { examples } from "./example-models.ts"
+import { benchModels } from "./models.ts"
 
-export type ExamplesOptions = {
-  /** The folder with the specifications. */
-  readonly folder: string
-  readonly models: readonly string[]
-  readonly rounds: number
-  readonly json: boolean
-}
+type Options = { readonly models: readonly string[]; readonly rounds: number; readonly json: boolean }
+
+/** A check that both programs run in the folder `cwd`, with the same `args`. `properties` are options of Java. */
+type Check = { readonly name: string; readonly cwd: string; readonly properties: readonly string[]; readonly args: readonly string[] }
 
 /** The medians of one checker. Times are in seconds. `counts` are the numbers of generated and distinct states. */
 type Times = { readonly wall: number; readonly processor: number | null; readonly counts: string }
@@ -35,11 +33,10 @@ const measure = async (program: string, args: readonly string[], cwd: string): P
   return { wall, processor, counts: `${generated} generated, ${distinct} distinct` }
 }
 
-const measureTlc = async ({ java, jar }: Tlc, { name, module }: Example, cwd: string): Promise<Times> => {
+const measureTlc = async ({ java, jar }: Tlc, { cwd, properties, args }: Check): Promise<Times> => {
   const scratch = mkdtempSync(join(tmpdir(), "zoocheck-bench-"))
-  const options = ["-workers", "1", "-metadir", scratch, "-config", `${name}.cfg`]
   try {
-    return await measure(java, ["-XX:+UseParallelGC", "-cp", jar, "tlc2.TLC", ...options, module], cwd)
+    return await measure(java, ["-XX:+UseParallelGC", ...properties, "-cp", jar, "tlc2.TLC", "-metadir", scratch, ...args], cwd)
   } finally {
     rmSync(scratch, { recursive: true, force: true })
   }
@@ -55,17 +52,17 @@ const medians = (runs: readonly Times[]): Times => {
 }
 
 /** Runs the checkers in turn, so that other work on the machine affects both equally. */
-const compare = async (example: Example, tlc: Tlc, { folder, rounds }: ExamplesOptions): Promise<Row> => {
-  const cwd = join(folder, example.folder)
+const compare = async (check: Check, tlc: Tlc, rounds: number): Promise<Row> => {
+  const { name, cwd, properties, args } = check
   const runs: { readonly zoocheck: Times; readonly tlc: Times }[] = []
   for (let round = 1; round <= rounds; round++) {
-    process.stderr.write(`${example.name}, round ${round} of ${rounds}\n`)
+    process.stderr.write(`${name}, round ${round} of ${rounds}\n`)
     runs.push({
-      zoocheck: await measure(command, ["tla", "-config", `${example.name}.cfg`, example.module], cwd),
-      tlc: await measureTlc(tlc, example, cwd),
+      zoocheck: await measure(command, ["tla", ...properties, ...args], cwd),
+      tlc: await measureTlc(tlc, check),
     })
   }
-  return { model: example.name, zoocheck: medians(runs.map((each) => each.zoocheck)), tlc: medians(runs.map((each) => each.tlc)) }
+  return { model: name, zoocheck: medians(runs.map((each) => each.zoocheck)), tlc: medians(runs.map((each) => each.tlc)) }
 }
 
 const seconds = (value: number | null): string => (value === null ? "-" : value.toFixed(2))
@@ -87,18 +84,41 @@ const tableOf = (rows: readonly Row[]): string => {
 }
 
 /** Runs the benchmark, and prints a table. Returns the exit code: 0, 1 if the checkers find different states, or 2 if TLC is missing. */
-export const benchExamples = async (options: ExamplesOptions): Promise<number> => {
+const compareAll = async (checks: readonly Check[], options: Options): Promise<number> => {
   const tlc = findTlc()
   if ("missing" in tlc) {
     process.stderr.write(`${tlc.missing}\n`)
     return 2
   }
   const rows: Row[] = []
-  for (const example of examples) {
-    if (!options.models.includes(example.name)) continue
-    if (existsSync(join(options.folder, example.folder, `${example.name}.cfg`))) rows.push(await compare(example, tlc, options))
-    else process.stderr.write(`${example.name}: not in ${options.folder}\n`)
-  }
+  for (const check of checks) rows.push(await compare(check, tlc, options.rounds))
   process.stdout.write(options.json ? `${JSON.stringify(rows)}\n` : tableOf(rows))
   return rows.every(({ zoocheck, tlc: other }) => zoocheck.counts === other.counts) ? 0 : 1
+}
+
+/** The benchmark `examples`. `folder` contains the specifications. */
+export const benchExamples = (options: Options & { readonly folder: string }): Promise<number> => {
+  const checks = examples.flatMap(({ name, folder, module }): readonly Check[] => {
+    const cwd = join(options.folder, folder)
+    if (!options.models.includes(name)) return []
+    if (existsSync(join(cwd, `${name}.cfg`))) return [{ name, cwd, properties: [], args: ["-config", `${name}.cfg`, module] }]
+    process.stderr.write(`${name}: not in ${options.folder}\n`)
+    return []
+  })
+  return compareAll(checks, options)
+}
+
+/** The benchmark `workers`: each model with one worker, and with this number. */
+export const benchWorkers = (options: Options & { readonly workers: number }): Promise<number> => {
+  const checks = benchModels
+    .filter(({ name }) => options.models.includes(name))
+    .flatMap(({ name, module, config, searchPath }) =>
+      [...new Set([1, options.workers])].map((workers) => ({
+        name: `${name}, -workers ${workers}`,
+        cwd: dirname(module),
+        properties: searchPath.length === 0 ? [] : [`-DTLA-Library=${searchPath.join(delimiter)}`],
+        args: ["-workers", String(workers), "-checkpoint", "0", "-config", config, module],
+      })),
+    )
+  return compareAll(checks, options)
 }

@@ -35,4 +35,11 @@ export const benchModels: readonly BenchModel[] = [
     config: file("packages/tla/bench/specs/Register.cfg"),
     searchPath: [],
   },
+  {
+    name: "dials",
+    kind: "each state is one new function with 16 values, 1 invariant",
+    module: file("packages/tla/bench/specs/Dials.tla"),
+    config: file("packages/tla/bench/specs/Dials.cfg"),
+    searchPath: [],
+  },
 ]

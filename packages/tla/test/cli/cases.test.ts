@@ -1,6 +1,6 @@
 /**
  * Specifications that once had another result than in TLC 2.18. `expected.json` has the exit code of TLC, its counts if it prints any, and the
- * subject of its warning if there is one.
+ * subject of the warning if one is expected. LevelBound has the counts of TLC 1.7.4: version 2.18 gives a constraint the level of the state before.
  */
 import { readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
@@ -19,7 +19,7 @@ describe("specifications that differed from TLC", () => {
     const counts = result?.includes(":") ? `: ${generated} generated, ${distinct} distinct, depth ${depth}` : ""
     expect(`${code}${counts}`, stdout).toBe(result)
     const warnings = stdout.split("\n").filter((line) => line.startsWith("Warning:"))
-    expect(warnings.join("\n")).toContain(warning)
+    expect(warnings).toEqual(warning === "" ? [] : [expect.stringContaining(warning)])
   })
 
   it("a constant that is an operator needs no value to be parsed", async () => {
