@@ -37,6 +37,7 @@ The names are:
     interruptions    healthy servers behind connections that are cut, delayed and split: zoocheck audit live must find nothing
     mutants, zab-mutants, service-mutants, server-mutants, members-mutants, recipes-mutants
                      the code with each seeded fault, until a campaign finds it
+    coverage         the functions of the server and the client that no simulated run enters, or only without faults
     faults           lists the seeded faults, with the results of the checks that find them
     differential     the TLA+ evaluator compared with TLC
 
@@ -89,6 +90,7 @@ const campaigns: ReadonlyMap<string, Run> = new Map<string, Run>([
   ["applications", async (args) => (await import("./processes/applications/main.ts")).runApplications(args)],
   ["replacement", async (args) => (await import("./processes/replacement/main.ts")).replacement(args)],
   ["all", async (args) => (await import("./campaign/all.ts")).allCampaigns(process.argv[1] ?? "", storing, others, args)],
+  ["coverage", async (args) => (await import("./code-coverage/main.ts")).coverageCommand(args)],
   ["faults", async (args) => (await import("./mutation-testing/list.ts")).listFaults(args)],
   ["differential", async (args) => (await import("../packages/tla/differential/main.ts")).differential(args)],
 ])

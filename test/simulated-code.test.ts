@@ -1,9 +1,12 @@
 // Simulations and explorations run the code of server processes: each function of src/ that they call must be in use in a server process
-// as well. The test follows the imports from the start of a server, and ignores types.
+// as well. The test follows the imports from the start of a server, and ignores types. In turn, each module of the server and the
+// client needs a simulated run that enters it, or a reason why it has none.
 import { readdirSync, readFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
+import { coverageText, coveredModules, measure, type ModuleCoverage, unexplainedIn } from "../properties/code-coverage/main.ts"
+import { notSimulated } from "../properties/code-coverage/not-simulated.ts"
 
 const root = fileURLToPath(new URL("..", import.meta.url))
 
@@ -103,5 +106,36 @@ import { majority, plantedQuorum } from "../../../src/base/ensemble.ts"
 import type { State } from "../../../src/server/types-only.ts"`
     const read: Read = (file) => (file === planted ? text : fromDisk(file))
     expect(foreignTo(planted, read)).toEqual(["src/server/planted.ts: step", "src/base/ensemble.ts: plantedQuorum"])
+  })
+})
+
+describe("the modules of the server and the client", () => {
+  /** Enough runs for each condition of each campaign. The test ends as soon as all modules are entered. */
+  const runsMax = 40
+
+  it("have a simulated run, or a reason in properties/code-coverage/not-simulated.ts", { timeout: 900_000 }, async () => {
+    const measured = await measure(1, ({ coverage, runs }) => runs >= runsMax || unexplainedIn(coverage).length === 0)
+    expect(unexplainedIn(measured.coverage)).toEqual([])
+    const reachesIn = (module: string) => measured.coverage.find((one) => one.module === module)?.functions.map(({ reach }) => reach)
+    expect(reachesIn("src/server/server.ts")).toContain("with faults")
+    expect(new Set(reachesIn("src/client/effect.ts"))).toEqual(new Set(["never"]))
+  })
+
+  it("have a reason only if they exist, and few have one", () => {
+    expect(coveredModules()).toEqual(expect.arrayContaining(Object.keys(notSimulated)))
+    expect(Object.keys(notSimulated).length).toBeLessThan(coveredModules().length / 10)
+  })
+
+  it("would be reported without both, like functions that runs enter never or only without faults", () => {
+    const never = { name: "close", line: 7, reach: "never" } as const
+    const coverage: readonly ModuleCoverage[] = [
+      { module: "src/runtime/new.ts", functions: [never] },
+      { module: "src/runtime/types.ts", functions: [] },
+      { module: "src/runtime/old.ts", functions: [{ name: "open", line: 3, reach: "without faults" }, never] },
+    ]
+    expect(unexplainedIn(coverage)).toEqual(["src/runtime/new.ts"])
+    expect(coverageText({ coverage, runs: 1, seconds: 1 }).join("\n")).toMatch(
+      /no run has entered.*\n.*old\.ts {2}close:7\n\n.*only without faults:\n.*old\.ts {2}open:3\n\n.*need a simulated run.*\n.*new\.ts\n/,
+    )
   })
 })

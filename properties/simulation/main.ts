@@ -106,7 +106,7 @@ const explain = async (player: Player, { plan, mutant }: Finding): Promise<reado
 
 const findingText = (finding: Finding, { wrong, log, simulatedMs }: Outcome, causes: readonly string[]): readonly string[] => [
   "",
-  ...wrong.map((line) => `VIOLATED: ${line}`),
+  ...[...new Set(wrong)].map((line) => `VIOLATED: ${line}`),
   `  repeat with: ${commandOf(finding)}`,
   `  the run takes ${count(simulatedMs / 1000)} s of simulated time; its log ends with:`,
   ...log
