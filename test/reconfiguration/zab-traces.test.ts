@@ -1,8 +1,9 @@
-// Real servers record their steps of Zab while servers are killed, and the leader is removed. The specification must allow all steps.
+// Real servers record their steps of Zab while servers are killed, and the leader is removed. The specification and ZabCore must allow all steps.
 import { readFileSync } from "node:fs"
 import { afterAll, expect, it } from "vitest"
 import { checkEmbedded } from "../../properties/traces/embedded.ts"
 import { diagnose } from "../../properties/traces/diagnosis.ts"
+import { wrongStepIn } from "../../properties/traces/zab/core.ts"
 import { openServerTrace } from "../../properties/traces/zab/server-trace.ts"
 import { type Growing, growing } from "./growing.ts"
 
@@ -64,7 +65,8 @@ it("records steps that the specification allows, also after a truncation, a snap
 
   const traces = [1, 2, 3, 4].map((id) => linesOf(servers.traceFile(id)))
   for (const lines of traces) {
-    const { outcome } = await check(lines)
+    const { trace, outcome } = await check(lines)
+    expect(wrongStepIn(trace.events())).toBeUndefined()
     expect(outcome._tag === "Rejected" ? outcome.event.text : outcome).toEqual({ _tag: "Allowed", events: lines.length - 1 })
   }
   expect(actionsIn(traces[leader - 1] ?? [])).toContain("Truncate")
