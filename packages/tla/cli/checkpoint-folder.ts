@@ -2,6 +2,7 @@
 import { createHash } from "node:crypto"
 import {
   closeSync,
+  existsSync,
   fdatasyncSync,
   fsyncSync,
   mkdirSync,
@@ -47,13 +48,16 @@ const readHeader = (folder: string, specification: string): Header => {
   try {
     header = JSON.parse(readFileSync(file, "utf8")) as Header
   } catch {
-    throw refused(`${folder} contains no checkpoint`)
+    throw refused(`${file} cannot be read. Start the search again`)
   }
   if (header.format !== format) throw refused(`another version of the checker has written ${file}. Start the search again`)
   if (header.specification !== specification)
     throw refused(`the specification or its configuration has changed since the checkpoint in ${folder}. Start the search again`)
   return header
 }
+
+/** True if a search has written a checkpoint into this folder. */
+export const hasCheckpoint = (folder: string): boolean => existsSync(join(folder, descriptionFile))
 
 /** Writes a file so that it is complete even after a power failure. */
 const replaceFile = (path: string, text: string): void => {
@@ -109,7 +113,9 @@ export const checkpointFolder = (spec: Spec, given: CheckArguments, { onSaved, o
     end: (isFinished) => {
       if (file !== 0) closeSync(file)
       if (committed > 0 && !isFinished) return folder
-      rmSync(folder, { recursive: true, force: true })
+      // The user may have copied the checkpoint into a folder with other files.
+      for (const name of [descriptionFile, `${descriptionFile}.new`, numbersFile]) rmSync(join(folder, name), { force: true })
+      removeIfEmpty(folder)
       if (given.stateFolder === null && given.recover === null) removeIfEmpty(parent)
       return null
     },
@@ -120,6 +126,6 @@ const removeIfEmpty = (folder: string): void => {
   try {
     rmdirSync(folder)
   } catch {
-    // It does not exist, or contains the checkpoints of another search.
+    // It does not exist, or contains other files.
   }
 }

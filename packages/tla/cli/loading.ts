@@ -53,7 +53,8 @@ const commandLineChecks = (
   }
   const ends = postconditions.map((path) => {
     const [module = "", name = ""] = path.split("!")
-    return { name: name === "" ? path : `${define("CommandLineModule", `INSTANCE ${module}`).name}!${name}`, at }
+    if (name === "") return { name: path, at }
+    return define(`${module}_${name}`, `${define("CommandLineModule", `INSTANCE ${module}`).name}!${name}`)
   })
   return {
     config: {

@@ -1,7 +1,7 @@
 /** Searches the states of a specification, and shows the progress. */
 import type { CheckOptions, CheckProgress, CheckResult } from "../src/explore/result.ts"
 import type { Spec } from "../src/spec.ts"
-import { checkpointFolder, type CheckpointMessages } from "./checkpoint-folder.ts"
+import { checkpointFolder, hasCheckpoint, type CheckpointMessages } from "./checkpoint-folder.ts"
 import { interruptible } from "./interruptible.ts"
 import { fullMemory, limitMemory } from "./memory.ts"
 import type { CheckArguments } from "./options.ts"
@@ -34,7 +34,12 @@ const statusText = ({ distinct, queue, depth, seconds }: CheckProgress): string 
   `${grouped(distinct)} states, ${grouped(queue)} in the queue, depth ${depth}, ${grouped(distinct / Math.max(seconds, 0.001))} states/s`
 
 /** Searches all states. */
-export const searchStates = (spec: Spec, given: CheckArguments, printer: Printer): SearchRun => {
+export const searchStates = (spec: Spec, asked: CheckArguments, printer: Printer): SearchRun => {
+  // A script can always pass -recover, also before the first checkpoint.
+  const startsAgain = asked.recover !== null && !hasCheckpoint(asked.recover)
+  if (startsAgain)
+    printer.message(codes.general, `-recover: ${asked.recover} contains no checkpoint, so the search starts again`, severities.warning)
+  const given = startsAgain ? { ...asked, recover: null } : asked
   limitMemory(given.memoryMiB)
   let hasInitialStates = given.recover !== null
   let nextLineMs = lineMs

@@ -1,5 +1,5 @@
 /** Tests the files of checkpoints, and `-recover`. */
-import { existsSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs"
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, beforeAll, beforeEach, expect, it } from "vitest"
@@ -59,8 +59,20 @@ it("-recover refuses a checkpoint of another specification, and keeps it", async
   const { code, stdout } = await zoocheckTla(["Steps", "-recover", checkpoint], folder)
   expect([code, stdout]).toEqual([255, expect.stringContaining("the specification or its configuration has changed since the checkpoint")])
   expect(readFileSync(join(checkpoint, "checkpoint.json"), "utf8")).toContain('"format":1')
-  const missing = await zoocheckTla(["Steps", "-recover", folder], folder)
-  expect([missing.code, missing.stdout]).toEqual([255, expect.stringContaining(`-recover: ${folder} contains no checkpoint`)])
+})
+
+it("-recover starts again, with a warning, if the folder contains no checkpoint", async () => {
+  const { code, stdout } = await zoocheckTla(["Steps", "-recover", "."], folder)
+  expect([code, stdout]).toEqual([0, expect.stringContaining("-recover: . contains no checkpoint, so the search starts again")])
+  expect(existsSync(file("Steps.tla"))).toBe(true)
+})
+
+it("-recover keeps other files in the folder of the checkpoint", async () => {
+  const { checkpoint } = await interrupted()
+  writeFileSync(join(checkpoint, "notes.txt"), "")
+  expect((await zoocheckTla(["Steps", "-recover", checkpoint], folder)).code).toBe(0)
+  expect(readdirSync(checkpoint)).toEqual(["notes.txt"])
+  rmSync(checkpoint, { recursive: true })
 })
 
 it("-recover names the reason if the files are incomplete, and keeps them", async () => {
