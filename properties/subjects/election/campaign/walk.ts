@@ -95,6 +95,24 @@ const isStill = (world: World): boolean =>
   world.servers.every(({ peer }, at) => peer !== undefined && peer.synced !== 0 && mayLeave(world, at) === undefined) &&
   world.wires.every(({ length }) => length === 0)
 
+/**
+ * A server that joins a leader takes over its round, as in ZooKeeper, and so can begin a round for the second time. Votes that it has earned the
+ * first time can still arrive. The returned function gets all states of a run. It is true if each leader was entitled at one of these beginnings.
+ */
+const repeatedRounds = (): ((world: World) => boolean) => {
+  /** By position: the rounds in which the server has looked for a leader while it was entitled, since its start. */
+  const entitledIn: (Set<number> | undefined)[] = []
+  return ({ servers }) => {
+    let isExcused = true
+    for (const [at, { peer, entitled }] of servers.entries()) {
+      if (peer === undefined) entitledIn[at] = undefined
+      else if (entitled) (entitledIn[at] ??= new Set()).add(peer.election.clock)
+      else if (peer.election.state === "LEADING" && entitledIn[at]?.has(peer.election.clock) !== true) isExcused = false
+    }
+    return isExcused
+  }
+}
+
 /** Limit of the steps in a phase without faults. */
 const settlingMax = 3_000
 
@@ -177,10 +195,12 @@ export const electionWalk: Walk<World, Event, Constants, Options, Tally> = {
     const isWanted = (name: string): boolean => !unchecked.includes(name)
     return () => {
       let before = first
+      const leadsByEarlierVotes = repeatedRounds()
       return (world) => {
         const [states, steps] = [judge.state(world), judge.step(before, world)]
         before = world
-        return states.find(isWanted) ?? steps.find(isWanted)
+        const isExcused = leadsByEarlierVotes(world)
+        return states.find((name) => isWanted(name) && !(isExcused && name === "LeaderIsMaximal")) ?? steps.find(isWanted)
       }
     }
   },
