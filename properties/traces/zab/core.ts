@@ -23,8 +23,8 @@ type Disk = { accepted: number; current: number; logged: bigint }
 type Role = {
   readonly hear: (from: number, packet: TracedZabPacket) => void
   readonly promise: (epoch: number) => void
-  /** `isRecovered` is true after a start, when any part of the outstanding disk tasks can be done. */
-  readonly write: (logged: bigint, isRecovered: boolean) => Broken
+  /** Before the action `Start`, any part of the outstanding disk tasks can be done. */
+  readonly write: (logged: bigint, action: string) => Broken
   readonly adopt: (epoch: number) => Broken
   /** Compares the sent packets and the shown history. */
   readonly act: (step: Step) => Broken
@@ -80,12 +80,12 @@ const learning = (disk: Disk): Role => {
       }
     },
     promise: (promised) => void (hasPromised = promised === epoch),
-    write: (logged, isRecovered) => {
+    write: (logged, action) => {
       if (known === undefined || disk.accepted !== epoch) return wrongWrite(disk, logged)
       // A truncation removes one file after the other.
-      const isOnTheWay = differs && isRecovered && logged < disk.logged
+      const isOnTheWay = differs && action === "Start" && logged < disk.logged
       if (logged < (differs ? known.base : disk.logged)) return wrongWrite(disk, logged)
-      if (!isOnTheWay && logged > (differs && !isRecovered ? known.base : known.heard)) return "WritesForItsLeader"
+      if ((differs && action === "Flush") || (!isOnTheWay && logged > known.heard)) return "WritesForItsLeader"
       differs = false
       return undefined
     },
@@ -196,13 +196,13 @@ export const coreOfServer = (): ((event: ZabEvent) => Broken) => {
   const disk: Disk = { accepted: 0, current: 0, logged: 0n }
   let role = looking(disk)
 
-  const store = (files: Pick<TracedZabServer, "acceptedEpoch" | "currentEpoch" | "logged">, isRecovered: boolean): Broken => {
+  const store = (files: Pick<TracedZabServer, "acceptedEpoch" | "currentEpoch" | "logged">, action: string): Broken => {
     const { acceptedEpoch, currentEpoch } = files
     const logged = BigInt(files.logged)
     if (acceptedEpoch < disk.accepted) return "PromisesLaterEpoch"
     if (acceptedEpoch > disk.accepted) role.promise(acceptedEpoch)
     disk.accepted = acceptedEpoch
-    const written = logged === disk.logged ? undefined : role.write(logged, isRecovered)
+    const written = logged === disk.logged ? undefined : role.write(logged, action)
     disk.logged = logged
     const adopted =
       currentEpoch === disk.current ? undefined : currentEpoch === acceptedEpoch ? role.adopt(currentEpoch) : "AdoptsWithPromises"
@@ -215,7 +215,7 @@ export const coreOfServer = (): ((event: ZabEvent) => Broken) => {
       const isFirst = ensemble === undefined
       ensemble = membersOf(event.members)
       if (!("disk" in event)) return undefined
-      const broken = store(event.disk, true)
+      const broken = store(event.disk, event.action)
       role = looking(disk)
       return isFirst ? undefined : broken
     }
@@ -226,7 +226,7 @@ export const coreOfServer = (): ((event: ZabEvent) => Broken) => {
         isQuorum(ensemble!, (at) => (ensemble!.members[at]!.id === server ? hasSelf : has(ensemble!.members[at]!.id))),
       )
     if (from !== undefined && packet !== undefined) role.hear(from, packet)
-    const broken = store(after, false) ?? role.act(event)
+    const broken = store(after, action) ?? role.act(event)
     if (after.role === "LOOKING") role = looking(disk)
     return broken
   }
