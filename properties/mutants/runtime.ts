@@ -144,4 +144,37 @@ runtime/quorum-port/send-queue.ts
 -      endBlock()
 -      items.push({ _tag: "Snapshot", pieces })
 +      items.push({ _tag: "Snapshot", pieces })`,
+  LongAnswerOvertakes: mutant("an answer that fits into no buffer is sent before earlier answers")`
+runtime/client-port/write-buffer.ts
+-    flush()
+-    if (count > largeBytes) return null
++    if (count > largeBytes) return null
++    flush()`,
+  StandaloneForgotten: mutant("a new server waits for a standalone server only as long as that server answers")`
+server/voting.ts
+-awaitStandalone(now) ?? { state: now,
++{ state: now,
+server/voting.ts
+-newer: { ...state.founding.newer, ...zxids }
++newer: zxids`,
+  StandaloneAnswersEarly: mutant("a standalone server answers all waiting writes as soon as the first ones are durable")`
+runtime/server/standalone-log.ts
+-const { length } = done.zxids
++const { length } = waiting`,
+  CallsWithFormerKeys: mutant("a server uses renewed keys and authorities only for the connections that it accepts")`
+runtime/peer-security/peer-security.ts
+-Object.assign(client, clientOptions(renewed))
++Object.assign({}, client, clientOptions(renewed))`,
+  AcceptsWithFormerKeys: mutant("only the first port uses renewed keys and authorities")`
+runtime/client-port/tls/renewal.ts
+-      listeners.push(listener)
++      if (listeners.length < 2) listeners.push(listener)`,
+  ResignsForAnyLearner: mutant("a leader resigns when it loses a learner, although it still has a quorum")`
+server/roles.ts
+-lacksQuorum(leader) && (leader.phase === "BROADCAST" || (isRegular && lackedQuorum))
++leader.phase === "BROADCAST" ? !isRegular || lacksQuorum(leader) : lacksQuorum(leader) && isRegular && lackedQuorum`,
+  StableRoleEnds: mutant("the timer after which a follower's role counts as stable ends this role")`
+server/server.ts
+-end.isPausing ? leaveWhenDiskIsIdle(step) : update(step, { end: { ...end, pauseMs: 0 } })
++(update(step, { end: { ...end, pauseMs: 0 } }), leaveWhenDiskIsIdle(step))`,
 }

@@ -176,4 +176,9 @@ service/node-removal.ts
 service/requests.ts
 -context.mode === "read-only" || ordersTransactions(context) ? "turn" : "sync"
 +"turn"`,
+  FullBlockReused: mutant("a full block of waiting requests is used again, although some of them are not answered yet")`
+service/requests.ts
+-      block = writerOf(blockBytes)
+-      reader = readerOf(block.bytes, 0, 0, lengthMax)
++      block.at = 0`,
 }
