@@ -26,6 +26,7 @@ const output = (env = process.env): string => {
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), "zoocheck-bundle-"))
   cpSync(executable, join(root, "bin", "zoocheck"))
+  for (const folder of ["src", "cli", "differential"]) put(`packages/tla/${folder}/index.ts`, 0)
 })
 afterEach(() => rmSync(root, { recursive: true, force: true }))
 
@@ -50,6 +51,9 @@ describe("bin/zoocheck", () => {
     expect(output()).toBe(source)
     put(bundle, 3)
     expect(output()).toBe(bundle)
+    put("packages/tla/src/index.ts", 4)
+    expect(output()).toBe(source)
+    put(bundle, 5)
     unlinkSync(join(root, "src/election/vote.ts"))
     expect(output()).toBe(source)
   })

@@ -125,7 +125,8 @@ describe("the preset kubernetes", () => {
     await expect.poll(() => hosts.filter((host, index) => host.pid() !== first[index]).length, { timeout: 30_000 }).toBe(1)
     ending.abort()
     expect(await disturbance).toEqual({ counts: new Map([["kill", 1]]) })
-    expect(hosts.map((host) => host.state())).not.toContain(undefined)
+    // The StatefulSet works by itself, so the audit can end before the new pod runs.
+    await expect.poll(() => hosts.map((host) => host.state()), { timeout: 30_000 }).not.toContain(undefined)
   })
 
   it("reports the answer of kubectl for an unknown pod", async () => {
