@@ -116,3 +116,17 @@ describe("a new list of servers", () => {
     await world.until(client.close())
   })
 })
+
+it("each attempt gets a present address of its host, however the addresses change", () => {
+  const addresses = fc.uniqueArray(fc.constantFrom("1", "2", "3", "4", "5"), { minLength: 1 })
+  const lookups = fc.array(fc.record({ addresses, attempts: fc.nat(6) }), { maxLength: 8 })
+  fc.assert(
+    fc.property(lookups, fc.nat(), (all, seed) => {
+      const hosts = hostProviderOf(serversOf("a"), 30_000, randomOf(seed))
+      for (const { addresses: present, attempts } of all) {
+        hosts.resolved("a", present)
+        for (let attempt = 0; attempt < attempts; attempt += 1) expect(present).toContain(hosts.addressOf("a"))
+      }
+    }),
+  )
+})

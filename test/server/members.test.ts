@@ -5,6 +5,7 @@ import { reconfigurationError } from "../../src/server/reconfiguration-plan.ts"
 import { successorAmong } from "../../src/zab/leader.ts"
 import { initial, type LearnerState, type State as ZabState } from "../../src/zab/state.ts"
 import {
+  committedConfiguration,
   effectiveConfiguration,
   type Members,
   membersAtStart,
@@ -194,4 +195,9 @@ describe("successorAmong", () => {
     expect(successorAmong(majority([2, 3, 4]), leading({ ...serving(3, 9), progress: "SYNCING" }, serving(4, 8)))).toBe(4)
     expect(successorAmong(majority([2, 3]), leading())).toBeUndefined()
   })
+})
+
+it("the committed configuration is that of a snapshot, or of the rest of a truncated log", () => {
+  expect(committedConfiguration(after(start(four), give("InstallSnapshot"), replaced(five)))).toBe(five)
+  expect(committedConfiguration(after(start(four), give("Truncate"), replaced()))).toBe(inFiles)
 })

@@ -92,3 +92,15 @@ it("a late learner gets a DIFF once the epoch is established, because a quorum t
   introduces(1, protocolVersion)
   expect(promises(1)).toEqual({ 1: diff })
 })
+
+it("a late learner that is slower than the quorum gets the commits of the repeated transactions as well", () => {
+  const { after, introduces, promises, adopts } = leader()
+  introduces(1, protocolVersion)
+  introduces(2, learnerVersion)
+  after({ _tag: "AcceptedEpochWritten", epoch: 2 })
+  promises(1)
+  promises(2)
+  after({ _tag: "CurrentEpochWritten", epoch: 2 })
+  expect(adopts(2)).toEqual({ 1: ["COMMIT 0x100000002", "COMMIT 0x100000003"], 2: ["UPTODATE"] })
+  expect(adopts(1)).toEqual({ 1: ["UPTODATE"] })
+})

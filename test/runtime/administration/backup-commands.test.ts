@@ -1,17 +1,22 @@
-/** The time that must pass between two backups, and between two restorations. */
+/** The permissions for backups, and the time that must pass between two backups, and between two restorations. */
 import { expect, it } from "vitest"
 import { zero } from "../../../src/base/zxid.ts"
 import { backupCommandsOf } from "../../../src/runtime/administration/backup-commands.ts"
 import { BackupRefused } from "../../../src/runtime/server/backups.ts"
 import { accessSettingsOf } from "../../../src/runtime/server/clients.ts"
+import { applyBytes } from "../../../src/tree/apply.ts"
 import { emptyTree } from "../../../src/tree/tree.ts"
+import { encodeTxn } from "../../../src/tree/txn-codec.ts"
 import { configOf, newFolder } from "./stand-in.ts"
 
 const { service } = configOf(0, newFolder()).settings
 
 /** Returns a function that runs a command at a time, and returns the status of the answer. An empty body is no valid snapshot. */
-const commandsWith = (intervalMs: number) => {
+const commandsWith = (intervalMs: number, perms = 31) => {
   const tree = emptyTree()
+  const header = { clientId: 0n, cxid: 0, zxid: { epoch: 1, counter: 1 }, time: 0n }
+  const txn = { _tag: "setACL", path: "/", acl: [{ perms, scheme: "world", id: "anyone" }], version: 1 } as const
+  applyBytes(tree, encodeTxn({ header, txn, digest: null, rest: new Uint8Array() }))
   let nowMs = 0
   const { run } = backupCommandsOf({
     backups: {
@@ -43,4 +48,9 @@ it("`restore` reads it as milliseconds, and counts no refused attempt", async ()
   const at = commandsWith(300_000)
   expect(await at(0, "restore", new Uint8Array(0))).toBe(500)
   expect([await at(1, "restore"), await at(300_000, "restore"), await at(300_001, "restore")]).toEqual([200, 429, 200])
+})
+
+it.each(["snapshot", "restore"])("`%s` needs each of the five permissions for the root", async (name) => {
+  const statuses = await Promise.all([1, 2, 4, 8, 16].map((lacking) => commandsWith(0, 31 - lacking)(0, name)))
+  expect([...statuses, await commandsWith(0)(0, name)]).toEqual([403, 403, 403, 403, 403, 200])
 })

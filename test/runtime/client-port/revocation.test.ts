@@ -219,3 +219,12 @@ it("an intermediate authority is checked, whichever order the caller gives to it
   authority.revoke("between")
   expect(await Promise.all(orders.map((names) => checkWith(...names)))).toEqual([revoked, revoked, revoked])
 })
+
+it("a revoked certificate is refused although one of another authority has the same serial number", async (context) => {
+  const [one, other] = [await prepared(context), await prepared(context)]
+  const [alice, eve] = [one.certificateOf("alice"), other.certificateOf("eve")]
+  expect(eve.serialNumber).toBe(alice.serialNumber)
+  other.authority.revoke("eve")
+  const check = revocationCheck(false, { authorities: [...one.trusted().authorities, ...other.trusted().authorities], lists: [] })
+  expect([await check(alice), await check(eve)]).toEqual([undefined, revoked])
+})

@@ -28,3 +28,24 @@ it("a client gets no event for a node that it may no longer read", () => {
   ])
   expect(answered(other).map(({ xid, err }) => [xid, err])).toEqual([[2, 0]])
 })
+
+it("a client gets events about the children of exactly those nodes that it may read, whatever was changed before", () => {
+  const { connect } = alone()
+  const [owner, other] = ["owner", "other"].map((id) => {
+    const client = connect([identityOf(id)])
+    client.say(connecting())
+    begun(client)
+    return client
+  }) as [ReturnType<typeof connect>, ReturnType<typeof connect>]
+  let xid = 0
+  const create = (path: string, ...readers: readonly string[]): void =>
+    owner.say(asking((xid += 1), { _tag: "create", path, data: null, acl: aclFor("owner", ...readers), flags: 0, ttl: -1n }))
+  const parents = ["/open", "/closed"]
+  for (const path of parents) create(path, "other")
+  for (const [at, path] of parents.entries()) other.say(asking(at + 1, { _tag: "getChildren", path, watch: true }))
+  owner.say(asking((xid += 1), { _tag: "setACL", path: "/closed", acl: aclFor("owner"), version: -1 }))
+  create("/closed/child", "other")
+  expect(answered(other).map((answer) => answer.xid)).toEqual([1, 2])
+  create("/open/child")
+  expect(answered(other).at(-1)?.xid).toBe(-1)
+})
