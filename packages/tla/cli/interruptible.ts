@@ -35,7 +35,8 @@ export const interruptible = <T>(run: () => T): Interruptible<T> => {
   } finally {
     Reflect.deleteProperty(globalThis, slot)
     const accept = (): void => void process.off("SIGINT", ignore)
-    if (isInterrupted) setTimeout(accept, repetitionMs).unref()
+    // The process stays for this time, because Node.js removes its signal handlers while it ends.
+    if (isInterrupted) setTimeout(accept, repetitionMs)
     else accept()
   }
   // The compiler does not see the assignment inside the function.

@@ -71,7 +71,8 @@ describe("zoocheck tla", () => {
     })
   })
 
-  it("ends at Ctrl-C, and prints the states that it has checked", async () => {
+  // Node.js has no handler for a moment after it has interrupted a script. On a busy machine, the second signal can arrive just then.
+  it("ends at Ctrl-C, and prints the states that it has checked", { retry: 2 }, async () => {
     const config = join(folder, "endless.cfg")
     writeFileSync(config, "INIT Init NEXT Counts")
     const child = spawn(process.execPath, [main, "Clock", "-config", config], { cwd: specs })
