@@ -100,14 +100,20 @@ const isStill = (world: World): boolean =>
  * first time can still arrive. The returned function gets all states of a run. It is true if each leader was entitled at one of these beginnings.
  */
 const repeatedRounds = (): ((world: World) => boolean) => {
-  /** By position: the rounds in which the server has looked for a leader while it was entitled, since its start. */
-  const entitledIn: (Set<number> | undefined)[] = []
+  /** By position: the rounds in which the server was entitled since its start, and those of them from which it has gone back. */
+  const rounds: ({ readonly entitledIn: Set<number>; readonly takenBack: Set<number> } | undefined)[] = []
   return ({ servers }) => {
     let isExcused = true
     for (const [at, { peer, entitled }] of servers.entries()) {
-      if (peer === undefined) entitledIn[at] = undefined
-      else if (entitled) (entitledIn[at] ??= new Set()).add(peer.election.clock)
-      else if (peer.election.state === "LEADING" && entitledIn[at]?.has(peer.election.clock) !== true) isExcused = false
+      if (peer === undefined) {
+        rounds[at] = undefined
+        continue
+      }
+      const { entitledIn, takenBack } = (rounds[at] ??= { entitledIn: new Set(), takenBack: new Set() })
+      const { state, clock } = peer.election
+      if (entitled) entitledIn.add(clock)
+      else if (state === "LEADING") isExcused &&= takenBack.has(clock)
+      else for (const round of entitledIn) if (round > clock) takenBack.add(round)
     }
     return isExcused
   }
