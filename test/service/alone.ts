@@ -5,9 +5,10 @@ import type { Mode } from "../../src/service/statistics.ts"
 import { type Client, type Service, serviceOf } from "../../src/service/service.ts"
 import type { Authentication, ClientTransport, ServiceDependencies, Settings } from "../../src/service/dependencies.ts"
 import { noThrottle } from "../../src/service/throttle.ts"
-import { applyBytes, lastZxid } from "../../src/tree/apply.ts"
+import { apply as applyToTree, emptyApplied, lastZxid } from "../../src/tree/apply.ts"
 import { emptyTree, type Tree } from "../../src/tree/tree.ts"
 import { largestTree } from "../../src/tree/limits.ts"
+import { readerOf } from "../../src/wire/jute.ts"
 
 export const settings: Settings = {
   serverId: 1,
@@ -117,8 +118,10 @@ export const alone = ({
       audit,
     },
   )
+  // A server reuses this object for all transactions, too.
+  const reused = emptyApplied()
   const apply = (bytes: Uint8Array): void => {
-    const result = applyBytes(tree, bytes)
+    const result = applyToTree(tree, readerOf(bytes), reused)
     if (result._tag === "Malformed") throw new Error(`a transaction cannot be read: ${result.field}: ${result.what}`)
     service.applied(result)
     applied(bytes)
