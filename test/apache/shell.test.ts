@@ -53,7 +53,8 @@ const runBoth = async (
     return outcomes
   }
   const [apache, own] = await Promise.all([
-    runAll(java, [...flags, "-cp", classPath, "org.apache.zookeeper.ZooKeeperMain"]),
+    // Apache's shell prints events in another thread. Without this option, a result can come before the connection.
+    runAll(java, [...flags, "-cp", classPath, "org.apache.zookeeper.ZooKeeperMain", "-waitforconnection"]),
     runAll(script, []),
   ])
   return { apache, own }
@@ -75,7 +76,7 @@ describe("zkCli.sh", () => {
     const { apache, own } = await runBoth(context, { args: ["ls", "/"] }, { args: ["get", "/none"] })
     expect(own).toEqual(apache)
     expect(own).toMatchObject([
-      { code: 0, out: { length: 3 } },
+      { code: 0, out: ["Connecting to host", "WatchedEvent state:SyncConnected type:None path:null", "[zookeeper]"] },
       { code: 1, err: ["Node does not exist: /none"] },
     ])
   })
