@@ -5,7 +5,7 @@ import { describe, expect, it, type TestContext } from "vitest"
 import { deep, isDeep } from "../deep.ts"
 import { type Ensemble, type Kind, ledByLast } from "./ensemble.ts"
 import { logTail, makeTail, tail } from "./histories.ts"
-import { endAll } from "./remains.ts"
+import { endAll, untilLogged } from "./remains.ts"
 import { writeHistoryOf, type WriteHistory, clientOf } from "./writes.ts"
 
 /** The server that leaves and returns. The other two are of another implementation. */
@@ -100,6 +100,8 @@ for (const [kind, other] of pairs) {
       const client = await clientOf(ensemble, away)
       await client.ask("create", { path: "/large", data: "x".repeat(300_000) })
       client.kill()
+      // Any two servers are a quorum, so the third one may not have logged the large node yet.
+      await untilLogged(ensemble)
       await ensemble.kill(absent)
       await logTail(ensemble, history, away)
       ensemble.start(away, follower)
