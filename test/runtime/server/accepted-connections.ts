@@ -88,6 +88,9 @@ export const combinationsByServer = (): readonly (readonly Combination[])[] => {
 /** The numbers of the ports of a server on 127.0.0.1. */
 export type PortNumbers = Readonly<Record<Port, number>>
 
+/** Each caller of the quorum port has its own id, because a leader keeps only one connection for each id. */
+let nextObserverId = 9
+
 /** A question to each port, and the beginning of the answer. No question is shorter than the beginning of a TLS handshake. */
 const questions: Readonly<Record<Port, { readonly question: () => readonly (string | Uint8Array)[]; readonly answer: RegExp }>> = {
   clientPort: { question: () => ["srvr\n\n\n\n"], answer: /^Zookeeper version/ },
@@ -101,7 +104,7 @@ const questions: Readonly<Record<Port, { readonly question: () => readonly (stri
       encodePacket({
         _tag: "OBSERVERINFO",
         acceptedEpoch: 0,
-        serverId: 9,
+        serverId: nextObserverId++,
         protocolVersion: 0x1_0000,
         configVersion: { epoch: 0, counter: 0 },
       }),
