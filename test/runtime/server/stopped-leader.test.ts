@@ -10,9 +10,11 @@ afterEach(async () => {
   for (const close of open.splice(0).reverse()) await close()
 })
 
-const started = async (): Promise<{ readonly ensemble: ProcessEnsemble; readonly leader: number }> => {
+/** Starts three servers with this `syncLimit`. It is longer than the default, so that a busy machine ends no role and no session. */
+const started = async (syncLimitSeconds: number): Promise<{ readonly ensemble: ProcessEnsemble; readonly leader: number }> => {
   const options = { participants: 3, observers: 0, clientGroups: 0, skipsFlushes: false }
-  const ensemble = await openEnsemble(options, { recordsFlushes: false })
+  const settings = { tickTime: 1000, initLimit: 30, syncLimit: syncLimitSeconds, maxSessionTimeout: 60_000 }
+  const ensemble = await openEnsemble(options, { settings, recordsFlushes: false })
   open.push(() => ensemble.close(false))
   for (const { process } of ensemble.members) process.start()
   return { ensemble, leader: await ensemble.untilServing([1, 2, 3]) }
@@ -25,7 +27,7 @@ const clientOf = async ({ members }: ProcessEnsemble, id: number): Promise<Clien
 }
 
 /** The zxids with which the followers propose themselves after the loss of their leader. */
-const votedZxids = ({ log }: ProcessEnsemble): readonly string[] =>
+const votedZxids = (log: readonly string[]): readonly string[] =>
   log.flatMap((line) => /LOOKING .* zxid=(0x\w+): lost its leader/.exec(line)?.[1] ?? [])
 
 /** Writes continuously until the connection ends. Returns the nodes whose creation was acknowledged. */
@@ -43,16 +45,18 @@ const writeUntilLost = async (client: Client, name: string, acknowledged: Set<st
 
 describe("a leader that gets SIGTERM while clients of all servers write", () => {
   it("answers every write that it has accepted, and leaves followers with equal histories", async () => {
-    const { ensemble, leader } = await started()
+    const { ensemble, leader } = await started(30)
     const acknowledged = new Set<string>()
     const clients = await Promise.all([1, 2, 3].map((id) => clientOf(ensemble, id)))
     const writing = clients.map((client, index) => writeUntilLost(client, `client${index + 1}`, acknowledged))
     while (acknowledged.size < 500) await sleep(5)
+    // A follower can also lose a leader during the first election.
+    const linesBefore = ensemble.log.length
     expect(await ensemble.members[leader - 1]?.process.stop()).toBe(0)
     await Promise.all(writing)
     const [one = 0, other = 0] = [1, 2, 3].filter((id) => id !== leader)
     await ensemble.untilServing([one, other])
-    const zxids = votedZxids(ensemble)
+    const zxids = votedZxids(ensemble.log.slice(linesBefore))
     expect(zxids).toHaveLength(2)
     expect(new Set(zxids).size).toBe(1)
     // A client can repeat each unanswered write without checking first, because none of them was executed.
@@ -63,7 +67,7 @@ describe("a leader that gets SIGTERM while clients of all servers write", () => 
 
 describe("a leader that gets SIGTERM twice while a follower hangs", () => {
   it("names the follower, and ends after syncLimit", async () => {
-    const { ensemble, leader } = await started()
+    const { ensemble, leader } = await started(10)
     const client = await clientOf(ensemble, leader)
     const [hanging = 0] = [1, 2, 3].filter((id) => id !== leader)
     const { process: follower } = ensemble.members[hanging - 1] ?? {}
