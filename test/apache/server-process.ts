@@ -80,7 +80,7 @@ export const startProcess = (name: string, program: string, args: readonly strin
  * The pause before a follower tries to connect to its leader again. It tries five times. With the default of 100 ms, it can give up before a leader on
  * a busy machine accepts connections. That leader then waits for followers until initLimit is over.
  */
-const connectPauseMs = 1000
+export const connectPauseMs = 1000
 
 /** Starts Apache's server with these Java system properties. The options of the virtual machine are for a small heap and a fast start. */
 export const startApache = (

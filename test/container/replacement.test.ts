@@ -5,6 +5,7 @@ import { expect, it, vi } from "vitest"
 import { freePorts } from "../../properties/processes/real/ports.ts"
 import { connect, ConnectionLoss } from "../../src/client/index.ts"
 import { fourLetters } from "../apache/four-letter-words.ts"
+import { connectPauseMs } from "../apache/server-process.ts"
 import { apacheFor } from "../apache/servers.ts"
 import { containerWith } from "./entrypoint.ts"
 
@@ -20,8 +21,9 @@ it("a leader with the folders of the official image is replaced under load, and 
     const { folder, start } = containerWith({ ...variables, ZOO_MY_ID: String(id) })
     const config = join(folder, "conf/zoo.cfg")
     const fast = ["-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"]
+    const pause = `-Dzookeeper.leaderConnectDelayDuringRetryMs=${connectPauseMs}`
     const commands = {
-      Apache: [java, ...fast, "-cp", classPath, "org.apache.zookeeper.server.quorum.QuorumPeerMain", config],
+      Apache: [java, ...fast, pause, "-cp", classPath, "org.apache.zookeeper.server.quorum.QuorumPeerMain", config],
       zoocheck: ["zkServer.sh", "start-foreground"],
     }
     let running = start(...commands.Apache)
