@@ -77,10 +77,13 @@ describe("zoocheck tla", () => {
     writeFileSync(config, "INIT Init NEXT Counts")
     const child = spawn(process.execPath, [main, "Clock", "-config", config], { cwd: specs })
     let output = ""
+    // The checker handles the signal only during the search.
+    const isSearching = (): boolean => output.includes("Finished computing initial states")
     child.stdout.on("data", (data) => {
-      // Like npx, which passes on the signal of the terminal.
-      if (output === "") for (const delay of [50, 70]) setTimeout(() => child.kill("SIGINT"), delay)
+      const wasSearching = isSearching()
       output += String(data)
+      // Like npx, which passes on the signal of the terminal.
+      if (!wasSearching && isSearching()) for (const delay of [50, 70]) setTimeout(() => child.kill("SIGINT"), delay)
     })
     const [code] = (await once(child, "close")) as [number]
     expect([code, output]).toEqual([
