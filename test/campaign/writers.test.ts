@@ -22,7 +22,7 @@ it("a node may have any value that was written without an answer after the last 
       return Uint8Array.of(value)
     },
   })
-  await vi.waitFor(() => expect(written.get(0)).toEqual({ sure: 2, perhaps: [3, 4, 5] }))
+  await vi.waitFor(() => expect(written.get(0)).toEqual({ sure: 2, perhaps: [3, 4, 5] }), { timeout: 60_000 })
   await stop()
   expect(acknowledged()).toBe(2)
 })

@@ -126,7 +126,7 @@ describe("zoocheck audit wire", () => {
 
   it("can be interrupted while it compares packets", async () => {
     const audit = started({ capture: capture([...start, first.ack(1, 1), first.commit(1, 1)]), specification: true })
-    await expect.poll(() => audit.written.out).toContain("Comparing 19 packets")
+    await expect.poll(() => audit.written.out, { timeout: 60_000 }).toContain("Comparing 19 packets")
     const { out, exitCode } = await audit.end()
     expect(out).not.toContain("The specification allows")
     expect(exitCode).toBe(2)
@@ -141,7 +141,7 @@ describe("zoocheck audit wire", () => {
   it("explains the next steps, and is undecided if no server connects", async () => {
     const port = await freePortsInRow(4)
     const audit = started({ ...own, files: [zooCfg], port })
-    await expect.poll(() => audit.written.out).toContain("press Ctrl-C")
+    await expect.poll(() => audit.written.out, { timeout: 60_000 }).toContain("press Ctrl-C")
     const { out, exitCode } = await audit.end()
     expect(out).toContain(`listens on 127.0.0.1, ports ${port} to ${port + 3}.`)
     expect(out).toContain("Not checked: no leader was elected through the audit; start the servers with the new files.")

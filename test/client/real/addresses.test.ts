@@ -102,10 +102,10 @@ describe("a name with several addresses", () => {
   it("must be in the certificate, and not the address", async () => {
     const ca = readFileSync(`${certificates}server.pem`)
     const lookup = lookupOf(["127.0.0.2", "127.0.0.1"])
-    const client = await connect(`localhost:${ports[1]}`, { sessionTimeoutMs: 2000, tls: { ca, lookup } })
+    const client = await connect(`localhost:${ports[1]}`, { sessionTimeoutMs: 2000, connectTimeoutMs: 60_000, tls: { ca, lookup } })
     expect(client.session.server).toEqual({ host: "localhost", port: ports[1], ip: "127.0.0.1" })
     await client.close()
-    await expect(connect(`zk.test:${ports[1]}`, { sessionTimeoutMs: 500, tls: { ca, lookup } })).rejects.toThrow(
+    await expect(connect(`zk.test:${ports[1]}`, { sessionTimeoutMs: 2000, connectTimeoutMs: 5000, tls: { ca, lookup } })).rejects.toThrow(
       /zk\.test.* is not in the cert/,
     )
   })

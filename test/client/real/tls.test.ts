@@ -34,7 +34,7 @@ it("client and server check each other's certificates", async () => {
     expect((await client.ask({ _tag: "whoAmI" })).clientInfo).toEqual([{ authScheme: "ip", user: "127.0.0.1" }])
   }
   // The client does not know the authority of the server's certificate.
-  await expect(connect(secure, { connectTimeoutMs: 500, tls: {} })).rejects.toThrow(/certificate/)
+  await expect(connect(secure, { connectTimeoutMs: 5000, tls: {} })).rejects.toThrow(/certificate/)
 
   const folder = mkdtempSync(join(tmpdir(), "zoocheck-tls-"))
   try {

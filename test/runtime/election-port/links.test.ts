@@ -61,7 +61,9 @@ describe("the connection to a larger id", () => {
   })
 
   it("fails with a mistake if the host name is unknown", async () => {
-    const port = await openPort({ self: 1, members: [member(1), { id: 2, host: "zoo2.invalid", electionPort: 3888 }] })
+    const members = [member(1), { id: 2, host: "zoo2.invalid", electionPort: 3888 }]
+    // A name server that does not answer takes longer than the default limit.
+    const port = await openPort({ self: 1, members, settings: { connectTimeoutMs: 600_000 } })
     port.send(2, note(1))
     await port.untilEvent("DialFailed")
     expect(port.events.entries).toMatchObject([

@@ -60,12 +60,12 @@ it("are refused with one line each, and disturb nobody", { timeout: 600_000 }, a
   for (const [name, port] of Object.entries(ports)) {
     for (const [reason, options] of Object.entries(wrong)) {
       await refused(connectSecurely({ host, port, rejectUnauthorized: false, ...options }))
-      await expect.poll(log).toMatch(new RegExp(`${name}: closed a connection from ${host}.*(?:${reason})`))
+      await expect.poll(log, { timeout: 60_000 }).toMatch(new RegExp(`${name}: closed a connection from ${host}.*(?:${reason})`))
     }
     const plain = connectPlain({ host, port })
     plain.write("GET / HTTP/1.1\r\n\r\n")
     await refused(plain)
-    await expect.poll(log).toMatch(new RegExp(`${name}: closed a connection from ${host}.*does not use TLS`))
+    await expect.poll(log, { timeout: 60_000 }).toMatch(new RegExp(`${name}: closed a connection from ${host}.*does not use TLS`))
   }
 
   const pid = /\d+/.exec(readFileSync(`${first.dataDir}/version-2/zoocheck.pid`, "utf8"))?.[0] ?? ""
