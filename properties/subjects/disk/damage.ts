@@ -32,25 +32,34 @@ type LastBatch = { readonly name: string; readonly from: number; readonly to: nu
 
 const usedBytes = (bytes: Uint8Array): number => lastUsed(bytes) + 1
 
+type Moments = readonly Moment<Situation>[]
+
+/** The writes of the last batch of transactions to a log, by the numbers of their moments. A batch needs several if the system writes only parts. */
+const lastWritesTo = (moments: Moments, name: string | undefined): ReadonlyMap<number, Write> => {
+  const writes = new Map<number, Write>()
+  /** The number of durable transactions. It only grows after a whole batch, while a sync can also occur between two of its parts. */
+  let flushed: number | undefined
+  for (const [number, { next, situation }] of moments.entries()) {
+    const written = next?.write
+    if (written === undefined || written.name !== name || written.offset < headerBytes || isZero(written.bytes, 0, written.bytes.length)) continue
+    const least = situation.expected.alternatives[0]?.least
+    if (least !== flushed) writes.clear()
+    flushed = least
+    writes.set(number, written)
+  }
+  return writes
+}
+
 /** Finds the last batch of the newest log, without the part that a truncation has removed. */
-const lastBatchOf = (moments: readonly Moment<unknown>[], image: Image): LastBatch | undefined => {
+const lastBatchOf = (moments: Moments, image: Image): LastBatch | undefined => {
   const contentOf = (name: string): Uint8Array => filesIn(image).find((file) => file.name === name)?.bytes ?? new Uint8Array()
   const names = logsIn(directoriesOf(image).log.names).map(({ name }) => name)
   // The newest log may have no header yet.
   const name = names.findLast((one) => contentOf(one).length >= headerBytes)
   if (name === undefined) return undefined
   const to = usedBytes(contentOf(name))
-  let from = headerBytes
-  let isSynced = true
-  // One batch can need several writes.
-  for (const { next } of moments) {
-    if (next?.text === `sync ${name}`) isSynced = true
-    const written: Write | undefined = next?.write
-    if (written?.name !== name || written.offset < headerBytes || written.bytes.length <= 1) continue
-    from = isSynced ? written.offset : Math.min(from, written.offset)
-    isSynced = false
-  }
-  return { name, from: Math.min(from, to), to }
+  const [first] = lastWritesTo(moments, name).values()
+  return { name, from: Math.min(first?.offset ?? headerBytes, to), to }
 }
 
 const hasZeroSector = (bytes: Uint8Array, from: number, to: number): boolean => {
@@ -93,7 +102,7 @@ const isLostBehindMarker = (image: Image, missing: string): boolean => {
  */
 function* damagedFiles(
   image: Image,
-  moments: readonly Moment<unknown>[],
+  moments: Moments,
   random: Random,
   stride: number,
 ): Generator<DamagedFile, void, undefined> {
@@ -121,11 +130,11 @@ function* damagedFiles(
   }
 }
 
-/** True if this change is the last write of transactions to the newest log, because its loss is then undetectable. */
-const isLastOfLog = (moments: readonly Moment<unknown>[], image: Image, number: number): boolean => {
+/** True if this change is a write of the last batch of the newest log, or follows it there, because its loss is then undetectable. */
+const isLastOfLog = (moments: Moments, image: Image, number: number): boolean => {
   const newest = logsIn(directoriesOf(image).log.names).at(-1)?.name
-  const isOfNewest = ({ next }: Moment<unknown>): boolean => next?.write?.name === newest && (next?.write?.bytes.length ?? 0) > 8
-  return moments[number]?.next?.write?.name === newest && moments.findLastIndex(isOfNewest) <= number
+  const [first = 0] = lastWritesTo(moments, newest).keys()
+  return moments[number]?.next?.write?.name === newest && number >= first
 }
 
 /** Puts the former content of a file back, as if a write had not happened. */
@@ -153,8 +162,6 @@ export type DamageAttempt = {
   /** Distance in bytes between the bits that are flipped, one at a time. */
   readonly stride: number
 }
-
-type Moments = readonly Moment<Situation>[]
 
 const astray = ["lost", "shifted", "in another file"] as const
 
