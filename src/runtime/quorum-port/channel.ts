@@ -206,9 +206,9 @@ export const channelOver = ({
     recordSign()
     counters.bytesReceived += bytes.length
     stream.push(plain(bytes))
-    // Further data stays in the system's buffer until this data is processed.
-    socket.pause()
     deliver()
+    // Further data stays in the system's buffer until this data is processed.
+    if (paused) socket.pause()
   })
   socket.on("end", () => {
     finished = true

@@ -40,11 +40,13 @@ const blockBytes = 16_384
 /** The first size of a block if the queue is empty, in bytes. Such a block often contains only one packet of 20 bytes. */
 const firstBlockBytes = 512
 
+const noBlock = Buffer.alloc(0)
+
 /** Creates an empty queue. */
 export const sendQueue = ({ socket, progressed, failed }: SendQueueOptions): SendQueue => {
   const items: Item[] = []
   /** The block being filled, which is not in `items` yet. */
-  let block = new Uint8Array(0)
+  let block: Uint8Array = noBlock
   let filled = 0
   let waiting = 0
   let scheduled = false
@@ -54,7 +56,7 @@ export const sendQueue = ({ socket, progressed, failed }: SendQueueOptions): Sen
 
   const endBlock = (): void => {
     if (filled > 0) items.push({ _tag: "Bytes", bytes: block.subarray(0, filled) })
-    block = new Uint8Array(0)
+    block = noBlock
     filled = 0
   }
 
@@ -119,7 +121,8 @@ export const sendQueue = ({ socket, progressed, failed }: SendQueueOptions): Sen
       else {
         if (filled + bytes.length > block.length) {
           const isFirst = !sending && items.length === 0 && filled + bytes.length <= firstBlockBytes
-          const grown = new Uint8Array(isFirst ? firstBlockBytes : blockBytes)
+          // Node.js takes a small buffer from a pool, which is quicker than new memory. Only the filled part is sent.
+          const grown = Buffer.allocUnsafe(isFirst ? firstBlockBytes : blockBytes)
           grown.set(block.subarray(0, filled))
           block = grown
         }
