@@ -28,6 +28,21 @@ export const paddedSize = (position: number, size: number, preallocBytes: number
   return grown - (grown % preallocBytes)
 }
 
+/**
+ * Preallocation only sets the size of the file. The file system allocates a block when it is first written, which slows down that
+ * sync. So a small flush that reaches the next range of this many bytes fills the rest of it with zeros, and later flushes only overwrite.
+ */
+const filledRangeBytes = 65_536
+
+/** Larger flushes need new blocks all the time, and the zeros would only double their bytes. */
+const fillingFlushBytes = 2048
+
+/** The end of a write of the entries from `from` up to `to`, with the zeros after them. `size` is the preallocated size of the file. */
+const filledEnd = (from: number, to: number, size: number): number => {
+  const rangeEnd = Math.ceil(to / filledRangeBytes) * filledRangeBytes
+  return to - from <= fillingFlushBytes && from <= rangeEnd - filledRangeBytes ? Math.max(to, Math.min(size, rangeEnd)) : to
+}
+
 // The writer.
 
 export type LogSettings = {
@@ -119,7 +134,7 @@ export const flush = (writer: LogWriter): LogPlan => {
     size = paddedSize(end, size, settings.preallocBytes)
     end += txn.length + entryFrameBytes
   }
-  const bytes = new Uint8Array(end - open.end)
+  const bytes = new Uint8Array(filledEnd(open.end, end, size) - open.end)
   let at = 0
   for (const txn of waiting) at = writeEntry(bytes, at, txn)
   // The durable mark covers only earlier flushes. So it does not matter if the mark or the new entries become durable first.

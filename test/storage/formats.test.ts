@@ -82,6 +82,48 @@ describe("a log of Apache's server", () => {
   })
 })
 
+describe("the zeros after a small flush", () => {
+  /** Flushes batches of transactions with these sizes. Returns the file, and the length of each write of entries. */
+  const flushAll = (batches: readonly (readonly number[])[], preallocBytes: number) => {
+    let writer = logWriter({ epoch: 1, counter: 0 }, { preallocBytes, marks: true })
+    let file: Uint8Array = new Uint8Array()
+    const lengths = batches.map((sizes) => {
+      for (const size of sizes) {
+        const txn = new Uint8Array(size).fill(7)
+        new DataView(txn.buffer).setBigInt64(12, (1n << 32n) + BigInt(writer.last.counter + 1))
+        writer = append(writer, txn)
+      }
+      const plan = flush(writer)
+      writer = plan.writer
+      file = written(plan.steps, file)
+      return Math.max(...plan.steps.map((step) => (step._tag === "WriteAt" ? step.bytes.length : 0)))
+    })
+    return { file, lengths, size: writer.open?.size ?? 0 }
+  }
+
+  it("change no entry, and do not make the file longer", () => {
+    const size = fc.oneof(fc.integer({ min: 32, max: 1000 }), fc.integer({ min: 32, max: 30_000 }))
+    const batches = fc.array(fc.array(size, { minLength: 1, maxLength: 2 }), { minLength: 1, maxLength: 40 })
+    fc.assert(
+      fc.property(batches, fc.constantFrom(5000, 65_536, 100_000), (all, preallocBytes) => {
+        // Without preallocation, there is no space for zeros.
+        const simple = flushAll(all, 0).file
+        const { file, size: preallocated } = flushAll(all, preallocBytes)
+        const expected = new Uint8Array(Math.max(simple.length, preallocated))
+        expected.set(simple)
+        expect(Buffer.compare(file, expected)).toBe(0)
+      }),
+      { examples: [[[[65_400], [200], [200]], 100_000]] },
+    )
+  })
+
+  it("are written once for each 64 KiB, and not after large flushes", () => {
+    const bytes = (entry: number): number[] => [entry - entryFrameBytes]
+    const { lengths } = flushAll([65_420, 100, 100, 100, 65_400, 3000].map(bytes), 2 ** 20)
+    expect(lengths).toEqual([65_420, 100, 65_536, 100, 65_400, 3000])
+  })
+})
+
 describe("paddedSize", () => {
   it("extends a log like ZooKeeper", () => {
     expect(paddedSize(16, 16, 65536)).toBe(65552)
