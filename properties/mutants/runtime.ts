@@ -4,8 +4,8 @@ import { mutant, type SourceMutants } from "./edit.ts"
 export const runtimeMutants: SourceMutants = {
   EpochsUnsynced: mutant("epoch files and snapshots are not synced")`
 runtime/disk/file-steps.ts
--        return datasync(await handleOf(pathOf(step.file), "r+"))
-+        if (step.file.name.startsWith("log.")) return datasync(await handleOf(pathOf(step.file), "r+"))
+-        return datasync(handle)
++        if (step.file.name.startsWith("log.")) return datasync(handle)
 +        return undefined`,
   FoldersUnsynced: mutant("folders are not synced, so names of new files can be lost")`
 runtime/disk/file-steps.ts
@@ -13,9 +13,13 @@ runtime/disk/file-steps.ts
 +return undefined`,
   LogUnsynced: mutant("a server does not wait until the sync of a file has completed")`
 runtime/disk/file-steps.ts
--        return datasync(await handleOf(pathOf(step.file), "r+"))
-+        void datasync(await handleOf(pathOf(step.file), "r+")).catch(() => undefined)
+-        return datasync(handle)
++        void datasync(handle).catch(() => undefined)
 +        return undefined`,
+  MainThreadUnsynced: mutant("a server with little to do does not sync its log", { conditions: ["amounts"] })`
+runtime/disk/file-steps.ts
+-return fdatasyncSync(handle.fd)
++return undefined`,
   ErrorIgnored: mutant("an error of a sync is ignored", { kind: "damage" })`
 runtime/disk/file-steps.ts
 -fdatasync(fd, (error) => (error === null ? resolve() : reject(error)))

@@ -208,6 +208,12 @@ export const filesOf = (world: World, tree: FileTree) => {
         writeTo(world.enterCall(), descriptor, ...rest),
       fdatasync: (descriptor: number, done: (error: Error | null) => void) =>
         void later(sync(world.enterCall(), descriptor, "fdatasync"), syncMs).then(() => done(null), done),
+      // Servers only call this for a disk that has been quick.
+      fdatasyncSync: (descriptor: number) => {
+        const process = world.enterCall()
+        world.block(random.fraction() * (callMs + tree.diskOf(process.machine.host).delayMs))
+        sync(process, descriptor, "fdatasync")()
+      },
       // Servers sync a folder right after they have opened it, so a crash at this call would be the same as one at that call.
       fsync: (descriptor: number, done: (error: Error | null) => void) =>
         void later(sync(world.current() as SimulatedProcess, descriptor, "fsync"), syncMs).then(() => done(null), done),

@@ -164,6 +164,10 @@ export const worldOf = ({ seed, failed }: WorldOptions) => {
       if (current !== undefined && random.chance(slowShare)) current.busyUntil = timeOf(current) + random.fraction() * slowMs
       return timeOf(current)
     },
+    /** Keeps the running process in a system call for this time. */
+    block: (ms: number): void => {
+      if (current !== undefined) current.busyUntil = timeOf(current) + ms
+    },
     /** The process whose callback is running; undefined outside of the simulation. */
     current: (): SimulatedProcess | undefined => current,
     schedule,

@@ -29,6 +29,7 @@ import { readInParts } from "./file-reading.ts"
 import { readFolders } from "./folders.ts"
 import { purgeFolders } from "./purging.ts"
 import { isFull, type SnapshotInterval, snapshotsOf } from "./snapshots.ts"
+import { type SyncThread, syncThreadChoice } from "./sync-thread.ts"
 
 export type DatabaseOptions = {
   readonly folders: Folders
@@ -54,6 +55,11 @@ export type DatabaseOptions = {
   readonly snapshotOmitted?: (why: string) => void
   /** Called after transactions were written and synced, with their number. */
   readonly flushed?: (tookMs: number, transactions: number) => void
+  /**
+   * Returns the number of all requests that clients have sent, or undefined while the server must not wait for its disk. Without this function,
+   * only worker threads sync. See sync-thread.ts.
+   */
+  readonly requests?: () => number | undefined
   /** Called when a task is complete. */
   readonly done: (done: DiskResult) => void
   /** Called once, when a disk operation fails. The database executes no tasks after that. */
@@ -139,6 +145,7 @@ export const openDatabase = async ({
   snapshotTaken = () => undefined,
   snapshotOmitted = () => undefined,
   flushed = () => undefined,
+  requests = () => undefined,
   done,
   failed,
 }: DatabaseOptions): Promise<Database> => {
@@ -146,6 +153,7 @@ export const openDatabase = async ({
   const replica = treeReplica()
   const applied = emptyApplied()
   const disk = diskOver(folders)
+  const syncThread = syncThreadChoice()
 
   const refusedFor = (refusal: Refusal): FilesRefused => {
     const folder = folders[refusal.file.folder]
@@ -197,9 +205,9 @@ export const openDatabase = async ({
    * Executes steps that write to a log or an epoch file. If the disk is full, a snapshot in progress has probably taken the last space. Then
    * abandons the snapshot, and executes all steps again. This also writes the bytes again whose sync has failed.
    */
-  const write = async (steps: readonly FileStep[]): Promise<void> => {
+  const write = async (steps: readonly FileStep[], thread?: SyncThread): Promise<void> => {
     try {
-      await disk.run(steps)
+      await disk.run(steps, thread)
     } catch (error) {
       if (!isFull(error)) throw error
       await snapshots.makeSpace(error.message)
@@ -210,11 +218,15 @@ export const openDatabase = async ({
   /** Appends transactions to the log, and makes them durable with one `fdatasync`. */
   const log = async (txns: readonly Txn[]): Promise<DiskResult> => {
     const plan = flush(appendAll(writer, txns.map(bytesOf)))
+    const bytes = txns.reduce((sum, txn) => sum + bytesOf(txn).length, 0)
     const begunAtMs = performance.now()
-    await write(plan.steps)
-    flushed(performance.now() - begunAtMs, txns.length)
+    // The sync of a snapshot delays that of the log.
+    await write(plan.steps, syncThread.choose(txns.length, bytes, snapshots.isWriting() ? undefined : requests(), begunAtMs))
+    const tookMs = performance.now() - begunAtMs
+    syncThread.flushed(tookMs)
+    flushed(tookMs, txns.length)
     writer = plan.writer
-    for (const txn of txns) waitingBytes -= bytesOf(txn).length
+    waitingBytes -= bytes
     snapshots.flushed()
     if (logSizeLimitBytes > 0 && (writer.open?.end ?? 0) > logSizeLimitBytes) await rollLog()
     return { _tag: "Logged", zxids: txns.map(({ zxid }) => zxid) }

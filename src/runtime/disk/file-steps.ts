@@ -2,20 +2,24 @@
  * Executes the file operations that src/storage plans as lists of steps. The last written file stays open, because the next step usually
  * writes to the same file.
  */
-import { fdatasync, writeSync } from "node:fs"
+import { fdatasync, fdatasyncSync, writeSync } from "node:fs"
 import { open, rename, truncate, unlink, type FileHandle } from "node:fs/promises"
 import { constants } from "node:os"
 import { join } from "node:path"
 import type { FileName, FileStep, Folder } from "../../storage/file-step.ts"
 import { sectorBytes } from "../../storage/log-scan.ts"
 import { syncFolder } from "./folders.ts"
+import type { SyncThread } from "./sync-thread.ts"
 
 /** The paths of the folder for snapshots (`data`) and of the folder for logs (`log`). */
 export type Folders = Readonly<Record<Folder, string>>
 
 export type Disk = {
-  /** Executes the steps in order. If one fails, rejects with the system's error, and does not execute the later ones. */
-  readonly run: (steps: Iterable<FileStep>) => Promise<void>
+  /**
+   * Executes the steps in order. If one fails, rejects with the system's error, and does not execute the later ones. `thread` syncs the files, by
+   * default a worker.
+   */
+  readonly run: (steps: Iterable<FileStep>, thread?: SyncThread) => Promise<void>
   readonly close: () => Promise<void>
 }
 
@@ -70,48 +74,53 @@ const writeAgain = async (handle: FileHandle, { from, to }: { readonly from: num
 
 /** Creates an executor for these folders. Writes of up to `synchronousBytes` are synchronous. (Spec: Proceed in module Recovery.) */
 export const diskOver = (folders: Folders, synchronousBytes = synchronousBytesMax): Disk => {
-  let opened: { readonly path: string; readonly handle: FileHandle } | undefined
+  let opened: { readonly file: FileName; readonly handle: FileHandle } | undefined
   const pathOf = ({ folder, name }: FileName): string => join(folders[folder], name)
+  /** The handle of the file if it is open. Both folders can be the same. */
+  const openHandleOf = ({ folder, name }: FileName): FileHandle | undefined =>
+    opened?.file.name === name && folders[opened.file.folder] === folders[folder] ? opened.handle : undefined
 
   const close = async (): Promise<void> => {
     const { handle } = opened ?? {}
     opened = undefined
     await handle?.close()
   }
-  const handleOf = async (path: string, flags: "r+" | "wx+"): Promise<FileHandle> => {
-    if (opened?.path === path && flags === "r+") return opened.handle
+  const openAs = async (file: FileName, flags: "r+" | "wx+"): Promise<FileHandle> => {
     await close()
-    opened = { path, handle: await open(path, flags) }
+    opened = { file, handle: await open(pathOf(file), flags) }
     return opened.handle
   }
-  const closeIfOpen = async (path: string): Promise<void> => {
-    if (opened?.path === path) await close()
+  const closeIfOpen = async (file: FileName): Promise<void> => {
+    if (openHandleOf(file) !== undefined) await close()
   }
 
-  const create = async (path: string): Promise<void> => {
-    await closeIfOpen(path)
-    await unlink(path).catch((error: unknown) => {
+  const create = async (file: FileName): Promise<void> => {
+    await closeIfOpen(file)
+    await unlink(pathOf(file)).catch((error: unknown) => {
       if (!isMissingFile(error)) throw error
     })
-    await handleOf(path, "wx+")
+    await openAs(file, "wx+")
   }
 
-  const execute = async (step: FileStep): Promise<void> => {
+  const execute = async (step: FileStep, thread: SyncThread): Promise<void> => {
     switch (step._tag) {
       case "Create":
-        return create(pathOf(step.file))
+        return create(step.file)
       case "WriteAt":
-        return writeAll(await handleOf(pathOf(step.file), "r+"), step.bytes, step.offset, synchronousBytes)
+        return writeAll(openHandleOf(step.file) ?? (await openAs(step.file, "r+")), step.bytes, step.offset, synchronousBytes)
       case "Truncate":
         return truncate(pathOf(step.file), step.size)
-      case "Datasync":
-        if (step.unsure !== undefined) await writeAgain(await handleOf(pathOf(step.file), "r+"), step.unsure)
-        return datasync(await handleOf(pathOf(step.file), "r+"))
+      case "Datasync": {
+        const handle = openHandleOf(step.file) ?? (await openAs(step.file, "r+"))
+        if (step.unsure !== undefined) await writeAgain(handle, step.unsure)
+        if (thread === "main") return fdatasyncSync(handle.fd)
+        return datasync(handle)
+      }
       case "Rename":
-        await closeIfOpen(pathOf(step.file))
+        await closeIfOpen(step.file)
         return rename(pathOf(step.file), pathOf({ ...step.file, name: step.to }))
       case "Unlink":
-        await closeIfOpen(pathOf(step.file))
+        await closeIfOpen(step.file)
         return unlink(pathOf(step.file))
       case "SyncDirectory":
         return syncFolder(folders[step.folder])
@@ -119,8 +128,8 @@ export const diskOver = (folders: Folders, synchronousBytes = synchronousBytesMa
   }
 
   return {
-    run: async (steps) => {
-      for (const step of steps) await execute(step)
+    run: async (steps, thread = "worker") => {
+      for (const step of steps) await execute(step, thread)
     },
     close,
   }

@@ -44,6 +44,8 @@ export type Snapshots = {
   readonly applied: (isCommitted: boolean, bytes: number) => void
   /** Begins a snapshot now, unless one is being written. All transactions in the tree must be committed. */
   readonly beginNow: () => void
+  /** True while a snapshot is being written. */
+  readonly isWriting: () => boolean
   /** Must be called when logged transactions have become durable. A snapshot may wait for them. */
   readonly flushed: () => void
   /** Abandons the current snapshot and removes its file. */
@@ -171,6 +173,7 @@ export const snapshotsOf = ({ folders, interval, partBytes, tree, roll, log, tak
     beginNow: () => {
       if (current === undefined && !closed) begin()
     },
+    isWriting: () => current !== undefined,
     flushed: () => wake(),
     abandon,
     makeSpace: async (why) => {

@@ -19,7 +19,8 @@ import { ownFolders } from "./ownership.ts"
 export class DiskError extends Data.TaggedError("DiskError")<{ readonly message: string }> {}
 
 /** Callbacks for completed and failed disk operations. `alone` is true for a standalone server. */
-export type DiskEvents = Pick<DatabaseOptions, "done" | "alone"> & { readonly failed: (error: DiskError) => void }
+export type DiskEvents = Pick<DatabaseOptions, "done" | "alone"> &
+  Required<Pick<DatabaseOptions, "requests">> & { readonly failed: (error: DiskError) => void }
 
 /** Keeps the data folders locked and the database open until the scope closes. `random` returns numbers between 0 and 1. */
 export const openFiles = (
@@ -57,7 +58,7 @@ const openLocked = (
   random: () => number,
   { opened, flushed, snapshotTaken, clocks }: ServerStats,
   log: Log,
-  { alone = false, done, failed }: DiskEvents,
+  { alone = false, requests, done, failed }: DiskEvents,
 ): Effect.Effect<Database, DiskError, Scope.Scope> =>
   Effect.acquireRelease(
     Effect.tryPromise({
@@ -87,6 +88,7 @@ const openLocked = (
               "Database",
             ),
           flushed,
+          requests,
           done,
           failed: (why) => failed(new DiskError({ message: `disk operation failed: ${why}` })),
         })

@@ -87,6 +87,8 @@ export const open = Effect.fnUntraced(function* ({
   let started = false
 
   const database = yield* openFiles(settings, () => random.nextDoubleUnsafe(), stats, log, {
+    // A leader goes on with its followers if its own disk hangs. The ensemble does not need a single learner.
+    requests: (): number | undefined => (driver.state().zab.role === "LEADING" ? undefined : service.status.counters.received),
     done: (done) => {
       driver.feed(done)
       if (done._tag === "Truncated" || done._tag === "SnapshotInstalled")
