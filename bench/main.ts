@@ -142,10 +142,10 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
     },
   ),
   limit: benchmark(
-    "writes in comparison with the time for disk and network alone",
+    "writes, new sessions and watch events in comparison with a bare server",
     {
       rounds: roundsOf("alternating measurements, of which the median is printed", 5),
-      requests: integer("writes of each kind in each measurement", 1, 1000),
+      requests: integer("writes and sessions of each kind in each measurement", 1, 1000),
       write,
     },
     benchLimit,

@@ -1,9 +1,14 @@
 /**
- * The least that a server must do for a write: receive it, write it to a file, sync the file, answer. The process sends its port number to its
- * parent. The first byte of a request chooses between a sync and an immediate answer.
+ * The least that a server must do. The process has two ports, and sends their numbers to its parent.
+ *
+ * - On the first one, it receives a write, writes it to a file, syncs the file, and answers. The first byte of a request chooses between a sync and
+ *   an immediate answer.
+ * - On the second one, it sends ZooKeeper's packets for sessions and watches, without a tree and without a disk.
  */
+import { once } from "node:events"
 import { closeSync, fdatasyncSync, fsyncSync, openSync, writeSync } from "node:fs"
-import { type AddressInfo, createServer } from "node:net"
+import { type AddressInfo, createServer, type Server, type Socket } from "node:net"
+import { opCode } from "../../src/request/request.ts"
 
 /** The approximate sizes of a transaction with 100 bytes of data in a log, and of the answer to its client. */
 const entry = new Uint8Array(200).fill(1)
@@ -16,7 +21,7 @@ const size = writeSync(file, new Uint8Array(16 * 2 ** 20))
 fsyncSync(file)
 let at = 0
 
-const server = createServer({ noDelay: true }, (socket) =>
+const writes = createServer({ noDelay: true }, (socket) =>
   socket.on("data", (request) => {
     if (request[0] === 1) {
       writeSync(file, entry, 0, entry.length, at)
@@ -26,7 +31,41 @@ const server = createServer({ noDelay: true }, (socket) =>
     socket.write(answer)
   }),
 )
-server.listen(0, "127.0.0.1", () => process.send?.((server.address() as AddressInfo).port))
+
+/** A frame of this length whose other bytes are zero, which is no error. */
+const frameOf = (length: number): Buffer => {
+  const frame = Buffer.alloc(4 + length)
+  frame.writeInt32BE(length)
+  return frame
+}
+
+/** The answer to a connect request has a session id that is not 0. */
+const opened = frameOf(37).fill(1, 12, 20)
+const [closed, data, stat, event] = [frameOf(16), frameOf(188), frameOf(84), frameOf(30)]
+
+const watchers = new Set<Socket>()
+
+// Each client waits for its answer, so the data of one read is one request.
+const sessions = createServer({ noDelay: true }, (socket) => {
+  socket.on("error", () => undefined)
+  socket.once("data", () => {
+    socket.write(opened)
+    socket.on("data", (request: Buffer) => {
+      const type = request.readInt32BE(8)
+      if (type === opCode.closeSession) return void socket.end(closed)
+      socket.write(type === opCode.getData ? data : stat)
+      if (type === opCode.getData) return void watchers.add(socket)
+      for (const watcher of watchers) watcher.write(event)
+      watchers.clear()
+    })
+  })
+})
+
+const portOf = async (server: Server): Promise<number> => {
+  await once(server.listen(0, "127.0.0.1"), "listening")
+  return (server.address() as AddressInfo).port
+}
+process.send?.([await portOf(writes), await portOf(sessions)])
 process.once("disconnect", () => {
   closeSync(file)
   process.exit()

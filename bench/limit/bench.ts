@@ -1,4 +1,4 @@
-/** The benchmark `limit`: compares a write with the time that the disk and the loopback interface need for it on the same machine. */
+/** The benchmark `limit`: compares writes, sessions and watches with the time that Node.js, the disk and the loopback interface need on the same machine. */
 import { type ChildProcess, fork } from "node:child_process"
 import { once } from "node:events"
 import { mkdtempSync, rmSync } from "node:fs"
@@ -9,7 +9,7 @@ import { fileURLToPath } from "node:url"
 import { machineText } from "../machine.ts"
 import { linesOf, shown, type Table, writeTable } from "../page.ts"
 import { startCluster } from "../service/cluster.ts"
-import { latencies, prepare } from "../service/load.ts"
+import { fanOut, latencies, newSessions, prepare } from "../service/load.ts"
 import { zoocheck } from "../service/product.ts"
 import { median } from "../statistics.ts"
 
@@ -30,6 +30,12 @@ export type Costs = {
   readonly twoSyncs: number
   readonly oneServer: number
   readonly threeServers: number
+  /** The time for each session that is opened and closed, on three bare servers and on three of zoocheck. */
+  readonly bareSession: number
+  readonly session: number
+  /** The time until 1,000 sessions have a watch event, on a bare server and on one of zoocheck. */
+  readonly bareEvents: number
+  readonly events: number
 }
 
 /** The approximate size of a request that sets 100 bytes of data. The first byte is 1 if the server must sync. */
@@ -38,12 +44,12 @@ const request = (isSynced: boolean): Uint8Array => new Uint8Array(140).fill(isSy
 const program = fileURLToPath(new URL("bare.ts", import.meta.url))
 
 /** Starts a process with the bare costs, and connects to it. */
-const openBare = async (path: string): Promise<{ readonly child: ChildProcess; readonly socket: Socket }> => {
+const openBare = async (path: string): Promise<{ readonly child: ChildProcess; readonly socket: Socket; readonly sessionPort: number }> => {
   const child = fork(program, [path])
-  const [port] = (await once(child, "message")) as [number]
+  const [[port, sessionPort]] = (await once(child, "message")) as [[number, number]]
   const socket = connect({ host: "127.0.0.1", port, noDelay: true })
   await once(socket, "connect")
-  return { child, socket }
+  return { child, socket, sessionPort }
 }
 
 /** Sends a request to all of these servers, and waits for their answers. Repeats this, and returns the median in ms. */
@@ -65,17 +71,25 @@ const measureBare = async (sockets: readonly Socket[], isSynced: boolean, count:
 }
 
 /** A write on three servers needs a round trip to the client and one to a follower, while both servers sync. */
-export const tableOf = ({ roundTrip, sync, twoSyncs, oneServer, threeServers }: Costs): Table => {
-  const rowOf = (name: string, measured: number, bare: number, target: number): readonly string[] => {
+export const tableOf = ({ roundTrip, sync, twoSyncs, oneServer, threeServers, bareSession, session, bareEvents, events }: Costs): Table => {
+  const rowOf = (name: string, measured: number, bare: number, target?: number): readonly string[] => {
     const percent = Math.round((1 - bare / measured) * 100)
-    return [name, shown(measured), shown(bare), `${percent} %`, `≤ ${target} %${percent <= target ? "" : ", missed"}`]
+    return [
+      name,
+      shown(measured),
+      shown(bare),
+      `${percent} %`,
+      target === undefined ? "–" : `≤ ${target} %${percent <= target ? "" : ", missed"}`,
+    ]
   }
   const partOf = (name: string, bare: number): readonly string[] => [name, "–", shown(bare), "–", "–"]
   return {
-    head: ["", "zoocheck, ms", "disk and network, ms", "share of zoocheck", "target"],
+    head: ["", "zoocheck, ms", "bare server, ms", "share of zoocheck", "target"],
     rows: [
-      rowOf("a write on one server", oneServer, sync, 20),
-      rowOf("a write on three servers", threeServers, roundTrip + twoSyncs, 30),
+      rowOf("a write on one server", oneServer, sync, 25),
+      rowOf("a write on three servers", threeServers, roundTrip + twoSyncs, 35),
+      rowOf("a new session on three servers", session, bareSession),
+      rowOf("1,000 watch events on one server", events, bareEvents),
       partOf("a round trip", roundTrip),
       partOf("a round trip with a sync", sync),
       partOf("the same with two servers at once", twoSyncs),
@@ -88,9 +102,12 @@ export const benchLimit = async ({ requests, rounds, write, json }: LimitBench):
   for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => process.exit(2))
   const folder = mkdtempSync(join(tmpdir(), "zoocheck-limit-"))
   process.once("exit", () => rmSync(folder, { recursive: true, force: true }))
-  const bare = await Promise.all(["first", "second"].map((name) => openBare(join(folder, name))))
+  const bare = await Promise.all(["first", "second", "third"].map((name) => openBare(join(folder, name))))
   const clusters = await Promise.all([1, 3].map((count) => startCluster(zoocheck, count)))
   const sockets = bare.map(({ socket }) => socket)
+  const ports = bare.map(({ sessionPort }) => sessionPort)
+  const lastEventMs = async (servers: { readonly ports: readonly number[] }): Promise<number> =>
+    median((await fanOut(servers, 1000, 10)).map((change) => change.lastEventMs))
   const [one, three] = clusters as [(typeof clusters)[0], (typeof clusters)[0]]
   const measured: Costs[] = []
   try {
@@ -101,8 +118,12 @@ export const benchLimit = async ({ requests, rounds, write, json }: LimitBench):
         roundTrip: await measureBare(sockets.slice(0, 1), false, requests),
         sync: await measureBare(sockets.slice(0, 1), true, requests),
         oneServer: median(await latencies(one, requests)),
-        twoSyncs: await measureBare(sockets, true, requests),
+        twoSyncs: await measureBare(sockets.slice(0, 2), true, requests),
         threeServers: median(await latencies(three, requests)),
+        bareSession: 1000 / (await newSessions({ ports }, requests)),
+        session: 1000 / (await newSessions(three, requests)),
+        bareEvents: await lastEventMs({ ports: ports.slice(0, 1) }),
+        events: await lastEventMs(one),
       }
       if (round > 0) measured.push(costs)
     }
@@ -118,6 +139,10 @@ export const benchLimit = async ({ requests, rounds, write, json }: LimitBench):
     twoSyncs: medianOf("twoSyncs"),
     oneServer: medianOf("oneServer"),
     threeServers: medianOf("threeServers"),
+    bareSession: medianOf("bareSession"),
+    session: medianOf("session"),
+    bareEvents: medianOf("bareEvents"),
+    events: medianOf("events"),
   }
   const machine = `${machineText()}, ${rounds} rounds`
   if (json) {

@@ -1,4 +1,8 @@
 /** Sends loads of requests, and measures throughput, processor time, latency, fail-over, new sessions and watches. */
+import { execFile } from "node:child_process"
+import { fileURLToPath } from "node:url"
+import { promisify } from "node:util"
+import { findApache } from "../../test/apache/installation.ts"
 import { openAcl } from "../../src/tree/acl.ts"
 import type { Request } from "../../src/request/request.ts"
 import type { Cluster } from "./cluster.ts"
@@ -94,6 +98,16 @@ export const latencies = async ({ ports }: Cluster, count: number, load: Load = 
   return times
 }
 
+/** The same with Apache's Java client. @throws an error if Java or the client is missing */
+export const javaLatencies = async ({ ports }: Cluster, count: number): Promise<readonly number[]> => {
+  const found = findApache()
+  if (typeof found === "string") throw new Error(found)
+  const source = fileURLToPath(new URL("SingleWrites.java", import.meta.url))
+  const flags = ["-Dorg.slf4j.simpleLogger.defaultLogLevel=off", "-cp", found.classPath]
+  const { stdout } = await promisify(execFile)(found.java, [...flags, source, String(ports.at(-1)), String(count)])
+  return stdout.trim().split("\n").map(Number)
+}
+
 /** The time from SIGKILL of the leader to the next acknowledged write, in ms. */
 export const failOver = async (cluster: Cluster): Promise<number> => {
   const leader = await cluster.leader()
@@ -113,7 +127,7 @@ export const failOver = async (cluster: Cluster): Promise<number> => {
 }
 
 /** Sessions per second, of which 32 at a time are opened and closed again. The connections are distributed over the servers. */
-export const newSessions = async ({ ports }: Cluster, count: number): Promise<number> => {
+export const newSessions = async ({ ports }: Pick<Cluster, "ports">, count: number): Promise<number> => {
   let begun = 0
   const openAndClose = async (connection: number): Promise<void> => {
     while (begun < count) {
@@ -130,7 +144,7 @@ export const newSessions = async ({ ports }: Cluster, count: number): Promise<nu
 export type FanOut = { readonly answerMs: number; readonly lastEventMs: number }
 
 /** Changes a node several times while sessions on all servers watch it. */
-export const fanOut = async ({ ports }: Cluster, watchers: number, changes: number): Promise<readonly FanOut[]> => {
+export const fanOut = async ({ ports }: Pick<Cluster, "ports">, watchers: number, changes: number): Promise<readonly FanOut[]> => {
   const perServer = ports.map((port, index) => openSessions(port, Math.floor((watchers + index) / ports.length)))
   const sessions = (await Promise.all(perServer)).flat()
   const writer = await openSession(ports.at(-1) as number)

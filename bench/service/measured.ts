@@ -2,7 +2,7 @@
 import { percentile } from "../statistics.ts"
 import type { Cluster, LoadPause } from "./cluster.ts"
 import { latencies, measure, prepare } from "./load.ts"
-import type { Figures } from "./rows.ts"
+import { type Figures, singlePercentiles } from "./rows.ts"
 
 /** The figures of a part, and the pauses of the event loop that happened meanwhile. */
 export type Measured = { readonly figures: Figures; readonly pauses: readonly LoadPause[] }
@@ -43,6 +43,20 @@ export const warmUp = (count: number): Step => ({
   },
 })
 
+/** A load of writes, one at a time. `timesOf` makes them, and returns their times. */
+export const singleStep = (
+  where: string,
+  count: number,
+  timesOf: (cluster: Cluster, count: number) => Promise<readonly number[]>,
+): Step => ({
+  load: "single writes",
+  run: async (cluster) => {
+    // With 5000 writes, 50 are above p99.
+    const times = await timesOf(cluster, Math.min(count, 5000))
+    return new Map(singlePercentiles.map((percent) => [`${where}: a single write, p${percent}`, percentile(times, percent / 100)]))
+  },
+})
+
 /**
  * Loads of small requests, with many outstanding ones and with one. Nodes are created at the end, because snapshots of a large tree would interrupt some
  * rounds of the other loads.
@@ -58,17 +72,7 @@ export const loadSteps = (where: string, count: number): readonly Step[] => {
       ])
     },
   })
-  const single: Step = {
-    load: "single writes",
-    run: async (cluster) => {
-      // With 5000 writes, 50 are above p99.
-      const times = await latencies(cluster, Math.min(count, 5000))
-      return new Map([
-        [`${where}: a single write, p50`, percentile(times, 0.5)],
-        [`${where}: a single write, p99`, percentile(times, 0.99)],
-      ])
-    },
-  }
+  const single = singleStep(where, count, latencies)
   return [...(["set", "get", "mix"] as const).map(pipelined), single, pipelined("create")]
 }
 

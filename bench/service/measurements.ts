@@ -2,8 +2,8 @@
 import { percentile } from "../statistics.ts"
 import { startCluster } from "./cluster.ts"
 import { measureLargePart } from "./large-loads.ts"
-import { failOver, fanOut, newSessions, prepare } from "./load.ts"
-import { loadSteps, type Measured, measureLoads, measureSteps, type Step, warmUp, whileRunning } from "./measured.ts"
+import { failOver, fanOut, javaLatencies, newSessions, prepare } from "./load.ts"
+import { loadSteps, type Measured, measureLoads, measureSteps, singleStep, type Step, warmUp, whileRunning } from "./measured.ts"
 import type { Product } from "./product.ts"
 import type { LargePart, ServicePart } from "./rows.ts"
 import { handshakes, startSecured } from "./secured.ts"
@@ -44,10 +44,11 @@ const sessionSteps = (count: number): readonly Step[] => [
 ]
 
 /** The loads of the parts that can be measured again and again on the same servers. */
-export const stepsOf = (part: "standalone" | "ensemble", requests: number): readonly Step[] =>
-  part === "standalone"
-    ? loadSteps("one server", requests)
-    : [...loadSteps("three servers", requests), ...sessionSteps(Math.ceil(requests / 20))]
+export const stepsOf = (part: "standalone" | "ensemble" | "java-client", requests: number): readonly Step[] => {
+  if (part === "java-client") return [singleStep("Apache's Java client", requests, javaLatencies)]
+  if (part === "standalone") return loadSteps("one server", requests)
+  return [...loadSteps("three servers", requests), ...sessionSteps(Math.ceil(requests / 20))]
+}
 
 /** The row of the time until an empty server serves. */
 export const startRow = "start of an empty server to its first session"
@@ -61,6 +62,7 @@ export const measurePart = async (part: ServicePart, product: Product, { request
         return new Map([[startRow, cluster.startedMs], ...figures])
       })
     case "ensemble":
+    case "java-client":
       return whileRunning(startCluster(product, 3), (cluster) => measureSteps(cluster, [warmUp(requests), ...stepsOf(part, requests)]))
     case "fail-over":
       return whileRunning(startCluster(product, 3), async (cluster) => {

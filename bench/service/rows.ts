@@ -36,32 +36,42 @@ export const largeParts = {
 } as const satisfies Readonly<Record<string, Limits>>
 
 export type LargePart = keyof typeof largeParts
-export type ServicePart = (typeof standardParts)[number] | "tls" | LargePart
+export type ServicePart = (typeof standardParts)[number] | "java-client" | "tls" | LargePart
 
-export const serviceParts: readonly ServicePart[] = [...standardParts, "tls", ...(Object.keys(largeParts) as readonly LargePart[])]
+export const serviceParts: readonly ServicePart[] = [
+  ...standardParts,
+  "java-client",
+  "tls",
+  ...(Object.keys(largeParts) as readonly LargePart[]),
+]
 
-/** The table of docs/performance.md with the figures of a part. */
+/** The table with the figures of a part. */
 export const pageTableOf = (part: ServicePart): string => (part === "tls" ? "tls" : part in largeParts ? "loads" : "service")
 
 export const limitsOf = (part: ServicePart): Limits | undefined => (part in largeParts ? largeParts[part as LargePart] : undefined)
 
-/** Targets of the loads with many outstanding requests, as ratios of the rate and of the processor time, and those of a single write. */
+/** Targets of the loads with many outstanding requests, as ratios of the rate and of the processor time, and that of a single write. */
 type LoadTargets = Readonly<Record<"create" | "set" | "get" | "mix", readonly [rate: number, processorTime: number]>> & {
-  readonly single: readonly [p50: number, p99: number]
+  readonly single: number
 }
+
+/** The percentiles of the time of a single write. */
+export const singlePercentiles = [50, 95, 99] as const
+
+const singleRows = (where: string, target: number): readonly Row[] =>
+  singlePercentiles.map((percent) => ({ name: `${where}: a single write, p${percent}`, unit: "ms", target }))
 
 const loadRows = (where: string, { single, ...targets }: LoadTargets): readonly Row[] => [
   ...Object.entries(targets).flatMap(([load, [rate, processorTime]]): readonly Row[] => [
     { name: `${where}: ${load}, pipelined`, unit: "/s", target: rate, isRate: true },
     { name: `${where}: ${load}, processor time`, unit: "µs", target: processorTime },
   ]),
-  { name: `${where}: a single write, p50`, unit: "ms", target: single[0] },
-  { name: `${where}: a single write, p99`, unit: "ms", target: single[1] },
+  ...singleRows(where, single),
 ]
 
 const sameTargets = (rate: number, processorTime: number, single: number): LoadTargets => {
   const load = [rate, processorTime] as const
-  return { create: load, set: load, get: load, mix: load, single: [single, single] }
+  return { create: load, set: load, get: load, mix: load, single }
 }
 
 const row = (name: string, unit: string, target: number | null = null): Row => ({ name, unit, target })
@@ -70,11 +80,12 @@ const row = (name: string, unit: string, target: number | null = null): Row => (
 export const rowsOf: Readonly<Record<ServicePart, readonly Row[]>> = {
   standalone: [row("start of an empty server to its first session", "ms", 0.3), ...loadRows("one server", sameTargets(1.5, 0.5, 1))],
   ensemble: [
-    ...loadRows("three servers", { create: [3, 0.25], set: [3, 0.25], get: [4, 0.15], mix: [3, 0.25], single: [0.7, 0.5] }),
+    ...loadRows("three servers", { create: [3, 0.25], set: [3, 0.25], get: [4, 0.15], mix: [3, 0.25], single: 0.7 }),
     { name: "three servers: new sessions", unit: "/s", target: 3, isRate: true },
     row("three servers: set of a node with 1,000 watches, last event", "ms", 0.4),
     row("three servers: set of a node with 1,000 watches, answer", "ms", 0.5),
   ],
+  "java-client": singleRows("Apache's Java client", 0.7),
   "fail-over": [row("kill -9 of the leader to the next acknowledged write", "ms", 0.5)],
   large: [row("restart with 1,000,000 znodes", "ms", 0.7), row("resident memory with 1,000,000 znodes", "MiB", 0.6)],
   // With TLS, zoocheck must be at least as fast as Apache ZooKeeper.

@@ -5,7 +5,7 @@ import { startRow, stepsOf } from "./measurements.ts"
 import type { Product } from "./product.ts"
 
 /** The parts whose loads can be repeated on running servers. */
-export const repeatedParts = ["standalone", "ensemble"] as const
+export const repeatedParts = ["standalone", "ensemble", "java-client"] as const
 export type RepeatedPart = (typeof repeatedParts)[number]
 
 /** True if the loads of a part can be repeated on running servers. */
