@@ -28,6 +28,8 @@ export type Costs = {
   readonly sync: number
   /** The same with two servers at the same time, until both have answered. */
   readonly twoSyncs: number
+  /** A write on three bare servers, which also share the processors and the disk. */
+  readonly bareEnsemble: number
   readonly oneServer: number
   readonly threeServers: number
   /** The time for each session that is opened and closed, on three bare servers and on three of zoocheck. */
@@ -43,13 +45,19 @@ const request = (isSynced: boolean): Uint8Array => new Uint8Array(140).fill(isSy
 
 const program = fileURLToPath(new URL("bare.ts", import.meta.url))
 
-/** Starts a process with the bare costs, and connects to it. */
-const openBare = async (path: string): Promise<{ readonly child: ChildProcess; readonly socket: Socket; readonly sessionPort: number }> => {
-  const child = fork(program, [path])
-  const [[port, sessionPort]] = (await once(child, "message")) as [[number, number]]
+/** A process with the bare costs, and its ports. */
+type Bare = { readonly child: ChildProcess; readonly writePort: number; readonly leaderPort: number; readonly sessionPort: number }
+
+const startBare = async (path: string, followers: readonly Bare[] = []): Promise<Bare> => {
+  const child = fork(program, [path, ...followers.map(({ writePort }) => String(writePort))])
+  const [[writePort, leaderPort, sessionPort]] = (await once(child, "message")) as [[number, number, number]]
+  return { child, writePort, leaderPort, sessionPort }
+}
+
+const connectTo = async (port: number): Promise<Socket> => {
   const socket = connect({ host: "127.0.0.1", port, noDelay: true })
   await once(socket, "connect")
-  return { child, socket, sessionPort }
+  return socket
 }
 
 /** Sends a request to all of these servers, and waits for their answers. Repeats this, and returns the median in ms. */
@@ -71,7 +79,8 @@ const measureBare = async (sockets: readonly Socket[], isSynced: boolean, count:
 }
 
 /** A write on three servers needs a round trip to the client and one to a follower, while both servers sync. */
-export const tableOf = ({ roundTrip, sync, twoSyncs, oneServer, threeServers, bareSession, session, bareEvents, events }: Costs): Table => {
+export const tableOf = (costs: Costs): Table => {
+  const { roundTrip, sync, twoSyncs, bareEnsemble, oneServer, threeServers, bareSession, session, bareEvents, events } = costs
   const rowOf = (name: string, measured: number, bare: number, target?: number): readonly string[] => {
     const percent = Math.round((1 - bare / measured) * 100)
     return [
@@ -88,6 +97,7 @@ export const tableOf = ({ roundTrip, sync, twoSyncs, oneServer, threeServers, ba
     rows: [
       rowOf("a write on one server", oneServer, sync, 25),
       rowOf("a write on three servers", threeServers, roundTrip + twoSyncs, 35),
+      rowOf("the same, against three bare servers", threeServers, bareEnsemble),
       rowOf("a new session on three servers", session, bareSession),
       rowOf("1,000 watch events on one server", events, bareEvents),
       partOf("a round trip", roundTrip),
@@ -102,9 +112,12 @@ export const benchLimit = async ({ requests, rounds, write, json }: LimitBench):
   for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => process.exit(2))
   const folder = mkdtempSync(join(tmpdir(), "zoocheck-limit-"))
   process.once("exit", () => rmSync(folder, { recursive: true, force: true }))
-  const bare = await Promise.all(["first", "second", "third"].map((name) => openBare(join(folder, name))))
+  const followers = await Promise.all(["first", "second"].map((name) => startBare(join(folder, name))))
+  const leader = await startBare(join(folder, "leader"), followers)
+  const bare = [...followers, leader]
   const clusters = await Promise.all([1, 3].map((count) => startCluster(zoocheck, count)))
-  const sockets = bare.map(({ socket }) => socket)
+  const sockets = await Promise.all(followers.map(({ writePort }) => connectTo(writePort)))
+  const toLeader = await connectTo(leader.leaderPort)
   const ports = bare.map(({ sessionPort }) => sessionPort)
   const lastEventMs = async (servers: { readonly ports: readonly number[] }): Promise<number> =>
     median((await fanOut(servers, 1000, 10)).map((change) => change.lastEventMs))
@@ -118,7 +131,8 @@ export const benchLimit = async ({ requests, rounds, write, json }: LimitBench):
         roundTrip: await measureBare(sockets.slice(0, 1), false, requests),
         sync: await measureBare(sockets.slice(0, 1), true, requests),
         oneServer: median(await latencies(one, requests)),
-        twoSyncs: await measureBare(sockets.slice(0, 2), true, requests),
+        twoSyncs: await measureBare(sockets, true, requests),
+        bareEnsemble: await measureBare([toLeader], true, requests),
         threeServers: median(await latencies(three, requests)),
         bareSession: 1000 / (await newSessions({ ports }, requests)),
         session: 1000 / (await newSessions(three, requests)),
@@ -128,7 +142,7 @@ export const benchLimit = async ({ requests, rounds, write, json }: LimitBench):
       if (round > 0) measured.push(costs)
     }
   } finally {
-    for (const socket of sockets) socket.destroy()
+    for (const socket of [...sockets, toLeader]) socket.destroy()
     for (const { child } of bare) child.disconnect()
     await Promise.all(clusters.map((cluster) => cluster.stop()))
   }
@@ -137,6 +151,7 @@ export const benchLimit = async ({ requests, rounds, write, json }: LimitBench):
     roundTrip: medianOf("roundTrip"),
     sync: medianOf("sync"),
     twoSyncs: medianOf("twoSyncs"),
+    bareEnsemble: medianOf("bareEnsemble"),
     oneServer: medianOf("oneServer"),
     threeServers: medianOf("threeServers"),
     bareSession: medianOf("bareSession"),
