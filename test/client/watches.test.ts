@@ -68,8 +68,9 @@ const dueTo = ({ kind, path }: Watcher, type: WatchEvent["type"], changed: strin
 }
 
 /** Executes the steps, and returns all listeners. */
-const watched = async (world: World, run: readonly Step[]): Promise<readonly Watcher[]> => {
-  const [client, other] = [world.client(), world.client()]
+const watched = async (world: World, run: readonly Step[], chroot: string): Promise<readonly Watcher[]> => {
+  if (chroot !== "") await world.client().create(chroot)
+  const [client, other] = [world.client({ chroot }), world.client({ chroot })]
   const watchers: Watcher[] = []
 
   const begin = async (watcher: Watcher): Promise<void> => {
@@ -125,9 +126,9 @@ const watched = async (world: World, run: readonly Step[]): Promise<readonly Wat
 
 describe("watches", () => {
   it("report exactly their own events, in any combination at the same paths", async () => {
-    const property = fc.asyncProperty(fc.nat(), steps, async (seed, run) => {
+    const property = fc.asyncProperty(fc.nat(), steps, fc.constantFrom("", "/a"), async (seed, run, chroot) => {
       const world = worldOf(seed)
-      const watchers = await world.until(watched(world, run))
+      const watchers = await world.until(watched(world, run, chroot))
       expect(watchers.map(({ kind, path, told }) => ({ kind, path, told }))).toEqual(
         watchers.map(({ kind, path, due }) => ({ kind, path, told: due })),
       )
@@ -280,6 +281,20 @@ describe("a watch", () => {
       expect(await world.until(changed, 1000)).toMatchObject({ path: "/zookeeper" })
     },
   )
+
+  it.each(["", "/app"])("reports its change if another one ends while its read is under way, with the chroot '%s'", async (chroot) => {
+    for (let seed = 0; seed < 20; seed += 1) {
+      const world = worldOf(seed)
+      for (const path of ["/a", "/app", "/app/a"]) await world.until(world.client().create(path))
+      const client = await connected(world, { chroot })
+      const { unwatch } = await world.until(client.getData("/a", { watch: true }))
+      const reading = client.getData("/a", { watch: true })
+      unwatch()
+      const { changed } = await world.until(reading)
+      await world.until(client.setData("/a", "x"))
+      expect(await world.until(changed, 1000)).toMatchObject({ type: "dataChanged", path: "/a" })
+    }
+  })
 
   it("leaves a persistent watch that is added meanwhile as it is", async () => {
     for (let seed = 0; seed < 20; seed += 1) {

@@ -78,6 +78,19 @@ it("gives any tree the nodes of any backup, and then finds nothing more to do", 
   )
 })
 
+it("gives no parent a lower counter than the backup has, also if the tree is an earlier state of the backup", () => {
+  const counterAt = (tree: Tree, path: string): number => tree.table.rows[findText(tree, path) + Row.cversion] ?? 0
+  fc.assert(
+    fc.property(arbitraryChoices(60), fc.nat(60), (choices, known) => {
+      const [tree, backup] = [treeAfter(choices.slice(0, known)), treeAfter(choices)]
+      restore(tree, backup)
+      const changed = [...differencesOf(tree, backup)].filter(({ path, kind }) => kind === "changed" && !isEphemeral(backup, path))
+      expect(changed.filter(({ path }) => !path.startsWith("/zookeeper") && counterAt(tree, path) < counterAt(backup, path))).toEqual([])
+    }),
+    { numRuns: runs(200) },
+  )
+})
+
 it("continues the numbers of sequential nodes, also below a parent without children", () => {
   const [before, after] = [alone(), alone()]
   const creates = (path: string, flags = 0, acl: readonly Acl[] = openAcl) =>

@@ -1,11 +1,12 @@
 /** A member whose ensemble is reconfigured: which configuration it uses, and the leader that it names. */
+import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { majority, nobody } from "../../src/base/ensemble.ts"
 import { type Zxid, zero } from "../../src/base/zxid.ts"
 import type { Notification } from "../../src/election/notification.ts"
 import { noVote } from "../../src/election/vote.ts"
 import { createMember } from "../../src/protocol/index.ts"
-import { membersAtStart, type VersionedConfiguration } from "../../src/server/membership.ts"
+import { effectiveConfiguration, membersAtStart, type VersionedConfiguration } from "../../src/server/membership.ts"
 import { rules } from "../../src/server/rules.ts"
 import { createServer } from "../../src/server/server.ts"
 import type { Input, Output, State } from "../../src/server/state.ts"
@@ -201,6 +202,21 @@ describe("a leader that commits a reconfiguration", () => {
 })
 
 describe("a server that looks for a leader", () => {
+  it("counts quorums with the configuration that follows from everything it has heard", () => {
+    const heard = fc
+      .tuple(fc.constantFrom(2, 3), fc.constantFrom(...all))
+      .map(([from, { text }]) => notified(from, { ...says("LOOKING", voteFor(from), 1), configuration: text }))
+    const inputs = fc.array(fc.oneof(heard, fc.constant<Input>({ _tag: "TimePassed", timer: "members" })), { maxLength: 8 })
+    fc.assert(
+      fc.property(fc.constantFrom(1, 4), inputs, (self, some) => {
+        // Only the files of server 4 list it.
+        const { state } = take(begin(self, self === 1 ? three : { ...version(0n, [1, 2, 3, 4]), text: "joining" }), some)
+        expect(state.election.settings.ensemble).toEqual(state.members && effectiveConfiguration(state.members).ensemble)
+      }),
+      { numRuns: 300 },
+    )
+  })
+
   it("borrows the newer configuration in a notification for a second, and then pauses", () => {
     const newer = { ...says("LOOKING", voteFor(4), 1), configuration: "version=3" }
     const { state, outputs } = take(begin(1), [notified(2, newer)])
