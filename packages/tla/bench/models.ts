@@ -43,3 +43,12 @@ export const benchModels: readonly BenchModel[] = [
     searchPath: [],
   },
 ]
+
+/** A model that takes minutes, and is only checked on request. */
+export const largeModel: BenchModel = {
+  name: "dials-large",
+  kind: "the same with 50 million states",
+  module: file("packages/tla/bench/specs/Dials.tla"),
+  config: file("packages/tla/bench/specs/DialsLarge.cfg"),
+  searchPath: [],
+}
