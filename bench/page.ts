@@ -35,8 +35,8 @@ export const withTable = (page: string, name: string, table: Table, caption: str
   return `${page.slice(0, from)}${[...lines, "", caption, ""].join("\n")}${page.slice(to)}`
 }
 
-/** The tables that only developers need. */
-const ofDevelopers: ReadonlySet<string> = new Set(["pauses", "limit", "release"])
+/** The tables that few users need. */
+const ofDevelopers: ReadonlySet<string> = new Set(["loads", "pauses", "limit", "release"])
 
 /** The page with a table. */
 export const pageWith = (name: string): string =>
