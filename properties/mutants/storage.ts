@@ -49,8 +49,8 @@ storage/snapshot-writing.ts
 -    unlink(marker),`,
   UnsyncedSnap: mutant("a snapshot gets its final name before its bytes are durable", { isInApache: true })`
 runtime/disk/file-steps.ts
--      case "Datasync":
-+      case "Datasync":
+-      case "Datasync": {
++      case "Datasync": {
 +        if (step.file.name.startsWith("snapshot")) return undefined`,
   SnapshotWithoutFlush: mutant("a snapshot is completed before its transactions are flushed; an assertion in the storage then fails")`
 runtime/disk/snapshots.ts

@@ -41,7 +41,8 @@ const lastWritesTo = (moments: Moments, name: string | undefined): ReadonlyMap<n
   let flushed: number | undefined
   for (const [number, { next, situation }] of moments.entries()) {
     const written = next?.write
-    if (written === undefined || written.name !== name || written.offset < headerBytes || isZero(written.bytes, 0, written.bytes.length)) continue
+    if (written === undefined || written.name !== name || written.offset < headerBytes || isZero(written.bytes, 0, written.bytes.length))
+      continue
     const least = situation.expected.alternatives[0]?.least
     if (least !== flushed) writes.clear()
     flushed = least
@@ -100,12 +101,7 @@ const isLostBehindMarker = (image: Image, missing: string): boolean => {
  * have led to the image. A copy has at most one flipped bit. `stride` is the distance from this bit to the flipped bit of the next copy, in
  * bytes. (Spec: LoseFile in module Recovery.)
  */
-function* damagedFiles(
-  image: Image,
-  moments: Moments,
-  random: Random,
-  stride: number,
-): Generator<DamagedFile, void, undefined> {
+function* damagedFiles(image: Image, moments: Moments, random: Random, stride: number): Generator<DamagedFile, void, undefined> {
   const last = lastBatchOf(moments, image)
   for (const { folder, name, bytes } of filesIn(image)) {
     if (isTemporary(name)) continue

@@ -102,7 +102,9 @@ describe("the recorder of flushes", () => {
       import { seal } from "${pathOf("src/storage/log-writer.ts")}"
       const log = inLog("log.1")
       const bytes = (count) => new Uint8Array(count).fill(7)
-      await diskOver({ data: "${folder}", log: "${folder}" }).run([${steps}])`
+      const disk = diskOver({ data: "${folder}", log: "${folder}" })
+      await disk.run([${steps}])
+      await disk.close()`
     const journal = join(folder, "flushed")
     const recorder = pathOf("properties/processes/real/sync-recorder.ts")
     const { stderr } = spawnSync(process.execPath, [`--import=${recorder}`, "--input-type=module", "-e", script], {
