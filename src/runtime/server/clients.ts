@@ -122,15 +122,16 @@ type ServiceOptions = {
 }
 
 /**
- * Skips one tick after the process or the machine was suspended. The requests that clients have sent meanwhile are still unread, so this
- * tick would expire the sessions of live clients.
+ * Skips one tick after the process or the machine was suspended, or the main thread has waited for the disk. The requests that clients have sent
+ * meanwhile are still unread, so this tick would expire the sessions of live clients. A client pings after a third of its timeout, which is at least
+ * two ticks by default, so each pause that endangers a session delays a tick by more than a quarter.
  */
 export const pauseAwareTick = (tick: () => void, tickTimeMs: number, elapsedMs: () => number): (() => void) => {
   let last = elapsedMs()
   let isSkipped = false
   return () => {
     const now = elapsedMs()
-    isSkipped = !isSkipped && now - last > 2 * tickTimeMs
+    isSkipped = !isSkipped && now - last > 1.25 * tickTimeMs
     last = now
     if (!isSkipped) tick()
   }

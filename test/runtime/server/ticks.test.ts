@@ -9,9 +9,9 @@ it("the first tick after a pause of the process is skipped, but never two in a r
     1000,
     () => now,
   )
-  for (const at of [1000, 2900, 4000, 20_000, 21_000, 30_000, 40_000, 50_000]) {
+  for (const at of [1000, 2200, 3600, 4000, 20_000, 21_000, 30_000, 40_000, 50_000]) {
     now = at
     tick()
   }
-  expect(ticked).toEqual([1000, 2900, 4000, 21_000, 40_000])
+  expect(ticked).toEqual([1000, 2200, 4000, 21_000, 40_000])
 })
