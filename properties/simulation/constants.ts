@@ -24,7 +24,7 @@ export const lowValues: Readonly<Record<string, readonly number[]>> = {
   "runtime/caughtUpBytes": [20, 500],
   "runtime/digestsMax": [2],
   "runtime/firstBlockBytes": [20, 64],
-  "runtime/firstDebtMs": [0, 10],
+  "runtime/firstExcessMs": [0, 10],
   "runtime/firstPartBytes": [7, 100, 500],
   "runtime/largeBytes": [64, 150, 600],
   "runtime/lastPartBytes": [1, 64],

@@ -37,14 +37,18 @@ type Moments = readonly Moment<Situation>[]
 /** The writes of the last batch of transactions to a log, by the numbers of their moments. A batch needs several if the system writes only parts. */
 const lastWritesTo = (moments: Moments, name: string | undefined): ReadonlyMap<number, Write> => {
   const writes = new Map<number, Write>()
-  /** The number of durable transactions. It only grows after a whole batch, while a sync can also occur between two of its parts. */
+  /** The number of durable transactions. It grows after a whole batch, but not any more while the database closes. */
   let flushed: number | undefined
+  let isSynced = false
   for (const [number, { next, situation }] of moments.entries()) {
+    isSynced ||= next?.text === `sync ${name}`
     const written = next?.write
     if (written === undefined || written.name !== name || written.offset < headerBytes || isZero(written.bytes, 0, written.bytes.length))
       continue
     const least = situation.expected.alternatives[0]?.least
-    if (least !== flushed) writes.clear()
+    // A sync between two parts of a batch only occurs at the end of a sector.
+    if (least !== flushed || (isSynced && written.offset % sectorBytes !== 0)) writes.clear()
+    isSynced = false
     flushed = least
     writes.set(number, written)
   }

@@ -1,4 +1,5 @@
 /** Runs a program on a simulated machine, again and again from different disks. */
+import { setConstants } from "../../simulation/constants.ts"
 import { fileTree } from "../../simulation/file-tree.ts"
 import type { EnterWorld } from "../../simulation/install.ts"
 import { networkOf } from "../../simulation/network.ts"
@@ -10,6 +11,9 @@ const host = "disk"
 /** The limit of events in a run. All programs need fewer events, so a program that exceeds the limit counts as endless. */
 const eventsMax = 10_000
 
+/** With every eighth seed, the main thread syncs single transactions, and short logs already get zeros after their entries. */
+const constantsFor = (seed: number) => (seed % 8 === 5 ? { "runtime/firstExcessMs": 0, "storage/filledRangeBytes": 1024 } : {})
+
 /** The program waits for something that cannot happen any more, or never ends. */
 export class Stuck extends Error {}
 
@@ -17,6 +21,7 @@ export type Machine = ReturnType<typeof machineOf>
 
 /** Creates a machine with an empty disk. The seed determines the order and the duration of all calls. */
 export const machineOf = (enterWorld: EnterWorld, seed: number) => {
+  setConstants(constantsFor(seed))
   const none = (): void => undefined
   let observer = none
   /** Ends the current run with an error that the program has not caught. */

@@ -20,14 +20,14 @@ export type SyncThreadChoice = {
 const quickFlushMs = 1
 
 /**
- * The time that flushes take beyond `quickFlushMs` is a debt, which quicker ones pay back. The main thread is used below this debt, in ms. So a disk
+ * The excess is the time that flushes have taken beyond `quickFlushMs`; quicker ones reduce it. The main thread is used below this excess, in ms. So a disk
  * that once stalls for a second needs more than a thousand quick flushes before it can block the server again.
  */
-const debtMaxMs = 20
+const excessMaxMs = 20
 
-/** The debt of an unknown disk, and the highest one, which lets a repaired disk become quick again, in ms. */
-const firstDebtMs = 60
-const debtLimitMs = 60_000
+/** The excess of an unknown disk, and the highest one, which lets a repaired disk become quick again, in ms. */
+const firstExcessMs = 60
+const excessLimitMs = 60_000
 
 /** The duration of a larger flush says little about the disk. */
 const smallFlushBytes = 4096
@@ -37,7 +37,7 @@ const fewRequests = 2
 
 /** Creates the choice for a disk whose speed is unknown. */
 export const syncThreadChoice = (): SyncThreadChoice => {
-  let debtMs = firstDebtMs
+  let excessMs = firstExcessMs
   let isSmall = false
   let lastRequests = 0
   let lastMs = 0
@@ -47,10 +47,10 @@ export const syncThreadChoice = (): SyncThreadChoice => {
       lastRequests = requests ?? lastRequests
       lastMs = nowMs
       isSmall = txns === 1 && bytes <= smallFlushBytes
-      return isSmall && isIdle && debtMs < debtMaxMs ? "main" : "worker"
+      return isSmall && isIdle && excessMs < excessMaxMs ? "main" : "worker"
     },
     flushed: (tookMs) => {
-      if (isSmall) debtMs = Math.min(debtLimitMs, Math.max(0, debtMs + tookMs - quickFlushMs))
+      if (isSmall) excessMs = Math.min(excessLimitMs, Math.max(0, excessMs + tookMs - quickFlushMs))
     },
   }
 }
