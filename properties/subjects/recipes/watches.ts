@@ -3,8 +3,8 @@ import type { Client } from "../../../src/client/client.ts"
 import { pick } from "../../campaign/ensembles.ts"
 import { type Activities, type Activity, insist, newsOf, pause, tried } from "./worker.ts"
 
-/** Sets a watch that calls `told` with each event. Returns a function that ends it. */
-type Begin = (client: Client, path: string, told: () => void) => Promise<() => unknown>
+/** Sets a watch that calls `told` with each event, and `failed` if it ends with an error. Returns a function that ends it. */
+type Begin = (client: Client, path: string, told: () => void, failed: () => void) => Promise<() => unknown>
 
 const once = async (read: Promise<{ readonly changed: Promise<unknown>; readonly unwatch: () => void }>, told: () => void) => {
   const { changed, unwatch } = await read
@@ -15,14 +15,14 @@ const once = async (read: Promise<{ readonly changed: Promise<unknown>; readonly
 
 const iterated =
   (recursive: boolean): Begin =>
-  async (client, path, told) => {
+  async (client, path, told, failed) => {
     const stop = new AbortController()
     const changes = client.changes(path, { recursive, signal: stop.signal })
     const iterate = async (): Promise<void> => {
       for await (const _ of changes) told()
     }
     // Without a connection for a long time, the loop fails. The application then knows that it gets no events.
-    iterate().catch(() => (stop.signal.aborted ? undefined : told()))
+    iterate().catch(() => (stop.signal.aborted ? undefined : failed()))
     return () => stop.abort()
   }
 
@@ -55,13 +55,13 @@ const watchTogether: Activity = async (worker) => {
   /** Sets a watch, and often ends it again. Returns it otherwise. */
   const begin = async () => {
     const [kind, set] = pick(random, kinds)
-    const watch = { kind, events: 0, isEnded: false }
+    const watch = { kind, events: 0, isEnded: false, hasFailed: false }
     await pause(worker, 20)
     const told = (): void => {
       watch.events += 1
       if (watch.isEnded) violated("WatchesEndAlone", `the ended watch of ${name} at ${path}, set by ${kind}, reports an event`)
     }
-    const stop = await insist(() => set(client, path, told))
+    const stop = await insist(() => set(client, path, told, () => (watch.hasFailed = true)))
     const end = (): void => {
       stop()
       // An event that has arrived before the end can still be on its way to the application, in this turn.
@@ -84,7 +84,7 @@ const watchTogether: Activity = async (worker) => {
   const check = async (): Promise<string | undefined> => {
     for (const { watch } of kept) watch.events = 0
     await insist(write)
-    const silent = (): string | undefined => kept.find(({ watch }) => watch.events === 0)?.watch.kind
+    const silent = (): string | undefined => kept.find(({ watch }) => watch.events === 0 && !watch.hasFailed)?.watch.kind
     while (silent() !== undefined && !(await settle())) await pause(worker, lookMaxMs)
     if (silent() !== undefined) return `the watch of ${name} at ${path}, set by ${silent()}, misses a change`
     // The write has used up the one-shot watches.
