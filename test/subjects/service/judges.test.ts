@@ -408,3 +408,33 @@ it("counts the situations of a run", () => {
     "session expired": 1,
   })
 })
+
+describe("a read-only server with a deletion that is never committed", () => {
+  const joined: Fact = { client: 0, entry: { ...opened, readOnly: "accepted" } }
+  const run = (...events: readonly Fact[]): Run => ({
+    facts: [
+      { client: 1, entry: opened },
+      asked(1, create, 1),
+      answered(1, 2, done, 0, 1),
+      joined,
+      asked(2, exists),
+      answered(2, 3, undefined, errorCode.noNode, 0, 0, readOnly),
+      lost,
+      joined,
+      asked(3, restore),
+      answered(3, 3, { _tag: "setWatches" }, 0, 0, 0, readOnly),
+      lost,
+      connected,
+      asked(4, restore),
+      ...events,
+      answered(4, 2, { _tag: "setWatches" }),
+    ],
+    records: [began, committed(2, created, 1)],
+  })
+
+  it("keeps a watch for the node, whose event a server with a leader sends once", () => {
+    const event = told("created", "/a")
+    expect(violated(run(event))).not.toContain("WatchesNotRepeated")
+    expect(violated(run(event, event))).toContain("WatchesNotRepeated")
+  })
+})

@@ -70,7 +70,11 @@ const problemsWith = (
           zxids.has(id) ? [{ what: "path" in request ? request.path : request._tag, zxid: zxids.get(id) ?? 0, place }] : [],
         ),
       ),
-      ...watchProblems(history, { events, mayRead: ({ acl = [] }) => allows(acl, perms.read, history.identities ?? []) }),
+      ...watchProblems(history, {
+        events,
+        mayRead: ({ acl = [] }) => allows(acl, perms.read, history.identities ?? []),
+        isCommitted: ({ isReadOnly, zxid }) => isReadOnly !== true || indices.has(zxid),
+      }),
     ]),
     ...(problem === undefined ? [] : [violation("AcknowledgedIsKept", problem)]),
   ]

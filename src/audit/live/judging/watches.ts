@@ -190,6 +190,8 @@ type WatchChecks = {
   readonly events: WatchEvents
   /** True if the client may read a node with this event. */
   readonly mayRead?: (event: WatchEvent) => boolean
+  /** False if a reply shows transactions that the ensemble never commits, as that of a read-only server can. */
+  readonly isCommitted?: (answer: Answered) => boolean
   /** The request with this zxid. */
   readonly causeOf?: (zxid: number) => Place | undefined
 }
@@ -197,7 +199,7 @@ type WatchChecks = {
 /** Checks all watch events of a client. */
 export const watchProblems = (
   { client, entries }: History,
-  { events: known, mayRead = () => true, causeOf = () => undefined }: WatchChecks,
+  { events: known, mayRead = () => true, isCommitted = () => true, causeOf = () => undefined }: WatchChecks,
 ): readonly Violation[] => {
   const wrong: Violation[] = []
   const watches = new Map<string, Watch>()
@@ -281,6 +283,11 @@ export const watchProblems = (
       const isChanged = isOfAbsent ? isThere === true : isThere === false || (missed !== undefined && missed.zxid <= zxid)
       const event = isThere === false ? "deleted" : isOfAbsent ? "created" : mode === "child" ? "childrenChanged" : "dataChanged"
       end(watch)
+      // The known changes do not describe the tree of this server. It has used the watch up, or keeps it.
+      if (!isCommitted(answer)) {
+        if (returned === undefined) set(mode, path, zxid, watch.place, isOfAbsent)
+        continue
+      }
       if (!isExact && (returned !== undefined || isChanged)) continue
       if (returned !== undefined) {
         if (hasOlder && isThere === true && returned.event === "created") {
