@@ -95,8 +95,8 @@ export const tableOf = (costs: Costs): Table => {
   return {
     head: ["", "zoocheck, ms", "bare server, ms", "share of zoocheck", "target"],
     rows: [
-      rowOf("a write on one server", oneServer, sync, 25),
-      rowOf("a write on three servers", threeServers, roundTrip + twoSyncs, 35),
+      rowOf("a write on one server", oneServer, sync, 20),
+      rowOf("a write on three servers", threeServers, roundTrip + twoSyncs, 30),
       rowOf("the same, against three bare servers", threeServers, bareEnsemble),
       rowOf("a new session on three servers", session, bareSession),
       rowOf("1,000 watch events on one server", events, bareEvents),

@@ -50,16 +50,18 @@ export const pageTableOf = (part: ServicePart): string => (part === "tls" ? "tls
 
 export const limitsOf = (part: ServicePart): Limits | undefined => (part in largeParts ? largeParts[part as LargePart] : undefined)
 
-/** Targets of the loads with many outstanding requests, as ratios of the rate and of the processor time, and that of a single write. */
+type SingleTargets = readonly [p50AndP95: number, p99: number]
+
+/** Targets of the loads with many outstanding requests, as ratios of the rate and of the processor time, and those of a single write. */
 type LoadTargets = Readonly<Record<"create" | "set" | "get" | "mix", readonly [rate: number, processorTime: number]>> & {
-  readonly single: number
+  readonly single: SingleTargets
 }
 
 /** The percentiles of the time of a single write. */
 export const singlePercentiles = [50, 95, 99] as const
 
-const singleRows = (where: string, target: number): readonly Row[] =>
-  singlePercentiles.map((percent) => ({ name: `${where}: a single write, p${percent}`, unit: "ms", target }))
+const singleRows = (where: string, [usual, p99]: SingleTargets): readonly Row[] =>
+  singlePercentiles.map((percent) => ({ name: `${where}: a single write, p${percent}`, unit: "ms", target: percent === 99 ? p99 : usual }))
 
 const loadRows = (where: string, { single, ...targets }: LoadTargets): readonly Row[] => [
   ...Object.entries(targets).flatMap(([load, [rate, processorTime]]): readonly Row[] => [
@@ -71,7 +73,7 @@ const loadRows = (where: string, { single, ...targets }: LoadTargets): readonly 
 
 const sameTargets = (rate: number, processorTime: number, single: number): LoadTargets => {
   const load = [rate, processorTime] as const
-  return { create: load, set: load, get: load, mix: load, single }
+  return { create: load, set: load, get: load, mix: load, single: [single, single] }
 }
 
 const row = (name: string, unit: string, target: number | null = null): Row => ({ name, unit, target })
@@ -80,12 +82,12 @@ const row = (name: string, unit: string, target: number | null = null): Row => (
 export const rowsOf: Readonly<Record<ServicePart, readonly Row[]>> = {
   standalone: [row("start of an empty server to its first session", "ms", 0.3), ...loadRows("one server", sameTargets(1.5, 0.5, 1))],
   ensemble: [
-    ...loadRows("three servers", { create: [3, 0.25], set: [3, 0.25], get: [4, 0.15], mix: [3, 0.25], single: 0.7 }),
+    ...loadRows("three servers", { create: [3, 0.25], set: [3, 0.25], get: [4, 0.15], mix: [3, 0.25], single: [0.7, 0.5] }),
     { name: "three servers: new sessions", unit: "/s", target: 3, isRate: true },
     row("three servers: set of a node with 1,000 watches, last event", "ms", 0.4),
     row("three servers: set of a node with 1,000 watches, answer", "ms", 0.5),
   ],
-  "java-client": singleRows("Apache's Java client", 0.7),
+  "java-client": singleRows("Apache's Java client", [0.7, 0.5]),
   "fail-over": [row("kill -9 of the leader to the next acknowledged write", "ms", 0.5)],
   large: [row("restart with 1,000,000 znodes", "ms", 0.7), row("resident memory with 1,000,000 znodes", "MiB", 0.6)],
   // With TLS, zoocheck must be at least as fast as Apache ZooKeeper.
