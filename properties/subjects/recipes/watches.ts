@@ -1,10 +1,10 @@
 /** An activity with several watches of all kinds at one node. They share registrations at the server, and some end while others begin. */
 import type { Client } from "../../../src/client/client.ts"
 import { pick } from "../../campaign/ensembles.ts"
-import { type Activities, type Activity, insist, newsOf, pause, tried } from "./worker.ts"
+import { type Activities, type Activity, insist, isLegal, newsOf, pause, tried } from "./worker.ts"
 
 /** Sets a watch that calls `told` with each event, and `failed` if it ends with an error. Returns a function that ends it. */
-type Begin = (client: Client, path: string, told: () => void, failed: () => void) => Promise<() => unknown>
+type Begin = (client: Client, path: string, told: () => void, failed: (error: unknown) => void) => Promise<() => unknown>
 
 const once = async (read: Promise<{ readonly changed: Promise<unknown>; readonly unwatch: () => void }>, told: () => void) => {
   const { changed, unwatch } = await read
@@ -22,7 +22,7 @@ const iterated =
       for await (const _ of changes) told()
     }
     // Without a connection for a long time, the loop fails. The application then knows that it gets no events.
-    iterate().catch(() => (stop.signal.aborted ? undefined : failed()))
+    iterate().catch((error: unknown) => (stop.signal.aborted ? undefined : failed(error)))
     return () => stop.abort()
   }
 
@@ -61,7 +61,11 @@ const watchTogether: Activity = async (worker) => {
       watch.events += 1
       if (watch.isEnded) violated("WatchesEndAlone", `the ended watch of ${name} at ${path}, set by ${kind}, reports an event`)
     }
-    const stop = await insist(() => set(client, path, told, () => (watch.hasFailed = true)))
+    const failed = (error: unknown): void => {
+      watch.hasFailed = true
+      if (!isLegal(error)) violated("WatchesEndAlone", `the watch of ${name} at ${path}, set by ${kind}, fails with ${String(error)}`)
+    }
+    const stop = await insist(() => set(client, path, told, failed))
     const end = (): void => {
       stop()
       // An event that has arrived before the end can still be on its way to the application, in this turn.
