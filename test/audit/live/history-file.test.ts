@@ -111,6 +111,6 @@ describe("a history file", () => {
   it.runIf(canFindOpenFiles)("is closed if its first lines are refused", async () => {
     expect(await refusal("zipped", () => Uint8Array.of(0x1f, 0x8b, 8))).toMatch(/compressed/)
     expect(await refusal("later", (text) => text.replace('"version":1}', '"version":2}'))).toMatch(/version 2/)
-    await expect.poll(() => ["zipped", "later"].filter((name) => isOpen(inFolder(name))), { timeout: 60_000 }).toEqual([])
+    await expect.poll(() => ["zipped", "later"].filter((name) => isOpen(inFolder(name)))).toEqual([])
   })
 })

@@ -190,7 +190,6 @@ describe("the checks of a capture", () => {
     const file = join(folder, "text.gz")
     writeFileSync(file, gzipSync("This is a text, not a capture."))
     await expect(auditCapture(file, { onEvent: () => undefined })).rejects.toThrow("neither a pcap nor a pcapng file")
-    // With a much longer limit, the garbage collector could close a forgotten file.
-    await expect.poll(() => isOpen(file), { timeout: 5000 }).toBe(false)
+    await expect.poll(() => isOpen(file)).toBe(false)
   })
 })
