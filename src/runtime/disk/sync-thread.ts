@@ -1,5 +1,5 @@
 /**
- * Chooses the thread that syncs the log. The way to a worker thread and back takes as long as the sync on a quick disk. But while the main
+ * Chooses the thread that syncs the log. The way to a worker thread and back is a large part of a sync on a quick disk. But while the main
  * thread syncs, the server answers nobody. So the main thread only does it for a single small transaction, if the server has little else to do
  * and the disk has been quick. The file operations are the same in both cases.
  */

@@ -123,8 +123,8 @@ type ServiceOptions = {
 
 /**
  * Skips one tick after the process or the machine was suspended, or the main thread has waited for the disk. The requests that clients have sent
- * meanwhile are still unread, so this tick would expire the sessions of live clients. A client pings after a third of its timeout, which is at least
- * two ticks by default, so each pause that endangers a session delays a tick by more than a quarter.
+ * meanwhile are still unread, so this tick would expire the sessions of live clients. A session lasts at least two ticks by default, and its client pings
+ * after a third of that. So a pause that can end a session delays a tick by more than a quarter.
  */
 export const pauseAwareTick = (tick: () => void, tickTimeMs: number, elapsedMs: () => number): (() => void) => {
   let last = elapsedMs()

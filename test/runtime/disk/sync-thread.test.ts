@@ -99,6 +99,16 @@ describe("a database that syncs in the main thread", () => {
     expect(direct.database.results.entries).toEqual(simple.database.results.entries)
   })
 
+  it("uses a worker while it writes a snapshot", async () => {
+    const syncs = quickDisk()
+    const { database } = await logAll(() => 0)
+    syncs.mockClear()
+    database.takeSnapshot()
+    database.submit({ _tag: "Append", txn: txn(61) })
+    await database.results.until((results) => lastLogged(results) === 61)
+    expect(syncs).not.toHaveBeenCalled()
+  })
+
   it("fails without a result if the sync fails", async () => {
     const syncs = quickDisk()
     const { database } = await logAll(() => 0)
