@@ -83,20 +83,24 @@ function* replayLog<S>(
   const input = fileInput(inLog(log.name))
   yield* input.load(0, headerBytes)
   const { link } = markOf(input.bytes)
-  // If `last` is the zxid of a snapshot and has counter 0, the transaction before it is unknown, and no link can be checked. The zxid 0
-  // is an exception: there was no transaction before it.
-  const isKnown = !Zxid.isMarker(last) || Zxid.equal(last, Zxid.zero)
-  /** The defect if the log before this one is missing; undefined otherwise. `begin` is the first zxid of this log. */
-  const lackBefore = (begin: Zxid.Zxid): Wrong | undefined => {
-    const goesOn = isKnown ? rules.isLinked(link, last) : rules.follows(last, begin)
+  /** The defect if this log, whose first zxid is `begin`, does not continue from the transaction `before`; undefined otherwise. */
+  const lackBetween = (before: Zxid.Zxid, begin: Zxid.Zxid): Wrong | undefined => {
+    // If `before` is the zxid of a snapshot and has counter 0, the transaction before it is unknown, and no link can be checked. The zxid 0
+    // is an exception: there was no transaction before it.
+    const isKnown = !Zxid.isMarker(before) || Zxid.equal(before, Zxid.zero)
+    const goesOn = isKnown ? rules.isLinked(link, before) : rules.follows(before, begin)
     if (!isFirstVisit || link === 0 || goesOn) return undefined
-    const what = `it does not continue from ${Zxid.format(last)}; the log before it is missing`
+    const what = `it does not continue from ${Zxid.format(before)}; the log before it is missing`
     return { offset: 0, record: undefined, what, remedy: restoreAdvice }
   }
-  // If somebody has renamed or copied logs, their transactions can overlap. Then a link can refer to a transaction before `last`. So the
-  // link is checked only if the log begins with the next transaction to apply.
-  const isNext = (begin: Zxid.Zxid): boolean =>
-    selection === undefined ? Zxid.compare(begin, label) > 0 : selection.next === log && Zxid.compare(begin, last) > 0
+  /** The applied transaction to which the link must refer, if this log begins with `begin`; undefined if the link cannot be checked. */
+  const linkedBy = (begin: Zxid.Zxid): Zxid.Zxid | undefined => {
+    if (Zxid.compare(begin, label) <= 0) return undefined
+    if (selection === undefined) return last
+    if (Zxid.compare(begin, last) > 0) return selection.next === log ? last : undefined
+    // Another log has a copy of this transaction, which may have overwritten earlier ones. Only at the beginning of an epoch, that leaves no gap.
+    return begin.counter === 1 ? progress.ends.findLast(({ epoch }) => epoch < begin.epoch) : undefined
+  }
   let wrong: Wrong | undefined
   let record = 0
   let first: Zxid.Zxid | undefined
@@ -111,7 +115,8 @@ function* replayLog<S>(
     record += 1
     if (first === undefined) {
       first = { epoch: high, counter: low }
-      if (isNext(first)) wrong = lackBefore(first)
+      const before = linkedBy(first)
+      if (before !== undefined) wrong = lackBetween(before, first)
       if (wrong !== undefined) return false
     }
     if (high < label.epoch || (high === label.epoch && low <= label.counter)) return true
@@ -138,7 +143,7 @@ function* replayLog<S>(
   })
   progress.last = { epoch: lastHigh, counter: lastLow }
   if (isFirstVisit) progress.read.push({ name: log.name, first, end: end.offset, durable: end.mark.durable })
-  if (first === undefined && Zxid.compare(log.zxid, label) > 0) wrong = lackBefore(log.zxid)
+  if (first === undefined && Zxid.compare(log.zxid, label) > 0) wrong = lackBetween(last, log.zxid)
   if (wrong === undefined && end.why._tag === "Damaged")
     wrong = { offset: end.offset, record: end.records + 1, what: end.why.what, remedy: `a crash cannot cause this; ${restoreAdvice}` }
   if (wrong !== undefined || !isFirstVisit) return wrong

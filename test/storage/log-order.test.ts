@@ -228,6 +228,14 @@ describe("a log whose name does not match its first transaction", () => {
     expect(started(files)).toMatch(/^log\.200000003, offset 0: it does not continue from 0x100000008; the log before it is missing/)
   })
 
+  it("is refused if it has replaced the transactions before its original", () => {
+    const begun = [1, 2].map((counter) => ({ epoch: 2, counter }))
+    const files = new Map(folder([0], { 1: from(1, 4) })).set(logName({ epoch: 2, counter: 1 }), linked(8, begun))
+    // The first write to the new log has also reached the log before it, whose header stays.
+    files.set(logName(zxidOf(5)), linked(4, begun))
+    expect(started(files)).toMatch(/^log\.200000001, offset 0: it does not continue from 0x100000004; the log before it is missing/)
+  })
+
   /** The names after the steps of a start on these files. */
   const namesAfter = (files: Files): readonly string[] => {
     const found = recover(oneDirectory(directoryOf(files)), replica)
