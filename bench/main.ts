@@ -28,7 +28,7 @@ import { limitsText } from "./service/limits.ts"
 import { serviceParts, standardParts } from "./service/rows.ts"
 import { benchStorage } from "./storage/bench.ts"
 import { benchTla, parts } from "../packages/tla/bench/bench.ts"
-import { benchModels, largeModel } from "../packages/tla/bench/models.ts"
+import { benchModels, largeModels } from "../packages/tla/bench/models.ts"
 import { benchWire } from "./wire/bench.ts"
 import { benchZab } from "./zab/bench.ts"
 import { benchCampaigns } from "./zab/campaign.ts"
@@ -83,7 +83,7 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
   workers: benchmark(
     "comparison of `zoocheck tla` with TLC, with one worker and with several",
     {
-      model: someOf("models", [...modelNames, largeModel.name], `all but ${largeModel.name}`),
+      model: someOf("models", [...modelNames, ...largeModels.map(({ name }) => name)], "all but the large ones"),
       workers: integer("workers of both checkers", 1, 2),
       rounds,
     },

@@ -7,7 +7,7 @@ import { median } from "../../../bench/statistics.ts"
 import { run } from "./process.ts"
 import { findTlc, type Tlc } from "./tlc.ts"
 import { examples } from "./example-models.ts"
-import { benchModels, largeModel } from "./models.ts"
+import { benchModels, largeModels } from "./models.ts"
 
 type Options = { readonly models: readonly string[]; readonly rounds: number; readonly json: boolean }
 
@@ -110,7 +110,7 @@ export const benchExamples = (options: Options & { readonly folder: string }): P
 
 /** The benchmark `workers`: each model with one worker, and with this number. */
 export const benchWorkers = (options: Options & { readonly workers: number }): Promise<number> => {
-  const checks = [...benchModels, largeModel]
+  const checks = [...benchModels, ...largeModels]
     .filter(({ name }) => options.models.includes(name))
     .flatMap(({ name, module, config, searchPath }) =>
       [...new Set([1, options.workers])].map((workers) => ({

@@ -44,11 +44,20 @@ export const benchModels: readonly BenchModel[] = [
   },
 ]
 
-/** A model that takes minutes, and is only checked on request. */
-export const largeModel: BenchModel = {
-  name: "dials-large",
-  kind: "the same with 50 million states",
-  module: file("packages/tla/bench/specs/Dials.tla"),
-  config: file("packages/tla/bench/specs/DialsLarge.cfg"),
-  searchPath: [],
-}
+/** Models that take minutes, and are only checked on request. */
+export const largeModels: readonly BenchModel[] = [
+  {
+    name: "broadcast-large",
+    kind: "atomic broadcast with 2 million states",
+    module: file("packages/tla/bench/specs/Broadcast.tla"),
+    config: file("packages/tla/bench/specs/BroadcastLarge.cfg"),
+    searchPath: [],
+  },
+  {
+    name: "dials-large",
+    kind: "dials with 50 million states",
+    module: file("packages/tla/bench/specs/Dials.tla"),
+    config: file("packages/tla/bench/specs/DialsLarge.cfg"),
+    searchPath: [],
+  },
+]

@@ -40,8 +40,9 @@ export const control = {
 /** The maximum number of entries in the tables. All of them are powers of two. */
 export type Capacity = {
   readonly states: number
-  /** Integers for the contents of composite values. */
   readonly values: number
+  /** Integers for the contents of composite values. */
+  readonly contents: number
   /** Integers for the steps of one level. Zero if the search needs no steps. */
   readonly steps: number
 }
@@ -66,22 +67,18 @@ export type Tables = {
   readonly firstSteps: Int32Array
 }
 
-/** The contents of most values have at least this number of integers. */
-const integersPerValue = 4
-
 const shared = (length: number): Int32Array => new Int32Array(new SharedArrayBuffer(length * Int32Array.BYTES_PER_ELEMENT))
 
 /** Creates empty tables. The operating system provides the memory only when it is first used. */
 export const createTables = (capacity: Capacity, width: number, keyWidth: number, textCount: number): Tables => {
-  const { states, values, steps } = capacity
-  const valueCount = values / integersPerValue
+  const { states, values, contents, steps } = capacity
   return {
     capacity,
     control: shared(control.length),
     values: {
-      positions: shared(valueCount),
-      contents: shared(values),
-      slots: shared(valueCount * 2),
+      positions: shared(values),
+      contents: shared(contents),
+      slots: shared(values * 2),
       used: shared(2),
       texts: shared(textCount * 2),
     },
@@ -98,7 +95,11 @@ export const createTables = (capacity: Capacity, width: number, keyWidth: number
 }
 
 /** The memory for this number of states, in bytes. */
-export const stateBytes = (states: number, width: number, keyWidth: number): number => 4 * states * (width + keyWidth + 7)
+const stateBytes = (states: number, width: number, keyWidth: number): number => 4 * states * (width + keyWidth + 7)
+
+/** The memory of full tables, in bytes. */
+export const tableBytes = ({ states, values, contents }: Capacity, width: number, keyWidth: number): number =>
+  stateBytes(states, width, keyWidth) + 4 * (3 * values + contents)
 
 /** The memory of the states that is in use, in bytes. */
 export const usedBytes = ({ capacity, control: numbers, rows, keys }: Tables): number =>

@@ -1,6 +1,7 @@
 // The states that several threads search together. After each level they have the same order as in a search with one thread.
+import { hashOfRow } from "../store/row-store.ts"
 import type { StateSet } from "../store/state-set.ts"
-import { mix } from "../value/hash.ts"
+import { SlotFiller } from "../store/tables.ts"
 import { control, tableFull, usedBytes, type Tables } from "./memory.ts"
 
 /** The predecessor of a state while a thread changes its step. */
@@ -49,9 +50,7 @@ export class SharedStates implements StateSet {
     const slots = this.#tables.stateSlots
     const bits = this.#indexBits
     const indexMask = (1 << bits) - 1
-    let hash = 0x2545f491
-    for (let i = 0; i < key.length; i++) hash = mix(hash, key[i]!)
-    hash = Math.imul(hash, 0x85ebca6b) ^ (hash >>> 13)
+    const hash = hashOfRow(key)
     const tag = tagOf(hash, bits)
     const mask = slots.length - 1
     for (let slot = hash & mask; ; slot = (slot + 1) & mask) {
@@ -65,6 +64,26 @@ export class SharedStates implements StateSet {
       if (entry >>> bits !== tag || !this.#hasKey(index, key)) continue
       return this.#improve(index, row, subaction) ? index : -1 - index
     }
+  }
+
+  /** Copies states to the empty tables, before other threads use them. */
+  copyFrom(states: StateSet): void {
+    const { control: numbers, keys, predecessors, rows, stateSlots } = this.#tables
+    const { count } = states
+    const row = new Int32Array(this.#width)
+    const key = this.#keyWidth === 0 ? row : new Int32Array(this.#keyWidth)
+    const filler = new SlotFiller(stateSlots)
+    for (let index = 0; index < count; index++) {
+      states.row(index, row)
+      if (key !== row) states.key(index, key)
+      for (let i = 0; i < this.#width; i++) rows[index * this.#width + i] = row[i]!
+      for (let i = 0; i < this.#keyWidth; i++) keys[index * this.#keyWidth + i] = key[i]!
+      predecessors[index] = states.predecessor(index)
+      const hash = hashOfRow(key)
+      filler.add(hash, (tagOf(hash, this.#indexBits) << this.#indexBits) | (index + 1))
+    }
+    filler.flush()
+    numbers[control.states] = count
   }
 
   row(index: number, into: Int32Array): void {

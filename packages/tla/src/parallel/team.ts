@@ -1,13 +1,11 @@
 // Leads the threads that expand a level together. The result is the same as with one thread: after each level, the states are sorted, and if a
 // thread finds a violation, the leader repeats the level alone.
 import type { StateGraph } from "../liveness/state-graph.ts"
-import type { StateSet } from "../store/state-set.ts"
 import { StateStore, type StateOverflow } from "../store/state-store.ts"
-import { memoryFull } from "../value/content-table.ts"
 import type { Assignment } from "./assisting.ts"
 import { expandStates } from "./level.ts"
 import { sortLevel } from "./level-order.ts"
-import { control, createTables, stateBytes, stops, type Capacity, type Tables } from "./memory.ts"
+import { control, createTables, stops, tableBytes, type Capacity, type Tables } from "./memory.ts"
 import { SharedStates } from "./shared-states.ts"
 import { collectSteps, SharedSteps } from "./shared-steps.ts"
 import type { ThreadSearch } from "./thread-search.ts"
@@ -31,8 +29,14 @@ const growthMax = 4
 /** The leader repeats this number of levels alone. Then it no longer shares the search. */
 const repetitionsMax = 3
 
-/** The largest table of values. */
-const valuesMax = 2 ** 29
+/** The largest length of a table. */
+const lengthMax = 2 ** 30
+
+/** New tables are this number of times as large as their content; the smaller number is used if the memory does not suffice otherwise. */
+const growths = [4, 2]
+
+/** The number of states for which new tables need room to grow, and the capacity for steps. */
+type Needs = Pick<Capacity, "states" | "steps">
 
 /** The leader of the threads. */
 export class Team {
@@ -81,48 +85,59 @@ export class Team {
     const ready = this.#helpers.ready(model.valueTable.textCount)
     const needed = states.count + levelSize * growthMax
     const tables = this.#tables
-    if (tables === null) {
-      const size = powerOfTwo(needed * growthMax)
-      return ready === 0 ? null : this.#share({ states: size, values: size * 8, steps: graph === null ? 0 : size * 4 }, ready)
-    }
+    if (tables === null)
+      return ready === 0 ? null : this.#share({ states: needed, steps: graph === null ? 0 : powerOfTwo(needed * 16) }, ready)
     if (needed <= tables.capacity.states && ready === this.#counts.length) return tables
-    return this.#replaced(tables, { ...tables.capacity, states: powerOfTwo(needed * growthMax) }, ready)
+    return this.#replaced(tables, { states: needed, steps: tables.capacity.steps }, ready)
   }
 
+  /** Replaces the tables after one of them was full. */
   #enlarged(tables: Tables): Tables | null {
-    const { states, values, steps } = tables.capacity
-    return this.#replaced(tables, { states: states * 4, values: values * 4, steps: steps * 4 }, this.#counts.length)
+    const { model, states } = this.#search
+    const { capacity } = tables
+    const areValuesFull = model.valueTable.count === capacity.values || model.valueTable.contentsLength === capacity.contents
+    const needs = areValuesFull ? { states: states.count, steps: capacity.steps } : { states: capacity.states, steps: capacity.steps * 4 }
+    return this.#replaced(tables, needs, this.#counts.length)
   }
 
-  #replaced(tables: Tables, capacity: Capacity, helperCount: number): Tables | null {
+  #replaced(tables: Tables, needs: Needs, helperCount: number): Tables | null {
     end(tables)
-    const larger = this.#share(capacity, helperCount)
+    const larger = this.#share(needs, helperCount)
     if (larger === null) this.#leave(tables)
     return larger
   }
 
-  /** Copies all states to new tables, and gives these to the helpers. Returns null if there is not enough memory. */
-  #share(capacity: Capacity, helperCount: number): Tables | null {
-    const { model, states, counts, steps } = this.#search
+  /** The size of new tables. They all get room to grow, because each replacement copies all of them. Undefined if there is not enough memory. */
+  #capacityFor({ states, steps }: Needs): Capacity | undefined {
+    const { valueTable, variables } = this.#search.model
+    if (valueTable.isOnDisk) return undefined
     // If the thread continues alone, it copies the states.
     const bytesMax = this.#overflow === null ? Number.POSITIVE_INFINITY : this.#overflow.bytes * 0.6
-    if (
-      model.valueTable.isOnDisk ||
-      capacity.values > valuesMax ||
-      stateBytes(capacity.states, model.variables.length, this.#keyWidth) > bytesMax
-    ) {
+    const former = this.#tables?.capacity
+    return growths
+      .map((growth) => ({
+        // A level that has filled this table is repeated, and is not counted yet.
+        states: Math.max(former?.states ?? 0, powerOfTwo(states * growth)),
+        // `share` gives each text a number as a string, and as a model value.
+        values: powerOfTwo((former === undefined ? valueTable.count + 2 * valueTable.textCount : valueTable.count) * growth),
+        contents: powerOfTwo(valueTable.contentsLength * growth),
+        steps,
+      }))
+      .find((one) => Math.max(one.contents, 2 * one.values) <= lengthMax && tableBytes(one, variables.length, this.#keyWidth) <= bytesMax)
+  }
+
+  /** Copies all states to new tables, and gives these to the helpers. Returns null if there is not enough memory. */
+  #share(needs: Needs, helperCount: number): Tables | null {
+    const { model, states, counts, steps } = this.#search
+    const capacity = this.#capacityFor(needs)
+    if (capacity === undefined) {
       this.#repetitions = repetitionsMax
       return null
     }
     const tables = createTables(capacity, model.variables.length, this.#keyWidth, model.valueTable.textCount)
-    try {
-      model.valueTable.share(tables.values)
-    } catch (error) {
-      if (error !== memoryFull) throw error
-      return this.#share({ ...capacity, values: capacity.values * 4 }, helperCount)
-    }
+    model.valueTable.share(tables.values)
     const shared = new SharedStates(tables)
-    this.#copy(states, shared)
+    shared.copyFrom(states)
     this.#tables = tables
     this.#counts = Array.from({ length: helperCount }, () => counts.sharedCopy())
     this.#search.share(shared, steps, false)
@@ -136,24 +151,21 @@ export class Team {
     const own = new StateStore(model.variables.length, {
       keyWidth: this.#keyWidth,
       overflow: this.#overflow,
+      states: states.count,
       valueBytes: () => model.valueTable.byteEstimate,
     })
-    this.#copy(states, own)
+    const row = new Int32Array(model.variables.length)
+    const key = this.#keyWidth === 0 ? row : new Int32Array(this.#keyWidth)
+    for (let index = 0; index < states.count; index++) {
+      states.row(index, row)
+      if (key !== row) states.key(index, key)
+      own.add(row, states.predecessor(index), key)
+    }
     this.#search.share(own, steps, false)
     end(tables)
     model.valueTable.leave()
     this.#tables = null
     if (this.#repetitions === repetitionsMax) this.#helpers.dismiss?.()
-  }
-
-  #copy(from: StateSet, to: StateSet): void {
-    const row = new Int32Array(this.#search.model.variables.length)
-    const key = this.#keyWidth === 0 ? row : new Int32Array(this.#keyWidth)
-    for (let index = 0; index < from.count; index++) {
-      from.row(index, row)
-      if (key !== row) from.key(index, key)
-      to.add(row, from.predecessor(index), key, -1)
-    }
   }
 
   /** Expands a level. Returns the reason to stop, or `stops.none` if the level is complete. */

@@ -33,6 +33,16 @@ export class DiskError extends Error {
 /** A disk for the rows that do not fit into `chunks` chunks in the memory. This number can change. */
 export type Overflow = { readonly disk: Disk; chunks: number }
 
+/** A 32-bit hash of a row. */
+export const hashOfRow = (row: Int32Array): number => {
+  let hash = 0x2545f491
+  for (let i = 0; i < row.length; i += 1) {
+    hash = Math.imul(hash ^ row[i]!, 0x9e3779b1)
+    hash ^= hash >>> 15
+  }
+  return Math.imul(hash, 0x85ebca6b) ^ (hash >>> 13)
+}
+
 /** An append-only list of rows of 32-bit integers. */
 export class RowStore {
   readonly width: number
@@ -96,17 +106,6 @@ export class RowStore {
     const start = chunk === this.rowFromDisk ? 0 : (index & chunkMask) * width
     for (let i = 0; i < width; i += 1) if (chunk[start + i] !== row[i]) return false
     return true
-  }
-
-  /** A 32-bit hash of a row. */
-  hash(row: Int32Array): number {
-    const { width } = this
-    let hash = 0x2545f491
-    for (let i = 0; i < width; i += 1) {
-      hash = Math.imul(hash ^ row[i]!, 0x9e3779b1)
-      hash ^= hash >>> 15
-    }
-    return Math.imul(hash, 0x85ebca6b) ^ (hash >>> 13)
   }
 
   /** Moves chunks to the disk until the others fit into the memory. The last one stays. */

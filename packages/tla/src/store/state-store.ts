@@ -1,8 +1,8 @@
 // The states that the search has found. Each state is a row with one number for each variable: the number of the variable's value in the
 // `ValueTable`. The index of a row never changes, so it identifies the state. A hash table finds known states. It compares complete rows or
 // keys, not only their hashes, so hash collisions cannot merge states.
-import { RowStore, rowsPerChunk, type Disk, type Overflow } from "./row-store.ts"
-import { free } from "./tables.ts"
+import { hashOfRow, RowStore, rowsPerChunk, type Disk, type Overflow } from "./row-store.ts"
+import { free, SlotFiller } from "./tables.ts"
 import type { StateSet } from "./state-set.ts"
 
 const initialSlotBits = 13
@@ -78,7 +78,7 @@ export class StateStore implements StateSet {
    */
   add(row: Int32Array, predecessor: number, key: Int32Array = row): number {
     const identity = this.keys ?? this.rows
-    const hash = identity.hash(key)
+    const hash = hashOfRow(key)
     const { slots, slotBits } = this
     const mask = slots.length - 1
     const tag = hash >>> slotBits
@@ -129,15 +129,14 @@ export class StateStore implements StateSet {
     free(this.slots)
     this.slotBits += 1
     const slots = new Int32Array(1 << this.slotBits)
-    const mask = slots.length - 1
+    const filler = new SlotFiller(slots)
     const key = new Int32Array(identity.width)
     for (let index = 0; index < this.stored; index += 1) {
       identity.copy(index, key)
-      const hash = identity.hash(key)
-      let slot = hash & mask
-      while (slots[slot] !== 0) slot = (slot + 1) & mask
-      slots[slot] = ((hash >>> this.slotBits) << this.slotBits) | (index + 1)
+      const hash = hashOfRow(key)
+      filler.add(hash, ((hash >>> this.slotBits) << this.slotBits) | (index + 1))
     }
+    filler.flush()
     this.slots = slots
     this.limitRows(slots.byteLength)
   }

@@ -2,7 +2,7 @@
 // numbers only, so several threads can share them.
 import type { SavedList } from "../checkpoint/saved-list.ts"
 import type { StateOverflow } from "../store/state-store.ts"
-import { free, lengthAbove } from "../store/tables.ts"
+import { free, lengthAbove, SlotFiller } from "../store/tables.ts"
 import { mix } from "./hash.ts"
 import { blockLength, keptContents, MovedContents } from "./moved-contents.ts"
 
@@ -85,13 +85,14 @@ export class ContentTable {
     return this.#memory === null ? this.#index : Math.min(this.#memory.used[0]!, this.#positions.length)
   }
 
-  get #contentsEnd(): number {
+  /** All positions are less than this number. */
+  get contentsEnd(): number {
     return this.#memory === null ? this.#position : Math.min(this.#memory.used[1]!, this.#contents.length)
   }
 
   /** The memory in use, in bytes. */
   get bytes(): number {
-    return 4 * (this.#contentsEnd - this.#shift + this.end + this.#slots.length)
+    return 4 * (this.contentsEnd - this.#shift + this.end + this.#slots.length)
   }
 
   /** Adds the number of a part. */
@@ -213,10 +214,10 @@ export class ContentTable {
   /** Adds the contents that are not in these lists yet. All threads must then call `startNewBlocks`. */
   save(positions: SavedList, contents: SavedList): void {
     positions.append(this.#positions.subarray(positions.length, this.end))
-    while (contents.length < this.#contentsEnd) {
+    while (contents.length < this.contentsEnd) {
       const from = contents.length
-      if (from >= this.#base) contents.append(this.#contents.subarray(from - this.#shift, this.#contentsEnd - this.#shift))
-      else if (from < keptContents) contents.append(this.#contents.subarray(from, Math.min(keptContents, this.#contentsEnd)))
+      if (from >= this.#base) contents.append(this.#contents.subarray(from - this.#shift, this.contentsEnd - this.#shift))
+      else if (from < keptContents) contents.append(this.#contents.subarray(from, Math.min(keptContents, this.contentsEnd)))
       else contents.append(this.#moved!.restOfBlock(from))
     }
     this.startNewBlocks()
@@ -246,7 +247,7 @@ export class ContentTable {
   /** Copies the contents to `memory`, and shares it from then on. Fails if it is too small. */
   share(memory: ContentMemory): void {
     const { positions, contents, used } = memory
-    const [end, contentsEnd] = [this.end, this.#contentsEnd]
+    const [end, contentsEnd] = [this.end, this.contentsEnd]
     if (end > positions.length || contentsEnd > contents.length) throw memoryFull
     positions.set(this.#positions.subarray(0, end))
     contents.set(this.#contents.subarray(0, contentsEnd))
@@ -270,7 +271,7 @@ export class ContentTable {
   leave(): void {
     if (this.#memory === null) return
     const { positions, contents } = this.#memory
-    this.#position = this.#contentsEnd
+    this.#position = this.contentsEnd
     this.#index = this.end
     this.#indexEnd = positions.length
     this.#positionEnd = Math.min(contents.length, Math.max(this.#lengthMax, this.#position + 1))
@@ -366,10 +367,9 @@ export class ContentTable {
 
   /** Fills an empty hash table. */
   #fillSlots(): void {
-    const slots = this.#slots
+    const filler = new SlotFiller(this.#slots)
     const contents = this.#contents
-    const mask = slots.length - 1
-    for (let index = 1; index < this.end; index += 1) {
+    for (let index = 1, { end: indexEnd } = this; index < indexEnd; index += 1) {
       const position = this.#positions[index]!
       if (position === 0) continue
       const header = this.#at(position)
@@ -377,10 +377,9 @@ export class ContentTable {
       let hash = mix(0, header)
       if (position < this.#base) for (let i = 1; i <= length; i += 1) hash = mix(hash, this.#at(position + i))
       else for (let i = position - this.#shift + 1, end = i + length; i < end; i += 1) hash = mix(hash, contents[i]!)
-      let slot = hash & mask
-      while (slots[slot] !== 0) slot = (slot + 1) & mask
-      slots[slot] = ((hash >>> this.#slotBits) << this.#slotBits) | index
+      filler.add(hash, ((hash >>> this.#slotBits) << this.#slotBits) | index)
     }
+    filler.flush()
   }
 }
 

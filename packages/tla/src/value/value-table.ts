@@ -173,6 +173,11 @@ export class ValueTable {
     return this.#contents.end
   }
 
+  /** The number of integers in the contents of all values. */
+  get contentsLength(): number {
+    return this.#contents.contentsEnd
+  }
+
   /** An estimate of the memory of the interned objects, in bytes. */
   get byteEstimate(): number {
     return this.#objects.bytes + this.#contents.bytes

@@ -1,6 +1,7 @@
 /** Searches with several threads have the same results as those with one thread. */
 import { setTimeout } from "node:timers/promises"
-import { expect, test } from "vitest"
+import { expect, test, vi } from "vitest"
+import { stateFile } from "../../cli/state-file.ts"
 import { searchThreads } from "../../cli/threads/starting.ts"
 import type { CheckResult } from "../../src/index.ts"
 import type { Helpers } from "../../src/parallel/team.ts"
@@ -64,6 +65,29 @@ test.each(Object.entries(specifications))("%s", async (name, [units, config]) =>
   expect(isDismissed).toBe(["output", "registers", "new strings"].includes(name))
   // After a level that one thread has repeated, there is a further assignment. Only the levels with a warning need that.
   expect(assignments === 1 || (name === "a warning" && assignments > 1)).toBe(true)
+})
+
+/** Each state is a new function, so the values fill their tables before the states do. */
+const dials = `
+VARIABLE dial
+Init == dial = [place \\in 1..16 |-> 0]
+Next == \\E place \\in {1, 8, 16} : dial' = [dial EXCEPT ![place] = (@ + 1) % 42]
+Inv == dial[1] + dial[8] + dial[16] < 120
+`
+
+test.each([
+  ["grow", Number.POSITIVE_INFINITY, false],
+  ["are left to one thread if the memory does not suffice", 12_000_000, true],
+])("full tables %s", async (_, bytes, endsAlone) => {
+  const config = "INIT Init NEXT Next INVARIANT Inv"
+  const together = await specOf(dials, config)
+  const threads = searchThreads(together, 1)
+  threads.start()
+  while (threads.ready(together.threadSearch.model.valueTable.textCount) < 1) await setTimeout(5)
+  const [assign, dismiss] = [vi.fn(threads.assign), vi.fn(threads.dismiss)]
+  const result = together.check({ helpers: { ...threads, assign, dismiss }, overflow: { ...stateFile(null), bytes } })
+  expect(withoutTime(result)).toStrictEqual(withoutTime((await specOf(dials, config)).check()))
+  expect([assign.mock.calls.length > 1, dismiss.mock.calls.length > 0]).toEqual([true, endsAlone])
 })
 
 test("checkpoints of several threads", async () => {
