@@ -1,7 +1,8 @@
 /** Sends loads of requests, and measures throughput, processor time, latency, fail-over, new sessions and watches. */
-import { execFile } from "node:child_process"
+import { spawn } from "node:child_process"
+import type { Socket } from "node:net"
+import { createInterface } from "node:readline"
 import { fileURLToPath } from "node:url"
-import { promisify } from "node:util"
 import { findApache } from "../../test/apache/installation.ts"
 import { openAcl } from "../../src/tree/acl.ts"
 import type { Request } from "../../src/request/request.ts"
@@ -98,15 +99,28 @@ export const latencies = async ({ ports }: Cluster, count: number, load: Load = 
   return times
 }
 
-/** The same with Apache's Java client. @throws an error if Java or the client is missing */
-export const javaLatencies = async ({ ports }: Cluster, count: number): Promise<readonly number[]> => {
+/** Starts Apache's Java client. It does not keep this process alive, and ends with it. @throws an error if Java or the client is missing */
+const startJavaClient = (): ((port: number, count: number) => Promise<readonly number[]>) => {
   const found = findApache()
   if (typeof found === "string") throw new Error(found)
   const source = fileURLToPath(new URL("SingleWrites.java", import.meta.url))
   const flags = ["-Dorg.slf4j.simpleLogger.defaultLogLevel=off", "-cp", found.classPath]
-  const { stdout } = await promisify(execFile)(found.java, [...flags, source, String(ports.at(-1)), String(count)])
-  return stdout.trim().split("\n").map(Number)
+  const child = spawn(found.java, [...flags, source], { stdio: ["pipe", "pipe", "inherit"] })
+  for (const part of [child, child.stdin as Socket, child.stdout as Socket]) part.unref()
+  const lines = createInterface(child.stdout)[Symbol.asyncIterator]()
+  return async (port, count) => {
+    child.stdin.write(`${port} ${count}\n`)
+    const line = await lines.next()
+    if (line.done === true) throw new Error("Apache's client has ended")
+    return line.value.trim().split(" ").map(Number)
+  }
 }
+
+let javaClient: ReturnType<typeof startJavaClient> | undefined
+
+/** Like `latencies`, with Apache's Java client. One process makes all measurements, because a new one would measure its own compilation. */
+export const javaLatencies = ({ ports }: Cluster, count: number): Promise<readonly number[]> =>
+  (javaClient ??= startJavaClient())(ports.at(-1) as number, count)
 
 /** The time from SIGKILL of the leader to the next acknowledged write, in ms. */
 export const failOver = async (cluster: Cluster): Promise<number> => {
