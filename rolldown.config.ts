@@ -102,6 +102,8 @@ export default defineConfig([
     external: ["node-forge", "z3-solver"],
     resolve: { alias: { "web-tree-sitter": find("web-tree-sitter") } },
     transform: { target: "node20" },
+    // web-tree-sitter calls `eval`, and a plugin waits for the compiler. Users can change neither.
+    checks: { eval: false, bundlerTimings: false },
     plugins: [types, references(root, find, "zoocheck"), commands, others(find), modules, builtins, lateBuiltins],
     output: {
       dir: "dist",

@@ -86,6 +86,8 @@ export const simulation = (root: string, plugins: readonly Plugin[], variants = 
   platform: "node",
   external: ["node-forge"],
   transform: { target: "node20" },
+  // The archive takes most of the time, as expected.
+  checks: { bundlerTimings: false },
   plugins: [mutants(root), ...plugins, archive(root, variants)],
   output: { dir: "dist", format: "cjs", exports: "named", preserveModules: true, preserveModulesRoot: root },
 })

@@ -135,7 +135,7 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
     {
       part: someOf("parts", serviceParts, standardParts.join(",")),
       rounds: roundsOf("alternating measurements of both servers", 3),
-      requests: integer("requests of each kind in each measurement, but 4 N get requests", 1, 50_000),
+      requests: integer("requests of each kind in each measurement, but 4 N with reads", 1, 50_000),
       percent: integer("size of the large loads in percent", 1, 100, 100),
       profile: flag("also names the functions that ran during pauses of the event loop; makes the servers slower"),
       write,

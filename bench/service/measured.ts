@@ -65,7 +65,8 @@ export const loadSteps = (where: string, count: number): readonly Step[] => {
   const pipelined = (load: "create" | "set" | "get" | "mix"): Step => ({
     load: `${load}, pipelined`,
     run: async (cluster) => {
-      const { perSecond, cpuMicroseconds } = await measure(cluster, load, load === "get" ? 4 * count : count)
+      // Reads are so quick that the system's unit of processor time, 10 ms, would be a tenth of the figure.
+      const { perSecond, cpuMicroseconds } = await measure(cluster, load, load === "get" || load === "mix" ? 4 * count : count)
       return new Map([
         [`${where}: ${load}, pipelined`, perSecond],
         [`${where}: ${load}, processor time`, cpuMicroseconds],

@@ -11,7 +11,7 @@ import { dataWith } from "./snapshots.ts"
 
 /** The sizes of the loads. */
 export type Sizes = {
-  /** The number of requests in each load, except `get`, which has four times as many. */
+  /** The number of requests in each load, except `get` and `mix`, which have four times as many. */
   readonly requests: number
   /** The size of the large loads, in percent. */
   readonly percent: number

@@ -194,10 +194,8 @@ export const openDatabase = async ({
   /** Removes all consecutive transactions from the front of the queue, so that they can be logged together. */
   const takeTransactions = (): readonly Txn[] => {
     const txns: Txn[] = []
-    for (let task = tasks[0]; task?._tag === "Append"; task = tasks[0]) {
-      txns.push(task.txn)
-      tasks.shift()
-    }
+    for (let task = tasks[0]; task?._tag === "Append"; task = tasks[txns.length]) txns.push(task.txn)
+    tasks.splice(0, txns.length)
     return txns
   }
 
