@@ -3,7 +3,9 @@ import { syncBuiltinESMExports } from "node:module"
 import { join } from "node:path"
 import fc from "fast-check"
 import { afterEach, describe, expect, it, vi } from "vitest"
+import { connect } from "../../../src/client/index.ts"
 import { type SyncThread, syncThreadChoice } from "../../../src/runtime/disk/sync-thread.ts"
+import { ensemble } from "../server/running.ts"
 import { lastLogged, newFolder, openIn, txn } from "./folder.ts"
 
 type Flush = { tookMs?: number; txns?: number; bytes?: number; requests?: number | "leader"; afterMs?: number }
@@ -107,6 +109,22 @@ describe("a database that syncs in the main thread", () => {
     database.submit({ _tag: "Append", txn: txn(61) })
     await database.results.until((results) => lastLogged(results) === 61)
     expect(syncs).not.toHaveBeenCalled()
+  })
+
+  it("is that of a follower, and never that of a leader", async () => {
+    const syncing = new Set<number>()
+    quickDisk().mockImplementation((descriptor) => void syncing.add(fs.fstatSync(descriptor).ino))
+    const servers = await ensemble({ participants: [1, 2, 3], hasClientPorts: true })
+    for (const id of [3, 2, 1]) await servers.start(id)
+    await servers.untilAgreed()
+    const [leader] = [...servers.running].find(([, one]) => one.state().zab.role === "LEADING") ?? expect.fail("no leader")
+    await using client = await connect(`127.0.0.1:${servers.configs.get(leader)?.settings.service.clientPort.plain?.port}`)
+    for (let count = 0; count < 100 || syncing.size < 2; count += 1) await client.setData("/", "x")
+    const blocked = [...servers.configs].filter(([, { settings }]) => {
+      const folder = join(settings.dataDir, "version-2")
+      return readdirSync(folder).some((name) => syncing.has(fs.statSync(join(folder, name)).ino))
+    })
+    expect(blocked.map(([id]) => id)).toEqual([1, 2, 3].filter((id) => id !== leader))
   })
 
   it("fails without a result if the sync fails", async () => {
