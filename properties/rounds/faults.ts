@@ -61,6 +61,9 @@ export const noEnd: EndFault = () => undefined
  */
 const stopped = new WeakSet<Member>()
 
+/** The servers that another fault can kill at any moment, also while they stop. */
+export const threatened = new WeakSet<Member>()
+
 /** The time in which a server must end by itself after a fault, in ms. */
 const endMaxMs = 3000
 
@@ -153,7 +156,7 @@ const startFault = async (kind: FaultKind, options: FaultsOptions): Promise<EndF
       if (victim === undefined) return undefined
       stopped.add(victim)
       const code = await victim.process.stop()
-      if (victim.isOurs) count(`stopped with ${code}`)
+      if (victim.isOurs) count(String(code) === "SIGKILL" && threatened.has(victim) ? "killed while it stopped" : `stopped with ${code}`)
       return () => {
         stopped.delete(victim)
         victim.process.start()

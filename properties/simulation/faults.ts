@@ -4,7 +4,7 @@
  */
 import type { Random } from "../../src/base/random.ts"
 import { pick } from "../campaign/ensembles.ts"
-import { type EndFault, type Fault, type FaultsOptions, noEnd, restart } from "../rounds/faults.ts"
+import { type EndFault, type Fault, type FaultsOptions, noEnd, restart, threatened } from "../rounds/faults.ts"
 import type { SimulatedEnsemble, SimulatedMember, Simulation } from "./ensemble.ts"
 import { lateDataName, someOf } from "./shape.ts"
 
@@ -80,6 +80,7 @@ const killWithinCall = (name: string, losesPower: boolean): SimulatedFault =>
     const { random, count } = options
     const { atLastCall } = process
     const endThreat = victim.process.expectEnd()
+    threatened.add(victim)
     process.callsLeft = random.skewed(1, 3000)
     process.atLastCall = () => {
       atLastCall()
@@ -87,6 +88,7 @@ const killWithinCall = (name: string, losesPower: boolean): SimulatedFault =>
     }
     return async () => {
       await restart(victim, options)
+      threatened.delete(victim)
       endThreat()
     }
   })
