@@ -64,6 +64,8 @@ export type RoundOptions<Of extends Ensemble = Ensemble> = {
   readonly afterEffectMs?: number
   /** The time for which the servers can still remove nodes after all other changes. */
   readonly removalMs?: number
+  /** True if a search for such nodes takes longer the more there are. The round then waits until none was removed during `removalMs`. */
+  readonly removesSlowly?: boolean
   /** Checks the servers each time they have converged after faults. Returns the problems. */
   readonly checkServers?: () => Promise<readonly string[]>
   /** The time limit for the ensemble to converge after the faults. */
@@ -213,6 +215,7 @@ export const playRound = async <Of extends Ensemble>({
   faultMaxMs = faultDefaultMaxMs,
   afterEffectMs = 0,
   removalMs = 0,
+  removesSlowly = false,
   checkServers,
   convergenceTimeoutMs = convergenceDefaultTimeoutMs,
   started,
@@ -281,6 +284,7 @@ export const playRound = async <Of extends Ensemble>({
     for (const endFault of endings) await endFault()
     await sleep(random.skewed(0, 1500))
   }
+  const nodeCount = async (): Promise<number> => (await statusOf(ensemble.members[0]?.clientPort ?? 0))?.nodes ?? 0
   /** Waits until only the sessions of active clients are left. Then it kills all servers, and checks disks and histories. */
   const end = async (): Promise<void> => {
     // After another problem, too, the servers must come to rest. Otherwise their trees would differ without a reason.
@@ -288,9 +292,11 @@ export const playRound = async <Of extends Ensemble>({
     if (isSettled && problem === undefined) {
       await sleep(afterEffectMs)
       problem = await untilConverged(population.living)
-      if (problem === undefined && removalMs > 0) {
+      for (let isRemoving = removalMs > 0; isRemoving && problem === undefined;) {
+        const before = removesSlowly ? await nodeCount() : 0
         await sleep(removalMs)
         problem = await untilConverged(population.living)
+        isRemoving = removesSlowly && (await nodeCount()) < before
       }
     }
     if (wrong.length === 0) wrong.push(...ensemble.unexpectedEnds)

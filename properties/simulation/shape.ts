@@ -40,6 +40,8 @@ export type Shape = Required<
    * The time in which servers remove all containers and TTL nodes that are no longer used. Undefined if clients create no such nodes.
    */
   readonly removalMs?: number
+  /** True if servers check only a few of these nodes in each tick. */
+  readonly removesSlowly?: boolean
   /** The use of TLS between servers. Undefined if they never use it. */
   readonly tls?: "always" | "switched on"
   /** True if some connections between servers always have a high latency, so that these servers are behind their leader. */
@@ -214,7 +216,7 @@ const racesShape = (shape: Shape): Shape => ({
 
 /** Conditions that replace parts of a shape, in this order. Each has random numbers of its own, so that it does not change other runs. */
 const replacing: readonly (readonly [Condition, (random: Random, shape: Shape) => Partial<Shape>])[] = [
-  ["amounts", (random) => ({ constants: lowConstantsIn(random) })],
+  ["amounts", (random) => ({ constants: lowConstantsIn(random), removesSlowly: true })],
   [
     "standalone",
     (random, { settings }) => ({
