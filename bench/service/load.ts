@@ -106,11 +106,14 @@ const startJavaClient = (): ((port: number, count: number) => Promise<readonly n
   const source = fileURLToPath(new URL("SingleWrites.java", import.meta.url))
   const flags = ["-Dorg.slf4j.simpleLogger.defaultLogLevel=off", "-cp", found.classPath]
   const child = spawn(found.java, [...flags, source], { stdio: ["pipe", "pipe", "inherit"] })
-  for (const part of [child, child.stdin as Socket, child.stdout as Socket]) part.unref()
-  const lines = createInterface(child.stdout)[Symbol.asyncIterator]()
+  const answers = child.stdout as Socket
+  for (const part of [child, child.stdin as Socket]) part.unref()
+  const lines = createInterface(answers)[Symbol.asyncIterator]()
   return async (port, count) => {
     child.stdin.write(`${port} ${count}\n`)
+    answers.ref()
     const line = await lines.next()
+    answers.unref()
     if (line.done === true) throw new Error("Apache's client has ended")
     return line.value.trim().split(" ").map(Number)
   }

@@ -64,7 +64,7 @@ export type RoundOptions<Of extends Ensemble = Ensemble> = {
   readonly afterEffectMs?: number
   /** The time for which the servers can still remove nodes after all other changes. */
   readonly removalMs?: number
-  /** True if a search for such nodes takes longer the more there are. The round then waits until none was removed during `removalMs`. */
+  /** True if servers check only a few such nodes in each tick. The round then waits until none was removed during `removalMs`. */
   readonly removesSlowly?: boolean
   /** Checks the servers each time they have converged after faults. Returns the problems. */
   readonly checkServers?: () => Promise<readonly string[]>

@@ -98,8 +98,8 @@ function* replayLog<S>(
     if (Zxid.compare(begin, label) <= 0) return undefined
     if (selection === undefined) return last
     if (Zxid.compare(begin, last) > 0) return selection.next === log ? last : undefined
-    // Another log has a copy of this transaction, which may have overwritten earlier ones. Only at the beginning of an epoch, that leaves no gap.
-    return begin.counter === 1 ? progress.ends.findLast(({ epoch }) => epoch < begin.epoch) : undefined
+    // Another log has a copy of this transaction, which may have overwritten earlier ones. Within an epoch, the counters would show that.
+    return begin.counter === Zxid.firstCounter ? progress.ends.findLast(({ epoch }) => epoch < begin.epoch) : undefined
   }
   let wrong: Wrong | undefined
   let record = 0

@@ -1,7 +1,6 @@
 /** Runs a server in this process until it is stopped, or prints why it cannot run. */
 import { existsSync } from "node:fs"
-import { memoryUsage, resourceUsage, uptime, version, versions } from "node:process"
-import { setFlagsFromString } from "node:v8"
+import { memoryUsage, resourceUsage, uptime, version } from "node:process"
 import * as Effect from "effect/Effect"
 import type * as FileSystem from "effect/FileSystem"
 import type * as Scope from "effect/Scope"
@@ -58,22 +57,14 @@ const notifyParent = (): void => {
 }
 
 /**
- * Makes V8 optimize a function after fewer calls. A single write calls most functions once, so with the defaults, the first ten thousand writes are
- * a tenth slower. This must happen after the start, whose code runs only once. Node.js 20 would print that it does not know these flags.
- */
-const optimizeEarly = (): void => {
-  if (Number.parseInt(versions.node) < 22) return
-  for (const flag of ["--invocation-count-for-maglev=50", "--invocation-count-for-turbofan=300"]) setFlagsFromString(flag)
-}
-
-/**
  * Runs a server until it is interrupted, which shuts it down cleanly. If the server cannot run, prints one line for each reason and returns
- * the exit code.
+ * the exit code. Calls `listening` when the ports are open.
  */
 export const startServer = Effect.fnUntraced(function* (
   { config: named, trace, traceZab = null }: ServerOptions,
   { out, err }: Streams,
   environment: Environment,
+  listening = (): void => undefined,
 ): Effect.fn.Return<number, never, FileSystem.FileSystem> {
   const fail = (code: number, lines: readonly string[]): Effect.Effect<number> =>
     Effect.sync(() => {
@@ -96,7 +87,7 @@ export const startServer = Effect.fnUntraced(function* (
         const server: Effect.Effect<Pick<Server, "defect"> & Partial<Pick<Server, "moved">>, ServerError, Scope.Scope> =
           config.own === null ? openStandalone({ config, log }) : open({ config, log, traceFile, zabTraceFile })
         return server.pipe(
-          Effect.tap(() => Effect.sync(optimizeEarly)),
+          Effect.tap(() => Effect.sync(listening)),
           Effect.tap(() => Effect.sync(notifyParent)),
           Effect.flatMap(({ defect, moved = Effect.never }) => Effect.raceFirst(defect, moved)),
           Effect.scoped,

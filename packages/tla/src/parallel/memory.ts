@@ -98,8 +98,8 @@ export const createTables = (capacity: Capacity, width: number, keyWidth: number
 const stateBytes = (states: number, width: number, keyWidth: number): number => 4 * states * (width + keyWidth + 7)
 
 /** The memory of full tables, in bytes. */
-export const tableBytes = ({ states, values, contents }: Capacity, width: number, keyWidth: number): number =>
-  stateBytes(states, width, keyWidth) + 4 * (3 * values + contents)
+export const tableBytes = ({ states, values, contents, steps }: Capacity, width: number, keyWidth: number): number =>
+  stateBytes(states, width, keyWidth) + 4 * (3 * values + contents + steps)
 
 /** The memory of the states that is in use, in bytes. */
 export const usedBytes = ({ capacity, control: numbers, rows, keys }: Tables): number =>

@@ -35,7 +35,7 @@ const lengthMax = 2 ** 30
 /** New tables are this number of times as large as their content; the smaller number is used if the memory does not suffice otherwise. */
 const growths = [4, 2]
 
-/** The number of states for which new tables need room to grow, and the capacity for steps. */
+/** The number of states from which the size of new tables is computed, and their capacity for steps. */
 type Needs = Pick<Capacity, "states" | "steps">
 
 /** The leader of the threads. */
@@ -107,7 +107,7 @@ export class Team {
     return larger
   }
 
-  /** The size of new tables. They all get room to grow, because each replacement copies all of them. Undefined if there is not enough memory. */
+  /** The size of new tables. All of them grow, because each replacement copies all of them. Undefined if there is not enough memory. */
   #capacityFor({ states, steps }: Needs): Capacity | undefined {
     const { valueTable, variables } = this.#search.model
     if (valueTable.isOnDisk) return undefined
@@ -116,14 +116,17 @@ export class Team {
     const former = this.#tables?.capacity
     return growths
       .map((growth) => ({
-        // A level that has filled this table is repeated, and is not counted yet.
+        // The states of a level that must be repeated are not counted, so the table could shrink otherwise.
         states: Math.max(former?.states ?? 0, powerOfTwo(states * growth)),
         // `share` gives each text a number as a string, and as a model value.
         values: powerOfTwo((former === undefined ? valueTable.count + 2 * valueTable.textCount : valueTable.count) * growth),
         contents: powerOfTwo(valueTable.contentsLength * growth),
         steps,
       }))
-      .find((one) => Math.max(one.contents, 2 * one.values) <= lengthMax && tableBytes(one, variables.length, this.#keyWidth) <= bytesMax)
+      .find(
+        (one) =>
+          Math.max(one.contents, 2 * one.values, steps) <= lengthMax && tableBytes(one, variables.length, this.#keyWidth) <= bytesMax,
+      )
   }
 
   /** Copies all states to new tables, and gives these to the helpers. Returns null if there is not enough memory. */
