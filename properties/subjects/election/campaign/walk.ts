@@ -96,21 +96,18 @@ const isStill = (world: World): boolean =>
   world.wires.every(({ length }) => length === 0)
 
 /**
- * A server that joins a leader takes over its round, as in ZooKeeper, and so can begin a round for the second time. Votes that it has earned the
- * first time can still arrive. The returned function gets all states of a run. It is true if each leader was entitled at one of these beginnings.
+ * As in ZooKeeper, a server takes over the round of a leader that it joins, and forgets its round in a crash. So it can take part in a round for the
+ * second time, and votes that it has earned the first time can still arrive. The returned function gets all states of a run. It is true if each
+ * leader was entitled at one of these times.
  */
 const repeatedRounds = (): ((world: World) => boolean) => {
-  /** By position: the rounds in which the server was entitled since its start, and those of them from which it has gone back. */
+  /** By position: the rounds in which the server was entitled, and those of them from which it has gone back. */
   const rounds: ({ readonly entitledIn: Set<number>; readonly takenBack: Set<number> } | undefined)[] = []
   return ({ servers }) => {
     let isExcused = true
     for (const [at, { peer, entitled }] of servers.entries()) {
-      if (peer === undefined) {
-        rounds[at] = undefined
-        continue
-      }
       const { entitledIn, takenBack } = (rounds[at] ??= { entitledIn: new Set(), takenBack: new Set() })
-      const { state, clock } = peer.election
+      const { state, clock } = peer?.election ?? { state: "DOWN", clock: 0 }
       if (entitled) entitledIn.add(clock)
       else if (state === "LEADING") isExcused &&= takenBack.has(clock)
       else for (const round of entitledIn) if (round > clock) takenBack.add(round)
