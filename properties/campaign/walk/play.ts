@@ -81,9 +81,12 @@ export const serveWalk = <World, Event, Constants, Options extends RunOptions, T
   serveSearch<Options & CampaignOptions, Tally, Finding<Event, Constants>>(
     walk.counters,
     async ({ options, numbers, tally, isOver, violated }) => {
+      // With `--trace`, the first run is always validated, so that even a short campaign on a busy machine writes a trace.
+      let next = options.trace !== undefined && options.validate > 0 ? { ...options, validate: 1 } : options
       for (const number of numbers)
         for (const seed of seedsOf(walk, options, options.seed, number)) {
-          const finding = await playRun(walk, options, seed, tally(), violated)
+          const finding = await playRun(walk, next, seed, tally(), violated)
+          next = options
           if (finding !== undefined) return finding
           if (isOver()) return undefined
         }
