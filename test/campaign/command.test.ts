@@ -28,6 +28,16 @@ type Json = {
 } & { readonly [key: string]: unknown }
 
 describe("npm run campaign -- elections", () => {
+  it("writes the trace of its first run, however few runs it validates", async () => {
+    const folder = mkdtempSync(join(tmpdir(), "campaign-"))
+    try {
+      await campaign("elections", "--seconds", "1", "--seed", "7", "--threads", "1", "--validate", "100000", "--trace", folder, "--no-keep")
+      expect(readdirSync(folder)).toEqual(["run-1773506560.ndjson"])
+    } finally {
+      rmSync(folder, { recursive: true })
+    }
+  })
+
   it("finds a mutant, and prints a command that repeats the violation", async () => {
     const folder = mkdtempSync(join(tmpdir(), "campaign-"))
     try {
