@@ -103,7 +103,8 @@ export default defineConfig([
     resolve: { alias: { "web-tree-sitter": find("web-tree-sitter") } },
     transform: { target: "node20" },
     // web-tree-sitter calls `eval`, and a plugin waits for the compiler. Users can change neither.
-    checks: { eval: false, bundlerTimings: false },
+    checks: { bundlerTimings: false },
+    onLog: (level, log, print) => (log.code === "EVAL" && log.message.includes("web-tree-sitter") ? undefined : print(level, log)),
     plugins: [types, references(root, find, "zoocheck"), commands, others(find), modules, builtins, lateBuiltins],
     output: {
       dir: "dist",

@@ -101,16 +101,20 @@ const isStill = (world: World): boolean =>
  * leader was entitled at one of these times.
  */
 const repeatedRounds = (): ((world: World) => boolean) => {
-  /** By position: the rounds in which the server was entitled, and those of them from which it has gone back. */
-  const rounds: ({ readonly entitledIn: Set<number>; readonly takenBack: Set<number> } | undefined)[] = []
+  /** By position: the rounds in which the server was entitled, with its history then, and those of them from which it has gone back. */
+  const rounds: ({ readonly entitledIn: Map<number, string>; readonly takenBack: Set<number> } | undefined)[] = []
   return ({ servers }) => {
     let isExcused = true
-    for (const [at, { peer, entitled }] of servers.entries()) {
-      const { entitledIn, takenBack } = (rounds[at] ??= { entitledIn: new Set(), takenBack: new Set() })
+    for (const [at, { peer, entitled, disk }] of servers.entries()) {
+      const { entitledIn, takenBack } = (rounds[at] ??= { entitledIn: new Map(), takenBack: new Set() })
       const { state, clock } = peer?.election ?? { state: "DOWN", clock: 0 }
-      if (entitled) entitledIn.add(clock)
+      const history = (): string => `${disk.currentEpoch} ${disk.lastZxid.epoch} ${disk.lastZxid.counter}`
+      // A server that restarts with another history cannot win with its earlier votes.
+      if (peer === undefined)
+        for (const [round, earlier] of entitledIn) if (earlier !== history() && entitledIn.delete(round)) takenBack.delete(round)
+      if (entitled) entitledIn.set(clock, state === "LOOKING" ? history() : (entitledIn.get(clock) ?? history()))
       else if (state === "LEADING") isExcused &&= takenBack.has(clock)
-      else for (const round of entitledIn) if (round > clock) takenBack.add(round)
+      else for (const round of entitledIn.keys()) if (round > clock) takenBack.add(round)
     }
     return isExcused
   }
