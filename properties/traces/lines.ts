@@ -1,12 +1,15 @@
 /** Decodes the lines of a trace file one by one, so that a long file needs less memory. */
 import { readFileSync } from "node:fs"
 
+/** Writes control characters as JSON does. A name from the file may contain them, and would break the line of a message or command the terminal. */
+const escaped = (text: string): string => text.replaceAll(/\p{Cc}/gu, (character) => JSON.stringify(character).slice(1, -1))
+
 /** An unreadable trace. The message has the file, the line, the error, and the expected value. */
 export class TraceError extends Error {
   override readonly name = "TraceError"
 
   constructor(file: string, line: number | null, detail: string) {
-    super(line === null ? `${file}: ${detail}` : `${file}:${line}: ${detail}`)
+    super(line === null ? `${file}: ${detail}` : `${file}:${line}: ${escaped(detail)}`)
   }
 }
 

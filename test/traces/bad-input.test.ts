@@ -108,6 +108,7 @@ describe("an invalid event is refused", () => {
     [withEvent({ notification: { peerEpoch: 1.5 } }), "'notification.peerEpoch' is 1.5: a whole number from 0 to"],
     [withEvent({ sent: { 9: {} } }), "t.ndjson:3: '9' is not a field of sent; its fields are 1, 2, 3"],
     [withEvent({ after: { mood: 1 } }), "t.ndjson:3: 'mood' is not a field of after; its fields are state, clock"],
+    [withEvent({ after: { "mo\nod\u001b": 1 } }), "t.ndjson:3: 'mo\\nod\\u001b' is not a field of after"],
     [withEvent({ after: { waiting: 0 } }), "t.ndjson:3: 'after.waiting' is 0: true or false is expected"],
     [withEvent({ replaces: 3 }), "t.ndjson:3: 'replaces' is 3: a list is expected"],
     [withEvent({ action: "Cut", server: undefined, a: 1, b: 1 }), "t.ndjson:3: 'b' is 1: a server other than 1 is expected"],
