@@ -1,6 +1,6 @@
 /** Predicts the next start of a server with releases of Apache ZooKeeper. (Apache: FileTxnSnapLog.restore, QuorumPeer.loadDataBase.) */
 import * as Zxid from "../base/zxid.ts"
-import { adjacent, linkOf } from "../storage/log-entry.ts"
+import { adjacent, linkOf, needsLink } from "../storage/log-entry.ts"
 import { type FileNames, type FileReading, logsAfter, logsIn, snapshotsIn } from "../storage/directory.ts"
 import { firstOf, lastOf, orderOf } from "../storage/log-order.ts"
 import type { NumberRead } from "../storage/number-file.ts"
@@ -130,8 +130,7 @@ const epochsWith = ({ accepted, current, currentTemporary }: EpochFacts, { epoch
 export const isLoss = ({ kind, before, zxid, link }: Jump, label: Zxid.Zxid): boolean => {
   if (kind === "different" || Zxid.compare(zxid, label) <= 0) return false
   const from = Zxid.compare(label, before) > 0 ? label : before
-  // A zxid with counter 0 does not identify the last transaction before it, so the link cannot be checked.
-  return kind === "link" ? !Zxid.isMarker(from) && linkOf(from) !== link : !adjacent(from, zxid)
+  return kind === "link" ? needsLink(from, zxid) && linkOf(from) !== link : !adjacent(from, zxid)
 }
 
 /** The start with the jute.maxbuffer that the files need. */

@@ -56,6 +56,12 @@ export const linkOf = ({ epoch, counter }: Zxid): number => {
   return (mixed ^ (mixed >>> 15)) & 0xff_ffff || 1
 }
 
+/**
+ * True if the link of a log that begins with `begin` must be that of `before`. The first log after a snapshot with counter 0 has no link, so a
+ * link proves that a log is missing between them. Within the epoch of such a snapshot, the counter of `begin` shows that better.
+ */
+export const needsLink = (before: Zxid, begin: Zxid): boolean => before.counter !== 0 || before.epoch === 0 || begin.epoch > before.epoch
+
 /** The header of a log with this link. The link 0 means that the header has none, as in the logs of ZooKeeper. */
 export const logHeader = (link = 0): Uint8Array => {
   const bytes = new Uint8Array(headerBytes)

@@ -2,7 +2,7 @@
 import * as Zxid from "../base/zxid.ts"
 import { fileInput, type FileReading, type LogName, logName, type Refusal, restoreAdvice, Unreadable } from "./directory.ts"
 import { inLog } from "./file-step.ts"
-import { headerBytes, isFailedRequest, type LogMark, noMark, readMark } from "./log-entry.ts"
+import { headerBytes, isFailedRequest, type LogMark, needsLink, noMark, readMark } from "./log-entry.ts"
 import { type Conflict, latest, type LogOrder, type Logs, orderOf, Selection } from "./log-order.ts"
 import { type LogEnd, scanEntries } from "./log-scan.ts"
 import type { RecoveryRules } from "./recovery-rules.ts"
@@ -85,10 +85,7 @@ function* replayLog<S>(
   const { link } = markOf(input.bytes)
   /** The defect if this log, whose first zxid is `begin`, does not continue from the transaction `before`; undefined otherwise. */
   const lackBetween = (before: Zxid.Zxid, begin: Zxid.Zxid): Wrong | undefined => {
-    // If `before` is the zxid of a snapshot and has counter 0, the transaction before it is unknown, and no link can be checked. The zxid 0
-    // is an exception: there was no transaction before it.
-    const isKnown = !Zxid.isMarker(before) || Zxid.equal(before, Zxid.zero)
-    const goesOn = isKnown ? rules.isLinked(link, before) : rules.follows(before, begin)
+    const goesOn = needsLink(before, begin) ? rules.isLinked(link, before) : rules.follows(before, begin)
     if (!isFirstVisit || link === 0 || goesOn) return undefined
     const what = `it does not continue from ${Zxid.format(before)}; the log before it is missing`
     return { offset: 0, record: undefined, what, remedy: restoreAdvice }

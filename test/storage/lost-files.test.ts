@@ -81,6 +81,20 @@ it("a log without transactions shows that the log before it is missing, also aft
   expect(found._tag === "Refused" ? refusalText(found) : "it starts").toContain("the log before it is missing")
 })
 
+it("a link shows that all transactions of an epoch are missing after its snapshot", () => {
+  const epoch = Uint8Array.from("3", (digit) => digit.charCodeAt(0))
+  const data = { "snapshot.200000000": emptySnapshot(), acceptedEpoch: epoch, currentEpoch: epoch }
+  const startWith = (before: Zxid, first: Zxid): string => {
+    const found = recover(directories(data, { [logName(first)]: logOf(before, txnAt(first)) }), replica)
+    return found._tag === "Refused" ? refusalText(found) : "it starts"
+  }
+  const later = { epoch: 3, counter: 1 }
+  expect(startWith({ epoch: 2, counter: 0 }, later)).toBe("it starts")
+  expect(startWith({ epoch: 2, counter: 7 }, later)).toMatch(/^log\.300000001, offset 0: it does not continue from 0x200000000;/)
+  // In a backup, the snapshot can be from another server than the log.
+  expect(startWith({ epoch: 1, counter: 7 }, { epoch: 2, counter: 1 })).toBe("it starts")
+})
+
 it("an unreadable snapshot of a new epoch can contain transactions that the logs lack", () => {
   const epoch = Uint8Array.from("5", (digit) => digit.charCodeAt(0))
   const data = { "snapshot.0": emptySnapshot(), "snapshot.500000000": new Uint8Array(40), acceptedEpoch: epoch, currentEpoch: epoch }

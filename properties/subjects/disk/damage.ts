@@ -1,8 +1,7 @@
 /** Tests a server with damaged files, wrong writes and disk errors. It must keep everything that was flushed, or refuse to start. */
 import type { Random } from "../../../src/base/random.ts"
-import * as Zxid from "../../../src/base/zxid.ts"
-import { isTemporary, logsAfter, logsIn, snapshotsIn } from "../../../src/storage/directory.ts"
-import { adjacent, headerBytes } from "../../../src/storage/log-entry.ts"
+import { isTemporary, logsIn } from "../../../src/storage/directory.ts"
+import { headerBytes } from "../../../src/storage/log-entry.ts"
 import { isZero, lastUsed, sectorBytes } from "../../../src/storage/log-scan.ts"
 import { write } from "../../simulation/disk.ts"
 import type { EnterWorld } from "../../simulation/install.ts"
@@ -87,20 +86,6 @@ const isUnseeable = (name: string, before: Uint8Array, after: Uint8Array | undef
 }
 
 /**
- * True if a server cannot detect that this log is missing: the newest snapshot has a zxid with the counter 0, and the first remaining log
- * after this snapshot begins with a later epoch. No transaction has the counter 0, so the server does not know the last transaction before
- * the snapshot. The header of the remaining log identifies the last transaction before that log, but the server cannot check this.
- * Therefore it applies the log to the wrong state.
- */
-const isLostBehindMarker = (image: Image, missing: string): boolean => {
-  const { data, log } = directoriesOf(image)
-  const base = snapshotsIn(data.names)[0]?.zxid
-  if (base === undefined || !Zxid.isMarker(base) || Zxid.equal(base, Zxid.zero)) return false
-  const next = logsAfter(base, logsIn(log.names.filter((name) => name !== missing))).find(({ zxid }) => Zxid.compare(zxid, base) > 0)
-  return next !== undefined && adjacent(base, next.zxid) && next.zxid.epoch > base.epoch
-}
-
-/**
  * Yields copies of the image, each with one damaged file, for all files and all kinds of damage. `moments` are the recorded moments that
  * have led to the image. A copy has at most one flipped bit. `stride` is the distance from this bit to the flipped bit of the next copy, in
  * bytes. (Spec: LoseFile in module Recovery.)
@@ -115,8 +100,7 @@ function* damagedFiles(image: Image, moments: Moments, random: Random, stride: n
       image: withFile(image, folder, name, after),
       unseeable: isUnseeable(name, bytes, after, last) ? losses : [],
     })
-    const missing = damaged("missing file", `${name} is missing`)
-    yield isLostBehindMarker(image, name) ? { ...missing, unseeable: [...losses, "RecoversAPrefix"] } : missing
+    yield damaged("missing file", `${name} is missing`)
     yield { damage: "read error", what: `${name} cannot be read`, image, unreadable: name, unseeable: [] }
     const used = usedBytes(bytes)
     for (let at = random.between(0, stride - 1); at < used; at += stride) {
