@@ -33,10 +33,11 @@ export const loads: Readonly<Record<Load, RequestFactory>> = {
 /** Sends a request, and returns the time until the answer in ms. @throws an error if the request fails */
 const request = (session: Session, content: Request): Promise<number> =>
   new Promise((resolve, reject) => {
+    const frame = frameOf(1, content)
     const began = performance.now()
     session.onAnswer = (_xid, err) => (err === 0 ? resolve(performance.now() - began) : reject(new Error(`error ${err}`)))
     session.onEnd = () => reject(new Error("the connection has ended"))
-    session.send(frameOf(1, content))
+    session.send(frame)
   })
 
 /** Creates the nodes that the loads use. */
