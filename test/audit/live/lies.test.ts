@@ -16,7 +16,7 @@ describe("the live audit of a simulated ensemble", () => {
     expect(totals.acknowledged).toBeGreaterThan(100)
   })
 
-  it.each([3, ...deep(4, 5, 6, 7, 8, 9, 10)])(
+  it.each([3, 891454255, ...deep(4, 5, 6, 7, 8, 9, 10)])(
     "finds nothing if connections end between the events of one transaction, with seed %i",
     async (seed) => {
       const { violations, undecided, histories } = await threads.call("play", { seed, isInterrupted: true })

@@ -147,15 +147,21 @@ export const ownProblems = ({ client, entries }: History, silenceMs: number): re
   let isClosing = false
   /** The last answered request. The server has received it after `sentMs`. */
   let last: { readonly sentMs: number; readonly place: Place } | undefined
+  /**
+   * The end of the last silence that was long enough to end the session. A learner answers the returning client for up to `silenceMs`, while
+   * its leader does not know of the return yet.
+   */
+  let returnedMs = Number.NEGATIVE_INFINITY
   for (const [index, entry] of entries.entries()) {
     const place = { client, index }
     if (entry._tag === "opened") {
-      if (opened?.session !== entry.session) last = undefined
+      if (opened?.session !== entry.session) [last, returnedMs] = [undefined, Number.NEGATIVE_INFINITY]
       opened = entry
     } else if (entry._tag === "lost") isClosing ||= entry.unanswered.some(({ _tag }) => _tag === "close")
     else if (entry._tag === "expired" && opened !== undefined && !isClosing) {
       const silentMs = silenceBefore(entry, last?.sentMs)
-      if (silentMs !== undefined && silentMs < opened.timeoutMs - silenceMs)
+      const hasJustReturned = last !== undefined && last.sentMs <= returnedMs + silenceMs
+      if (silentMs !== undefined && silentMs < opened.timeoutMs - silenceMs && !hasJustReturned)
         wrong.push(
           violation(
             "SessionsEndInTime",
@@ -165,6 +171,8 @@ export const ownProblems = ({ client, entries }: History, silenceMs: number): re
           ),
         )
     } else if (entry._tag === "answered") {
+      if (last !== undefined && opened !== undefined && entry.receivedMs - last.sentMs >= opened.timeoutMs - silenceMs)
+        returnedMs = entry.receivedMs
       last = { sentMs: entry.sentMs, place }
       const { asked, err, sights } = entry
       if (asked._tag === "close") isClosing = true

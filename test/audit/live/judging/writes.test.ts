@@ -159,6 +159,17 @@ describe("a session", () => {
     ])
   })
 
+  it("may end because of an earlier silence, until the leader must know that the client has returned", () => {
+    const at = (sentMs: number): Entry => ({ ...synced(1), sentMs, receivedMs: sentMs + 1 })
+    const wrong = (...times: readonly number[]) =>
+      judge(histories([opened("s"), ...times.map(at), { _tag: "expired", atMs: (times.at(-1) ?? 0) + 100 }]), last(), {
+        silenceMs: 1000,
+      }).violations.map(({ guarantee }) => guarantee)
+    expect(wrong(0, 4100, 5000)).toEqual([])
+    expect(wrong(0, 4100, 5200)).toEqual(["SessionsEndInTime"])
+    expect(wrong(0, 2900, 3000)).toEqual(["SessionsEndInTime"])
+  })
+
   it("may belong to one client only", () => {
     expect(wrongWith(last(), [opened("s")], [opened("s")])).toEqual(["b and a have both received session s"])
   })
