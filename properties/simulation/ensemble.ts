@@ -160,6 +160,8 @@ const serverProcessOf = (
       gone = new Promise((resolve) => {
         tellEnd = resolve
       })
+      // A signal that arrives before the program has begun ends the process at once.
+      stop = () => over("SIGTERM")
       const own = world.spawn(machine, () => {
         stop = startProgram(
           { config, trace: null, traceZab: traceFileIn(world) },

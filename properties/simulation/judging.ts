@@ -77,8 +77,8 @@ export const silenceProblems = (log: readonly LogEntry[]): readonly string[] => 
 export const endlessProblem = (log: readonly LogEntry[], seconds: number): string => {
   const noted = log.flatMap(({ server, text }) => (server === undefined ? [text] : []))
   const ended = new Set(noted.map((text) => /^end of (fault \d+)/.exec(text)?.[1]))
-  const fault = noted.find((text) => text.startsWith("fault ") && !ended.has(text.split(":", 1)[0]))
-  return `${fault === undefined ? "a client" : `"${fault}"`} still waits for its servers after ${seconds} s`
+  const faults = noted.filter((text) => text.startsWith("fault ") && !ended.has(text.split(":", 1)[0]))
+  return `${faults.map((fault) => `"${fault}"`).join(" or ") || "a client"} still waits for its servers after ${seconds} s`
 }
 
 /** More notifications per second than any election needs. Servers that answer each other endlessly send several thousand. */

@@ -75,6 +75,7 @@ it("a run without an end names the fault that still waits", () => {
   const entry = (text: string, server?: number) => ({ atMs: 0, server, text })
   const log = [entry("fault 1: change to TLS"), entry("fault 12: stop one"), entry("end of fault 12"), entry("fault 2: none", 3)]
   expect(endlessProblem(log, 1200)).toBe('"fault 1: change to TLS" still waits for its servers after 1200 s')
+  expect(endlessProblem([...log, entry("fault 13: kill all")], 1200)).toMatch(/^"fault 1: change to TLS" or "fault 13: kill all" still/)
   expect(endlessProblem([...log, entry("end of fault 1 (it could not start)")], 1200)).toBe(
     "a client still waits for its servers after 1200 s",
   )
