@@ -103,8 +103,7 @@ export const benchRelease = async ({ parts, rounds, requests, write, json }: Rel
       part === "elections" || part === "zab" ? measureCampaigns(version, part) : measureServers(version, part, requests)
     const released: Figures[] = []
     const now: Figures[] = []
-    // The measurement of elections repeats itself.
-    for (let round = 0; round < (part === "elections" ? 1 : rounds); round += 1) {
+    for (let round = 0; round < rounds; round += 1) {
       process.stderr.write(`${part}, round ${round + 1}\n`)
       released.push(await measure(folder))
       now.push(await measure(root))
