@@ -88,16 +88,31 @@ export const recipePopulation = ({
   const now = { isPaused: false, isQuiet: false }
   const clients: Seen[] = []
 
+  /**
+   * The session that owns the member's node. As in ZooKeeper, a leader can report a session as expired before its end is committed. If that leader
+   * has lost its quorum, the session keeps its node for a timeout after the last election, and the client must wait for that.
+   */
+  const ownerOfMember = async (client: Client, { name, history }: Seen): Promise<bigint | undefined> => {
+    const read = async (): Promise<bigint | undefined> => (await client.exists(`/recipes/members/${name}`))?.ephemeralOwner
+    const own = sessionText(client.session.id)
+    const former = new Set(history.entries.flatMap((entry) => (entry._tag === "opened" && entry.session !== own ? [entry.session] : [])))
+    let owner = await read()
+    if (owner === client.session.id || former.size === 0) return owner
+    for (; owner !== undefined && former.has(sessionText(owner)); owner = await read()) await sleep(lookMs)
+    await sleep(catchUpMs)
+    return read()
+  }
+
   /** Checks the cache and the member's node, after all clients have paused. Repeats this if the connection is lost meanwhile. */
   const check = async (client: Client, seen: Seen, checkCache: CheckCache): Promise<void> => {
     const lost = (): number => seen.history.entries.filter(({ _tag }) => _tag === "lost").length
     const before = lost()
     await client.sync("/")
     await sleep(catchUpMs)
-    const [path, member] = [await checkCache(), await client.exists(`/recipes/members/${seen.name}`)]
+    const [path, owner] = [await checkCache(), await ownerOfMember(client, seen)]
     if (lost() !== before) return
     if (path !== undefined) wrong.push(`CachesCatchUp: the cache of ${seen.name} does not have the last state of ${path}`)
-    if (member?.ephemeralOwner !== client.session.id) wrong.push(`MembersStay: the node of ${seen.name} is missing`)
+    if (owner !== client.session.id) wrong.push(`MembersStay: the node of ${seen.name} is missing`)
     seen.isChecked = true
   }
 
