@@ -42,6 +42,14 @@ const take = (writer: Writer, count: number): number => {
   return at
 }
 
+/** Stores a 32-bit number. In a server, V8 does not inline `DataView.setInt32`, whose calls then take a twentieth of the time of a read. */
+const putInt = ({ bytes }: Writer, at: number, value: number): void => {
+  bytes[at] = value >> 24
+  bytes[at + 1] = value >> 16
+  bytes[at + 2] = value >> 8
+  bytes[at + 3] = value
+}
+
 /** Writes a signed 8-bit number. */
 export const writeByte = (writer: Writer, value: number): void => {
   const at = take(writer, 1)
@@ -54,15 +62,14 @@ export const writeBoolean = (writer: Writer, value: boolean): void => writeByte(
 /** Writes a signed 32-bit number. */
 export const writeInt = (writer: Writer, value: number): void => {
   assert((value | 0) === value, "an int is a signed 32-bit number")
-  const at = take(writer, 4)
-  writer.view.setInt32(at, value)
+  putInt(writer, take(writer, 4), value)
 }
 
 /** Writes a 64-bit number, given as two 32-bit halves, each signed or unsigned. */
 export const writeHalves = (writer: Writer, high: number, low: number): void => {
   const at = take(writer, 8)
-  writer.view.setInt32(at, high)
-  writer.view.setInt32(at + 4, low)
+  putInt(writer, at, high)
+  putInt(writer, at + 4, low)
 }
 
 /** Writes a signed 64-bit number. */
