@@ -25,6 +25,11 @@ describe("an ensemble with changing members", () => {
     expect(changes).toBeGreaterThan(seeds.length)
   })
 
+  it("logs a change that only a later epoch commits, and that removes its leader", async () => {
+    const plan = { seed: 40315566, seconds: 0, leftOut: [5, 4], skipsSyncs: false, conditions: ["acknowledgements", "amounts"] } as const
+    expect((await player.play({ ...plan, subject: "members" })).wrong).toEqual([])
+  })
+
   it("behaves in the same way with the same seed", async () => {
     expect((await play(4)).fingerprint).toBe((await play(4)).fingerprint)
   })

@@ -199,6 +199,12 @@ export const reconfigurationOf = ({ config, tree, log, zab, known: knownNow, mov
     }
   }
 
+  let announced = settings.version
+  const announce = (membership: Membership): void => {
+    announced = membership.version
+    log("INFO", `the new members are ${idsText(membership)}, in version ${membership.version.toString(16)} of the configuration`)
+  }
+
   /** The last result of `config.settings`. */
   let cached: { readonly membership: Membership; readonly settings: ServerConfig["settings"] } | undefined
   return {
@@ -242,15 +248,16 @@ export const reconfigurationOf = ({ config, tree, log, zab, known: knownNow, mov
       if (membership === undefined) return
       warnOfNewerMembers(membership)
       if (!reconfigEnabled || !isCommitted) return
-      log("INFO", `the new members are ${idsText(membership)}, in version ${membership.version.toString(16)} of the configuration`)
+      announce(membership)
       // Writes the configuration file only after the last step of a reconfiguration. Writing it can make this server restart, and the
       // remaining steps may need this server.
       if (!isStep(txn.payload as Uint8Array)) writing = write(membership)
     },
     established: (now) => {
       if (now === undefined) return
-      // The ensemble may have been reconfigured while this server was not connected.
+      // The ensemble may have been reconfigured while this server was not connected, or the new epoch commits a change of an earlier one.
       const committed = committedMembers(now)
+      if (reconfigEnabled && committed.version > announced && !isInitial(committed)) announce(committed)
       if (committed.version > settings.version) writing = write(committed)
     },
   }
