@@ -28,8 +28,8 @@ export type Latency = {
 /** A child of the root: its name as bytes, and the sizes of the reads or changes of the nodes there. */
 type ChildTraffic = { readonly name: Uint8Array; readonly sizes: Latency }
 
-/** The sizes of reads or changes by child of the root. `latest` is the child of the last one. */
-type Traffic = { readonly byName: Map<string, ChildTraffic>; latest: ChildTraffic | undefined }
+/** The sizes of reads or changes by child of the root. `byHash` has the last used child for each hash of a name. */
+type Traffic = { readonly byName: Map<string, ChildTraffic>; readonly byHash: (ChildTraffic | undefined)[] }
 
 /** The statistics of one client connection. */
 export type ConnectionStats = {
@@ -123,7 +123,10 @@ export const countResponse = (counters: Counters, bytes: number): void => {
 /** The number of response times kept for percentiles. */
 const recentMax = 1024
 
-const noTraffic = (): Traffic => ({ byName: new Map(), latest: undefined })
+/** The number of different hashes of names; a power of two. */
+const hashes = 256
+
+const noTraffic = (): Traffic => ({ byName: new Map(), byHash: Array.from({ length: hashes }, () => undefined) })
 
 /** Creates the counters of a server that has not received anything yet. */
 export const noCounters = (): Counters => ({
@@ -210,10 +213,11 @@ const isAt = ({ name }: ChildTraffic, bytes: Uint8Array, from: number, to: numbe
 /** Counts an access to the path in these bytes. The root itself does not count. */
 export const countTraffic = (traffic: Traffic, bytes: Uint8Array, from: number, to: number, size: number): void => {
   let end = from + 1
-  while (end < to && bytes[end] !== slash) end += 1
+  let hash = 0
+  for (; end < to && bytes[end] !== slash; end += 1) hash = (31 * hash + (bytes[end] as number)) & (hashes - 1)
   if (end <= from + 1) return
-  // Most accesses are to the same child as the one before, so the name is seldom decoded.
-  let child = traffic.latest
+  // Decoding the name is slow, and applications use few children, so most accesses find theirs by the hash.
+  let child = traffic.byHash[hash]
   if (child === undefined || !isAt(child, bytes, from + 1, end)) {
     const name = Jute.textOf(bytes, from + 1, end)
     if (typeof name !== "string") return
@@ -223,7 +227,7 @@ export const countTraffic = (traffic: Traffic, bytes: Uint8Array, from: number, 
       child = { name: bytes.slice(from + 1, end), sizes: noLatency() }
       traffic.byName.set(name, child)
     }
-    traffic.latest = child
+    traffic.byHash[hash] = child
   }
   countLatency(child.sizes, size + to - from)
 }

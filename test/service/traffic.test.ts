@@ -50,3 +50,14 @@ it("adds up the sizes of reads and changes for each child of the root", () => {
     ["app", 1, "/app".length + 4 + stat],
   ])
 })
+
+it("distinguishes children whose names have the same hash, and counts the first thousand", () => {
+  const { connect, service } = alone()
+  const client = connect([])
+  client.say(connecting())
+  const names = Array.from({ length: 1100 }, (_, index) => `n${index}`)
+  for (const name of names) client.say(asking(1, create(`/${name}`, "")))
+  for (const name of names) client.say(asking(1, create(`/${name}/a`, "")))
+  const counts = Array.from(service.status.counters.writeTraffic.byName, ([name, { sizes }]) => [name, sizes.count, sizes.total])
+  expect(counts).toEqual(names.slice(0, 1000).map((name) => [name, 2, `/${name}`.length + `/${name}/a`.length]))
+})
