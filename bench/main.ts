@@ -123,7 +123,7 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
     "comparison of the server and the campaigns with the last release",
     {
       part: someOf("parts", releaseParts, "all"),
-      rounds: roundsOf("alternating measurements of the servers of both versions", 5),
+      rounds: roundsOf("alternating measurements of both versions", 5),
       requests: integer("requests of each kind in each measurement of servers", 1, 30_000),
       write,
     },

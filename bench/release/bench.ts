@@ -47,12 +47,25 @@ const measureCampaigns = (folder: string, part: CampaignPart): Figures => {
 }
 
 /** The rows of a part with their figures. */
-const figuresOf = (part: (typeof standardParts)[number], figures: ReadonlyMap<string, number>): Figures =>
-  new Map(rowsOf[part].map((row) => [nameOf(row), { value: figures.get(row.name) ?? Number.NaN, isRate: row.isRate === true }] as const))
+const figuresOf = (part: (typeof standardParts)[number], figures: ReadonlyMap<string, number> | undefined): Figures =>
+  new Map(rowsOf[part].map((row) => [nameOf(row), { value: figures?.get(row.name) ?? Number.NaN, isRate: row.isRate === true }] as const))
 
-/** Measures servers of the version in a folder, with the clients of this version. */
-const measureServers = async (folder: string, part: (typeof standardParts)[number], requests: number): Promise<Figures> =>
-  figuresOf(part, (await measurePart(part, zoocheckIn(folder), { requests, percent: 100 })).figures)
+/**
+ * Measures the versions in two folders once, with the clients of this version. Each call starts new processes, because two processes of the same
+ * code can differ by a tenth, depending on the decisions of the compiler.
+ */
+const measurePair = async (
+  part: ReleasePart,
+  [first, second]: readonly [string, string],
+  requests: number,
+): Promise<readonly [Figures, Figures]> => {
+  if (part === "elections" || part === "zab") return [measureCampaigns(first, part), measureCampaigns(second, part)]
+  const sizes = { requests, percent: 100 }
+  const [[one], [other]] = isRepeated(part)
+    ? await measureInTurns(part, [zoocheckIn(first), zoocheckIn(second)], { rounds: 1, requests })
+    : [[await measurePart(part, zoocheckIn(first), sizes)], [await measurePart(part, zoocheckIn(second), sizes)]]
+  return [figuresOf(part, one?.figures), figuresOf(part, other?.figures)]
+}
 
 export type Comparison = { readonly what: string; readonly released: number; readonly now: number; readonly ratio: number }
 
@@ -93,20 +106,15 @@ export const benchRelease = async ({ parts, rounds, requests, write, json }: Rel
   const folder = buildRelease()
   const comparisons: Comparison[] = []
   for (const part of parts) {
-    if (isRepeated(part)) {
-      const both = await measureInTurns(part, [zoocheckIn(folder), zoocheckIn(root)], { rounds, requests })
-      const [released, now] = both.map((results) => results.map(({ figures }) => figuresOf(part, figures)))
-      comparisons.push(...compared(released ?? [], now ?? []))
-      continue
-    }
-    const measure = async (version: string): Promise<Figures> =>
-      part === "elections" || part === "zab" ? measureCampaigns(version, part) : measureServers(version, part, requests)
     const released: Figures[] = []
     const now: Figures[] = []
     for (let round = 0; round < rounds; round += 1) {
       process.stderr.write(`${part}, round ${round + 1}\n`)
-      released.push(await measure(folder))
-      now.push(await measure(root))
+      // The order alternates, so that neither version is always measured first.
+      const isReleaseFirst = round % 2 === 0
+      const [first, second] = await measurePair(part, isReleaseFirst ? [folder, root] : [root, folder], requests)
+      released.push(isReleaseFirst ? first : second)
+      now.push(isReleaseFirst ? second : first)
     }
     comparisons.push(...compared(released, now))
   }
