@@ -4,12 +4,14 @@ import { type ByteHeap, chunkAt, offsetOf } from "./byte-heap.ts"
 import * as Row from "./row.ts"
 
 // Memory for the rows of all nodes (`row.ts`). If it is large, it grows in place, without a copy. Copying a gigabyte would block the server
-// for seconds and need twice the memory. WebAssembly memory reserves addresses, so it can grow in place.
+// for seconds and need twice the memory. WebAssembly memory reserves addresses, so it can grow in place. Only one thread uses it, but it is
+// declared as shared: other memory detaches its buffer when it grows, and then V8 discards all optimized code that uses typed arrays.
 
-type Memory = { readonly buffer: ArrayBuffer; readonly grow: (pages: number) => number }
+type Memory = { readonly buffer: SharedArrayBuffer; readonly grow: (pages: number) => number }
+type MemoryOptions = { readonly initial: number; readonly maximum: number; readonly shared: true }
 
 /** The global object WebAssembly. It is declared here, because `tsconfig.core.json` includes only the types of the JavaScript language. */
-declare const WebAssembly: { readonly Memory: new (size: { readonly initial: number; readonly maximum: number }) => Memory } | undefined
+declare const WebAssembly: { readonly Memory: new (options: MemoryOptions) => Memory } | undefined
 
 /**
  * The rows and the WebAssembly memory that contains them. `memory` is undefined if `rows` is an ordinary array: for small trees, for rows
@@ -31,7 +33,7 @@ const copiedMax = 2 ** 20
 const newMemory = (pages: number): Memory | undefined => {
   if (typeof WebAssembly === "undefined") return undefined
   try {
-    return new WebAssembly.Memory({ initial: pages, maximum: pagesMax })
+    return new WebAssembly.Memory({ initial: pages, maximum: pagesMax, shared: true })
   } catch {
     // Reserving the addresses can fail, for example if the virtual memory of the process is limited.
     return undefined

@@ -17,6 +17,17 @@ describe("rows of the node table", () => {
     expect(table.rows.length).toBeLessThan(1.2 * rows.length * Row.width)
   })
 
+  it("detach no buffer when they grow, which would discard the optimized code of the process", () => {
+    const table = emptyTable()
+    const arrays = new Set<Int32Array>()
+    for (let count = 0; count < 150_000; count += 1) {
+      allocateRow(table)
+      arrays.add(table.rows)
+    }
+    expect(table.memory).toBeDefined()
+    expect([...arrays].filter(({ length }) => length === 0).length).toBe(0)
+  })
+
   it("are cleared and get a new generation when they are reused", () => {
     const table = emptyTable()
     const given = Array.from({ length: 100 }, () => allocateRow(table))
