@@ -42,7 +42,7 @@ const take = (writer: Writer, count: number): number => {
   return at
 }
 
-/** Stores a 32-bit number. In a server, V8 does not inline `DataView.setInt32`, whose calls then take a twentieth of the time of a read. */
+/** Stores a 32-bit number. In a server, V8 does not inline `DataView.setInt32`, and a response needs dozens of calls. */
 const putInt = ({ bytes }: Writer, at: number, value: number): void => {
   bytes[at] = value >> 24
   bytes[at + 1] = value >> 16

@@ -4,8 +4,9 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
 import { auditData } from "../../src/audit/data.ts"
+import { linkOf } from "../../src/storage/log-entry.ts"
 import { type Files, withFiles } from "../../properties/subjects/audit/files.ts"
-import { filesIn } from "../storage/recorded-directories.ts"
+import { filesIn, recoverFrom } from "../storage/recorded-directories.ts"
 import { auditedFiles } from "./directories.ts"
 import { create, encoded, logOf, snapshotOf } from "./written-files.ts"
 
@@ -44,6 +45,31 @@ describe("the findings about a log", () => {
       ]),
     })
     expect(findings[0]).toMatchObject({ rule: "log-gap", zxid: "0x12c" })
+  })
+
+  describe.each([
+    { snapshot: "snapshot.100000002", after: { epoch: 1, counter: 2 }, isMissing: false },
+    { snapshot: "snapshot.100000002", after: { epoch: 1, counter: 7 }, isMissing: true },
+    { snapshot: "snapshot.100000002", after: { epoch: 2, counter: 7 }, isMissing: true },
+    { snapshot: "snapshot.200000000", after: undefined, isMissing: false },
+    { snapshot: "snapshot.200000000", after: { epoch: 2, counter: 7 }, isMissing: true },
+  ])("that begins an epoch after $after, with $snapshot,", ({ snapshot, after, isMissing }) => {
+    const earlier = [1, 2].map((counter) => encoded(counter, create(`/n${counter}`), 1n, 1))
+    const epoch = new TextEncoder().encode("3")
+    const purged = new Map([
+      [snapshot, snapshotOf(earlier)],
+      ["log.300000001", logOf([encoded(1, create("/a"), 1n, 3)], after && linkOf(after))],
+      ["acceptedEpoch", epoch],
+      ["currentEpoch", epoch],
+    ])
+    it.each([
+      { place: "as the first log", files: purged, rule: "start-refused" },
+      { place: "behind an older log", files: withFiles(purged, { "log.100000001": logOf(earlier) }), rule: "log-gap" },
+    ])("agree with the start of the server, $place", async ({ files, rule }) => {
+      expect(recoverFrom(files)._tag === "Refused").toBe(isMissing)
+      const { findings } = await auditedFiles({ files })
+      expect(findings).toMatchObject(isMissing ? [{ rule, file: expect.stringContaining("log.300000001") as unknown }] : [])
+    })
   })
 
   it("do not advise to rename a log if this would replace another one", async () => {

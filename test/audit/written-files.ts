@@ -21,10 +21,10 @@ export const encoded = (counter: number, txn: Txn, session = 1n, epoch = 0): Uin
     rest: new Uint8Array(),
   })
 
-/** A log without preallocated zeros. */
-export const logOf = (txns: readonly Uint8Array[]): Uint8Array => {
+/** A log without preallocated zeros. Without a link, it is like one of Apache ZooKeeper. */
+export const logOf = (txns: readonly Uint8Array[], link = 0): Uint8Array => {
   const bytes = new Uint8Array(headerBytes + txns.reduce((sum, txn) => sum + txn.length + entryFrameBytes, 0))
-  bytes.set(logHeader())
+  bytes.set(logHeader(link))
   let at = headerBytes
   for (const txn of txns) at = writeEntry(bytes, at, txn)
   return bytes
