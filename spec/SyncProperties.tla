@@ -68,8 +68,10 @@ CommittedAgree ==
 (***************************************************************************)
 LocalPrimaryOrder ==
     \A s \in Server : Serving(s) =>
-        \A b \in 1..Len(Known(s)) : \A counter \in 1..(CounterOf(Known(s)[b].zxid) - 1) :
-            \E a \in 1..(b - 1) : Known(s)[a] = Txn(Marker(EpochOf(Known(s)[b].zxid)) + counter, Known(s)[b].by)
+        LET known == Known(s)
+        IN  \A b \in 1..Len(known) : \A counter \in 1..(CounterOf(known[b].zxid) - 1) :
+                LET earlier == Txn(Marker(EpochOf(known[b].zxid)) + counter, known[b].by)
+                IN  \E a \in 1..(b - 1) : known[a] = earlier
 
 \* I6, first half.
 GlobalPrimaryOrder ==

@@ -95,18 +95,16 @@ export const partsOf = (variable: string, world: World): readonly Part[] | undef
   const { stage } = world
   const [blank, wrapped] = variable === "wire" ? [[], (note: PlainData) => [note]] : [unheard, (note: PlainData) => note]
   const read = notesIn[variable]
-  return (
-    read &&
-    stage.disks.flatMap((_, from) =>
-      stage.disks.flatMap((__, to) =>
-        read(world, from, to).flatMap((note): readonly Part[] => {
-          if (note === undefined) return []
-          const pair = from * stage.count + to
-          // A server never sends notifications to itself, so its own ones can be invalid.
-          const key = from === to ? -ofNotification(note) : ofNotification(note)
-          return [{ key, alone: () => overPairs(stage, (other) => (other === pair ? wrapped(plainNotification(note)) : blank)) }]
-        }),
-      ),
-    )
-  )
+  if (read === undefined) return undefined
+  const parts: Part[] = []
+  for (let from = 0; from < stage.count; from++)
+    for (let to = 0; to < stage.count; to++)
+      for (const note of read(world, from, to)) {
+        if (note === undefined) continue
+        const pair = from * stage.count + to
+        // A server never sends notifications to itself, so its own ones can be invalid.
+        const key = from === to ? -ofNotification(note) : ofNotification(note)
+        parts.push({ key, alone: () => overPairs(stage, (other) => (other === pair ? wrapped(plainNotification(note)) : blank)) })
+      }
+  return parts
 }
