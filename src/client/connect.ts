@@ -142,7 +142,7 @@ export const clientAt = (transport: Transport, connectString: string, options: S
     watches,
     covers: persistentWatches.covers,
     isConnected,
-    restore: session.setWatches,
+    restore: persistentWatches.restore,
     toServer: toServers,
     toClient,
     ended,
@@ -192,7 +192,6 @@ export const clientAt = (transport: Transport, connectString: string, options: S
     client,
     readOf(askOf(session, "", errorContext), {
       ...reading,
-      covers: (path) => persistentWatches.covers(fromServer(chroot, path) ?? ""),
       toServer: (path) => path,
       toClient: (event) => event,
     }),

@@ -9,7 +9,8 @@ import { ConnectionLoss, NoAuth } from "./error.ts"
 import { eventQueue } from "./events.ts"
 import type { ClientError } from "./failure.ts"
 import { isFailure, type Outcome } from "./protocol/requests.ts"
-import type { Watcher, Watches, WatchEvent, WatchKind } from "./protocol/watches.ts"
+import type { Session } from "./protocol/session-types.ts"
+import type { PersistentKind, Watcher, Watches, WatchEvent, WatchKind } from "./protocol/watches.ts"
 import { retryOnLoss } from "./recipes/retry.ts"
 
 /** A persistent watch. */
@@ -38,10 +39,12 @@ export type RemoveWatchesOptions = Options & {
 type PersistentWatches = {
   readonly watch: (path: string, watcher: Watcher, options: WatchOptions) => Promise<Watch>
   /**
-   * True if there is a persistent watch at the path. A one-shot watch must not be registered then: on the server, it would
-   * replace the persistent one.
+   * True if there is a persistent watch at the path, which includes the chroot. A one-shot watch must not be registered then: on the server, it
+   * would replace the persistent one.
    */
   readonly covers: (path: string) => boolean
+  /** Registers the watches at such a path again. The server then reports the changes that one-shot watches have missed since the last reply. */
+  readonly restore: (path: string) => void
   /** Removes the watches at a path, ends their listeners, and returns the removed kinds. @throws NoWatcher if there are none */
   readonly remove: (path: string, which: "children" | "data" | "any", options: RemoveWatchesOptions) => Promise<readonly Watched[]>
 }
@@ -56,41 +59,32 @@ const kinds: Readonly<Record<Watched, readonly WatchKind[]>> = {
 }
 
 const modes = { persistent: 0, recursive: 1 } as const
-type Mode = keyof typeof modes
 const watcherTypes = { children: 1, data: 2, any: 3 } as const
 
-/**
- * Creates the persistent watches of a client. `toServer` adds the chroot to a path. `restore` gets a path with the chroot, and registers
- * the client's watches at this path again.
- */
+/** Creates the persistent watches of a client. `toServer` adds the chroot to a path. */
 export const persistentWatchesOf = (
   ask: Ask,
   watches: Watches,
   toServer: (path: string) => string,
-  restore: (path: string) => void,
+  setWatches: Session["setWatches"],
 ): PersistentWatches => {
-  /** The number of watches by path and mode, including those whose request has no reply yet. */
-  const counts = new Map<string, Record<Mode, number>>()
+  /** The number of watches by mode and by path with the chroot, including those whose request has no reply yet. */
+  const counts = new Map<string, Record<PersistentKind, number>>()
 
-  const modeAt = (path: string): Mode | undefined => {
+  const modeAt = (path: string): PersistentKind | undefined => {
     const { persistent = 0, recursive = 0 } = counts.get(path) ?? {}
     if (recursive > 0) return "recursive"
     return persistent > 0 ? "persistent" : undefined
   }
 
-  const count = (path: string, mode: Mode, change: 1 | -1): void => {
+  const count = (path: string, mode: PersistentKind, change: 1 | -1): void => {
     const atPath = counts.get(path) ?? { persistent: 0, recursive: 0 }
     atPath[mode] += change
     if (atPath.persistent + atPath.recursive === 0) counts.delete(path)
     else counts.set(path, atPath)
   }
 
-  /**
-   * True while the request for a persistent watch at the path has no reply. Before the reply, the client must not register other watches
-   * there: they would reach the server later, and replace the persistent watch.
-   */
-  const isPending = (path: string): boolean =>
-    counts.has(path) && !watches.has("persistent", toServer(path)) && !watches.has("recursive", toServer(path))
+  const restore = (at: string): void => setWatches(at, modeAt(at))
 
   /**
    * Registers the mode that covers all watches at a path, or removes the registration if there are none. The one-shot watches at the path rely on
@@ -98,31 +92,32 @@ export const persistentWatchesOf = (
    * change.
    */
   const register = async (path: string, onReply: (isAccepted: boolean) => void): Promise<void> => {
-    const mode = modeAt(path)
+    const mode = modeAt(toServer(path))
     const onOutcome = (outcome: Outcome): void => {
       const isAccepted = !isFailure(outcome)
       onReply(isAccepted)
-      if ((mode === undefined || !isAccepted) && !isPending(path)) restore(toServer(path))
+      if (mode === undefined || !isAccepted) restore(toServer(path))
     }
     if (mode === undefined) await ask({ _tag: "removeWatches", path, type: watcherTypes.any }, { onOutcome })
     else await ask({ _tag: "addWatch", path, mode: modes[mode] }, { onOutcome })
   }
 
   return {
-    covers: (path) => counts.has(path),
+    covers: (at) => counts.has(at),
+    restore,
     remove: async (path, which, { local = false, signal }) => {
       const removed = which === "any" ? (["children", "data", "persistent"] as const) : [which]
       const endAll = (): readonly Watched[] =>
         removed.filter((watched) => kinds[watched].filter((kind) => watches.end(kind, toServer(path))).length > 0)
       let ended: readonly Watched[] = []
       // Persistent watches at the path still need the server's registration, so it stays.
-      if (which !== "any" && counts.has(path)) ended = endAll()
+      if (which !== "any" && counts.has(toServer(path))) ended = endAll()
       if (ended.length > 0) return ended
       const onOutcome = (outcome: Outcome): void => {
         if (isFailure(outcome) && !(local && outcome._tag === "lost")) return
         ended = endAll()
         // The request may also have removed the registration of other watches at the path.
-        if (!isPending(path)) restore(toServer(path))
+        restore(toServer(path))
       }
       try {
         await ask({ _tag: "removeWatches", path, type: watcherTypes[which] }, { signal, onOutcome })
@@ -133,6 +128,7 @@ export const persistentWatchesOf = (
     },
     watch: async (path, watcher, { recursive = false, signal }) => {
       const mode = recursive ? "recursive" : "persistent"
+      const at = toServer(path)
       let isOver = false
       const own: Watcher = {
         identity: watcher.identity,
@@ -142,24 +138,23 @@ export const persistentWatchesOf = (
         end: () => {
           if (isOver) return
           isOver = true
-          count(path, mode, -1)
+          count(at, mode, -1)
           watcher.end()
         },
       }
-      const at = toServer(path)
       const stop = async (): Promise<void> => {
         if (isOver) return
         isOver = true
-        count(path, mode, -1)
+        count(at, mode, -1)
         // Ignore a failure: the listener gets no more events in any case.
         void register(path, () => watches.remove(mode, at, own)).catch(() => undefined)
       }
       const refuse = (): void => {
-        if (!isOver) count(path, mode, -1)
+        if (!isOver) count(at, mode, -1)
         isOver = true
       }
       signal?.throwIfAborted()
-      count(path, mode, 1)
+      count(at, mode, 1)
       const registered = register(path, (isAccepted) => (isAccepted ? watches.add(mode, at, own) : refuse())).catch((error: unknown) => {
         refuse()
         throw error

@@ -28,8 +28,8 @@ export type Read = <Tag extends Operation>(_tag: Tag, path: string, options: Wat
 type ReadDependencies = {
   readonly watches: Watches
   /**
-   * True if the client has a persistent watch at this path. A read then registers no one-shot watch at the server, because that could
-   * replace the persistent watch.
+   * True if the client has a persistent watch at this path, which includes the chroot. A read then registers no one-shot watch at the server,
+   * because that could replace the persistent watch.
    */
   readonly covers: (path: string) => boolean
   /** True while a server has registrations of this client's watches. */
@@ -60,11 +60,10 @@ export const readOf = (ask: Ask, { watches, covers, isConnected, restore, toServ
   const unregister = (kind: WatchKind, path: string): void => {
     const { kinds, type } = registrationOf(kind)
     const isNeeded = (): boolean => kinds.some((one) => watches.has(one, toServer(path)))
-    if (isNeeded() || covers(path) || !isConnected()) return
+    if (isNeeded() || covers(toServer(path)) || !isConnected()) return
     // A read that was sent before this request can have set another watch, whose registration is then removed, too.
     const onOutcome = (outcome: Outcome): void => {
-      // A persistent watch that was added since replaces it. On servers before 3.9, the registration would replace that watch.
-      if (!isFailure(outcome) && isNeeded() && !covers(path)) restore(toServer(path))
+      if (!isFailure(outcome) && isNeeded()) restore(toServer(path))
     }
     // Usually, a failure means that there is no registration any more. Otherwise, the client ignores the event.
     ask({ _tag: "removeWatches", path, type }, { onOutcome }).catch(() => undefined)
@@ -81,7 +80,7 @@ export const readOf = (ask: Ask, { watches, covers, isConnected, restore, toServ
       identity: watch === true ? undefined : watch,
     }
     let kind: WatchKind | undefined
-    const isCovered = covers(path)
+    const isCovered = covers(toServer(path))
     const onOutcome = (outcome: Outcome, isAborted: boolean): void => {
       const registered = watch === undefined ? undefined : kindAfter(_tag, outcome)
       if (registered === undefined) return
@@ -91,7 +90,7 @@ export const readOf = (ask: Ask, { watches, covers, isConnected, restore, toServ
       watches.add(kind, at, watcher)
       // The persistent watch that covered this read was refused or removed before the reply, so the one-shot watch needs its own
       // registration.
-      if (isCovered && !covers(path) && !watches.has("persistent", at) && !watches.has("recursive", at)) restore(at)
+      if (isCovered && !watches.has("persistent", at) && !watches.has("recursive", at)) restore(at)
     }
     const unwatch = (): void => {
       if (kind !== undefined && watches.remove(kind, toServer(path), watcher)) unregister(kind, path)

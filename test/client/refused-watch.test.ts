@@ -5,7 +5,9 @@ import { Unimplemented } from "../../src/client/error.ts"
 import type { Session } from "../../src/client/protocol/session-types.ts"
 import { writeConnectResponse } from "../../src/request/connect.ts"
 import { errorCode } from "../../src/request/error-code.ts"
+import { readRequest } from "../../src/request/reading.ts"
 import { eventType, writeReplyHeader, writeWatchEvent } from "../../src/request/reply.ts"
+import { readerOf } from "../../src/wire/jute.ts"
 import { type Writer, writeBytes, writerOf, written } from "../../src/wire/jute-writer.ts"
 
 const setWatchesXid = -8
@@ -13,14 +15,15 @@ const setWatchesXid = -8
 const protocolVersion = 0
 
 /**
- * Connects a client. `seen` contains the last zxid in each connect request, and `registered` the relative zxid of each setWatches. `reply`
- * sends the reply to a request.
+ * Connects a client. `seen` contains the last zxid in each connect request, `registered` the relative zxid of each setWatches, and `lists` its
+ * paths. `reply` sends the reply to a request.
  */
 const talk = () => {
   let session: Session | undefined
   let [now, dialed] = [0, 0]
   const seen: number[] = []
   const registered: number[] = []
+  const lists: unknown[] = []
   const client = clientAt(
     {
       attach: (attached) => void (session = attached),
@@ -29,8 +32,10 @@ const talk = () => {
       dial: () => void (dialed += 1),
       send: (sent) => {
         const view = new DataView(sent.buffer, sent.byteOffset)
-        if (view.getInt32(4) === setWatchesXid) registered.push(view.getInt32(16))
-        else if (view.getInt32(4) === protocolVersion) seen.push(view.getInt32(12))
+        if (view.getInt32(4) === setWatchesXid) {
+          registered.push(view.getInt32(16))
+          lists.push(readRequest(readerOf(sent.slice(12)), view.getInt32(8)))
+        } else if (view.getInt32(4) === protocolVersion) seen.push(view.getInt32(12))
       },
       hangUp: () => undefined,
       wakeAt: () => undefined,
@@ -54,6 +59,7 @@ const talk = () => {
     client,
     seen,
     registered,
+    lists,
     dialed: () => dialed,
     say,
     welcome,
@@ -112,20 +118,19 @@ describe("a registration", () => {
     expect(seen).toEqual([0, 12])
   })
 
-  // Servers before 3.9 keep one registration for each path, so the one-shot watch would replace the new persistent one.
-  it("of an ended persistent watch does not follow that of the next one", async () => {
-    const { client, registered, reply } = talk()
+  // Servers before 3.9 keep one registration for each path, so the one-shot watch alone would replace the new persistent one.
+  it("after the end of a persistent watch includes the next one, whose request has no reply yet", async () => {
+    const { client, lists, reply } = talk()
     const [ended, read] = [client.watch("/a", () => undefined), client.getData("/a", { watch: true })]
     reply(1, 9, errorCode.ok, noError)
     reply(2, 9, errorCode.ok, noData)
     await read
     void (await ended).stop()
-    const next = client.watch("/a", () => undefined)
+    const next = client.watch("/a", () => undefined, { recursive: true })
     reply(3, 9, errorCode.ok)
-    expect(registered).toEqual([])
     reply(4, 9, errorCode.ok, noError)
     await next
-    expect(registered).toEqual([])
+    expect(lists).toMatchObject([{ data: ["/a"], persistent: [], persistentRecursive: ["/a"] }])
   })
 
   it("that is refused after a reconnection is repeated after a pause, with the same zxid", async () => {

@@ -3,6 +3,7 @@ import type { Zxid } from "../../base/zxid.ts"
 import type { Request } from "../../request/request.ts"
 import type { Address } from "../../wire/address.ts"
 import type { Ending, Outcome } from "./requests.ts"
+import type { PersistentKind } from "./watches.ts"
 
 /**
  * The state of a session, as far as the client knows it. "connecting": the client has no connection, and no reason to assume that its
@@ -97,8 +98,11 @@ export type Session = {
   readonly readsAtOnce: () => boolean
   /** Authenticates the client at the present server and at all later ones. */
   readonly authenticate: (scheme: string, auth: Uint8Array, settle: (outcome: Outcome) => void) => void
-  /** Registers the client's watches of a path again, after another request has removed or replaced their registration. */
-  readonly setWatches: (path: string) => void
+  /**
+   * Registers the client's watches of a path again, after another request has removed or replaced their registration. `mode` is the kind of
+   * persistent watch that the client has requested there.
+   */
+  readonly setWatches: (path: string, mode?: PersistentKind) => void
   /**
    * Closes the session after all earlier requests. `withinMs` limits the wait for a connection and for the server's reply. Without
    * `withinMs`, the session waits as long as the connected server keeps replying, and ends at once if there is no connection.

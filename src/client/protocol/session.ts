@@ -17,7 +17,7 @@ import { hostProviderOf } from "./host-provider.ts"
 import { replyHandlerOf, special } from "./reply-handler.ts"
 import { type Ending, type Exchange, type Outcome, requestFrames, requestsOf } from "./requests.ts"
 import type { Session, SessionDependencies, SessionSettings, SessionState } from "./session-types.ts"
-import { type Watches, watchRegistrationsOf } from "./watches.ts"
+import { type Watches, watchesAt, watchRegistrationsOf } from "./watches.ts"
 
 // Decides when the session may have expired, when the client must send a ping, and when it must leave a silent server.
 
@@ -146,7 +146,7 @@ export const sessionOf = (settings: SessionSettings, watches: Watches, dependenc
   }
   const requests = requestsOf(frames, { elapsedMs: dependencies.elapsedMs, send })
   const credentials = credentialsOf((request) => send(frames.request(special.auth, request)), hosts.succeeded)
-  const registrations = watchRegistrationsOf(watches, (request) => send(frames.request(special.setWatches, request)))
+  const registrations = watchRegistrationsOf((request) => send(frames.request(special.setWatches, request)))
 
   /** The time of the next deadline. */
   const nextMs = (): number => {
@@ -264,7 +264,7 @@ export const sessionOf = (settings: SessionSettings, watches: Watches, dependenc
     checkWritableAtMs = dependencies.elapsedMs() + checkWritableEveryMs
     dialer.failures.clear()
     credentials.sendAll()
-    registrations.register(undefined, replies.reportedZxid(), () => {
+    registrations.register(watches, replies.reportedZxid(), () => {
       // A server can still close the connection because of a credential. The client must then pause before it tries all servers again.
       if (!credentials.areUnanswered()) hosts.succeeded()
       watches.missed()
@@ -412,8 +412,8 @@ export const sessionOf = (settings: SessionSettings, watches: Watches, dependenc
       closeByMs = dependencies.elapsedMs() + (withinMs ?? closeSilenceMs)
       scheduleWake()
     },
-    setWatches: (path) => {
-      if (phase === "open") registrations.register(path, replies.reportedZxid(), () => undefined)
+    setWatches: (path, mode) => {
+      if (phase === "open") registrations.register(watchesAt(watches, path, mode), replies.reportedZxid(), () => undefined)
     },
     facts: () => {
       checkClock()

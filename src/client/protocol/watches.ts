@@ -33,7 +33,8 @@ export type Watcher = {
  * of the list of children. "persistent" watches report every change of the node and of the list of its children. "recursive" watches report
  * every change of the node and everything below it.
  */
-export type WatchKind = "data" | "exist" | "child" | "persistent" | "recursive"
+export type WatchKind = "data" | "exist" | "child" | PersistentKind
+export type PersistentKind = "persistent" | "recursive"
 
 /** The watches of one client. */
 export type Watches = {
@@ -54,6 +55,8 @@ export type Watches = {
 
 const kinds: readonly WatchKind[] = ["data", "exist", "child", "persistent", "recursive"]
 
+const isPersistent = (kind: WatchKind): boolean => kind === "persistent" || kind === "recursive"
+
 const typeNames = new Map<number, WatchEvent["type"]>(Object.entries(eventType).map(([name, type]) => [type, name as WatchEvent["type"]]))
 
 /** The one-shot watches that an event at their path triggers. */
@@ -73,8 +76,7 @@ export const watchesOf = (): Watches => {
    * One-shot watchers with the same identity are kept once. Persistent ones are kept separately, because each can be stopped
    * separately.
    */
-  const keyOf = (kind: WatchKind, watcher: Watcher): unknown =>
-    kind === "persistent" || kind === "recursive" ? watcher : (watcher.identity ?? watcher)
+  const keyOf = (kind: WatchKind, watcher: Watcher): unknown => (isPersistent(kind) ? watcher : (watcher.identity ?? watcher))
   const at = (kind: WatchKind, path: string): readonly Watcher[] => [...(table(kind).get(path)?.values() ?? [])]
   const take = (kind: WatchKind, path: string): readonly Watcher[] => {
     const watchers = at(kind, path)
@@ -181,16 +183,15 @@ const emptyAt = (relativeZxid: Zxid): SetWatches & Record<List, string[]> => ({
 })
 
 /**
- * Creates the requests that register all watches, or those of one path. For one-shot watches, the server then reports the changes after
+ * Creates the requests that register these watches. For one-shot watches, the server then reports the changes after
  * `relativeZxid`, the zxid up to which the client has seen all changes. For persistent watches, the server does not report them.
  */
-export const setWatchesOf = (watches: Pick<Watches, "paths">, relativeZxid: Zxid, only?: string): readonly SetWatches[] => {
+export const setWatchesOf = (watches: Pick<Watches, "paths">, relativeZxid: Zxid): readonly SetWatches[] => {
   const requests: SetWatches[] = []
   let request = emptyAt(relativeZxid)
   let bytes = 0
   for (const [kind, list] of lists)
     for (const path of watches.paths(kind)) {
-      if (only !== undefined && path !== only) continue
       if (bytes === 0) requests.push(request)
       request[list].push(path)
       bytes += bytesOf(path)
@@ -201,32 +202,39 @@ export const setWatchesOf = (watches: Pick<Watches, "paths">, relativeZxid: Zxid
   return requests
 }
 
+/**
+ * The watches of one path; none if no listener is there. `mode` is the kind of the persistent watch that the client has requested last. Its request
+ * may have no reply yet, but the server handles it first, and must not replace it with a one-shot watch or an older kind.
+ */
+export const watchesAt = (watches: Watches, path: string, mode: PersistentKind | undefined): Pick<Watches, "paths"> => {
+  const hasListener = kinds.some((kind) => watches.has(kind, path))
+  const isNeeded = (kind: WatchKind): boolean => (isPersistent(kind) ? kind === mode && hasListener : watches.has(kind, path))
+  return { paths: (kind) => (isNeeded(kind) ? [path] : []) }
+}
+
 // Registers the client's watches at a server, and keeps the zxid from which on changes may be unreported.
 
 /** The setWatches requests of one client. */
 export type WatchRegistrations = {
-  /**
-   * Registers the watches of one path, or all watches. `reportedZxid` is the zxid up to which the client has all watch events. `done` is
-   * called after the last reply.
-   */
-  readonly register: (path: string | undefined, reportedZxid: Zxid, done: () => void) => void
+  /** Registers watches. `reportedZxid` is the zxid up to which the client has all watch events. `done` is called after the last reply. */
+  readonly register: (watches: Pick<Watches, "paths">, reportedZxid: Zxid, done: () => void) => void
   /** Handles the next reply. */
   readonly accepted: () => void
   /** Handles the loss of the connection: no replies will follow. */
   readonly disconnect: () => void
 }
 
-/** Creates the registrations for these watches. */
-export const watchRegistrationsOf = (watches: Watches, send: (request: Request) => void): WatchRegistrations => {
+/** Creates the registrations of one client. */
+export const watchRegistrationsOf = (send: (request: Request) => void): WatchRegistrations => {
   /** The requests without a reply. For each of them, the server reports the changes of the watched nodes after the zxid `since`. */
   const sent = fifoOf<{ readonly since: Zxid; readonly done: () => void }>()
   /** `since` of the oldest request that had no reply when the last connection ended. Changes after this zxid may be unreported. */
   let unreportedSince: Zxid | undefined
   return {
-    register: (path, reportedZxid, done) => {
+    register: (watches, reportedZxid, done) => {
       const since = unreportedSince ?? reportedZxid
       unreportedSince = undefined
-      const requests = setWatchesOf(watches, since, path)
+      const requests = setWatchesOf(watches, since)
       if (requests.length === 0) return done()
       for (const [index, request] of requests.entries()) {
         sent.push({ since, done: index === requests.length - 1 ? done : () => undefined })
