@@ -52,7 +52,7 @@ const figuresOf = (part: (typeof standardParts)[number], figures: ReadonlyMap<st
 
 /**
  * Measures the versions in two folders once, with the clients of this version. Each call starts new processes, because two processes of the same
- * code can differ by a tenth, depending on the decisions of the compiler.
+ * code can differ by a tenth, depending on V8's optimizations.
  */
 const measurePair = async (
   part: ReleasePart,

@@ -130,14 +130,14 @@ const mebibytes = (bytes: number): number => Math.round(bytes / 2 ** 20)
 
 /** The state of the process, for an operator who sends `kill -3`. Java prints its threads instead. */
 const stateText = (): string => {
-  const { heapUsed, heapTotal, external, rss } = memoryUsage()
+  const { heapUsed, heapTotal, rss } = memoryUsage()
   const { userCPUTime, systemCPUTime } = resourceUsage()
   const counts = new Map<string, number>()
   for (const kind of process.getActiveResourcesInfo()) counts.set(kind, (counts.get(kind) ?? 0) + 1)
   const resources = Array.from(counts, ([kind, count]) => `${kind} ${count}`).join(", ")
   return (
     `Node.js ${version}, up ${Math.round(uptime())} s, ${Math.round((userCPUTime + systemCPUTime) / 1e6)} s of processor time; ` +
-    `memory in MiB: ${mebibytes(rss)}, heap ${mebibytes(heapUsed)} of ${mebibytes(heapTotal)}, outside the heap ${mebibytes(external)}; open: ${resources}`
+    `memory in MiB: ${mebibytes(rss)}, heap ${mebibytes(heapUsed)} of ${mebibytes(heapTotal)}, outside the heap ${mebibytes(Math.max(0, rss - heapUsed))}; open: ${resources}`
   )
 }
 

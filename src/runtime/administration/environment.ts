@@ -118,7 +118,8 @@ const threadCount = (): number | undefined => {
 /** Reads all metrics. */
 export const vmMetrics = (): readonly VmMetric[] => {
   const { used_heap_size: used, heap_size_limit: max } = getHeapStatistics()
-  const { external } = process.memoryUsage()
+  // V8 does not count the rows of a large tree as external memory.
+  const outside = Math.max(0, process.memoryUsage.rss() - used)
   const pools = getHeapSpaceStatistics()
   measureGrowth()
   const threads = threadCount()
@@ -133,10 +134,10 @@ export const vmMetrics = (): readonly VmMetric[] => {
     [
       "gauge",
       "jvm_memory_bytes_used",
-      "The memory of JavaScript objects (heap), and of their buffers (nonheap), in bytes.",
+      "The memory of JavaScript objects (heap), and the other resident memory, which includes the tree (nonheap), in bytes.",
       [
         ['{area="heap"}', used],
-        ['{area="nonheap"}', external],
+        ['{area="nonheap"}', outside],
       ],
     ],
     ["gauge", "jvm_memory_bytes_max", "The limit for the memory of JavaScript objects, in bytes.", [['{area="heap"}', max]]],
