@@ -10,7 +10,7 @@ import { eventQueue } from "./events.ts"
 import type { ClientError } from "./failure.ts"
 import { isFailure, type Outcome } from "./protocol/requests.ts"
 import type { Session } from "./protocol/session-types.ts"
-import type { PersistentKind, Watcher, Watches, WatchEvent, WatchKind } from "./protocol/watches.ts"
+import { hasListener, type PersistentKind, type Watcher, type Watches, type WatchEvent, type WatchKind } from "./protocol/watches.ts"
 import { retryOnLoss } from "./recipes/retry.ts"
 
 /** A persistent watch. */
@@ -39,11 +39,11 @@ export type RemoveWatchesOptions = Options & {
 type PersistentWatches = {
   readonly watch: (path: string, watcher: Watcher, options: WatchOptions) => Promise<Watch>
   /**
-   * True if there is a persistent watch at the path, which includes the chroot. A one-shot watch must not be registered then: on the server, it
-   * would replace the persistent one.
+   * True if there is a persistent watch at the path. A one-shot watch must not be registered then: on the server, it would replace the persistent
+   * one. The path includes the chroot.
    */
   readonly covers: (path: string) => boolean
-  /** Registers the watches at such a path again. The server then reports the changes that one-shot watches have missed since the last reply. */
+  /** Registers the watches at a path with the chroot again. For one-shot watches, the server then reports the changes since the last reply. */
   readonly restore: (path: string) => void
   /** Removes the watches at a path, ends their listeners, and returns the removed kinds. @throws NoWatcher if there are none */
   readonly remove: (path: string, which: "children" | "data" | "any", options: RemoveWatchesOptions) => Promise<readonly Watched[]>
@@ -60,6 +60,11 @@ const kinds: Readonly<Record<Watched, readonly WatchKind[]>> = {
 
 const modes = { persistent: 0, recursive: 1 } as const
 const watcherTypes = { children: 1, data: 2, any: 3 } as const
+
+type Requested = { readonly mode: PersistentKind }
+
+/** Marks a recursive registration while its listeners may have ended. The client must derive childrenChanged from its events until it is replaced. */
+const silent: Watcher = { notify: () => undefined, end: () => undefined }
 
 /** Creates the persistent watches of a client. `toServer` adds the chroot to a path. */
 export const persistentWatchesOf = (
@@ -84,22 +89,44 @@ export const persistentWatchesOf = (
     else counts.set(path, atPath)
   }
 
-  const restore = (at: string): void => setWatches(at, modeAt(at))
+  /** The mode in the last request for each path with the chroot. Each request has its own object. A removal leaves no entry. */
+  const requested = new Map<string, Requested>()
+  const setRequested = (at: string): Requested | undefined => {
+    const mode = modeAt(at)
+    if (mode === undefined) requested.delete(at)
+    else requested.set(at, { mode })
+    return requested.get(at)
+  }
+
+  const restore = (at: string): void => {
+    if (hasListener(watches, at)) setWatches(at, counts.has(at) ? setRequested(at)?.mode : undefined)
+  }
+
+  /** Corrects the registration if watches have failed or were removed after the last request had included them. */
+  const correct = (path: string): void => {
+    const at = toServer(path)
+    if (requested.get(at)?.mode !== modeAt(at)) register(path, () => undefined).catch(() => undefined)
+  }
 
   /**
    * Registers the mode that covers all watches at a path, or removes the registration if there are none. The one-shot watches at the path rely on
-   * this registration. If the registration is refused or removed, the one-shot watches are registered immediately, so that they miss no
-   * change.
+   * this registration. If it is refused or removed, they are registered after the reply.
    */
   const register = async (path: string, onReply: (isAccepted: boolean) => void): Promise<void> => {
-    const mode = modeAt(toServer(path))
+    const at = toServer(path)
+    const own = setRequested(at)
     const onOutcome = (outcome: Outcome): void => {
       const isAccepted = !isFailure(outcome)
+      if (isAccepted && own?.mode === "recursive") watches.add("recursive", at, silent)
+      else watches.remove("recursive", at, silent)
       onReply(isAccepted)
-      if (mode === undefined || !isAccepted) restore(toServer(path))
+      // A failed request has registered nothing, and a correction would fail in the same way.
+      if (!isAccepted && requested.get(at) === own) setRequested(at)
+      correct(path)
+      if (own === undefined || !isAccepted) restore(at)
     }
-    if (mode === undefined) await ask({ _tag: "removeWatches", path, type: watcherTypes.any }, { onOutcome })
-    else await ask({ _tag: "addWatch", path, mode: modes[mode] }, { onOutcome })
+    if (own === undefined) await ask({ _tag: "removeWatches", path, type: watcherTypes.any }, { onOutcome })
+    else await ask({ _tag: "addWatch", path, mode: modes[own.mode] }, { onOutcome })
   }
 
   return {
@@ -107,17 +134,21 @@ export const persistentWatchesOf = (
     restore,
     remove: async (path, which, { local = false, signal }) => {
       const removed = which === "any" ? (["children", "data", "persistent"] as const) : [which]
+      const at = toServer(path)
       const endAll = (): readonly Watched[] =>
-        removed.filter((watched) => kinds[watched].filter((kind) => watches.end(kind, toServer(path))).length > 0)
+        removed.filter((watched) => kinds[watched].filter((kind) => watches.end(kind, at)).length > 0)
       let ended: readonly Watched[] = []
       // Persistent watches at the path still need the server's registration, so it stays.
-      if (which !== "any" && counts.has(toServer(path))) ended = endAll()
+      if (which !== "any" && counts.has(at)) ended = endAll()
       if (ended.length > 0) return ended
+      const earlier = requested.get(at)
       const onOutcome = (outcome: Outcome): void => {
         if (isFailure(outcome) && !(local && outcome._tag === "lost")) return
         ended = endAll()
+        if (which === "any" && requested.get(at) === earlier) requested.delete(at)
+        correct(path)
         // The request may also have removed the registration of other watches at the path.
-        restore(toServer(path))
+        restore(at)
       }
       try {
         await ask({ _tag: "removeWatches", path, type: watcherTypes[which] }, { signal, onOutcome })
@@ -156,7 +187,9 @@ export const persistentWatchesOf = (
       signal?.throwIfAborted()
       count(at, mode, 1)
       const registered = register(path, (isAccepted) => (isAccepted ? watches.add(mode, at, own) : refuse())).catch((error: unknown) => {
+        // An invalid path fails without an outcome.
         refuse()
+        if (!counts.has(at)) requested.delete(at)
         throw error
       })
       try {

@@ -28,8 +28,8 @@ export type Read = <Tag extends Operation>(_tag: Tag, path: string, options: Wat
 type ReadDependencies = {
   readonly watches: Watches
   /**
-   * True if the client has a persistent watch at this path, which includes the chroot. A read then registers no one-shot watch at the server,
-   * because that could replace the persistent watch.
+   * True if the client has a persistent watch at this path. A read then registers no one-shot watch at the server, because that could
+   * replace the persistent watch. The path includes the chroot.
    */
   readonly covers: (path: string) => boolean
   /** True while a server has registrations of this client's watches. */

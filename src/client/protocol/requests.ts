@@ -76,17 +76,21 @@ export const isRepeatable = ({ _tag }: Request): boolean => {
 /** True if later reads can return the effect of a request. */
 const isChange = (request: Request): boolean => !isRepeatable(request) && request._tag !== "removeWatches"
 
+/** True for a repeatable request, except for a persistent watch that a later request removes. The removal fails, so the watch would remain. */
+const isStillWanted = ({ request }: Exchange, index: number, all: readonly Exchange[]): boolean =>
+  isRepeatable(request) &&
+  !(
+    request._tag === "addWatch" &&
+    all.some(({ request: later }, at) => at > index && later._tag === "removeWatches" && later.path === request.path)
+  )
+
 /**
  * After a lost connection, divides the requests that have no reply: reads are sent again, and the others fail. Reads that were sent
- * before a change also fail: if repeated, they could return that change, although the client sent them earlier. So does a persistent watch that the client
- * has removed since: if repeated, it would remain.
+ * before a change also fail: if repeated, they could return that change, although the client sent them earlier.
  */
 export const afterLoss = (sent: readonly Exchange[]): { readonly again: readonly Exchange[]; readonly lost: readonly Exchange[] } => {
   const lastChange = sent.findLastIndex(({ request }) => isChange(request))
-  const isRemoved = (path: string, from: number): boolean =>
-    sent.some(({ request }, index) => index > from && request._tag === "removeWatches" && request.path === path)
-  const isAgain = ({ request }: Exchange, index: number): boolean =>
-    index > lastChange && isRepeatable(request) && !(request._tag === "addWatch" && isRemoved(request.path, index))
+  const isAgain = (exchange: Exchange, index: number): boolean => index > lastChange && isStillWanted(exchange, index, sent)
   return { again: sent.filter(isAgain), lost: sent.filter((one, index) => !isAgain(one, index)) }
 }
 
@@ -251,8 +255,8 @@ export const requestsOf = (
     },
     expire: () => {
       const all = unsent.takeAll()
-      unsent.putFirst(all.filter(({ request }) => isRepeatable(request)))
-      const changes = all.filter(({ request }) => !isRepeatable(request))
+      unsent.putFirst(all.filter(isStillWanted))
+      const changes = all.filter((exchange, index) => !isStillWanted(exchange, index, all))
       return settleAll(changes, { _tag: "over", ending: "expired", sent: false })
     },
     end: (ending) => {

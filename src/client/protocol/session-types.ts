@@ -99,8 +99,8 @@ export type Session = {
   /** Authenticates the client at the present server and at all later ones. */
   readonly authenticate: (scheme: string, auth: Uint8Array, settle: (outcome: Outcome) => void) => void
   /**
-   * Registers the client's watches of a path again, after another request has removed or replaced their registration. `mode` is the kind of
-   * persistent watch that the client has requested there.
+   * Registers the client's watches of a path again, after another request has removed or replaced their registration. `mode` covers the
+   * persistent watches there, including those whose request has no reply yet: without it, a one-shot watch could replace their registration.
    */
   readonly setWatches: (path: string, mode?: PersistentKind) => void
   /**

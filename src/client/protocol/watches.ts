@@ -202,15 +202,13 @@ export const setWatchesOf = (watches: Pick<Watches, "paths">, relativeZxid: Zxid
   return requests
 }
 
-/**
- * The watches of one path; none if no listener is there. `mode` is the kind of the persistent watch that the client has requested last. Its request
- * may have no reply yet, but the server handles it first, and must not replace it with a one-shot watch or an older kind.
- */
-export const watchesAt = (watches: Watches, path: string, mode: PersistentKind | undefined): Pick<Watches, "paths"> => {
-  const hasListener = kinds.some((kind) => watches.has(kind, path))
-  const isNeeded = (kind: WatchKind): boolean => (isPersistent(kind) ? kind === mode && hasListener : watches.has(kind, path))
-  return { paths: (kind) => (isNeeded(kind) ? [path] : []) }
-}
+/** True if a watch of any kind is at the path. Watches whose request has no reply yet do not count. */
+export const hasListener = (watches: Watches, path: string): boolean => kinds.some((kind) => watches.has(kind, path))
+
+/** The one-shot watches of one path, and a persistent watch of the kind `mode`. */
+export const watchesAt = (watches: Watches, path: string, mode: PersistentKind | undefined): Pick<Watches, "paths"> => ({
+  paths: (kind) => ((isPersistent(kind) ? kind === mode : watches.has(kind, path)) ? [path] : []),
+})
 
 // Registers the client's watches at a server, and keeps the zxid from which on changes may be unreported.
 
