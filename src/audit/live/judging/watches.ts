@@ -129,7 +129,7 @@ type Watch = {
   readonly isOfAbsent: boolean
   /** The request that has set the watch. */
   readonly place: Place
-  readonly events: readonly WatchEvent[]
+  events: readonly WatchEvent[]
   /** The zxid at which the watch was set, and the index of the first event after the last reply. */
   since: number
   next: number
@@ -139,8 +139,8 @@ type Watch = {
    */
   state: "set" | "spent" | "lost"
   /**
-   * True if the client also has an older watch of this node, from before its creation, which ended with an event that the client may not receive. After a
-   * reconnection, the older watch has an event of its own.
+   * True if the client also has an older watch of this node, which ended with an event that the client may not receive. One of the two is for the
+   * creation, and one for the data. After a reconnection, one of them always has an event, and the server can keep the other.
    */
   readonly hasOlder: boolean
   /** The event for the changes that the client has missed meanwhile. */
@@ -228,7 +228,7 @@ export const watchProblems = (
   const set = (mode: WatchMode, path: string, since: number, place: Place, isOfAbsent = false): void => {
     const former = watches.get(`${mode} ${path}`)
     if (former?.state === "set") return
-    const hasOlder = !isOfAbsent && former?.state === "spent" && (former.isOfAbsent || former.hasOlder)
+    const hasOlder = former?.state === "spent" && (former.isOfAbsent !== isOfAbsent || former.hasOlder)
     const events = known.of(mode, path)
     const next = firstIndex(events, ({ zxid }) => zxid > since)
     watches.set(`${mode} ${path}`, { mode, path, isOfAbsent, place, events, since, next, state: "set", hasOlder, returned: undefined })
@@ -290,7 +290,7 @@ export const watchProblems = (
       }
       if (!isExact && (returned !== undefined || isChanged)) continue
       if (returned !== undefined) {
-        if (hasOlder && isThere === true && returned.event === "created") {
+        if (hasOlder && isThere !== undefined && returned.event === (isThere ? "created" : "deleted")) {
           forgotten.set(path, watch)
           continue
         }
@@ -390,6 +390,12 @@ export const watchProblems = (
       )
   }
 
+  /** Continues a spent watch after the last reply. The creation of its node then counts as a change of the children: the server compares pzxid. */
+  const revive = (watch: Watch): void => {
+    if (watch.mode === "child") watch.events = known.of("persistent", watch.path).filter(({ event }) => event !== "dataChanged")
+    watch.next = firstIndex(watch.events, ({ zxid }) => zxid > last)
+  }
+
   for (const [index, entry] of entries.entries())
     if (entry._tag === "answered") answered(entry, index)
     else if (entry._tag === "told") heard(entry, index)
@@ -402,7 +408,7 @@ export const watchProblems = (
       for (const watch of watches.values())
         if (!isOnce(watch.mode) || watch.returned !== undefined) end(watch)
         else {
-          if (watch.state === "spent") watch.next = firstIndex(watch.events, ({ zxid }) => zxid > last)
+          if (watch.state === "spent") revive(watch)
           watch.state = "lost"
         }
     }
