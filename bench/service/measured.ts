@@ -38,7 +38,7 @@ export const warmUp = (count: number): Step => ({
   load: "first requests",
   run: async (cluster) => {
     await prepare(cluster)
-    for (const load of ["create", "set", "get"] as const) await measure(cluster, load, Math.ceil(count / 2))
+    for (const load of ["create", "set", "get", "mix"] as const) await measure(cluster, load, Math.ceil(count / 2))
     return nothing
   },
 })
