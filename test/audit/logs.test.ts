@@ -68,7 +68,7 @@ describe("the findings about a log", () => {
     ])("agree with the start of the server, $place", async ({ files, rule }) => {
       expect(recoverFrom(files)._tag === "Refused").toBe(isMissing)
       const { findings } = await auditedFiles({ files })
-      expect(findings).toMatchObject(isMissing ? [{ rule, file: expect.stringContaining("log.300000001") as unknown }] : [])
+      expect(findings).toMatchObject(isMissing ? [{ rule, path: expect.stringContaining("log.300000001") as unknown }] : [])
     })
   })
 
