@@ -33,10 +33,16 @@ const play = async (seed: number, completed: readonly Step[], before: readonly S
   const client = await lasting(world)
   await world.until(client.create(path))
   let watches: Watch[] = []
+  const has = (...some: readonly Step[]): boolean => [...completed, ...before, ...after].some((step) => some.includes(step))
+  /** The errors that ended a watch which the test had not ended. */
+  const failures: unknown[] = []
   const begin = (kind: (typeof kinds)[number], isBeforeChange: boolean): void => {
     const watch: Watch = { kind, isBeforeChange, events: [] }
     const onEvent = ({ type }: { readonly type: string }): void => void watch.events.push(type)
-    const ended = (): void => void (watches = watches.filter((one) => one !== watch))
+    const ended = (error: unknown): void => {
+      if (watches.includes(watch)) failures.push(error)
+      watches = watches.filter((one) => one !== watch)
+    }
     watches.push(watch)
     if (kind === "data" || kind === "children")
       client[kind === "data" ? "getData" : "getChildren"](path, { watch: true }).then(({ changed, unwatch }) => {
@@ -84,6 +90,10 @@ const play = async (seed: number, completed: readonly Step[], before: readonly S
   const changed = change().catch(ignore)
   await take(after, false)
   await waitForReplies()
+  if (!has("disconnect", "expire")) {
+    expect(await changed).toBeDefined()
+    if (!has("removeWatches")) expect(failures).toEqual([])
+  }
   if ((await changed) !== undefined) expect(watches.filter((watch) => watch.isBeforeChange && watch.events.length === 0)).toEqual([])
 
   const persistent = watches.filter(({ kind }) => kind in eventsOfChange)
