@@ -35,17 +35,15 @@ export type Draw<World, Event> = (random: Random, world: World) => Event | undef
 /** Returns the property that a state, or the step to it, violates. Gets all states of a run, one after the other. */
 export type Judge<World> = (world: World) => string | undefined
 
+/** The weights in the running call of `weighted`. Campaigns call it for each step, so the array is reused. */
+const weights: number[] = []
+
 /** Chooses one of these events. Its probability is proportional to its weight. */
 export const weighted = <Event>(random: Random, events: readonly Event[], weightOf: (event: Event) => number): Event | undefined => {
   let sum = 0
-  const weights: number[] = []
-  for (const event of events) {
-    const weight = weightOf(event)
-    weights.push(weight)
-    sum += weight
-  }
+  for (let at = 0; at < events.length; at++) sum += weights[at] = weightOf(events[at]!)
   let left = random.fraction() * sum
-  for (let at = 0; at < weights.length; at++) if ((left -= weights[at]!) < 0) return events[at]
+  for (let at = 0; at < events.length; at++) if ((left -= weights[at]!) < 0) return events[at]
   return undefined
 }
 

@@ -75,7 +75,7 @@ const everybody = -1
 const always = (world: World): number => (world.stage.sendModes === "replace" ? everybody : 0)
 
 /** They depend only on which links are empty or cut, which servers run, and which wait for a better vote. */
-export const deliveries = (world: World): readonly Event[] => {
+export const deliveries = (world: World): Event[] => {
   const events: Event[] = []
   const { count } = world.stage
   for (let to = 0; to < count; to++)
@@ -87,10 +87,9 @@ export const deliveries = (world: World): readonly Event[] => {
 /**
  * All other possible events. Of these events, only timers and losses depend on undelivered messages. `timely` restricts the timers: a
  * server can end its wait for a better vote only if no message is on its way to this server, and all other timers can fire only if `quiet`
- * returns true.
+ * returns true. Adds them to `events`.
  */
-export const otherEvents = (world: World): readonly Event[] => {
-  const events: Event[] = []
+export const otherEvents = (world: World, events: Event[] = []): readonly Event[] => {
   const { count, timely } = world.stage
   const timerMayEnd = !timely || quiet(world)
   for (let server = 0; server < count; server++) {
@@ -105,7 +104,7 @@ export const otherEvents = (world: World): readonly Event[] => {
 }
 
 /** All possible events, in a fixed order. With `sendModes` "either", `variantsOf` adds those in which a message replaces another one. */
-export const enabled = (world: World): readonly Event[] => [...deliveries(world), ...otherEvents(world)]
+export const enabled = (world: World): readonly Event[] => otherEvents(world, deliveries(world))
 
 /** The receivers, as bits, that have an undelivered message of `sender`, which a new one could replace. */
 const undelivered = (world: World, sender: Position): number => {
