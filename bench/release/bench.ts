@@ -15,6 +15,9 @@ const target = 0.9
 /** A figure whose ratio is below this limit fails the benchmark. Smaller differences can come from other programs. */
 const slowest = 2 / 3
 
+/** A fail-over is one short measurement that varies by half, while other figures are averages of thousands. So a round has several. */
+const failOversInRound = 5
+
 /** The commands that measure campaigns, by subject. They exist in both versions, with the same output. */
 const commands = {
   elections: ["election", "--part", "simulation", "--rounds", "3"],
@@ -108,7 +111,8 @@ export const benchRelease = async ({ parts, rounds, requests, write, json }: Rel
   for (const part of parts) {
     const released: Figures[] = []
     const now: Figures[] = []
-    for (let round = 0; round < rounds; round += 1) {
+    const pairs = part === "fail-over" ? failOversInRound * rounds : rounds
+    for (let round = 0; round < pairs; round += 1) {
       process.stderr.write(`${part}, round ${round + 1}\n`)
       // The order alternates, so that neither version is always measured first.
       const isReleaseFirst = round % 2 === 0
