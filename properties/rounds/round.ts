@@ -64,6 +64,8 @@ export type RoundOptions<Of extends Ensemble = Ensemble> = {
   readonly afterEffectMs?: number
   /** The time for which the servers can still remove nodes after all other changes. */
   readonly removalMs?: number
+  /** Called when this time begins. */
+  readonly beforeRemoval?: (ensemble: Of) => void
   /** True if servers check only a few such nodes in each tick. The round then waits until none was removed during `removalMs`. */
   readonly removesSlowly?: boolean
   /** Checks the servers each time they have converged after faults. Returns the problems. */
@@ -215,6 +217,7 @@ export const playRound = async <Of extends Ensemble>({
   faultMaxMs = faultDefaultMaxMs,
   afterEffectMs = 0,
   removalMs = 0,
+  beforeRemoval,
   removesSlowly = false,
   checkServers,
   convergenceTimeoutMs = convergenceDefaultTimeoutMs,
@@ -292,6 +295,7 @@ export const playRound = async <Of extends Ensemble>({
     if (isSettled && problem === undefined) {
       await sleep(afterEffectMs)
       problem = await untilConverged(population.living)
+      if (removalMs > 0) beforeRemoval?.(ensemble)
       for (let isRemoving = removalMs > 0; isRemoving && problem === undefined;) {
         const before = removesSlowly ? await nodeCount() : 0
         await sleep(removalMs)

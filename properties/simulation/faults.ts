@@ -7,6 +7,7 @@ import { pick } from "../campaign/ensembles.ts"
 import { type EndFault, type Fault, type FaultsOptions, noEnd, restart, threatened } from "../rounds/faults.ts"
 import type { SimulatedEnsemble, SimulatedMember, Simulation } from "./ensemble.ts"
 import { lateDataName, someOf } from "./shape.ts"
+import type { Machine } from "./world.ts"
 
 export type SimulatedFault = Fault<SimulatedEnsemble>
 type Options = FaultsOptions<SimulatedEnsemble>
@@ -24,6 +25,15 @@ const files = [/\/log\./, /\/log\./, /\/log\./, /\/snapshot|\.dynamic/, /Epoch/,
 const calls = [/./, /sync/, /sync/, /sync/] as const
 
 const hourMs = 3_600_000
+
+/**
+ * Sets these clocks to the most advanced setting that one of them has had. As in ZooKeeper, the leader's clock determines the age of a node. So a
+ * leader whose clock is behind would keep the unused containers of an earlier leader beyond the end of a run.
+ */
+export const advanceClocks = (machines: readonly Machine[]): void => {
+  const offsetMs = Math.max(...machines.map(({ wallOffsetMaxMs }) => wallOffsetMaxMs))
+  for (const machine of machines) machine.wallOffsetMs = offsetMs
+}
 
 /**
  * The relative frequency of a fault. Power losses and faults of the leader are the most frequent ones, and faults of clients the rarest.
@@ -156,6 +166,7 @@ export const simulatedFaults = ({ world, tree }: Simulation, tickTimeMs: number)
   },
   ofServer("clock jump", ({ machine }, { random }) => {
     machine.wallOffsetMs += random.between(-hourMs, hourMs)
+    machine.wallOffsetMaxMs = Math.max(machine.wallOffsetMaxMs, machine.wallOffsetMs)
     return noEnd
   }),
   ofServer("busy process", (victim, { random, ensemble }) => {

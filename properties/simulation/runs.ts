@@ -19,7 +19,7 @@ import {
   routeIn,
   type SimulatedEnsemble,
 } from "./ensemble.ts"
-import { drawFaults, lateData, longFaults, type SimulatedFault, simulatedFaults } from "./faults.ts"
+import { advanceClocks, drawFaults, lateData, longFaults, type SimulatedFault, simulatedFaults } from "./faults.ts"
 import { phases } from "./event-queue.ts"
 import { fileTree } from "./file-tree.ts"
 import { growthOf } from "./growth.ts"
@@ -215,6 +215,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
       faults: [...drawn, ...(tls === "switched on" ? [tlsChange()] : []), ...(credentials?.faults ?? [])],
       acknowledged: traffic.acknowledged,
       afterEffectMs: afterEffectTicks * tickTimeMs,
+      beforeRemoval: ({ members }) => advanceClocks(members.map(({ machine }) => machine)),
       noted: (line) => {
         phase?.(true)
         ensemble?.note(line)

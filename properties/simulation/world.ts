@@ -14,6 +14,8 @@ export type Machine = {
   isUp: boolean
   /** The difference between the machine's wall clock and the simulated time, in ms. */
   wallOffsetMs: number
+  /** The highest difference so far. */
+  wallOffsetMaxMs: number
   /** Called when the machine starts again. */
   readonly whenUp: (() => void)[]
 }
@@ -142,7 +144,7 @@ export const worldOf = ({ seed, failed }: WorldOptions) => {
   const machineAt = (host: string): Machine => {
     const known = machines.get(host)
     if (known !== undefined) return known
-    const machine: Machine = { host, isUp: true, wallOffsetMs: 0, whenUp: [] }
+    const machine: Machine = { host, isUp: true, wallOffsetMs: 0, wallOffsetMaxMs: 0, whenUp: [] }
     machines.set(host, machine)
     return machine
   }
