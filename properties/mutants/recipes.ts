@@ -71,8 +71,8 @@ client/recipes/transactions.ts
 +if (!jobs.every(isActive)) abandoned.abort(`,
   AbortedPutWaits: mutant("a transaction that waits for a connection keeps the elements whose puts are aborted meanwhile", inRaces)`
 client/recipes/queue.ts
--    if (canShrink) await retryOnLoss(() => client.exists(path, { signal }))
-+`,
+-changes, { signal, outdated })
++changes, { signal })`,
   DeletedNodeReturns: mutant("a cache stores the result of a read although the event of the node's deletion has arrived with it", inRaces)`
 client/recipes/cache.ts
 -    reads.delete(path)

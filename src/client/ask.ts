@@ -13,13 +13,15 @@ export type Options = {
   readonly signal?: AbortSignal | undefined
 }
 
-/** Options of a request. Only the client's own functions use `onOutcome` and `describedAs`. */
-type AskOptions = Options & {
+/** Options of a request. Only the client's own functions use more than `signal`. */
+export type AskOptions = Options & {
   /**
    * Called before the promise is settled, in the order in which replies and watch events arrive. Also called after an abort, unless the
    * request was withdrawn before it was sent.
    */
   readonly onOutcome?: (outcome: Outcome, isAborted: boolean) => void
+  /** Like `signal` while the request waits for a connection, but without effect after it was sent. */
+  readonly withdrawal?: AbortSignal | undefined
   /** The request to name in error messages, instead of the request that was sent. */
   readonly describedAs?: Request
 }
@@ -90,11 +92,12 @@ export const askOf = (session: Session, chroot: string, errorContext: () => Erro
     const moved = withPath(reply, toClientPath)
     return "results" in moved ? { ...moved, results: moved.results.map((one: OperationResult) => withPath(one, toClientPath)) } : moved
   }
-  return async (request, { signal, onOutcome, describedAs = request } = {}) => {
+  return async (request, { signal, withdrawal, onOutcome, describedAs = request } = {}) => {
     const path = pathOf(describedAs)
     const wrong = problemOf(request)
     if (wrong !== undefined) throw new BadArguments({ operation: operationName(request), ...wrong })
     signal?.throwIfAborted()
+    withdrawal?.throwIfAborted()
     const outcome = await new Promise<Outcome>((resolve, reject) => {
       let isAborted = false
       const abort = (): void => {
@@ -102,10 +105,17 @@ export const askOf = (session: Session, chroot: string, errorContext: () => Erro
         withdraw()
         reject(signal?.reason)
       }
-      let withdraw = (): void => undefined
+      let withdraw = (): boolean => false
+      const abortUnsent = (): void => {
+        if (!withdraw()) return
+        signal?.removeEventListener("abort", abort)
+        reject(withdrawal?.reason)
+      }
       signal?.addEventListener("abort", abort, { once: true })
+      withdrawal?.addEventListener("abort", abortUnsent, { once: true })
       withdraw = session.ask(toServers(request), (found) => {
         signal?.removeEventListener("abort", abort)
+        withdrawal?.removeEventListener("abort", abortUnsent)
         onOutcome?.(found, isAborted)
         resolve(found)
       })

@@ -116,6 +116,40 @@ describe("parallel changes", () => {
     expect(await world.until(visits.value())).toBe(10n)
   })
 
+  it.each([1, 2])("do not include %i additions that were aborted while their transaction waited for a connection", async (count) => {
+    const world = worldOf(5)
+    const client = await connected(world)
+    await world.until(client.create("/visits", "0"))
+    let isCut = false
+    const multi: Client["multi"] = (...transaction) => {
+      if (!isCut) world.disturb(client, 500, false)
+      isCut = true
+      return client.multi(...transaction)
+    }
+    const visits = counter({ ...client, multi }, "/visits")
+    const stops = numbers(count).map(() => new AbortController())
+    const results = Promise.allSettled([...stops.map(({ signal }) => visits.add(1, { signal })), visits.add(10)])
+    for (const [index, stop] of stops.entries()) world.after(200 + 100 * index, () => stop.abort("enough"))
+    expect(await world.until(results)).toMatchObject([...stops.map(() => ({ reason: "enough" })), { value: { before: 0n, after: 10n } }])
+    expect(await world.until(visits.value())).toBe(10n)
+  })
+
+  it("include an addition once that is aborted after their transaction was sent", async () => {
+    const world = worldOf(6)
+    const client = await connected(world)
+    await world.until(client.create("/visits", "0"))
+    const stop = new AbortController()
+    const multi: Client["multi"] = (...transaction) => {
+      const sent = client.multi(...transaction)
+      stop.abort("enough")
+      return sent
+    }
+    const visits = counter({ ...client, multi }, "/visits")
+    const results = await world.until(Promise.allSettled([visits.add(1, { signal: stop.signal }), visits.add(10)]))
+    expect(results).toMatchObject([{ reason: "enough" }, { value: { before: 1n, after: 11n } }])
+    expect(await world.until(visits.value())).toBe(11n)
+  })
+
   it("do not fail because another one is refused", async () => {
     const world = worldOf(4)
     const client = await connected(world)

@@ -155,8 +155,8 @@ export const requestFrames = (requestBytesMax: number): RequestFrames => {
 export type Requests = {
   /** Sends a request, or keeps it until there is a connection. An invalid request fails at once. */
   readonly add: (request: Request, isConnected: boolean, settle: (outcome: Outcome) => void) => Exchange
-  /** Removes an unsent request. Has no effect on a sent one. */
-  readonly withdraw: (exchange: Exchange) => void
+  /** Removes an unsent request. Has no effect on a sent one, and then returns false. */
+  readonly withdraw: (exchange: Exchange) => boolean
   /** Sends the unsent requests. */
   readonly sendWaiting: () => void
   /** The oldest sent request. Servers reply in order, so the next reply is for this one. */
@@ -230,7 +230,7 @@ export const requestsOf = (
       }
       return exchange
     },
-    withdraw: (exchange) => void unsent.remove(exchange),
+    withdraw: unsent.remove,
     sendWaiting: () => {
       for (const exchange of unsent.takeAll()) sendOne(exchange)
     },

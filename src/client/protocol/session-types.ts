@@ -90,10 +90,10 @@ export type Session = {
   /** Replaces the servers. If the client must move to another one, it first waits for the replies to the requests that were sent. */
   readonly replaceServers: (servers: readonly Address[]) => void
   /**
-   * Sends a request as soon as there is a connection. Returns a function that withdraws the request if it is not sent yet. A withdrawn request
-   * has no outcome.
+   * Sends a request as soon as there is a connection. Returns a function that withdraws the request if it is not sent yet, and then returns
+   * true. A withdrawn request has no outcome.
    */
-  readonly ask: (request: Request, settle: (outcome: Outcome) => void) => () => void
+  readonly ask: (request: Request, settle: (outcome: Outcome) => void) => () => boolean
   /** True if the server executes a read at once: the client is connected, and has no unanswered change, which would come first. */
   readonly readsAtOnce: () => boolean
   /** Authenticates the client at the present server and at all later ones. */

@@ -386,7 +386,7 @@ export const sessionOf = (settings: SessionSettings, watches: Watches, dependenc
     ask: (request, settle) => {
       if (phase === "over" || isClosing()) {
         settle({ _tag: "over", ending: ending ?? "closed", sent: false })
-        return () => undefined
+        return () => false
       }
       const exchange = enqueue(request, settle)
       return () => requests.withdraw(exchange)

@@ -44,7 +44,7 @@ export const counter = (client: TransactionClient, path: string): Counter => {
       })
     return { value: BigInt(text), version: stat.version }
   }
-  const makeAll: MakeChanges<Change, CounterChange> = async ({ changes, signal }) => {
+  const makeAll: MakeChanges<Change, CounterChange> = async ({ changes, outdated, signal }) => {
     while (true) {
       try {
         const { value, version } = await retryOnLoss(() => read({ signal }))
@@ -59,7 +59,7 @@ export const counter = (client: TransactionClient, path: string): Counter => {
           })
           return [{ _tag: "setData", path, data: String(after), version }]
         }
-        await transactOnce(client, path, parts, { signal })
+        await transactOnce(client, path, parts, { signal, outdated })
         return made
       } catch (error) {
         if (error instanceof NoNode) await provideNode(client, path, "0", { parents: true, signal })

@@ -362,10 +362,8 @@ export const queue = (client: QueueClient, path: string): Queue => {
   const take = takeFrom(client, path)
   const lease = leaseFrom(client, path, (element) => noteReturned(client, childOf(path, element)))
 
-  const putAll: MakeChanges<TransactionPart, undefined> = async ({ changes, canShrink, signal }) => {
-    // Waits for a connection, so that an element whose `put` is aborted until then is not sent with the others.
-    if (canShrink) await retryOnLoss(() => client.exists(path, { signal }))
-    const put = (): Promise<unknown> => transactOnce(client, path, changes, { signal })
+  const putAll: MakeChanges<TransactionPart, undefined> = async ({ changes, outdated, signal }) => {
+    const put = (): Promise<unknown> => transactOnce(client, path, changes, { signal, outdated })
     while ((await unless(NoNode, put())) === undefined) await provideContainer(client, path, { signal })
     return []
   }

@@ -1,6 +1,6 @@
 /** The transactions of counters and queues: executed exactly once, and in batches. */
 import { randomUUID } from "node:crypto"
-import { checkPath, type Options } from "../ask.ts"
+import { type AskOptions, checkPath, type Options } from "../ask.ts"
 import { type Client, isRecoverable, type PartResult } from "../client.ts"
 import { unlessAborted } from "../clock.ts"
 import { BadArguments, BadVersion, ConnectionLoss, MarshallingError, NoAuth, NoNode, QuotaExceeded } from "../error.ts"
@@ -120,6 +120,8 @@ type TransactionOptions = Options & {
    * transaction was executed. All are sent during the abort, so that the application can close the client directly afterwards.
    */
   readonly undo?: Undo
+  /** Returns a signal that is aborted when the present parts are outdated. An attempt that is unsent then gives way to a new one. */
+  readonly outdated?: () => AbortSignal
 }
 
 /**
@@ -131,14 +133,16 @@ const attempt = async (
   receipt: Receipt,
   own: string,
   parts: readonly TransactionPart[],
-  { signal, undo }: TransactionOptions,
+  { signal, undo, outdated }: TransactionOptions,
 ): Promise<readonly PartResult[] | undefined> => {
   const number = receipt.number + 1
   const execute = async (): Promise<readonly PartResult[] | undefined> => {
+    const options: AskOptions = { signal, withdrawal: outdated?.() }
     try {
-      const results = await client.multi([...parts, { _tag: "setData", path: own, data: String(number) }], { signal })
+      const results = await client.multi([...parts, { _tag: "setData", path: own, data: String(number) }], options)
       return results.slice(0, -1)
     } catch (error) {
+      if (options.withdrawal?.aborted === true && error === options.withdrawal.reason) return undefined
       if (error instanceof NoNode && error.path === own) {
         // The session of the receipt has ended, or another client has deleted the receipt.
         receipt.path = undefined
@@ -229,8 +233,8 @@ type Job<Change, Result> = Options & {
 type Batch<Change> = Options & {
   /** The changes whose calls were not aborted. Read them directly before sending the transaction. */
   readonly changes: () => readonly Change[]
-  /** True if a call can be aborted while the batch continues for other calls. */
-  readonly canShrink: boolean
+  /** Returns a signal that is aborted as soon as another call is aborted. */
+  readonly outdated: () => AbortSignal
 }
 
 /** Makes the changes of a batch, and returns their results in the same order. */
@@ -260,8 +264,11 @@ const isActive = ({ signal }: Options): boolean => signal?.aborted !== true
 /** Makes the changes of some jobs, and settles the jobs. If a change is refused, the others are made without it. */
 const run = async <Change, Result>(jobs: readonly Job<Change, Result>[], make: MakeChanges<Change, Result>): Promise<void> => {
   const abandoned = new AbortController()
+  let shrunk = new AbortController()
   const abort = (): void => {
     if (!jobs.some(isActive)) abandoned.abort(jobs[0]?.signal?.reason)
+    shrunk.abort()
+    shrunk = new AbortController()
   }
   for (const { signal } of jobs) signal?.addEventListener("abort", abort, { once: true })
   let made: readonly Job<Change, Result>[] = []
@@ -270,8 +277,7 @@ const run = async <Change, Result>(jobs: readonly Job<Change, Result>[], make: M
     return made.map(({ change }) => change)
   }
   try {
-    const canShrink = jobs.length > 1 && jobs.some(({ signal }) => signal !== undefined)
-    const results = await make({ changes, canShrink, signal: abandoned.signal })
+    const results = await make({ changes, outdated: () => shrunk.signal, signal: abandoned.signal })
     for (const [index, { resolve }] of made.entries()) resolve(results[index] as Result)
   } catch (error) {
     if (jobs.length > 1 && concernsOne(error)) for (const job of jobs.filter(isActive)) await run([job], make)
