@@ -31,18 +31,22 @@ client/recipes/cache.ts
   WatchesForgotten: mutant("after a reconnection, a client does not register its watches again")`
 client/protocol/watches.ts
 -      if (requests.length === 0) return done()
-+      if (path === undefined || requests.length === 0) return done()`,
++      if (requests.length >= 0) return done()`,
   ClaimsIgnored: mutant("take removes elements on which other clients work")`
 client/recipes/queue-elements.ts
--[{ _tag: "create", path: claim, ephemeral: true } as const, deletionOf(claim), deletionOf(element)]
-+[deletionOf(element)]
+-      { _tag: "create", path: claim, ephemeral: true },
+-      deletionOf(claim),
++
 client/recipes/queue-elements.ts
 -claims.size === 0 || !claims.has(claimOf(name))
 +claims.size >= 0`,
-  ElementNeedsQueue: mutant("the element of an aborted take is put back only if the servers have not deleted the node of the empty queue")`
+  QueueNotPinned: mutant(
+    "the servers can delete the node of a queue after take has read an element, and another element can get its name",
+    inRaces,
+  )`
 client/recipes/queue-elements.ts
--undo: waysToRestore(path, name, data) }
-+undo: waysToRestore(path, name, data).slice(0, 1) }`,
+-await unlessAborted(options.signal, pin.provide())
++"/"`,
   OnlyFirstWatches: mutant(
     "only the first client that waits for an element watches the queue, and the others do not notice when it leaves",
   )`

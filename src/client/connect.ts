@@ -137,11 +137,10 @@ export const clientAt = (transport: Transport, connectString: string, options: S
     return isOver(state) ? endingOf(state, details, refusal) : new NoWatcher({ ...details, detail: "the watch was removed" })
   }
   const toClient = ({ type, path }: WatchEvent): WatchEvent => ({ type, path: fromServer(chroot, path) ?? path })
-  const isConnected = (): boolean => ["connected", "read-only"].includes(session.facts().state)
   const reading = {
     watches,
     covers: persistentWatches.covers,
-    isConnected,
+    isConnected: session.isOpen,
     restore: persistentWatches.restore,
     toServer: toServers,
     toClient,

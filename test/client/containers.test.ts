@@ -19,7 +19,7 @@ import {
   writeLock,
 } from "../../src/client/recipes/index.ts"
 import { provideContainer } from "../../src/client/recipes/retry.ts"
-import { connected, worldOf } from "./world.ts"
+import { connected, sessionTimeoutMs, type World, worldOf } from "./world.ts"
 
 /** Longer than the servers need to delete a container, its parent, and the parent of that. */
 const removalMs = 3000
@@ -98,17 +98,46 @@ describe("a server without containers", () => {
 })
 
 describe("an element of a queue", () => {
+  const path = "/users/17/tasks"
   const taken = (parts: readonly TransactionPart[]): boolean =>
-    parts.some(({ _tag, path }) => _tag === "delete" && path.includes("/element-"))
+    parts.some((part) => part._tag === "delete" && part.path.includes("/element-"))
+
+  const drain = async (world: World, client: Client): Promise<readonly string[]> => {
+    const next = await world.until(queue(client, path).poll())
+    return next === undefined ? [] : [String(next), ...(await drain(world, client))]
+  }
 
   it.each([
-    ["deleted", async () => undefined],
-    ["created again, with an element of the same name", (client: Client, path: string) => queue(client, path).put("other")],
-  ])("is put back after an aborted take, although the queue's node was %s", async (_, meanwhile) => {
+    ["continues", false],
+    ["ends", true],
+  ])("is not mistaken for a later one by a take that is delayed while its session %s", async (_, expires) => {
+    const world = worldOf(1)
+    const [client, other] = [await connected(world, { renewSession: true }), await connected(world)]
+    await world.until(queue(other, path).put("one"))
+    let isLate = true
+    const multi: Client["multi"] = async (parts, options) => {
+      if (taken(parts) && isLate) {
+        isLate = false
+        expect(String(await queue(other, path).take())).toBe("one")
+        if (expires) world.disturb(client, 2 * sessionTimeoutMs, false)
+        await world.pause(5 * sessionTimeoutMs + removalMs)
+        await queue(other, path).put("two")
+      }
+      return client.multi(parts, options)
+    }
+    expect(String(await world.until(queue({ ...client, multi }, path).take(), 10 * sessionTimeoutMs))).toBe("two")
+    expect(await drain(world, other)).toEqual([])
+  })
+
+  it.each([
+    ["closes its client at once", (_: World, client: Client) => void client.close()],
+    ["has no connection for a while", (world: World, client: Client) => world.disturb(client, removalMs / 2, false)],
+  ])("gets its place back after an aborted take, if the application %s", async (_, afterAbort) => {
     const world = worldOf(1)
     const [client, other] = [await connected(world), await connected(world)]
-    const path = "/users/17/tasks"
-    await world.until(queue(other, path).put("one"))
+    // The number of the element is the next one that a new node of the queue would use.
+    for (const data of ["zero", "one"]) await world.until(queue(other, path).put(data))
+    await world.until(queue(other, path).take())
     const stop = new AbortController()
     // The reply to the transaction that removes the element arrives very late.
     const multi: Client["multi"] = async (parts, options) => {
@@ -119,17 +148,23 @@ describe("an element of a queue", () => {
     const taking = queue({ ...client, multi }, path).take({ signal: stop.signal })
     taking.catch(() => undefined)
     await world.until(world.pause(removalMs))
-    expect(await world.until(other.exists(path))).toBeNull()
-    await world.until(meanwhile(other, path))
     stop.abort(new Error("aborted"))
-    // An application may close its client at once.
-    void client.close()
+    afterAbort(world, client)
     await expect(world.until(taking)).rejects.toThrow("aborted")
-    await world.until(world.pause(100))
-    const left: string[] = []
-    for (let next = await world.until(queue(other, path).poll()); next !== undefined; next = await world.until(queue(other, path).poll()))
-      left.push(next.toString())
-    expect(left).toContain("one")
+    for (const data of ["two", "three"]) await world.until(queue(other, path).put(data))
+    expect(await drain(world, other)).toEqual(["one", "two", "three"])
+    await world.until(world.pause(removalMs))
+    expect(await world.until(other.exists(path))).toBeNull()
+  })
+
+  it("leaves an empty node, which its taker can delete at once", async () => {
+    const world = worldOf(1)
+    const client = await connected(world)
+    await world.until(client.create("/tasks"))
+    const tasks = queue(client, "/tasks")
+    await world.until(tasks.put("one"))
+    await world.until(tasks.take().then(() => client.delete("/tasks")))
+    expect(await world.until(client.exists("/tasks"))).toBeNull()
   })
 })
 

@@ -2,11 +2,14 @@
  * Activities whose calls share transactions or requests: additions to a counter, puts and takes of a queue, and the parts of recipes in one `multi`.
  * Clients abort some of the calls, and can lose their connection at that moment.
  */
+import { setTimeout as sleep } from "node:timers/promises"
 import type { Change } from "../../../src/audit/live/clients/history.ts"
+import type { Client } from "../../../src/client/client.ts"
 import { BadArguments, BadVersion, NodeExists, NoNode } from "../../../src/client/error.ts"
 import { counter, lock, queue } from "../../../src/client/recipes/index.ts"
 import { unless } from "../../../src/client/recipes/retry.ts"
 import { ensurePath } from "../../../src/client/operations.ts"
+import { errorCode } from "../../../src/request/error-code.ts"
 import { pick } from "../../campaign/ensembles.ts"
 import { digitOf, paths, type SharedCall } from "./judging.ts"
 import { type Activities, type Activity, insist, isLegal, isUnclear, pause, type Worker } from "./worker.ts"
@@ -23,7 +26,7 @@ const abortMaxMs = 400
 
 /** Runs a call, and aborts it with a probability of `share`. `aborting` is called directly before the abort. Returns undefined after an abort. */
 const sometimesAborted = async <A>(
-  { random, recording }: Worker,
+  { client, random, recording }: Worker,
   share: number,
   call: (signal: AbortSignal | undefined) => Promise<A>,
   aborting = (): void => undefined,
@@ -31,11 +34,18 @@ const sometimesAborted = async <A>(
   if (!random.chance(share)) return call(random.chance(0.5) ? undefined : new AbortController().signal)
   const stop = new AbortController()
   const abort = (): void => {
+    if (stop.signal.aborted) return
     aborting()
     stop.abort(new Error("this call, or another one, was aborted"))
     if (random.chance(0.1)) recording.move()
   }
-  const timer = setTimeout(abort, random.skewed(0, abortMaxMs))
+  let timer = setTimeout(abort, random.skewed(0, abortMaxMs))
+  // The time without a connection is short, so a random abort would seldom fall into it.
+  const removeListener = client.onState((state) => {
+    if (state !== "connecting" || random.chance(0.5)) return
+    clearTimeout(timer)
+    timer = setTimeout(abort)
+  })
   try {
     const result = call(stop.signal)
     // The call has its place in a transaction that has not begun yet.
@@ -46,6 +56,7 @@ const sometimesAborted = async <A>(
     throw error
   } finally {
     clearTimeout(timer)
+    removeListener()
   }
 }
 
@@ -71,6 +82,7 @@ const burst = async (worker: Worker, path: string, callers: readonly Caller[]): 
     recording
       .present()
       .slice(from)
+      .filter((entry) => entry._tag !== "answered" || entry.err === errorCode.ok)
       .flatMap((entry) => ("asked" in entry ? [entry.asked] : entry._tag === "lost" ? entry.unanswered : []))
       .some((asked) => asked._tag === "change" && asked.changes.some(isIn))
   const run = async (caller: Caller, noted: SharedCall): Promise<void> => {
@@ -97,9 +109,19 @@ const burst = async (worker: Worker, path: string, callers: readonly Caller[]): 
   await allEnded(running)
 }
 
+/** The client, or sometimes a copy that often loses its connection directly before a transaction, so that calls are aborted while it waits. */
+const sometimesCut = ({ client, random, recording }: Worker): Client => {
+  const multi: Client["multi"] = (...transaction) => {
+    if (random.chance(0.3)) recording.move()
+    return client.multi(...transaction)
+  }
+  return random.chance(0.3) ? { ...client, multi } : client
+}
+
 /** Adds to a counter that other clients change as well, so that transactions fail and are repeated with fewer calls. */
 const addTogether: Activity = async (worker) => {
-  const { client, random, results } = worker
+  const { random, results } = worker
+  const client = sometimesCut(worker)
   const count = random.between(2, callsMax)
   const last = results.bursts.findLast(({ calls }) => typeof calls[0]?.change === "number")
   const next = Number(last?.calls.at(-1)?.change ?? digits) + 1
@@ -118,7 +140,8 @@ const addTogether: Activity = async (worker) => {
 
 /** Puts elements into a new queue, or into one that other activities of this client use at the same time. */
 const putTogether: Activity = async (worker) => {
-  const { client, name, data, random } = worker
+  const { name, data, random } = worker
+  const client = sometimesCut(worker)
   const path = `/recipes/puts/${random.chance(0.5) ? name : data()}`
   const callerOf = (): Caller => {
     const [change, bytes] = [data(), pick(random, elementBytes)]
@@ -176,6 +199,30 @@ const takeTogether: Activity = async (worker) => {
   }
 }
 
+/** The longest delay of a transaction in `takeLate`, in ms. Servers often delete an empty container within it. */
+const lateMaxMs = 3000
+
+/** Delays the transaction of a `poll`, as a pause would. Meanwhile, another call empties the queue, and puts the next element after a while. */
+const takeLate: Activity = async ({ client, name, data, random, violated }) => {
+  const path = `/recipes/takes/${data()}`
+  const tasks = queue(client, path)
+  const got: (Buffer | undefined)[] = []
+  let overtaken: Promise<void> | undefined
+  const overtake = async (): Promise<void> => {
+    got.push(await tasks.poll())
+    await sleep(random.between(1, lateMaxMs))
+    await tasks.put("second")
+  }
+  const multi: Client["multi"] = async (...transaction) => {
+    await (overtaken ??= overtake())
+    return client.multi(...transaction)
+  }
+  await tasks.put("first")
+  const late = await queue({ ...client, multi }, path).poll()
+  if ([late, ...got].filter((one) => String(one) === "first").length > 1)
+    violated("ElementsGoOnce", `${name} has got the first element of ${path} twice`)
+}
+
 /** Puts an order, and turns an order into a counted parcel with one transaction. */
 const pack: Activity = async (worker) => {
   const { client, data, results } = worker
@@ -213,6 +260,7 @@ export const transactionActivities: Activities = [
   ["additions of which some are aborted", addTogether],
   ["puts of which some are aborted", putTogether],
   ["the elements that aborted takes have left", takeTogether],
+  ["an element that another call takes first", takeLate],
   ["a transaction with parts of recipes", pack],
   ["a node in containers", useContainers],
 ]

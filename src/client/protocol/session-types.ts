@@ -94,6 +94,8 @@ export type Session = {
    * true. A withdrawn request has no outcome.
    */
   readonly ask: (request: Request, settle: (outcome: Outcome) => void) => () => boolean
+  /** True if a server has accepted the session on the present connection. This is also possible in the state `doubtful`. */
+  readonly isOpen: () => boolean
   /** True if the server executes a read at once: the client is connected, and has no unanswered change, which would come first. */
   readonly readsAtOnce: () => boolean
   /** Authenticates the client at the present server and at all later ones. */

@@ -391,6 +391,7 @@ export const sessionOf = (settings: SessionSettings, watches: Watches, dependenc
       const exchange = enqueue(request, settle)
       return () => requests.withdraw(exchange)
     },
+    isOpen: () => phase === "open",
     readsAtOnce: () => phase === "open" && leaveByMs === never && !requests.delayReads(),
     authenticate: (scheme, auth, settle) => {
       if (phase === "over" || isClosing()) return settle({ _tag: "over", ending: ending ?? "closed", sent: false })

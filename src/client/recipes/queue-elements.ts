@@ -8,13 +8,13 @@ import { randomUUID } from "node:crypto"
 import type { Options } from "../ask.ts"
 import { type Client, isRecoverable, type NodeData } from "../client.ts"
 import { unlessAborted } from "../clock.ts"
-import { ConnectionLoss, SessionClosed, SessionExpired, SessionMoved, ThrottledOp } from "../error.ts"
+import { ConnectionLoss, NoNode, SessionClosed, SessionExpired, SessionMoved, ThrottledOp } from "../error.ts"
 import { isClientError } from "../failure.ts"
 import type { TransactionPart } from "../operations.ts"
-import { childOf, nameOf, upwards } from "../protocol/path.ts"
+import { childOf, nameOf } from "../protocol/path.ts"
 import { type Lease, leaseOf } from "./lease.ts"
 import type { RecipeClient } from "./recipe-client.ts"
-import { cleanUp, retryOnLoss } from "./retry.ts"
+import { cleanUp, provideNode, retryOnLoss } from "./retry.ts"
 import { type TransactionClient, transactOnce } from "./transactions.ts"
 
 /** Priorities of elements. Elements with a smaller number are taken first. */
@@ -86,41 +86,92 @@ export type Task = Lease & {
 /** The operations of the client that a queue needs. */
 export type QueueClient = RecipeClient & TransactionClient & Partial<Pick<Client, "session">>
 
-/** The name of an element, and true if clients of release 9f1394c use the queue, too. */
-export type Element = { readonly name: string; readonly hasOldClients: boolean }
+/**
+ * An ephemeral node that keeps the servers from deleting the node of a queue. A new node of the queue would number its elements from 0 again, so a
+ * client could read one element and delete another one with the same name.
+ */
+export type Pin = {
+  /** Creates the node at the first call, and returns its path. */
+  readonly provide: () => Promise<string>
+  /** Delays the deletion until some work has ended. */
+  readonly keepDuring: (work: Promise<unknown>) => void
+  /** Deletes the node in the background, if it was created. */
+  readonly release: () => void
+}
+
+/** Creates a pin for the queue at `path`, without a request. */
+export const pinOf = (client: QueueClient, path: string): Pin => {
+  let node: { readonly path: string; readonly created: Promise<void> } | undefined
+  let works = 0
+  let isReleased = false
+  const removeUnused = (): void => {
+    if (node === undefined || works > 0 || !isReleased) return
+    const unused = node.path
+    node = undefined
+    cleanUp(client, () => client.delete(unused)).catch(() => undefined)
+  }
+  const keepDuring = (work: Promise<unknown>): void => {
+    works += 1
+    const end = (): void => {
+      works -= 1
+      removeUnused()
+    }
+    work.then(end, end)
+  }
+  return {
+    provide: async () => {
+      if (node === undefined) {
+        const own = childOf(path, `pin-${randomUUID()}`)
+        node = { path: own, created: provideNode(client, own, "", { ephemeral: true }) }
+        // After a lost connection, a repeated creation could otherwise follow the deletion.
+        keepDuring(node.created)
+      }
+      const provided = node
+      await provided.created
+      return provided.path
+    },
+    keepDuring,
+    release: () => {
+      isReleased = true
+      removeUnused()
+    },
+  }
+}
+
+/** An element in a list of the queue. `hasOldClients` is true if clients of release 9f1394c use the queue, too. All elements of a list share a pin. */
+export type Element = { readonly name: string; readonly hasOldClients: boolean; readonly pin: Pin }
 
 /** Takes or leases an element. If another client was faster, throws NodeExists or NoNode, or returns undefined. */
 export type Take<A> = (element: Element, options: Options) => Promise<A | undefined>
 
 const deletionOf = (path: string): TransactionPart => ({ _tag: "delete", path })
 
-/**
- * Different ways to put back the element that an aborted call has taken. If it was the last one, the servers may have deleted the queue's node and its
- * parents, and another client may have created them again, with an element of the same name.
- */
-const waysToRestore = (path: string, name: string, data: Buffer): readonly (readonly TransactionPart[])[] => {
-  const element = { _tag: "create", path: childOf(path, name), data } as const
-  const containers = upwards(path)
-    .slice(0, -1)
-    .map((missing) => ({ _tag: "create", path: missing, container: true }) as const)
-  return [
-    [element],
-    ...containers.map((_, index) => [...containers.slice(0, index + 1).toReversed(), element]),
-    [{ ...element, path: childOf(path, samePrefix(name)), sequential: true }],
-  ]
-}
-
 /** Creates the function that removes an element of the queue at `path`, and returns its data. */
-export const takeFrom =
-  (client: QueueClient, path: string): Take<Buffer> =>
-  async ({ name }, options) => {
+export const takeFrom = (client: QueueClient, path: string): Take<Buffer> => {
+  const take = async (name: string, pin: Pin, options: Options): Promise<Buffer> => {
     const [element, claim] = [childOf(path, name), childOf(path, claimOf(name))]
+    const pinned = await unlessAborted(options.signal, pin.provide())
     const { data } = await retryOnLoss(() => client.getData(element, options))
-    // The first part fails if another client works on the element.
-    const parts = [{ _tag: "create", path: claim, ephemeral: true } as const, deletionOf(claim), deletionOf(element)]
-    await transactOnce(client, path, parts, { ...options, undo: waysToRestore(path, name, data) })
-    return data
+    const parts: readonly TransactionPart[] = [
+      // The first part fails if another client works on the element.
+      { _tag: "create", path: claim, ephemeral: true },
+      deletionOf(claim),
+      deletionOf(element),
+      { _tag: "check", path: pinned },
+    ]
+    const undo = { parts: [{ _tag: "create", path: element, data } as const], begun: pin.keepDuring }
+    try {
+      await transactOnce(client, path, parts, { ...options, undo })
+      return data
+    } catch (error) {
+      if (!(error instanceof NoNode && error.path === pinned)) throw error
+      // The session of the pin has ended.
+      const next = pinOf(client, path)
+      return await take(name, next, options).finally(next.release)
+    }
   }
+  return ({ name, pin }, options) => take(name, pin, options)
+}
 
 /** True if `cleanUp` handles the error: the request can be repeated, or the session has ended. */
 const isHandled = (error: unknown): boolean =>
@@ -156,8 +207,9 @@ export const leaseFrom =
     try {
       await unlessAborted(options.signal, claimed)
       const [{ data }, own] = await retryOnLoss(() => Promise.all([client.getData(element, options), client.getData(claim, options)]))
-      if (!isOwn(own)) return undefined
       const session = client.session?.id
+      // A leader can report the end of a session before the servers delete its claim.
+      if (!isOwn(own) || (session !== undefined && own.stat.ephemeralOwner !== session)) return undefined
       let [isEnding, isReleased, hasParts] = [false, false, false]
       /** True if this client finishes the task. A transaction with `doneParts` can fail, so the element shows if the task is finished. */
       const isFinishing = async (): Promise<boolean> => isEnding || (hasParts && (await client.exists(element)) === null)

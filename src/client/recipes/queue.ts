@@ -18,6 +18,8 @@ import {
   showsOldClients,
   isWaiting,
   leaseFrom,
+  type Pin,
+  pinOf,
   priorities,
   type QueueClient,
   type Take,
@@ -68,6 +70,8 @@ type Calls = {
   readonly open: Set<Call>
   /** Makes the loop look at the queue again. */
   wake: () => void
+  /** The pin for the elements of the present look. */
+  pin?: Pin
 }
 
 /** A client's calls at queues, by path. There is an entry while the loop of a queue runs. */
@@ -212,7 +216,7 @@ const serveAll = async (client: QueueClient, path: string, calls: Calls): Promis
   }
 
   /** Finds the free elements. `place` is this client's index in the line, or -1. */
-  const freeElements = (children: readonly string[], line: readonly string[], place: number): Set<FreeElement> => {
+  const freeElements = (children: readonly string[], line: readonly string[], place: number, pin: Pin): Set<FreeElement> => {
     const nowMs = elapsedMs()
     const names = freeElementsIn(children)
     seen = new Map(names.map((name) => [name, seen.get(name) ?? nowMs]))
@@ -224,7 +228,7 @@ const serveAll = async (client: QueueClient, path: string, calls: Calls): Promis
       (!isAlone && returned.has(childOf(path, name))) ||
       (!isFirst && Math.floor(index / share) !== turn && nowMs - (seen.get(name) ?? nowMs) < reservedMs)
     const isShared = showsOldClients(children)
-    return new Set(names.map((name, index) => ({ name, hasOldClients: isShared, isReserved: isReserved(name, index) })))
+    return new Set(names.map((name, index) => ({ name, hasOldClients: isShared, pin, isReserved: isReserved(name, index) })))
   }
 
   /** Looks at the queue once, and waits for the next time. */
@@ -236,12 +240,13 @@ const serveAll = async (client: QueueClient, path: string, calls: Calls): Promis
     if (place === -1) own = undefined
     const ahead = place === -1 ? line : line.slice(0, place)
 
-    const elements = freeElements(children, line, place)
+    calls.pin = pinOf(client, path)
+    const elements = freeElements(children, line, place, calls.pin)
     isFirst = false
     const isFound = await offer(
       present.filter((call) => open.has(call)),
       elements,
-    )
+    ).finally(calls.pin.release)
 
     if (isFound || open.size === 0) return leaveLine()
     const [isNear, hasWatched] = [ahead.length < watchersMax, watches]
@@ -283,7 +288,7 @@ const nextElement = async <A>(
   const ofClient = running.get(client) ?? new Map<string, Calls>()
   running.set(client, ofClient)
   const present = ofClient.get(path)
-  const calls = present ?? { open: new Set(), wake: () => undefined }
+  const calls: Calls = present ?? { open: new Set(), wake: () => undefined }
   const { promise, resolve, reject } = deferred<A | undefined>()
   let isTrying = false
   const abort = (): void => {
@@ -294,7 +299,10 @@ const nextElement = async <A>(
     calls.open.delete(call)
     signal?.removeEventListener("abort", abort)
     settle()
-    if (calls.open.size === 0) calls.wake()
+    if (calls.open.size > 0) return
+    // The next request of the application, such as the deletion of the queue, must not meet the pin.
+    calls.pin?.release()
+    calls.wake()
   }
   const call: Call = {
     waits,

@@ -85,41 +85,29 @@ const wasExecuted = async (client: TransactionClient, path: string, number: numb
 /** Deletes a receipt in the background. */
 const discard = (client: TransactionClient, path: string): void => void client.multi([{ _tag: "delete", path }]).catch(() => undefined)
 
-/** The number of times that all ways of `undo` are tried. Between two of them, another client can create or delete the parents of the restored nodes. */
+/** The number of attempts to revert a transaction, apart from those whose connection is lost. The receipt can exist after its session seems to have ended. */
 const undoMax = 3
 
-/**
- * Executes the first possible way of `undo` if the transaction with this number was executed, and deletes the receipt. All ways are sent synchronously.
- * The first successful one deletes the receipt, so the others fail.
- */
-const revert = async (client: TransactionClient, path: string, number: number, undo: Undo): Promise<void> => {
-  const errorOf = async (parts: readonly TransactionPart[]): Promise<unknown> => {
+/** Executes `parts` if the transaction with this number was executed, and deletes the receipt. The first attempt is sent synchronously. */
+const revert = async (client: TransactionClient, path: string, number: number, parts: readonly TransactionPart[]): Promise<void> => {
+  for (let failures = 0; failures < undoMax;)
     try {
-      await retryOnOverload(client, () => client.multi([{ _tag: "delete", path, version: number }, ...parts]))
-      return undefined
+      return void (await retryOnOverload(client, () => client.multi([{ _tag: "delete", path, version: number }, ...parts])))
     } catch (error) {
-      return error
+      if (error instanceof NoNode && error.path === path) return
+      if (error instanceof BadVersion) return discard(client, path)
+      if (!(error instanceof ConnectionLoss)) failures += 1
     }
-  }
-  for (let failures = 0; failures < undoMax;) {
-    const errors = await Promise.all(undo.map(errorOf))
-    if (errors.some((error) => error === undefined || (error instanceof NoNode && error.path === path))) return
-    if (errors.some((error) => error instanceof BadVersion)) return discard(client, path)
-    if (!errors.some((error) => error instanceof ConnectionLoss)) failures += 1
-  }
 }
-
-/** Ways to revert a transaction, in the order of preference. */
-type Undo = readonly (readonly TransactionPart[])[]
 
 type TransactionOptions = Options & {
   /** Called before each attempt. Can throw an error to prevent the attempt. */
   readonly check?: () => void
   /**
-   * Reverts the transaction. If the signal is aborted before the result is known, the first possible way is executed if, and only if, the
-   * transaction was executed. All are sent during the abort, so that the application can close the client directly afterwards.
+   * Reverts the transaction. If the signal is aborted before the result is known, `parts` are executed if, and only if, the transaction was
+   * executed. They are sent during the abort, so that the application can close the client directly afterwards. `begun` gets the promise of this work.
    */
-  readonly undo?: Undo
+  readonly undo?: { readonly parts: readonly TransactionPart[]; readonly begun: (work: Promise<void>) => void }
   /** Returns a signal that is aborted when the present parts are outdated. An attempt that is unsent then gives way to a new one. */
   readonly outdated?: () => AbortSignal
 }
@@ -132,12 +120,14 @@ const attempt = async (
   client: TransactionClient,
   receipt: Receipt,
   own: string,
-  parts: readonly TransactionPart[],
+  partsOf: () => readonly TransactionPart[],
   { signal, undo, outdated }: TransactionOptions,
 ): Promise<readonly PartResult[] | undefined> => {
   const number = receipt.number + 1
+  // The signal comes first, because reading the signals of the calls can abort one of them: see `checkedSignal`.
+  const options: AskOptions = { signal, withdrawal: outdated?.() }
+  const parts = partsOf()
   const execute = async (): Promise<readonly PartResult[] | undefined> => {
-    const options: AskOptions = { signal, withdrawal: outdated?.() }
     try {
       const results = await client.multi([...parts, { _tag: "setData", path: own, data: String(number) }], options)
       return results.slice(0, -1)
@@ -158,7 +148,7 @@ const attempt = async (
   const abort = (): void => {
     if (undo === undefined) return
     isReverted = true
-    void revert(client, own, number, undo)
+    undo.begun(revert(client, own, number, undo.parts))
   }
   signal?.addEventListener("abort", abort, { once: true })
   try {
@@ -209,7 +199,7 @@ export const transactOnce = async (
       signal?.throwIfAborted()
       const own = receipt.path ?? (await create())
       check?.()
-      const results = await attempt(client, receipt, own, typeof parts === "function" ? parts() : parts, options)
+      const results = await attempt(client, receipt, own, typeof parts === "function" ? parts : () => parts, options)
       if (results !== undefined) return results
     }
   } finally {
@@ -280,8 +270,10 @@ const run = async <Change, Result>(jobs: readonly Job<Change, Result>[], make: M
     const results = await make({ changes, outdated: () => shrunk.signal, signal: abandoned.signal })
     for (const [index, { resolve }] of made.entries()) resolve(results[index] as Result)
   } catch (error) {
-    if (jobs.length > 1 && concernsOne(error)) for (const job of jobs.filter(isActive)) await run([job], make)
-    else for (const { reject } of jobs) reject(error)
+    const isRepeated = jobs.length > 1 && concernsOne(error)
+    for (const job of jobs)
+      if (!isRepeated) job.reject(error)
+      else if (isActive(job)) await run([job], make)
   } finally {
     for (const { signal } of jobs) signal?.removeEventListener("abort", abort)
   }
