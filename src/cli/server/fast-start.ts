@@ -2,7 +2,6 @@
  * Starts a server without loading the command-line parser, which would double the time of a restart. The common form of
  * `server start-foreground` is parsed here; all other command lines need the full parser.
  */
-import { setFlagsFromString } from "node:v8"
 import * as NodeFileSystem from "@effect/platform-node-shared/NodeFileSystem"
 import * as Effect from "effect/Effect"
 import { runProcess } from "../process.ts"
@@ -26,15 +25,6 @@ export const fastStartOptions = (args: readonly string[]): ServerOptions | undef
   return options
 }
 
-/**
- * Makes V8 optimize a function after fewer calls. A single write calls most functions once, so with the defaults, the first ten thousand writes are
- * a tenth slower. This must happen after the start, whose code runs only once. Node.js 20 and Bun do not know these flags.
- */
-const optimizeEarly = (): void => {
-  if (Number.parseInt(process.versions.node) < 22 || "bun" in process.versions) return
-  for (const flag of ["--invocation-count-for-maglev=50", "--invocation-count-for-turbofan=300"]) setFlagsFromString(flag)
-}
-
 /** Runs a server as the main program until it is stopped. */
 export const runServer = (options: ServerOptions): void =>
-  runProcess(Effect.provide(startServer(options, processStreams, process.env, optimizeEarly), NodeFileSystem.layer), serverStopPolicy)
+  runProcess(Effect.provide(startServer(options, processStreams, process.env), NodeFileSystem.layer), serverStopPolicy)

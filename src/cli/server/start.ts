@@ -58,13 +58,12 @@ const notifyParent = (): void => {
 
 /**
  * Runs a server until it is interrupted, which shuts it down cleanly. If the server cannot run, prints one line for each reason and returns
- * the exit code. Calls `listening` when the ports are open.
+ * the exit code.
  */
 export const startServer = Effect.fnUntraced(function* (
   { config: named, trace, traceZab = null }: ServerOptions,
   { out, err }: Streams,
   environment: Environment,
-  listening = (): void => undefined,
 ): Effect.fn.Return<number, never, FileSystem.FileSystem> {
   const fail = (code: number, lines: readonly string[]): Effect.Effect<number> =>
     Effect.sync(() => {
@@ -87,7 +86,6 @@ export const startServer = Effect.fnUntraced(function* (
         const server: Effect.Effect<Pick<Server, "defect"> & Partial<Pick<Server, "moved">>, ServerError, Scope.Scope> =
           config.own === null ? openStandalone({ config, log }) : open({ config, log, traceFile, zabTraceFile })
         return server.pipe(
-          Effect.tap(() => Effect.sync(listening)),
           Effect.tap(() => Effect.sync(notifyParent)),
           Effect.flatMap(({ defect, moved = Effect.never }) => Effect.raceFirst(defect, moved)),
           Effect.scoped,
