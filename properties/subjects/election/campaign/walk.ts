@@ -15,7 +15,7 @@ import { enabled, mayLeave, take } from "../world/enabled.ts"
 import type { Disk } from "../world/quorum-peer.ts"
 import { applyEvent, type Event } from "../world/step.ts"
 import { lostLeader, lostQuorum } from "../world/terms.ts"
-import { dark, stageOf, unbounded, type World } from "../world/world.ts"
+import { dark, stageOf, unbounded, type Server, type World } from "../world/world.ts"
 import { actions, sometimes, sometimesNames, tags } from "./situations.ts"
 import { compare, traceOf } from "./validation.ts"
 
@@ -103,20 +103,25 @@ const isStill = (world: World): boolean =>
 const repeatedRounds = (): ((world: World) => boolean) => {
   /** By position: the rounds in which the server was entitled, with its history then, and those of them from which it has gone back. */
   const rounds: ({ readonly entitledIn: Map<number, string>; readonly takenBack: Set<number> } | undefined)[] = []
+  const isExcused = ({ peer, entitled, disk }: Server, at: number): boolean => {
+    const { entitledIn, takenBack } = (rounds[at] ??= { entitledIn: new Map(), takenBack: new Set() })
+    const { state, clock } = peer?.election ?? { state: "DOWN", clock: 0 }
+    const history = (): string => `${disk.currentEpoch} ${disk.lastZxid.epoch} ${disk.lastZxid.counter}`
+    // A server that restarts with another history cannot win with its earlier votes.
+    if (peer === undefined)
+      for (const [round, earlier] of entitledIn) if (earlier !== history() && entitledIn.delete(round)) takenBack.delete(round)
+    if (entitled) entitledIn.set(clock, state === "LOOKING" ? history() : (entitledIn.get(clock) ?? history()))
+    else if (state === "LEADING") return takenBack.has(clock)
+    else for (const round of entitledIn.keys()) if (round > clock) takenBack.add(round)
+    return true
+  }
+  let before: readonly Server[] = []
+  const excused: boolean[] = []
   return ({ servers }) => {
-    let isExcused = true
-    for (const [at, { peer, entitled, disk }] of servers.entries()) {
-      const { entitledIn, takenBack } = (rounds[at] ??= { entitledIn: new Map(), takenBack: new Set() })
-      const { state, clock } = peer?.election ?? { state: "DOWN", clock: 0 }
-      const history = (): string => `${disk.currentEpoch} ${disk.lastZxid.epoch} ${disk.lastZxid.counter}`
-      // A server that restarts with another history cannot win with its earlier votes.
-      if (peer === undefined)
-        for (const [round, earlier] of entitledIn) if (earlier !== history() && entitledIn.delete(round)) takenBack.delete(round)
-      if (entitled) entitledIn.set(clock, state === "LOOKING" ? history() : (entitledIn.get(clock) ?? history()))
-      else if (state === "LEADING") isExcused &&= takenBack.has(clock)
-      else for (const round of entitledIn.keys()) if (round > clock) takenBack.add(round)
-    }
-    return isExcused
+    // Most steps change only one server.
+    for (let at = 0; at < servers.length; at++) if (servers[at] !== before[at]) excused[at] = isExcused(servers[at]!, at)
+    before = servers
+    return !excused.includes(false)
   }
 }
 
