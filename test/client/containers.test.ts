@@ -157,6 +157,25 @@ describe("an element of a queue", () => {
     expect(await world.until(other.exists(path))).toBeNull()
   })
 
+  it("is not mistaken for a later one by a delayed lease that renames it for clients of release 9f1394c", async () => {
+    const world = worldOf(1)
+    const [client, old] = [await connected(world), await connected(world)]
+    await world.until(queue(old, path).put("one"))
+    await world.until(old.create(`${path}/_r_1`, "1", { ephemeral: true }))
+    let isLate = true
+    const multi: Client["multi"] = async (parts, options) => {
+      if (taken(parts) && isLate) {
+        isLate = false
+        await queue(old, path).take()
+        await old.delete(`${path}/_r_1`)
+        await world.pause(removalMs)
+        await queue(old, path).put("two")
+      }
+      return client.multi(parts, options)
+    }
+    expect(String((await world.until(queue({ ...client, multi }, path).lease())).data)).toBe("two")
+  })
+
   it("leaves an empty node, which its taker can delete at once", async () => {
     const world = worldOf(1)
     const client = await connected(world)

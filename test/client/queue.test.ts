@@ -244,6 +244,14 @@ describe("a returned task", () => {
   })
 })
 
+it("a copy of a client, which knows only its former session, can lease", async () => {
+  const world = worldOf(8)
+  const client = world.client({ renewSession: true })
+  const tasks = queue({ ...client }, "/tasks")
+  await world.until(tasks.put("a"))
+  expect(String((await world.until(tasks.lease(), sessionTimeoutMs)).data)).toBe("a")
+})
+
 describe("clients of release 9f1394c, which ignore claims", () => {
   it("do not take a leased element", async () => {
     const world = worldOf(8)

@@ -214,11 +214,13 @@ const takeLate: Activity = async ({ client, name, data, random, violated }) => {
     await tasks.put("second")
   }
   const multi: Client["multi"] = async (...transaction) => {
-    await (overtaken ??= overtake())
+    // The delayed call must not take an error of the other one for its own.
+    await (overtaken ??= overtake()).catch(() => undefined)
     return client.multi(...transaction)
   }
   await tasks.put("first")
   const late = await queue({ ...client, multi }, path).poll()
+  await overtaken
   if ([late, ...got].filter((one) => String(one) === "first").length > 1)
     violated("ElementsGoOnce", `${name} has got the first element of ${path} twice`)
 }

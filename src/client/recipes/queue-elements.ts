@@ -183,7 +183,7 @@ const isHandled = (error: unknown): boolean =>
  */
 export const leaseFrom =
   (client: QueueClient, path: string, returned: (name: string) => void): Take<Task> =>
-  async ({ name, hasOldClients }, options) => {
+  async ({ name, hasOldClients, pin }, options) => {
     const leased = hasOldClients ? leasedName(name) : name
     const [element, claim] = [childOf(path, leased), childOf(path, claimOf(leased))]
     const id = randomUUID()
@@ -192,10 +192,11 @@ export const leaseFrom =
     const renaming = async (): Promise<readonly [readonly TransactionPart[], readonly TransactionPart[]]> => {
       if (leased === name) return [[{ _tag: "check", path: element }], []]
       const known = childOf(path, name)
+      const pinned = await unlessAborted(options.signal, pin.provide())
       const { data } = await retryOnLoss(() => client.getData(known, options))
       const created = (at: string): TransactionPart => ({ _tag: "create", path: at, data })
       return [
-        [deletionOf(known), created(element)],
+        [deletionOf(known), created(element), { _tag: "check", path: pinned }],
         [deletionOf(element), created(known)],
       ]
     }
@@ -203,13 +204,14 @@ export const leaseFrom =
     const removeClaim = async (): Promise<void> => {
       if (isOwn(await client.getData(claim))) await client.multi([...undo, deletionOf(claim)])
     }
+    const formerSession = client.session?.id
     const claimed = transactOnce(client, path, [...prepare, { _tag: "create", path: claim, data: id, ephemeral: true }])
     try {
       await unlessAborted(options.signal, claimed)
       const [{ data }, own] = await retryOnLoss(() => Promise.all([client.getData(element, options), client.getData(claim, options)]))
       const session = client.session?.id
       // A leader can report the end of a session before the servers delete its claim.
-      if (!isOwn(own) || (session !== undefined && own.stat.ephemeralOwner !== session)) return undefined
+      if (!isOwn(own) || (session !== formerSession && own.stat.ephemeralOwner !== session)) return undefined
       let [isEnding, isReleased, hasParts] = [false, false, false]
       /** True if this client finishes the task. A transaction with `doneParts` can fail, so the element shows if the task is finished. */
       const isFinishing = async (): Promise<boolean> => isEnding || (hasParts && (await client.exists(element)) === null)
