@@ -51,6 +51,9 @@ const defaultStartWithinMs = 60_000
 const pollIntervalMs = 20
 const statusTimeoutMs = 2000
 
+/** The turns of the event loop in which Node.js reads the end of a connection, ends its own direction, and closes the socket. */
+const closingTurns = 3
+
 const clock = processClock()
 const pause = (ms: number): Promise<void> => new Promise((resolve) => void clock.after(ms, resolve))
 
@@ -141,6 +144,8 @@ const startEnsemble = async (size: number, config: Configuration, startWithinMs:
   const kill = async (selector: ServerSelector): Promise<number> => {
     const id = await idOf(selector)
     await member(id).process.kill()
+    // A socket reports its end some turns of the event loop later. Until then, a client of this process would send its next request there.
+    for (let turn = 0; turn < closingTurns; turn += 1) await pause(1)
     return id
   }
 

@@ -19,6 +19,18 @@ const folders = (): readonly string[] => readdirSync(tmpdir()).filter((name) => 
 afterEach(() => void vi.useRealTimers())
 
 describe("standalone", () => {
+  it("resolves `kill` after the clients of this process have lost their connection, also if the process is busy", async () => {
+    await using server = await ensemble(1)
+    await using client = await connect(server.connectString, { sessionTimeoutMs: 60_000 })
+    const killed = server.kill(1)
+    await new Promise(setImmediate)
+    // The end of the server and that of the connection now arrive in the same turn of the event loop.
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300)
+    await killed
+    expect(client.state).toBe("connecting")
+    await server.start(1)
+  })
+
   it("starts a server that keeps its data after a kill, and whose files are removed at the end", async () => {
     const before = folders()
     let connectString = ""
