@@ -46,7 +46,9 @@ client/recipes/queue-elements.ts
   )`
 client/recipes/queue-elements.ts
 -await unlessAborted(options.signal, pin.provide())
-+"/"`,
+-    const { data } = await retryOnLoss(() => client.getData(element,
++"/"
++    const { data } = await retryOnLoss(() => client.getData(element,`,
   OnlyFirstWatches: mutant(
     "only the first client that waits for an element watches the queue, and the others do not notice when it leaves",
   )`

@@ -115,6 +115,8 @@ describe("the seeded faults of the server", () => {
     const kills = readKills(subject)
     const names = Object.keys(families[subject].mutants)
     expect(names).toEqual(expect.arrayContaining(Object.keys(kills)))
+    // An outdated mutant fails before it has shown its fault.
+    expect(Object.values(kills).filter((kill) => /^(?:ReferenceError|SyntaxError|Error: src)/.test(kill?.what ?? ""))).toEqual([])
     // Some mutants of the runtime are not found. All others are.
     if (subject !== "server") expect(Object.keys(kills).toSorted()).toEqual(names.toSorted())
   })
