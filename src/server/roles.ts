@@ -111,7 +111,8 @@ export const afterLoss = (end: RoleEnd, learner: ZabState): { readonly end: Role
 
 /**
  * True if a leader must resign, because it has no quorum. During the synchronization, only the second of two regular checks counts: a
- * learner that cannot truncate its log disconnects, and then returns for a snapshot.
+ * learner that cannot truncate its log disconnects, and then returns for a snapshot. (Spec: LosesQuorum and MustLeave in module
+ * CompositionRounds.)
  */
 export const mustResign = ({ lackedQuorum }: RoleEnd, leader: ZabState, isRegular: boolean): boolean =>
   lacksQuorum(leader) && (leader.phase === "BROADCAST" || (isRegular && lackedQuorum))

@@ -12,7 +12,7 @@
  *   server only if a quorum says that it leads. (Apache's leaders wait less with leader.maxTimeToWaitForEpoch.)
  *
  * The protocol stays the same, because the specification allows a timer to end at any time, and leaders can lose their quorum at any time.
- * (Spec: Finalize, Resend, Leave.)
+ * (Spec: Finalize, Resend; Leave in module CompositionRounds.)
  */
 import { type Ensemble, isQuorum, isVoter, nobody, type ServerId } from "../base/ensemble.ts"
 import * as Zxid from "../base/zxid.ts"
