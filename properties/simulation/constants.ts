@@ -14,13 +14,18 @@ export const lowValues: Readonly<Record<string, readonly number[]>> = {
   "client/batchBytesMax": [16, 100],
   "client/batchMax": [1, 3],
   "client/emptyMin": [1, 3],
+  "client/freeMax": [0, 2],
   "client/pathBytesMax": [1, 30, 80],
   "client/queuedMax": [2, 10],
   "client/readsMax": [1, 3],
+  "client/watchersMax": [1, 2],
   "prepare/appliedMax": [1, 4],
+  "prepare/bytesMax": [150, 1000],
+  "prepare/operationsMax": [1, 3],
   "prepare/sharedBytes": [100, 300, 1000],
   "prepare/transactionBytesMin": [8, 100],
   "runtime/blockBytes": [64, 150, 600],
+  "runtime/blockLength": [50, 500],
   "runtime/caughtUpBytes": [20, 500],
   "runtime/digestsMax": [2],
   "runtime/firstBlockBytes": [20, 64],
@@ -55,27 +60,37 @@ export const lowValues: Readonly<Record<string, readonly number[]>> = {
   "storage/stepBytes": [16, 64],
   "storage/syncedPartBytes": [512, 2048],
   "tree/bytesMax": [16, 200],
+  "tree/chunkBytes": [128, 256],
   "tree/chunkBytesDefault": [100, 500],
+  "tree/copiedMax": [256, 2048],
   "tree/keptBytes": [0, 64],
   "tree/loopBytesMax": [2, 8],
   "tree/nativeFrom": [4, 16],
   "tree/parsedBytesMax": [200, 2000],
+  "tree/reusedChangesMax": [1, 2],
   "tree/rowsMax": [1, 4],
+  "tree/sharedBytesMax": [64, 128],
   "tree/slotsMax": [16, 32],
-  "tree/sparseBytesMin": [16, 128],
+  "tree/smallBlocksInitial": [1],
+  "tree/sparseBytesMin": [16, 64],
+  "tree/sparsePercentMin": [1, 10],
   "wire/keptBufferBytes": [16, 200],
   "zab/copiedMax": [1, 4],
 }
 
 /** The large amounts of the server and the client that runs do not lower, by the reason. */
 export const notLowered: Readonly<Record<string, RegExp>> = {
-  "a format or the system defines it": /\/(?:counterMax|numberMax|xidMax|timerMax|backlogMax|sectorBytes|preAllocSizeMax)$/,
+  "a format or the system defines it":
+    /\/(?:counterMax|numberMax|xidMax|timerMax|backlogMax|sectorBytes|preAllocSizeMax|largeMax|pagesMax)$/,
   "larger input is refused, which tests of the limit check":
-    /^runtime\/(?:answer|backup|header|held|response|store|text|token|watch)BytesMax|^service\/multiReadBytesMax$|^client\/frameBytesMax$/,
-  "only damaged files reach it, which the campaign `disk` checks": /^storage\/(?:(?:block|found|txn)BytesMax|runsMax)$/,
+    /^runtime\/(?:answer|backup|header|held|response|store|text|token)BytesMax|^service\/multiReadBytesMax$|^client\/frameBytesMax$|\/(?:entries|tries|limitsBytes)Max$/,
+  "only damaged files reach it, which the campaign `disk` checks":
+    /^storage\/(?:(?:block|found|txn)BytesMax|runsMax)$|^tree\/recordBytesMax$/,
+  "it is an estimate for the limits of a tree's memory": /^tree\/(?:nodesInPlaceMax|sessionBytes|quotaBytes)$/,
   "only logs of Apache ZooKeeper reach it": /^storage\/separateBytesMax$/,
   "runs reach it with the setting preAllocSize": /^storage\/(?:defaultPreallocBytes|unusedBytesMin)$/,
-  "HTTP is not simulated": /^runtime\/keptMax$/,
+  "the requests for revocations are not simulated": /^runtime\/keptMax$/,
+  "above it, the server only closes a connection, as faults do at any time": /^runtime\/(?:behind|queue|watch)BytesMax$/,
 }
 
 /** The counter of the first transaction in each epoch. */

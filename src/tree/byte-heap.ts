@@ -48,10 +48,10 @@ export type ByteHeap = {
   readonly freeLarge: number[]
 }
 
+const chunkBytes = 1 << 22
 const unitBits = 4
-const chunkUnitBits = 18
+const chunkUnitBits = 31 - Math.clz32(chunkBytes) - unitBits
 const chunkUnitMask = (1 << chunkUnitBits) - 1
-const chunkBytes = 1 << (chunkUnitBits + unitBits)
 
 /** The number of addresses for large blocks. The memory of a machine is full before all of them are used. */
 const largeMax = 1 << 25
@@ -109,12 +109,14 @@ export const sizeAt = (heap: ByteHeap, address: Address): number =>
 
 const isFull = ({ free, filled, size }: Slab): boolean => free === none && filled + size > chunkBytes
 
+const smallBlocksInitial = 8
+
 /** Creates a chunk. It is small at first and grows on demand, because most trees are small. */
 const addSlab = (heap: ByteHeap, sizeClass: number, size: number): Slab => {
   const index = heap.freeChunks.pop() ?? heap.chunks.length
   assert(index < chunksMax, "the paths and data of a tree take 63 GiB at most")
   const slab: Slab = { index, sizeClass, size, filled: 0, used: 0, free: none, isCompacting: false }
-  heap.chunks[index] = new Uint8Array(size < 1024 ? 8 * size : size)
+  heap.chunks[index] = new Uint8Array(size < 1024 ? smallBlocksInitial * size : size)
   heap.slabs[index] = slab
   while (heap.open.length <= sizeClass) heap.open.push([])
   heap.open[sizeClass]?.push(slab)
@@ -127,10 +129,13 @@ const closeSlab = (heap: ByteHeap, slab: Slab): void => {
   if (at !== -1) open.splice(at, 1)
 }
 
-/** The minimum number of free bytes for a compaction. */
+/** The minimum of free memory for a compaction, in bytes and as a share. */
 const sparseBytesMin = 16 * 1024 * 1024
+const sparsePercentMin = 33
 
-/** If at least a third of the whole heap is free, selects chunks for compaction. At least a third of each selected chunk is free. */
+const isSparse = (used: number, filled: number): boolean => 100 * (filled - used) >= sparsePercentMin * filled
+
+/** If the whole heap is sparse, selects its sparse chunks for compaction. */
 const beginCompaction = (heap: ByteHeap): void => {
   let filled = 0
   let used = 0
@@ -138,9 +143,9 @@ const beginCompaction = (heap: ByteHeap): void => {
     filled += slab.filled
     used += slab.used * slab.size
   }
-  if (heap.compacting > 0 || filled - used < sparseBytesMin || 3 * used > 2 * filled) return
+  if (heap.compacting > 0 || filled - used < sparseBytesMin || !isSparse(used, filled)) return
   for (const slab of heap.slabs) {
-    if (slab.filled <= keptBytes || 3 * slab.used * slab.size > 2 * slab.filled) continue
+    if (slab.filled <= keptBytes || !isSparse(slab.used * slab.size, slab.filled)) continue
     slab.isCompacting = true
     closeSlab(heap, slab)
     heap.compacting += 1

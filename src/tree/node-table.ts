@@ -58,7 +58,7 @@ const growRows = (held: RowMemory): void => {
   const { rows, memory } = held
   if (memory !== undefined && growInPlace(held, memory)) return
   const length = 2 * rows.length
-  held.memory = length > copiedMax && memory === undefined ? newMemory(length / numbersPerPage) : undefined
+  held.memory = length > copiedMax && memory === undefined ? newMemory(Math.ceil(length / numbersPerPage)) : undefined
   const larger = held.memory === undefined ? new Int32Array(length) : new Int32Array(held.memory.buffer)
   larger.set(rows)
   held.rows = larger

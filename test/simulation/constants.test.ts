@@ -30,7 +30,10 @@ describe("the constants of simulated runs", () => {
 
   it("include each large amount of the server and the client, or a reason to leave it out", () => {
     const large = constants.filter(
-      ({ key, value }) => /^(?:runtime|service|client|storage)\/\w*(?:Bytes|Max|Min)/.test(key) && !/Ms(?:M..)?$/.test(key) && value >= 256,
+      ({ key, value }) =>
+        /^(?:client|election|prepare|runtime|server|service|storage|tree|zab)\/\w*(?:Bytes|Max|Min)/.test(key) &&
+        !/Ms(?:M..)?$/.test(key) &&
+        value >= 256,
     )
     const reasonsFor = (key: string): number => Object.values(notLowered).filter((pattern) => pattern.test(key)).length
     expect(large.length).toBeGreaterThan(40)

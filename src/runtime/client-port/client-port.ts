@@ -177,7 +177,8 @@ export type ClientPort = {
   readonly counters: Counters
 }
 
-const defaults = { behindBytesMax: 2 ** 28, flushTimeoutMs: 5000 }
+const behindBytesMax = 2 ** 28
+const defaults = { behindBytesMax, flushTimeoutMs: 5000 }
 
 /**
  * Opens the ports until the scope closes. When the scope closes, clients still receive their last answers, if that takes no longer than

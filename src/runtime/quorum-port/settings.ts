@@ -57,6 +57,8 @@ export type Settings = {
   readonly security: PeerSecurity | null
 }
 
+const queueBytesMax = 256 * 1024 * 1024
+
 /**
  * The defaults of all settings except `initLimitMs`, `syncLimitMs` and `idleMs`, which the caller must give. (Apache:
  * Learner.connectToLeader.)
@@ -74,7 +76,7 @@ export const defaultSettings = {
   callersMax: 128,
   nonMembersMax: 0,
   limits: defaultLimits,
-  queueBytesMax: 256 * 1024 * 1024,
+  queueBytesMax,
   treeBytes: () => 0,
   security: null,
 }
