@@ -88,4 +88,16 @@ client/recipes/cache.ts
 client/recipes/cache.ts
 -const listed = await readable(() => client.getChildren(path))
 +const listed = await unless(NoAuth, retryOnLoss(() => client.getChildren(path)))`,
+  PinStays: mutant("a pin stays if the last work that needs it ends after its release")`
+client/recipes/queue-elements.ts
+-      works -= 1
+-      removeUnused()
++      works -= 1`,
+  LineEndSleeps: mutant("a client behind the watching ones in the line of a queue never looks again", {
+    conditions: ["recipes", "amounts"],
+  })`
+client/recipes/queue.ts
+-    reasons.push(watchLine(ahead.slice(-watchersMax)))
+-    reasons.push(untilDifferent((ahead.length - watchersMax + 1) * lookMs))
++`,
 }

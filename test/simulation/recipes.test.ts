@@ -94,6 +94,7 @@ describe("the judges of recipes", () => {
     for (const data of [{}, parcel, { ...order, ...counted }, { ...order, ...parcel, ...counted }])
       expect(of(data)).toEqual([expect.stringMatching(/^PartsStayTogether: /)])
     expect(of({ ...order, [paths.users]: "" })).toEqual(["NothingRemains: /recipes/users still exists"])
+    expect(of({ ...order, [`${paths.queue}/pin-1`]: "" })).toEqual(["NothingRemains: /recipes/queue/pin-1 still exists"])
   })
 
   it("find elements that were lost or removed twice", () => {

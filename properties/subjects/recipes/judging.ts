@@ -11,7 +11,7 @@ export const properties = {
   CallsKeepResults: "calls that share a transaction are made once and in order, unless they fail or are aborted before they are sent",
   PartsStayTogether: "the parts of recipes in one transaction take effect together",
   WatchesEndAlone: "an ended watch reports nothing and leaves the server, and the other watches of the node continue",
-  NothingRemains: "the servers delete the parents that recipes have created, after the last node below them",
+  NothingRemains: "clients delete the nodes of calls that have ended, and the servers delete the parents that recipes have created",
   MembersStay: "after the faults, the node of each member of a group exists",
   RecipesSucceed: "recipes only fail if the session has ended or there was no connection",
   RecipesFinish: "after the faults, every recipe returns",
@@ -185,7 +185,10 @@ export const problemsOf = (
   { uses, additions, elements, bursts, orders }: Results,
   { nodes }: Pick<LastTree, "nodes">,
 ): readonly string[] => {
-  const remaining = [...nodes.keys()].filter((path) => `${path}/`.startsWith(`${paths.users}/`)).toSorted()
+  // All calls have ended, but the sessions still exist. So clients must have deleted their pins, claims and places in lines themselves.
+  const remaining = [...nodes.keys()]
+    .filter((path) => `${path}/`.startsWith(`${paths.users}/`) || /\/(?:pin-|claim-|_c_)/.test(path))
+    .toSorted()
   return [
     ...usesProblems(uses),
     ...counterProblems(additions, BigInt(nodes.get(paths.counter)?.data ?? 0)),
