@@ -98,12 +98,14 @@ const followersFirst = async (servers: Servers): Promise<readonly number[]> => {
   return [...servers.running().filter((id) => id !== leader), leader]
 }
 
+/** Stops the next server as soon as all serve clients, as tools for rolling restarts do. So the leader stops while its followers are behind. */
 const restartAll = async (servers: Servers, to: Kind): Promise<void> => {
   for (const id of await followersFirst(servers)) {
     await servers.stop(id)
     servers.start(id, to)
-    await servers.untilSame()
+    await servers.untilServing(servers.running())
   }
+  await servers.untilSame()
 }
 
 /** The time limit for a change of the members. If the leader has left, an election comes first, which can take long on a busy machine. */
@@ -206,8 +208,8 @@ const command = {
 and, for comparison, Apache ZooKeeper by Apache ZooKeeper. At the end, every acknowledged write must be on every server. The command prints
 the longest pause of each replacement: the longest time without an acknowledged write.
 
-  restarts          the new server starts with the files of the old one
-  reconfiguration   a new server joins, and the old one leaves`,
+  restarts          the new server starts with the files of the old one; the next one stops as soon as all serve clients
+  reconfiguration   a new server joins, and the old one leaves; each step waits until all servers have the same transactions`,
   options: {
     way: oneOf("the way of each replacement (default: both ways in turn)", ways),
     release: oneOf(
