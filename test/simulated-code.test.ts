@@ -129,7 +129,7 @@ describe("the modules of the server and the client", () => {
   it("would be reported without both, like functions that runs enter never or only without faults", () => {
     const never = { name: "close", line: 7, reach: "never" } as const
     const coverage: readonly ModuleCoverage[] = [
-      { module: "src/runtime/new.ts", functions: [never] },
+      { module: "src/runtime/new.ts", functions: [{ name: "create", line: 1, reach: "with faults" }, never, never, never] },
       { module: "src/runtime/types.ts", functions: [] },
       { module: "src/runtime/old.ts", functions: [{ name: "open", line: 3, reach: "without faults" }, never] },
     ]

@@ -41,8 +41,9 @@ const coverageOf = (module: string, counted: readonly Counted[]): ModuleCoverage
   return { module, functions }
 }
 
-/** True for a module with functions of which no run has entered one. */
-const isMissed = ({ functions }: ModuleCoverage): boolean => functions.length > 0 && functions.every(({ reach }) => reach === "never")
+/** True if runs have entered less than a third of a module's functions. One is not enough, because every start calls the function that creates the others. */
+const isMissed = ({ functions }: ModuleCoverage): boolean =>
+  3 * functions.filter(({ reach }) => reach !== "never").length < functions.length
 
 /** The modules that have neither a simulated run nor a reason. */
 export const unexplainedIn = (coverage: readonly ModuleCoverage[]): readonly string[] =>
@@ -110,7 +111,7 @@ export const coverageText = ({ coverage, runs, seconds }: Measured): readonly st
     ...section("functions that no run has entered, with their lines:", listed("never")),
     ...section("functions that runs have entered only without faults:", listed("without faults")),
     ...section(
-      "modules that no simulation runs:",
+      "modules of whose functions runs enter less than a third:",
       missed.filter(hasReason).map(({ module }) => `${module}: ${notSimulated[module]}`),
     ),
     ...section(

@@ -1,14 +1,13 @@
-/** The modules of the server and the client that no simulation runs, with the reasons. `npm run campaign -- coverage` measures all others. */
-
-const http = "HTTP is not simulated; tests with real sockets run it"
-
+/**
+ * The modules of the server and the client that simulations run hardly or not at all, with the reasons. `npm run campaign -- coverage` measures all
+ * others.
+ */
 export const notSimulated: Readonly<Record<string, string>> = {
   "src/client/effect.ts": "only wraps the functions of the client, which the simulation calls directly",
-  "src/runtime/administration/commands.ts": http,
-  "src/runtime/administration/http-port.ts": http,
-  "src/runtime/administration/paced-connection.ts": http,
-  "src/runtime/administration/prometheus.ts": http,
-  "src/runtime/administration/reports.ts": "only formats reports for operators, and changes no state",
+  "src/runtime/administration/environment.ts": "reports on the real process, so a repeated run would differ",
   "src/runtime/bind-failure.ts": "only words an error; each simulated server has a machine of its own, on which its ports are free",
   "src/runtime/config/client-address.ts": "belongs to commands such as status, and not to the server process",
+  "src/runtime/config/keys.ts": "handles unknown keys and Java properties once at the start, where no fault has an effect",
+  "src/runtime/config/log-keys.ts": "the checks read the log on the standard output, so runs keep its settings",
+  "src/service/auditing.ts": "only words the lines of the audit log, and changes no state",
 }

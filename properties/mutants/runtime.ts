@@ -1,6 +1,8 @@
 /** The mutants of the server process: faults in the handling of files and connections, and in the code that connects them to the protocol. */
 import { mutant, type SourceMutants } from "./edit.ts"
 
+const withOperator = { conditions: ["amounts", "administration"] } as const
+
 export const runtimeMutants: SourceMutants = {
   EpochsUnsynced: mutant("epoch files and snapshots are not synced")`
 runtime/disk/file-steps.ts
@@ -181,4 +183,18 @@ server/roles.ts
 server/server.ts
 -end.isPausing ? leaveWhenDiskIsIdle(step) : update(step, { end: { ...end, pauseMs: 0 } })
 +(update(step, { end: { ...end, pauseMs: 0 } }), leaveWhenDiskIsIdle(step))`,
+  CompactionCutsData: mutant("the compaction of the tree's memory moves the path of a node without its data", { conditions: ["amounts"] })`
+tree/apply.ts
+-    moveBlock(tree, row, length)
+-    bytes += length
++    moveBlock(tree, row, rows[row + Row.pathLength])
++    bytes += length`,
+  BackupBeginsLate: mutant("a backup begins when its first nodes are sent, after its zxid is read", withOperator)`
+runtime/server/backups.ts
+-backupParts(snapshot, digest)
++backupParts({ [Symbol.iterator]: () => database.snapshot() }, digest)`,
+  RestoreOutlivesRole: mutant("a restore waits for its transaction for ever if the server's role ends", withOperator)`
+service/own-requests.ts
+-  finish(context, "ended")
++`,
 }

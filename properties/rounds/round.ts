@@ -13,14 +13,18 @@ import type { Ensemble, EnsembleOptions, OtherProgram } from "./ensemble.ts"
 import { changingKinds, type EndFault, type Fault, faultKinds, faultsOf, type FaultsOptions } from "./faults.ts"
 import { lastTree } from "./disks.ts"
 
-/** The steps of a round that an opening can use: `work` lets the clients work, and `disturb` starts and ends one or two of these faults. */
-export type OpeningSteps<Of extends Ensemble> = FaultsOptions<Of> & {
+/** The steps of a round that a stage can use. */
+export type StageSteps<Of extends Ensemble> = FaultsOptions<Of> & {
+  /** Lets the clients work. */
   readonly work: () => Promise<void>
+  /** Starts and ends one or two of these faults. */
   readonly disturb: (faults: readonly Fault<Of>[]) => Promise<void>
+  /** Waits until all servers have the same tree. Returns an error after the time limit. */
+  readonly untilConverged: () => Promise<string | undefined>
 }
 
-/** Starts all servers in a special way, while the clients already run. Returns the problems. */
-export type Opening<Of extends Ensemble> = (steps: OpeningSteps<Of>) => Promise<readonly string[]>
+/** A special beginning or end of a round. It starts the servers itself, and returns the problems. */
+export type Stage<Of extends Ensemble> = (steps: StageSteps<Of>) => Promise<readonly string[]>
 
 export type RoundOptions<Of extends Ensemble = Ensemble> = {
   readonly participants: number
@@ -34,8 +38,10 @@ export type RoundOptions<Of extends Ensemble = Ensemble> = {
   /** Starts the clients. By default, they use the client of `src/client`. */
   readonly startClients?: (options: PopulationOptions) => Population
   readonly open: (options: EnsembleOptions) => Promise<Of>
-  /** By default, all servers start at once. */
-  readonly opening?: Opening<Of> | undefined
+  /** Runs first, while the clients already run. By default, all servers start at once. */
+  readonly opening?: Stage<Of> | undefined
+  /** Runs last, without clients, if their histories and the disks are right. */
+  readonly closing?: Stage<Of> | undefined
   /** Finds the leader for faults. By default, its log shows it, which only works for servers that run zoocheck. */
   readonly leader?: (ensemble: Ensemble) => Promise<number | undefined>
   /** The average pause of a client between two actions is this time multiplied by `clients`, in milliseconds. */
@@ -204,6 +210,7 @@ export const playRound = async <Of extends Ensemble>({
   faults = faultsOf(reconfigures ? changingKinds : faultKinds),
   open,
   opening,
+  closing,
   leader = async ({ log }) => leaderIn(log),
   startClients = populate,
   pauseMs,
@@ -318,7 +325,8 @@ export const playRound = async <Of extends Ensemble>({
 
   let isFinished = false
   try {
-    if (opening !== undefined) wrong.push(...(await opening({ ...options, work, disturb: startFaults })))
+    const steps = { ...options, work, disturb: startFaults, untilConverged }
+    if (opening !== undefined) wrong.push(...(await opening(steps)))
     const deadline = Date.now() + seconds * 1000
     await settle()
     for (let cycles = 0; (cycles < cyclesMin || Date.now() < deadline) && wrong.length === 0; cycles += 1) {
@@ -331,6 +339,7 @@ export const playRound = async <Of extends Ensemble>({
       report(`${population.answers().toLocaleString("en-US")} answers and events, last leader ${leaderIn(ensemble.log) ?? "none"}`)
     }
     await end()
+    if (closing !== undefined && wrong.length === 0) wrong.push(...(await closing(steps)), ...ensemble.unexpectedEnds)
     isFinished = true
   } finally {
     await population.stop()

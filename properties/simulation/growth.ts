@@ -6,12 +6,12 @@
 import { setTimeout as sleep } from "node:timers/promises"
 import { statusOf } from "../../src/audit/live/clients/status.ts"
 import { pick } from "../campaign/ensembles.ts"
-import type { Opening, OpeningSteps } from "../rounds/round.ts"
+import type { Stage, StageSteps } from "../rounds/round.ts"
 import type { SimulatedEnsemble, SimulatedMember, Simulation } from "./ensemble.ts"
 import { faultsAmong, isOfOneServer, type SimulatedFault } from "./faults.ts"
 import { someOf } from "./shape.ts"
 
-type Steps = OpeningSteps<SimulatedEnsemble>
+type Steps = StageSteps<SimulatedEnsemble>
 
 /** The time limit for each step for which an operator waits, in ms. */
 const stepMaxMs = 60_000
@@ -85,7 +85,7 @@ export const growthOf = ({ world, tree }: Simulation, { participants, shrinks, f
     return alone?.kept
   }
 
-  const opening: Opening<SimulatedEnsemble> = async (steps) => {
+  const opening: Stage<SimulatedEnsemble> = async (steps) => {
     const { random, ensemble, work, count } = steps
     const { members, note } = ensemble
     const kept = shrinks ? await shrink(steps) : pick(random, members.slice(0, participants))

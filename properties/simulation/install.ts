@@ -151,9 +151,12 @@ export const install = (): EnterWorld => {
       network,
     }
     // From here on, Node.js itself creates only TLS sockets, so the class can be replaced for all other code.
-    replace(net, "Socket", function (this: unknown, options?: object) {
-      return this instanceof RealSocket ? Reflect.apply(RealSocket, this, [options]) : sockets.Socket(options)
-    })
+    function Socket(this: unknown, options?: object): unknown {
+      return new.target === undefined ? Reflect.apply(RealSocket, this, [options]) : sockets.Socket(options)
+    }
+    // The HTTP server calls methods of the class on other streams.
+    Socket.prototype = Object.create(RealSocket.prototype) as object
+    replace(net, "Socket", Socket)
     syncBuiltinESMExports()
   }
 }

@@ -22,6 +22,9 @@ const general = {
   LeaderStays: /^server \d+ (?:stops leading|leaves server|begins \d+ elections)/,
   NewServersWait: /^the new servers have established |does not report the standalone server/,
   CredentialsApply: /^a visit of server /,
+  BackupsAreExact: /^the backup of server /,
+  BackupsAreRestored: /^server \d+ does not restore |^after the restore of /,
+  ReportsSucceed: /^server \d+ answers \//,
 } as const
 
 /** If all transactions are known, these guarantees of `zoocheck audit live` follow from the others. */

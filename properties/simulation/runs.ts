@@ -6,6 +6,7 @@ import { servicePopulation } from "../subjects/service/population.ts"
 import type { Population } from "../../src/audit/live/clients/population.ts"
 import { Random } from "../../src/base/random.ts"
 import { apacheAcknowledgements } from "./acknowledgements.ts"
+import { administrationLines, operatorOf } from "./administration.ts"
 import { setConstants } from "./constants.ts"
 import { compareWithCore } from "./core-steps.ts"
 import { credentialsOf } from "./credentials.ts"
@@ -98,6 +99,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     standalone,
     changesCredentials = false,
     sparesQuorum = false,
+    hasOperator = false,
     ...shape
   } = shapeOf(plan)
   setConstants(constants, firstCounter)
@@ -182,6 +184,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
   const drawn = sparesQuorum
     ? minorityFaults(faults, shape.participants, tickTimeMs)
     : [...drawFaults(new Random(seed), faults, shape.faultKinds), ...faults.filter(({ name }) => name === certainFault)]
+  const operator = hasOperator ? operatorOf(new Random(seed * 10_000 + 9200)) : undefined
   const clientMachine = world.machineAt("clients")
   const processes: ClientProcesses = {
     start: (run) => {
@@ -203,12 +206,14 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
       leftOut: new Set(leftOut),
       skipsFlushes: skipsSyncs,
       open: async (options) => {
-        const settings = [...shape.settings, `tickTime=${tickTimeMs}`]
+        const settings = [...shape.settings, ...(hasOperator ? administrationLines : []), `tickTime=${tickTimeMs}`]
         ensemble = openSimulated(simulation, { ...options, settings, membersAtFirst: shape.membersAtFirst, tls })
         credentials?.install(ensemble)
+        void operator?.begin(ensemble)
         return ensemble
       },
       opening: growth?.opening,
+      closing: operator?.closing(drawn),
       ...(hasRecipes && { startClients: (options) => recipePopulation({ ...options, processes, conditions: plan.conditions }) }),
       ...(serviceClients && { startClients: (options) => servicePopulation({ ...options, ...serviceClients }) }),
       ...((checkedLimits ?? credentials) && { checkServers }),
@@ -248,6 +253,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     ...silenceProblems(log),
     ...refusalProblems(log),
     ...(credentials?.wrong ?? []),
+    ...(operator?.wrong ?? []),
     ...stabilityProblems(log, ensemble?.troubles.all ?? [], {
       servers: ensemble?.members.map(({ id }) => id) ?? [],
       participants: shape.reconfigures ? undefined : shape.participants,

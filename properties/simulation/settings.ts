@@ -32,7 +32,7 @@ export const leftOut: Readonly<Record<string, RegExp>> = {
   "all servers have the same logins, or none": /^quorum\.auth\.(?:server|learner)/,
   "the condition `credentials` decides the SASL of clients": /^(?!quorum).*sasl|^superUser$|^java\.security/i,
   "the clients of a run connect again too often": /^connection_throttle_/,
-  "HTTP is not simulated": /^(?:admin|metricsProvider)\./,
+  "the condition `administration` decides it": /^(?:admin|metricsProvider)\./,
   "it has the same effect as globalOutstandingLimit": /^request_throttle_max_requests$/,
 }
 

@@ -54,6 +54,8 @@ export type Shape = Required<
   readonly changesCredentials?: boolean
   /** True if faults spare the leader and a quorum. */
   readonly sparesQuorum?: boolean
+  /** True if an operator reads reports and backups, and restores a backup at the end. */
+  readonly hasOperator?: boolean
 }
 
 const sizes = [
@@ -229,6 +231,7 @@ const replacing: readonly (readonly [Condition, (random: Random, shape: Shape) =
   ],
   ["credentials", (_, { settings }) => ({ changesCredentials: true, tls: "always", settings: [...settings, loginLine] })],
   ["minority", (_, { tls }) => ({ sparesQuorum: true, reconfigures: false, ...(tls && { tls: "always" }) })],
+  ["administration", () => ({ hasOperator: true })],
 ]
 
 type Drawing = Omit<Plan, "seconds" | "leftOut" | "skipsSyncs">

@@ -172,6 +172,10 @@ class SimulatedSocket extends Duplex {
     return this
   }
 
+  destroySoon(): void {
+    this.end(() => this.destroy())
+  }
+
   unref(): this {
     return this
   }

@@ -21,14 +21,27 @@ const conditions = {
   standalone: "a standalone server becomes the ensemble, while its clients continue",
   credentials: "certificates, passwords and zoo.cfg change while servers and visitors connect",
   minority: "faults spare the leader and a quorum of its followers",
+  administration: "an operator reads reports and backups over HTTP, and restores a backup at the end",
 } as const
 
 export type Condition = keyof typeof conditions
 
 const available: Readonly<Record<Subject, readonly Condition[]>> = {
-  server: ["counters", "acknowledgements", "settings", "recipes", "tls", "amounts", "standalone", "credentials", "minority", "races"],
-  service: ["counters", "acknowledgements", "acl", "settings", "tls", "amounts", "standalone", "credentials", "minority"],
-  soak: ["counters", "acknowledgements", "settings", "recipes", "tls", "amounts", "credentials", "minority", "races"],
+  server: [
+    "counters",
+    "acknowledgements",
+    "settings",
+    "recipes",
+    "tls",
+    "amounts",
+    "standalone",
+    "credentials",
+    "minority",
+    "races",
+    "administration",
+  ],
+  service: ["counters", "acknowledgements", "acl", "settings", "tls", "amounts", "standalone", "credentials", "minority", "administration"],
+  soak: ["counters", "acknowledgements", "settings", "recipes", "tls", "amounts", "credentials", "minority", "races", "administration"],
   members: ["counters", "acknowledgements", "amounts"],
 }
 
@@ -39,7 +52,12 @@ export const conditionsOf = (subject: Subject): readonly Condition[] => availabl
 const furtherShare = 0.3
 
 /** Lower probabilities, for conditions that take long, or leave out what other conditions need. */
-const furtherShares: { readonly [condition in Condition]?: number } = { standalone: 0.1, credentials: 0.1, minority: 0.05 }
+const furtherShares: { readonly [condition in Condition]?: number } = {
+  standalone: 0.1,
+  credentials: 0.1,
+  minority: 0.05,
+  administration: 0.15,
+}
 
 /** The conditions of a run in a campaign. Every other run has none. The others have each condition in turn, and possibly further ones. */
 export const conditionsIn = (subject: Subject, seed: number, number: number): readonly Condition[] => {
