@@ -6,6 +6,9 @@ import { getDefaultHighWaterMark, setDefaultHighWaterMark } from "node:stream"
 import type { Random } from "../../src/base/random.ts"
 import { pick } from "../campaign/ensembles.ts"
 
+/** The key of Node's limit for the unsent bytes of a socket, above which a writer should wait. */
+const socketKey = "node/highWaterMark"
+
 /**
  * The values of the condition `amounts`, by the folder of `src` and the name of the constant. All constants of a folder with this name get
  * the same value. If the code needs one constant to be below another, so are all of their values.
@@ -14,18 +17,13 @@ export const lowValues: Readonly<Record<string, readonly number[]>> = {
   "client/batchBytesMax": [16, 100],
   "client/batchMax": [1, 3],
   "client/emptyMin": [1, 3],
-  "client/freeMax": [0, 2],
   "client/pathBytesMax": [1, 30, 80],
   "client/queuedMax": [2, 10],
   "client/readsMax": [1, 3],
-  "client/watchersMax": [1, 2],
   "prepare/appliedMax": [1, 4],
-  "prepare/bytesMax": [150, 1000],
-  "prepare/operationsMax": [1, 3],
   "prepare/sharedBytes": [100, 300, 1000],
   "prepare/transactionBytesMin": [8, 100],
   "runtime/blockBytes": [64, 150, 600],
-  "runtime/blockLength": [50, 500],
   "runtime/caughtUpBytes": [20, 500],
   "runtime/digestsMax": [2],
   "runtime/firstBlockBytes": [20, 64],
@@ -60,22 +58,29 @@ export const lowValues: Readonly<Record<string, readonly number[]>> = {
   "storage/stepBytes": [16, 64],
   "storage/syncedPartBytes": [512, 2048],
   "tree/bytesMax": [16, 200],
-  "tree/chunkBytes": [128, 256],
   "tree/chunkBytesDefault": [100, 500],
-  "tree/copiedMax": [256, 2048],
   "tree/keptBytes": [0, 64],
   "tree/loopBytesMax": [2, 8],
   "tree/nativeFrom": [4, 16],
   "tree/parsedBytesMax": [200, 2000],
-  "tree/reusedChangesMax": [1, 2],
   "tree/rowsMax": [1, 4],
-  "tree/sharedBytesMax": [64, 128],
   "tree/slotsMax": [16, 32],
-  "tree/smallBlocksInitial": [1],
   "tree/sparseBytesMin": [16, 64],
-  "tree/sparsePercentMin": [1, 10],
   "wire/keptBufferBytes": [16, 200],
   "zab/copiedMax": [1, 4],
+  [socketKey]: [16, 100, 1000],
+  // New constants come last, so that the seeds of stored runs still give the others the same values.
+  "client/freeMax": [0, 2],
+  "client/watchersMax": [1, 2],
+  "prepare/bytesMax": [150, 1000],
+  "prepare/operationsMax": [1, 3],
+  "runtime/blockLength": [50, 500],
+  "tree/chunkBytes": [128, 256],
+  "tree/copiedMax": [256, 2048],
+  "tree/reusedChangesMax": [1, 2],
+  "tree/sharedBytesMax": [64, 128],
+  "tree/smallBlocksInitial": [1],
+  "tree/sparsePercentMin": [1, 10],
 }
 
 /** The large amounts of the server and the client that runs do not lower, by the reason. */
@@ -96,17 +101,12 @@ export const notLowered: Readonly<Record<string, RegExp>> = {
 /** The counter of the first transaction in each epoch. */
 const firstCounterKey = "base/firstCounter"
 
-/** The key of Node's limit for the unsent bytes of a socket, above which a writer should wait. */
-const socketKey = "node/highWaterMark"
-
 /** The values of a run that differ from those in the code, by key. */
 export type Constants = Readonly<Record<string, number>>
 
 /** Draws a low value for each constant. */
-export const lowConstantsIn = (random: Random): Constants => ({
-  ...Object.fromEntries(Object.entries(lowValues).map(([key, values]) => [key, pick(random, values)])),
-  [socketKey]: pick(random, [16, 100, 1000]),
-})
+export const lowConstantsIn = (random: Random): Constants =>
+  Object.fromEntries(Object.entries(lowValues).map(([key, values]) => [key, pick(random, values)]))
 
 const definition = /^(export )?const (\w+) = (\d[\d_a-fx *<+]*)$/gm
 

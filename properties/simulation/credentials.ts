@@ -144,7 +144,7 @@ export const credentialsOf = ({ world, tree }: Simulation, { random, servesAlway
     const fromMs = world.now()
     const result = await isAccepted(machine.host, drawn)
     const [untilMs, readyMs] = [world.now(), readyAtMs(ensemble, member)]
-    if (readyMs === undefined || isTroubled(ensemble.troubles.all, [id], fromMs - reloadMs, untilMs)) return
+    if (result === undefined || readyMs === undefined || isTroubled(ensemble.troubles.all, [id], fromMs - reloadMs, untilMs)) return
     const versions = versionsOf(member)
     const parts = Object.entries(partsOf(drawn, loadedIn(versions, fromMs, untilMs), versionsIn(versions, process.startedAtMs(), readyMs)))
     const [forbidding] = parts.find(([, results]) => !results.includes(true)) ?? []

@@ -29,22 +29,30 @@ const visitMs = 1000
 /** The election port sends nothing. It refuses a caller within this time, and waits longer for its first message, in ms. */
 const refusalMs = 200
 
-/** Opens a connection, and calls `secured` after the handshake. Resolves to false if the connection ends before `secured` has a result. */
-const withSocket = (tls: ConnectionOptions, secured: (socket: TLSSocket, done: (isAccepted: boolean) => void) => void): Promise<boolean> =>
+/** True if the server accepts the visit, and the visitor accepts the server's certificate. Undefined if the visitor cannot tell. */
+type Result = boolean | undefined
+
+/** Opens a connection, and calls `secured` after the handshake. */
+const withSocket = (tls: ConnectionOptions, secured: (socket: TLSSocket, done: (result: Result) => void) => void): Promise<Result> =>
   new Promise((resolve) => {
     const socket = connectSecurely(tls)
-    const done = (isAccepted: boolean): void => {
-      resolve(isAccepted)
+    const done = (result: Result): void => {
+      resolve(result)
       socket.destroy()
     }
-    const refused = (): void => done(false)
-    setTimeout(refused, visitMs)
-    socket.on("error", refused).on("close", refused)
-    socket.once("secureConnect", () => secured(socket, done))
+    setTimeout(done, visitMs, false)
+    // A follower closes its quorum port right after a login, which can discard its last answer. Its first one shows that it has accepted TLS.
+    let hasAnswered = false
+    const ended = (): void => done(hasAnswered ? undefined : false)
+    socket.on("error", ended).on("close", ended)
+    socket.once("secureConnect", () => {
+      secured(socket, done)
+      socket.prependOnceListener("data", () => (hasAnswered = true))
+    })
   })
 
-/** True if the server at this address accepts the visit, and the visitor accepts the server's certificate. */
-export const isAccepted = async (host: string, { kind, issuer, trusts, login }: Visit): Promise<boolean> => {
+/** Visits the server at this address. */
+export const isAccepted = async (host: string, { kind, issuer, trusts, login }: Visit): Promise<Result> => {
   const store = issuer === undefined ? undefined : keyStoreOf(visitorHost, issuer)
   const tls = { ca: authorityCertificate(trusts), ...(store !== undefined && { key: store, cert: store }) }
   switch (kind) {
