@@ -114,7 +114,10 @@ export const restoreProblems = (backup: readonly Znode[], restored: readonly Zno
     if (node === undefined) return kindOfNode(former) === kind.persistent ? "is missing" : undefined
     if ([former, node].every((one) => kindOfNode(one) === kind.ephemeral)) return undefined
     if (textOf(former) !== textOf(node)) return "differs from the backup"
-    return node.stat.cversion < former.stat.cversion ? "would repeat the numbers of sequential nodes" : undefined
+    // Clients create no sequential nodes among the quotas.
+    return node.stat.cversion < former.stat.cversion && !`${node.path}/`.startsWith("/zookeeper/")
+      ? "would repeat the numbers of sequential nodes"
+      : undefined
   }
   return [...new Set([...wanted.keys(), ...present.keys()])].flatMap((path) => {
     const isOwn = path === configPath || path.endsWith("/zookeeper_stats")

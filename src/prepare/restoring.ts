@@ -90,7 +90,7 @@ function* changes(current: Tree, backup: Tree): Generator<Operation | RestoringR
   for (let row = backup.root; row !== Row.none; row = nextBelow(backup.table.rows, backup.root, row)) {
     const path = pathTextAt(backup, row)
     const present = removed.has(path) ? Row.none : findText(current, path)
-    if (raised.has(path) || kindAt(backup, row) === kind.ephemeral || path.startsWith("/zookeeper")) continue
+    if (raised.has(path) || kindAt(backup, row) === kind.ephemeral || `${path}/`.startsWith("/zookeeper/")) continue
     if (cversionAt(backup, row) <= (present === Row.none ? 0 : cversionAt(current, present))) continue
     const counter = child(path, counterName)
     yield {

@@ -91,7 +91,7 @@ it("gives no parent a lower counter than the backup has, also if the tree is an 
   )
 })
 
-it("continues the numbers of sequential nodes, also below a parent without children", () => {
+it.each(["/queue", "/zookeeper-jobs"])("continues the numbers of sequential nodes below %s, which has no children", (parent) => {
   const [before, after] = [alone(), alone()]
   const creates = (path: string, flags = 0, acl: readonly Acl[] = openAcl) =>
     ({ _tag: "create", path, data: null, acl, flags, ttl: -1n }) as const
@@ -99,16 +99,16 @@ it("continues the numbers of sequential nodes, also below a parent without child
   client.say(connecting())
   begun(client)
   for (const [xid, request] of [
-    creates("/queue"),
-    creates("/queue/n-", 2),
-    creates("/queue/n-", 2),
-    { _tag: "delete", path: "/queue/n-0000000000", version: -1 } as const,
-    { _tag: "delete", path: "/queue/n-0000000001", version: -1 } as const,
+    creates(parent),
+    creates(`${parent}/n-`, 2),
+    creates(`${parent}/n-`, 2),
+    { _tag: "delete", path: `${parent}/n-0000000000`, version: -1 } as const,
+    { _tag: "delete", path: `${parent}/n-0000000001`, version: -1 } as const,
   ].entries())
     client.say(asking(xid, request))
   expect(answered(client).every(({ err }) => err === 0)).toBe(true)
   restore(after.tree, before.tree)
-  const row = findText(after.tree, "/queue")
+  const row = findText(after.tree, parent)
   expect(after.tree.table.rows[row + Row.cversion]).toBeGreaterThanOrEqual(2)
   expect(after.tree.table.rows[row + Row.childCount]).toBe(0)
 })
