@@ -94,12 +94,14 @@ const workOnShards: Activity = async (worker) => {
 /** Passes a double barrier twice at the same time. */
 const passTogether: Activity = async (worker) => {
   const path = `/recipes/rounds/${worker.data()}`
+  const stop = new AbortController()
   const pass = async (): Promise<void> => {
     await pause(worker)
-    const round = await enter(worker.client, path, 2)
+    const round = await enter(worker.client, path, 2, stop)
     await round.leave()
   }
-  await Promise.all([pass(), pass()])
+  // If one call fails, the other one would wait for ever.
+  await Promise.all([pass(), pass()]).finally(() => stop.abort())
 }
 
 const add: Activity = async ({ client, name, random, results }) => {
