@@ -42,11 +42,13 @@ const lateMs = 500
 
 /**
  * Finds connections that a server has closed because it received nothing, although there was no fault since the last data. Ignores
- * connections of epochs that neither side has established: a leader that has no quorum yet sends nothing.
+ * connections of epochs that neither side has established: a leader that has no quorum yet sends nothing. Neither does a follower that
+ * a learner has taken for the leader, because the votes have changed at the end of an election.
  */
 export const silenceProblems = (log: readonly LogEntry[]): readonly string[] => {
   const active = new Set<string>()
   const established = new Set<number | undefined>()
+  const leading = new Set<number | undefined>()
   let lastFaultMs = 0
   const wrong: string[] = []
   for (const { atMs, server, text } of log) {
@@ -58,12 +60,14 @@ export const silenceProblems = (log: readonly LogEntry[]): readonly string[] => 
     }
     const [, lateDataMs] = /^data from .* is (\S+) ms late$/.exec(server === undefined ? text : "") ?? []
     if (lateDataMs !== undefined) lastFaultMs = Math.max(lastFaultMs, atMs + Number(lateDataMs))
-    if (/ - (LEADING|LOOKING|FOLLOWING|OBSERVING) leader=/.test(text)) established.delete(server)
+    const [, role] = / - (LEADING|LOOKING|FOLLOWING|OBSERVING) leader=/.exec(text) ?? []
+    if (role !== undefined) for (const servers of [established, leading]) servers.delete(server)
+    if (role === "LEADING") leading.add(server)
     if (/ epoch \d+ is established$/.test(text)) established.add(server)
     const [, peer, silentMs] = /the connection with server (\d+) has ended: received nothing for (\d+) ms/.exec(text) ?? []
     if (
       silentMs === undefined ||
-      (!established.has(server) && !established.has(Number(peer))) ||
+      !(established.has(server) || (established.has(Number(peer)) && (leading.has(server) || leading.has(Number(peer))))) ||
       active.size > 0 ||
       lastFaultMs + lateMs >= atMs - Number(silentMs)
     )

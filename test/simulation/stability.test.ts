@@ -1,6 +1,6 @@
-/** The property LeaderStays, on logs that were written by hand. */
+/** The properties LeaderStays and LinksStay, on logs that were written by hand. */
 import { describe, expect, it } from "vitest"
-import type { LogEntry } from "../../properties/simulation/judging.ts"
+import { type LogEntry, silenceProblems } from "../../properties/simulation/judging.ts"
 import { stabilityProblems } from "../../properties/simulation/stability.ts"
 import type { Trouble } from "../../properties/simulation/troubles.ts"
 
@@ -61,4 +61,16 @@ describe("a learner", () => {
     expect(problems(elections, at(1900, 1), at(5500, 2))).toEqual([])
     expect(problems(elections, at(1900, 1))).toEqual([expect.stringMatching(/server 1 begins 4 elections from 4.000 s on/)])
   })
+})
+
+describe("an observer that receives nothing", () => {
+  const waitsFor = (peer: number): readonly string[] =>
+    silenceProblems([
+      ...start,
+      line(1000, 4, `OBSERVING leader=${peer} round=1`),
+      line(5000, 4, `the connection with server ${peer} has ended: received nothing for 4000 ms`),
+    ])
+
+  it("is reported if it waits for the leader", () => expect(waitsFor(3)).toEqual([expect.stringContaining("nothing from server 3")]))
+  it("is not reported if it has taken a follower for the leader", () => expect(waitsFor(2)).toEqual([]))
 })
