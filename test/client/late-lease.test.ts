@@ -4,7 +4,8 @@ import * as Fiber from "effect/Fiber"
 import { describe, expect, it } from "vitest"
 import type { Client } from "../../src/client/client.ts"
 import { operationsOf } from "../../src/client/effect.ts"
-import { campaign, contendersOf, lock, partition } from "../../src/client/recipes/index.ts"
+import { SessionExpired } from "../../src/client/error.ts"
+import { campaign, contendersOf, lock, partition, queue } from "../../src/client/recipes/index.ts"
 import { connected, worldOf } from "./world.ts"
 
 const never = (): Promise<void> => new Promise(() => undefined)
@@ -43,4 +44,21 @@ describe("a lock that is granted during an abort", () => {
       expect(await world.until(contendersOf(other, "/queue/a")), `seed ${seed}`).toEqual([])
     }
   })
+})
+
+it("an aborted lease of a queue deletes its claim if the result of the transaction turns out to be unknown", async () => {
+  const world = worldOf(1)
+  const client = await connected(world)
+  await world.until(queue(client, "/queue").put("element"))
+  const stop = new AbortController()
+  const multi: Client["multi"] = async (parts, options) => {
+    const results = await client.multi(parts, options)
+    if (!parts.some(({ _tag, path }) => _tag === "create" && path.includes("claim-"))) return results
+    stop.abort()
+    await world.pause(10)
+    throw new SessionExpired({ operation: "multi", path: "/queue", mayBeDone: true })
+  }
+  await expect(world.until(queue({ ...client, multi }, "/queue").lease(stop))).rejects.toThrow("aborted")
+  await world.until(world.pause(1000))
+  expect(String(await world.until(queue(client, "/queue").poll()))).toBe("element")
 })

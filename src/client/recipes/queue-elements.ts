@@ -257,15 +257,15 @@ export const leaseFrom =
       }
       return { ...claimLease, data, done, doneParts, release, [Symbol.asyncDispose]: () => release() }
     } catch (error) {
-      const isUnknown = isClientError(error) && error.mayBeDone
+      const isUnknown = (failure: unknown): boolean => isClientError(failure) && failure.mayBeDone
       void claimed
         .then(
           () => cleanUp(client, removeClaim),
-          () => (isUnknown ? cleanUp(client, removeClaim) : undefined),
+          (failure: unknown) => (isUnknown(failure) ? cleanUp(client, removeClaim) : undefined),
         )
         .catch(() => undefined)
       // The session has ended, and the servers have deleted its claim. The client continues with the next element.
-      if (isUnknown && isRecoverable(client, error)) return undefined
+      if (isUnknown(error) && isRecoverable(client, error)) return undefined
       throw error
     }
   }
