@@ -163,7 +163,7 @@ const isOpen = (acl: readonly Acl[]): boolean => {
 }
 
 /** Removes duplicate entries. */
-const unique = (acl: readonly Acl[]): readonly Acl[] => [
+export const unique = (acl: readonly Acl[]): readonly Acl[] => [
   ...new Map(acl.map((entry) => [`${entry.perms} ${entry.scheme.length} ${entry.scheme}${entry.id}`, entry])).values(),
 ]
 

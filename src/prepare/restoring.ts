@@ -10,6 +10,7 @@ import { kind, ttlOf } from "../tree/owner.ts"
 import { aclAt, findText, nextBelow, pathTextAt } from "../tree/reading.ts"
 import * as Row from "../tree/row.ts"
 import { dataView, type Tree } from "../tree/tree.ts"
+import { unique } from "./access.ts"
 import { isBuiltIn, parentPath } from "./path.ts"
 
 /** The limits of one transaction. */
@@ -69,12 +70,26 @@ function* changesOf(current: Tree, present: number, backup: Tree, row: number, p
   if (present === Row.none) yield creation(backup, row, path)
   if (present === Row.none ? newVersion !== 0 : !isSameData(current, present, backup, row))
     yield { _tag: "setData", path, data: dataView(backup, row), version: -1, newVersion }
-  if (present !== Row.none && !isEqualAcl(aclAt(current, present), aclAt(backup, row)))
+  // A stored list can have an entry twice, but no request can set such a list.
+  if (present !== Row.none && !isEqualAcl(unique(aclAt(current, present)), unique(aclAt(backup, row))))
     yield { _tag: "setACL", path, acl: aclAt(backup, row), version: -1 }
 }
 
-function* changes(current: Tree, backup: Tree): Generator<Operation | RestoringRequest> {
+/** The restored nodes that can stay away if the servers have removed them, because no node below them has to be restored. */
+const dispensablePaths = (backup: Tree, restored: ReadonlySet<string>): ReadonlySet<string> => {
+  const dispensable = new Set(restored)
+  for (let row = backup.root; row !== Row.none && dispensable.size > 0; row = nextBelow(backup.table.rows, backup.root, row)) {
+    const path = pathTextAt(backup, row)
+    if (restored.has(path) || kindAt(backup, row) === kind.ephemeral) continue
+    let above = parentPath(path)
+    while (above !== undefined && dispensable.delete(above)) above = parentPath(above)
+  }
+  return dispensable
+}
+
+function* changes(current: Tree, backup: Tree, restored: Set<string>): Generator<Operation | RestoringRequest> {
   const removed = removedPaths(current, backup)
+  const dispensable = dispensablePaths(backup, restored)
   for (const path of [...removed].toReversed()) yield { _tag: "delete", path, version: -1 }
   /** The parents whose cversion is already restored, because a child was created. */
   const raised = new Set<string>()
@@ -83,14 +98,17 @@ function* changes(current: Tree, backup: Tree): Generator<Operation | RestoringR
     // The sessions of the backup have ended, and with them their ephemeral nodes.
     if (path === "/zookeeper/config" || kindAt(backup, row) === kind.ephemeral) continue
     const present = removed.has(path) ? Row.none : findText(current, path)
-    if (present !== Row.none && isUsage(path)) continue
-    yield* changesOf(current, present, backup, row, path)
+    if (present === Row.none ? dispensable.has(path) : isUsage(path)) continue
+    const needed = [...changesOf(current, present, backup, row, path)]
+    if (needed.length === 0 && (kindAt(backup, row) === kind.container || kindAt(backup, row) === kind.timed)) restored.add(path)
+    yield* needed
     if (present === Row.none) raised.add(parentPath(path) ?? "/")
   }
   for (let row = backup.root; row !== Row.none; row = nextBelow(backup.table.rows, backup.root, row)) {
     const path = pathTextAt(backup, row)
     const present = removed.has(path) ? Row.none : findText(current, path)
     if (raised.has(path) || kindAt(backup, row) === kind.ephemeral || `${path}/`.startsWith("/zookeeper/")) continue
+    if (present === Row.none && dispensable.has(path)) continue
     if (cversionAt(backup, row) <= (present === Row.none ? 0 : cversionAt(current, present))) continue
     const counter = child(path, counterName)
     yield {
@@ -110,26 +128,32 @@ const isPartOfMulti = (change: Operation | RestoringRequest): change is Operatio
 
 /**
  * The requests that restore the nodes of a backup. Ephemeral nodes of the backup are not restored. While clients change nodes, some requests can
- * fail. The caller must then call this function again, until it returns no request.
+ * fail. The caller must then call this function again, until it returns no request. All these calls share `restored`: the containers and TTL nodes
+ * that were restored. Without it, a restore would create them again whenever the servers have removed them, and might never end.
  */
-export function* restoringRequests(current: Tree, backup: Tree): Generator<RestoringRequest, void, undefined> {
+export function* restoringRequests(
+  current: Tree,
+  backup: Tree,
+  restored = new Set<string>(),
+): Generator<RestoringRequest, void, undefined> {
   let operations: Operation[] = []
   let bytes = 0
-  const take = (): RestoringRequest => {
+  function* send(): Generator<RestoringRequest> {
     const [only] = operations
-    const request = operations.length === 1 && only !== undefined && only._tag !== "check" ? only : ({ _tag: "multi", operations } as const)
+    yield operations.length === 1 && only !== undefined && only._tag !== "check" ? only : { _tag: "multi", operations }
+    for (const { _tag, path } of operations)
+      if ((_tag === "createContainer" || _tag === "createTTL") && findText(current, path) !== Row.none) restored.add(path)
     operations = []
     bytes = 0
-    return request
   }
-  for (const change of changes(current, backup)) {
+  for (const change of changes(current, backup, restored)) {
     const length = 100 + ("data" in change ? (change.data?.length ?? 0) : 0)
     const isPart = isPartOfMulti(change)
-    if (operations.length > 0 && (!isPart || operations.length >= operationsMax || bytes + length > bytesMax)) yield take()
+    if (operations.length > 0 && (!isPart || operations.length >= operationsMax || bytes + length > bytesMax)) yield* send()
     if (isPart) {
       operations.push(change)
       bytes += length
     } else yield change
   }
-  if (operations.length > 0) yield take()
+  if (operations.length > 0) yield* send()
 }

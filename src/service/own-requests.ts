@@ -1,4 +1,5 @@
 /** Requests that a server makes itself to restore a backup. On a learner, the leader orders them. */
+import { equal, type Zxid } from "../base/zxid.ts"
 import { errorCode } from "../request/error-code.ts"
 import { opCode, restoreOp } from "../request/request.ts"
 import { readRestoring, type RestoringRequest, writeRestoring } from "../request/restoring.ts"
@@ -10,6 +11,9 @@ import { type OrderOutcome, ordersTransactions, type ServiceContext } from "./se
 
 /** The session of these requests. */
 const noSession = 0n
+
+/** A zxid that no transaction reaches. */
+const never: Zxid = { epoch: 0x7fff_ffff, counter: 0xffff_ffff }
 
 const serverIdentity = { scheme: "super", id: "" } as const
 
@@ -44,8 +48,12 @@ export const orderOwn = (context: ServiceContext, request: RestoringRequest, don
 }
 
 /** Orders a request that a learner needs to restore a backup. */
-export const orderForLearner = (context: ServiceContext, cxid: number, reader: Jute.Reader): void =>
+export const orderForLearner = (context: ServiceContext, learner: number, cxid: number, reader: Jute.Reader): void => {
+  const before = context.proposed
   orderRequest(context, { session: noSession, cxid, owner: "server", identities: [serverIdentity], request: readRestoring(reader) })
+  // A leader whose role is about to end proposes nothing. If it answered the next sync, the learner would take it for a leader of Apache's.
+  if (equal(context.proposed, before)) context.learnerSyncs.push({ learner, after: never })
+}
 
 /** Ends the server's own request if this transaction is its result. */
 export const endOwn = (context: ServiceContext, session: bigint, cxid: number, { type, err }: Body): void => {

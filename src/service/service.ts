@@ -273,7 +273,7 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
       return answerLearnerSyncs(lastZxid(dependencies.tree()))
     }
     const bodyReader = Jute.readerOf(body, 0, body.length, settings.lengthMax)
-    if (opcode === restoreOp) return orderForLearner(context, cxid, bodyReader)
+    if (opcode === restoreOp) return orderForLearner(context, learner, cxid, bodyReader)
     const parsed =
       opcode === opCode.createSession
         ? ({ _tag: "createSession", timeOut: Jute.readInt(bodyReader, "timeOut") } as const)

@@ -1,6 +1,7 @@
 import fc from "fast-check"
 import { expect, it } from "vitest"
 import { restoringRequests } from "../../src/prepare/restoring.ts"
+import { opCode, restoreOp } from "../../src/request/request.ts"
 import { readRestoring, type RestoringRequest, writeRestoring } from "../../src/request/restoring.ts"
 import { type Acl, openAcl } from "../../src/tree/acl.ts"
 import { applyBytes } from "../../src/tree/apply.ts"
@@ -111,4 +112,55 @@ it.each(["/queue", "/zookeeper-jobs"])("continues the numbers of sequential node
   const row = findText(after.tree, parent)
   expect(after.tree.table.rows[row + Row.cversion]).toBeGreaterThanOrEqual(2)
   expect(after.tree.table.rows[row + Row.childCount]).toBe(0)
+})
+
+/** A tree after these creations, each with a path, flags and perhaps a list. Its client has the identity `digest:ann:x`. */
+const treeWith = (...nodes: readonly (readonly [path: string, flags: number, acl?: readonly Acl[]])[]): Tree => {
+  const server = alone()
+  const client = server.connect([{ scheme: "digest", id: "ann:x" }])
+  client.say(connecting())
+  begun(client)
+  for (const [xid, [path, flags, acl = openAcl]] of nodes.entries())
+    client.say(asking(xid, { _tag: flags === 4 ? "createContainer" : "create", path, data: null, acl, flags, ttl: -1n }))
+  expect(answered(client).map(({ err }) => err)).toEqual(nodes.map(() => 0))
+  return server.tree
+}
+
+it("ends although a list of the backup has the same entry twice", () => {
+  const entry = { perms: 31, scheme: "digest", id: "ann:x" }
+  const [backup, tree] = [treeWith(["/a", 0, [{ ...entry, scheme: "auth" }, entry]]), emptyTree()]
+  restore(tree, backup)
+  expect([...restoringRequests(tree, backup)]).toEqual([])
+})
+
+it("does not create a restored container again that the servers have removed, unless it has other nodes", () => {
+  const backup = treeWith(["/locks", 4], ["/locks/a", 4], ["/locks/a/holder", 1], ["/queue", 4], ["/queue/element", 0])
+  const { service, tree, flush, pass } = alone()
+  const restored = new Set<string>()
+  const round = (): number => {
+    let count = 0
+    for (const request of restoringRequests(tree, backup, restored)) {
+      service.order(request, () => (count += 1))
+      flush()
+    }
+    return count
+  }
+  round()
+  service.order({ _tag: "delete", path: "/queue/element", version: -1 }, () => undefined)
+  flush()
+  const present = () => ["/locks", "/queue", "/queue/element"].filter((path) => findText(tree, path) !== Row.none)
+  for (let checks = 0; checks < 5; checks += 1) pass(60_000)
+  expect(present()).toEqual([])
+  expect([round(), round()]).toEqual([1, 0])
+  expect(present()).toEqual(["/queue", "/queue/element"])
+})
+
+it("a leader that proposes nothing any more does not answer the sync after a learner's request, as Apache's would", () => {
+  const answers: number[] = []
+  const { service } = alone({ mode: "leader", leading: { propose: () => undefined, answerSync: (learner) => void answers.push(learner) } })
+  const forward = (opcode: number, request: Uint8Array) => service.forwarded(2, { sessionId: 0n, cxid: 3, opcode, request, authinfo: null })
+  forward(opCode.sync, new Uint8Array(4))
+  forward(restoreOp, writeRestoring({ _tag: "delete", path: "/a", version: -1 }))
+  forward(opCode.sync, new Uint8Array(4))
+  expect(answers).toEqual([2])
 })

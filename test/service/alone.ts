@@ -81,6 +81,8 @@ export type AloneOptions = {
   readonly wallClockMs?: number
   /** Connects a learner to its leader. */
   readonly leader?: Pick<ServiceDependencies, "forward" | "revalidate">
+  /** Replaces functions of a leader. */
+  readonly leading?: Partial<Pick<ServiceDependencies, "propose" | "answerSync">>
   readonly audit?: ServiceDependencies["audit"]
   /** Called after each applied transaction. */
   readonly applied?: (bytes: Uint8Array) => void
@@ -96,6 +98,7 @@ export const alone = ({
   wallClockMs = 1_700_000_000_000,
   leader = { forward: () => undefined, revalidate: () => undefined },
   applied = () => undefined,
+  leading,
   audit,
 }: AloneOptions = {}): Alone => {
   const beganMs = 1_000_000
@@ -115,6 +118,7 @@ export const alone = ({
       },
       ...leader,
       answerSync: () => undefined,
+      ...leading,
       audit,
     },
   )

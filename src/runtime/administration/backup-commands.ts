@@ -17,6 +17,7 @@ export type BackupCommandsOptions = {
   readonly settings: HttpSettings["backups"]
   readonly tree: () => Tree
   readonly isServing: () => boolean
+  readonly isReadOnly: () => boolean
   readonly access: AccessSettings
   readonly authentication: Pick<Authentication, "authenticate">
   readonly certificates: Pick<AuthenticationSettings, "x509SuperUser">
@@ -54,6 +55,7 @@ export const backupCommandsOf = ({
   settings,
   tree,
   isServing,
+  isReadOnly,
   access,
   authentication,
   certificates,
@@ -87,6 +89,8 @@ export const backupCommandsOf = ({
 
   const snapshot = (parameters: URLSearchParams): HttpAnswer => {
     if (parameters.get("streaming")?.toLowerCase() === "false") {
+      // The snapshots of a server must contain only committed transactions.
+      if (isReadOnly()) return answer("snapshot", 503, "a read-only server writes no snapshot; repeat the command when it has a quorum")
       const headers = { last_zxid: format(backups.write()) }
       lastMs.snapshot = elapsedMs()
       return { ...answer("snapshot", 200, null), headers }

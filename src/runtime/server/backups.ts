@@ -71,10 +71,10 @@ export const backupsOf = (
   }
 
   /** Sends the requests that are still necessary. Returns their number. */
-  const restoreRound = async (backup: Tree): Promise<number> => {
+  const restoreRound = async (backup: Tree, restored: Set<string>): Promise<number> => {
     if (!(await new Promise<boolean>((resolve) => service.sync(resolve)))) throw new BackupRefused(refusals.ended)
     let count = 0
-    for (const request of restoringRequests(tree(), backup)) {
+    for (const request of restoringRequests(tree(), backup, restored)) {
       await ordered(request)
       count += 1
     }
@@ -107,8 +107,8 @@ export const backupsOf = (
       if (isRestoring) throw new BackupRefused("another backup is being restored")
       isRestoring = true
       try {
-        const backup = treeIn(file)
-        for (let round = 0; round < roundsMax; round += 1) if ((await restoreRound(backup)) === 0) return lastZxid(tree())
+        const [backup, restored] = [treeIn(file), new Set<string>()]
+        for (let round = 0; round < roundsMax; round += 1) if ((await restoreRound(backup, restored)) === 0) return lastZxid(tree())
         throw new BackupRefused(
           "clients change nodes at the same time, or some nodes are not allowed here; stop the clients, and repeat the command",
         )

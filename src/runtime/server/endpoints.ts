@@ -85,6 +85,7 @@ export const openEndpoints = Effect.fnUntraced(function* ({
     settings: settings.administration.http?.backups ?? { snapshot: false, restore: false, intervalMs: 0 },
     tree: () => database.state().tree,
     isServing: () => isServing(status),
+    isReadOnly: () => service.status.mode() === "read-only",
     access: accessSettingsOf(settings),
     authentication: authenticationOf(settings.authentication),
     certificates: settings.authentication,

@@ -12,7 +12,7 @@ import { configOf, newFolder } from "./stand-in.ts"
 const { service } = configOf(0, newFolder()).settings
 
 /** Returns a function that runs a command at a time, and returns the status of the answer. An empty body is no valid snapshot. */
-const commandsWith = (intervalMs: number, perms = 31) => {
+const commandsWith = (intervalMs: number, perms = 31, isReadOnly = false) => {
   const tree = emptyTree()
   const header = { clientId: 0n, cxid: 0, zxid: { epoch: 1, counter: 1 }, time: 0n }
   const txn = { _tag: "setACL", path: "/", acl: [{ perms, scheme: "world", id: "anyone" }], version: 1 } as const
@@ -21,12 +21,13 @@ const commandsWith = (intervalMs: number, perms = 31) => {
   const { run } = backupCommandsOf({
     backups: {
       read: () => expect.fail("no file is asked for"),
-      write: () => zero,
+      write: () => (isReadOnly ? expect.fail("the tree can have transactions that are not committed") : zero),
       restore: (file) => (file.length > 0 ? Promise.resolve(zero) : Promise.reject(new BackupRefused("empty"))),
     },
     settings: { snapshot: true, restore: true, intervalMs },
     tree: () => tree,
     isServing: () => true,
+    isReadOnly: () => isReadOnly,
     access: accessSettingsOf(service),
     authentication: { authenticate: () => expect.fail("the address needs no password") },
     certificates: service.authentication,
@@ -53,4 +54,8 @@ it("`restore` reads it as milliseconds, and counts no refused attempt", async ()
 it.each(["snapshot", "restore"])("`%s` needs each of the five permissions for the root", async (name) => {
   const statuses = await Promise.all([1, 2, 4, 8, 16].map((lacking) => commandsWith(0, 31 - lacking)(0, name)))
   expect([...statuses, await commandsWith(0)(0, name)]).toEqual([403, 403, 403, 403, 403, 200])
+})
+
+it("a read-only server writes no snapshot into its own folder", async () => {
+  expect(await commandsWith(0, 31, true)(0, "snapshot")).toBe(503)
 })
