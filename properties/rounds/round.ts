@@ -318,9 +318,6 @@ export const playRound = async <Of extends Ensemble>({
     const verdict = last && population.verdict(ensemble.members, last)
     for (const [name, times] of Object.entries(verdict?.seen ?? {})) count(name, times)
     wrong.push(...ofDisks, ...(verdict?.wrong ?? []))
-    for (const [name] of counts)
-      if (/^(?:ended|stopped) with (?!3 |SIGKILL )\S+ on a (?:full|faulty) disk$|^stopped with (?![03]$)/.test(name))
-        wrong.push(`a server ${name}`)
   }
 
   let isFinished = false
@@ -340,6 +337,9 @@ export const playRound = async <Of extends Ensemble>({
     }
     await end()
     if (closing !== undefined && wrong.length === 0) wrong.push(...(await closing(steps)), ...ensemble.unexpectedEnds)
+    for (const [name] of counts)
+      if (/^(?:ended|stopped) with (?!3 |SIGKILL )\S+ on a (?:full|faulty) disk$|^stopped with (?![03]$)/.test(name))
+        wrong.push(`a server ${name}`)
     isFinished = true
   } finally {
     await population.stop()

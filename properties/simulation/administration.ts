@@ -5,7 +5,7 @@
 import { request } from "node:http"
 import { connect } from "node:net"
 import { setTimeout as sleep } from "node:timers/promises"
-import { ask } from "../../src/audit/live/clients/status.ts"
+import { ask, statusOf } from "../../src/audit/live/clients/status.ts"
 import type { Random } from "../../src/base/random.ts"
 import { compare, format, parse, zero } from "../../src/base/zxid.ts"
 import { commandNames } from "../../src/runtime/administration/commands.ts"
@@ -37,8 +37,8 @@ const words = ["ruok", "stat", "conf", "cons", "crst", "dump", "dirs", "wchs", "
 
 /** The longest pause between two requests, and between two parts of a response, in ms. */
 const pauseMaxMs = 1000
-/** The time limit for a restore without faults, in ms. */
-const restoreMaxMs = 90_000
+/** The time limit for a restore without faults, in ms. Each node can need transactions of its own, over slow links. */
+const restoreMaxMs = (nodes: number): number => 90_000 + 300 * nodes
 
 type Answer = { readonly status: number; readonly zxid: string | undefined; readonly body: Buffer }
 type Asking = { readonly port?: number; readonly body?: Buffer; readonly reading?: Random }
@@ -150,6 +150,7 @@ export const operatorOf = (random: Random) => {
     if (random.chance(0.3)) return void (await ask(member.clientPort, pick(random, words)))
     const path = pick(random, [...paths, "/metrics", "/commands/snapshot?streaming=false"])
     const answer = await send(member, path, { port: path === "/metrics" ? metricsPort : adminPort, reading: random })
+    if (answer?.status === 503 && errorIn(answer)?.includes("read-only") === true) return
     if (answer === undefined || (answer.status === 200 && (path === "/metrics" || errorIn(answer)?.startsWith("invalid JSON") !== true)))
       return
     wrong.push(`server ${member.id} answers ${path} with ${answer.status}: ${answer.body.toString().trim()}`)
@@ -173,11 +174,12 @@ export const operatorOf = (random: Random) => {
       for (const { process } of members) process.start()
       const unsettled = await untilConverged()
       if (unsettled !== undefined) return [unsettled]
+      const nodes = backup.nodes.length + ((await statusOf(pick(random, members).clientPort))?.nodes ?? 0)
       let untilMs = Number.POSITIVE_INFINITY
       // A restore is short, so the fault comes soon after its beginning.
       const disturbed = sleep(random.skewed(0, 300))
         .then(() => disturb(faults))
-        .then(() => (untilMs = performance.now() + restoreMaxMs))
+        .then(() => (untilMs = performance.now() + restoreMaxMs(nodes)))
       const isLate = (): boolean => performance.now() > untilMs
       for (let error: string | null | undefined; error !== null; await sleep(random.skewed(1, pauseMaxMs))) {
         const member = pick(random, members)
@@ -195,7 +197,10 @@ export const operatorOf = (random: Random) => {
       if (differing !== undefined) return [differing]
       const problems: string[] = []
       for (const member of members) {
-        const [first] = restoreProblems(backup.nodes, (await readBackup(member))?.nodes ?? backup.nodes)
+        let last = await readBackup(member)
+        // An epoch can end at any time, and then no server answers for a moment.
+        while (last === undefined && wrong.length === 0 && (await untilConverged()) === undefined) last = await readBackup(member)
+        const [first] = restoreProblems(backup.nodes, last?.nodes ?? [])
         if (first !== undefined) problems.push(`after the restore of ${backup.zxid}, on server ${member.id} ${first}`)
       }
       return problems

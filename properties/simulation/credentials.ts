@@ -142,7 +142,10 @@ export const credentialsOf = ({ world, tree }: Simulation, { random, servesAlway
     const { id, machine, process } = member
     const drawn = visitIn(filesOf(member))
     const fromMs = world.now()
-    const result = await isAccepted(machine.host, drawn)
+    const visited = await isAccepted(machine.host, drawn)
+    const role = ensemble.entries.findLast(({ server, text }) => server === id && / - [A-Z]+ING leader=/.test(text))
+    // A leader keeps the connection, so a visitor that has logged in must get its answer.
+    const result = visited ?? (role !== undefined && role.atMs < fromMs && role.text.includes("LEADING") ? false : undefined)
     const [untilMs, readyMs] = [world.now(), readyAtMs(ensemble, member)]
     if (result === undefined || readyMs === undefined || isTroubled(ensemble.troubles.all, [id], fromMs - reloadMs, untilMs)) return
     const versions = versionsOf(member)

@@ -41,7 +41,7 @@ const withSocket = (tls: ConnectionOptions, secured: (socket: TLSSocket, done: (
       socket.destroy()
     }
     setTimeout(done, visitMs, false)
-    // A follower closes its quorum port right after a login, which can discard its last answer. Its first one shows that it has accepted TLS.
+    // A follower closes its quorum port right after a login, which can discard its last answer. The first answer shows that it has accepted TLS.
     let hasAnswered = false
     const ended = (): void => done(hasAnswered ? undefined : false)
     socket.on("error", ended).on("close", ended)
