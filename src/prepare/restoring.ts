@@ -5,7 +5,7 @@
  */
 import { opCode, type Operation } from "../request/request.ts"
 import type { RestoringRequest } from "../request/restoring.ts"
-import { isEqualAcl } from "../tree/difference.ts"
+import { type AclComparison, isEqualAcl } from "../tree/difference.ts"
 import { kind, ttlOf } from "../tree/owner.ts"
 import { aclAt, findText, nextBelow, pathTextAt } from "../tree/reading.ts"
 import * as Row from "../tree/row.ts"
@@ -40,6 +40,9 @@ const isSameData = (current: Tree, row: number, backup: Tree, other: number): bo
   return [Row.dataLength, Row.dataCrc, Row.version].every((at) => rows[row + at] === others[other + at])
 }
 
+/** A stored list can have an entry twice, but no request can set such a list. */
+const isSameList: AclComparison = (one, other) => isEqualAcl(one, other) || isEqualAcl(unique(one), unique(other))
+
 const child = (parent: string, name: string): string => (parent === "/" ? `/${name}` : `${parent}/${name}`)
 
 /** The nodes that the backup does not have, or only as another kind of node. Parents come first. */
@@ -70,8 +73,7 @@ function* changesOf(current: Tree, present: number, backup: Tree, row: number, p
   if (present === Row.none) yield creation(backup, row, path)
   if (present === Row.none ? newVersion !== 0 : !isSameData(current, present, backup, row))
     yield { _tag: "setData", path, data: dataView(backup, row), version: -1, newVersion }
-  // A stored list can have an entry twice, but no request can set such a list.
-  if (present !== Row.none && !isEqualAcl(unique(aclAt(current, present)), unique(aclAt(backup, row))))
+  if (present !== Row.none && !isSameList(aclAt(current, present), aclAt(backup, row)))
     yield { _tag: "setACL", path, acl: aclAt(backup, row), version: -1 }
 }
 
@@ -89,6 +91,7 @@ const dispensablePaths = (backup: Tree, restored: ReadonlySet<string>): Readonly
 
 function* changes(current: Tree, backup: Tree, restored: Set<string>): Generator<Operation | RestoringRequest> {
   const removed = removedPaths(current, backup)
+  for (const path of removed) restored.delete(path)
   const dispensable = dispensablePaths(backup, restored)
   for (const path of [...removed].toReversed()) yield { _tag: "delete", path, version: -1 }
   /** The parents whose cversion is already restored, because a child was created. */
@@ -138,11 +141,13 @@ export function* restoringRequests(
 ): Generator<RestoringRequest, void, undefined> {
   let operations: Operation[] = []
   let bytes = 0
+  const exists = (path: string): boolean => findText(current, path) !== Row.none
   function* send(): Generator<RestoringRequest> {
     const [only] = operations
+    // If the transaction fails, a node that it should replace still exists.
+    const missing = operations.filter(({ _tag, path }) => (_tag === "createContainer" || _tag === "createTTL") && !exists(path))
     yield operations.length === 1 && only !== undefined && only._tag !== "check" ? only : { _tag: "multi", operations }
-    for (const { _tag, path } of operations)
-      if ((_tag === "createContainer" || _tag === "createTTL") && findText(current, path) !== Row.none) restored.add(path)
+    for (const { path } of missing) if (exists(path)) restored.add(path)
     operations = []
     bytes = 0
   }

@@ -52,7 +52,8 @@ export const orderForLearner = (context: ServiceContext, learner: number, cxid: 
   const before = context.proposed
   orderRequest(context, { session: noSession, cxid, owner: "server", identities: [serverIdentity], request: readRestoring(reader) })
   // A leader whose role is about to end proposes nothing. If it answered the next sync, the learner would take it for a leader of Apache's.
-  if (equal(context.proposed, before)) context.learnerSyncs.push({ learner, after: never })
+  // A request that only waits for a reconfig request of an earlier release's session 0 is proposed later.
+  if (equal(context.proposed, before) && !context.memberChanges.has(noSession)) context.learnerSyncs.push({ learner, after: never })
 }
 
 /** Ends the server's own request if this transaction is its result. */

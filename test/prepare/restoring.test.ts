@@ -28,9 +28,9 @@ const forwarded = (request: RestoringRequest): RestoringRequest => {
 }
 
 /** Lets a server with this tree restore the backup. */
-const restore = (tree: Tree, backup: Tree): void => {
+const restore = (tree: Tree, backup: Tree, restored?: Set<string>): void => {
   const { service, flush } = alone({ tree })
-  for (const request of restoringRequests(tree, backup)) {
+  for (const request of restoringRequests(tree, backup, restored)) {
     const outcomes: string[] = []
     expect(forwarded(request)).toEqual(request)
     service.order(request, (outcome) => outcomes.push(outcome))
@@ -163,4 +163,13 @@ it("a leader that proposes nothing any more does not answer the sync after a lea
   forward(restoreOp, writeRestoring({ _tag: "delete", path: "/a", version: -1 }))
   forward(opCode.sync, new Uint8Array(4))
   expect(answers).toEqual([2])
+})
+
+it("replaces a node by a container, also if the first transaction fails", () => {
+  const [backup, tree] = [treeWith(["/a", 4]), treeWith(["/a", 0])]
+  const restored = new Set<string>()
+  // A failed transaction changes nothing.
+  expect([...restoringRequests(tree, backup, restored)]).toHaveLength(1)
+  restore(tree, backup, restored)
+  expect(differences(tree, backup)).toEqual([])
 })
