@@ -12,7 +12,7 @@ import { type Client, clientOf } from "./clients/client.ts"
 import { knownNodes } from "./clients/known-nodes.ts"
 import { identitiesOf, usersOf } from "./clients/users.ts"
 import { type Habits, requestIn } from "./clients/workload.ts"
-import { checkRun } from "./verdict.ts"
+import { checkRun, silenceMs } from "./verdict.ts"
 
 /** A client sends a ping after this share of its session timeout without requests. (Apache: ClientCnxn, readTimeout.) */
 const pingShare = 1 / 3
@@ -77,12 +77,17 @@ export const servicePopulation = ({
   const newest = new Map<number, number>()
   const now = { isPaused: false, isStopped: false }
   /** The sessions that must not end, because no server and no client has a fault. */
-  let safe: ReadonlySet<string> = new Set()
+  let safe = new Set<string>()
+  /** Until this time, a server that has lost its leader or its quorum in the last fault can still answer clients. */
+  let staleUntilMs = 0
   const endedSafe: string[] = []
 
   const tell = (history: Recorded, entry: Entry): void => {
     history.entries.push(entry)
     steps += 1
+    // Such a server has not renewed its sessions, so they can end although their clients were never silent.
+    if (entry._tag === "lost" && Date.now() < staleUntilMs)
+      safe.delete(history.entries.findLast((one) => one._tag === "opened")?.session ?? "")
     if (entry._tag === "expired") {
       const opened = history.entries.findLast((one) => one._tag === "opened")
       // A client that was silent before the pause can lose its session during it.
@@ -164,6 +169,7 @@ export const servicePopulation = ({
     answers: () => steps + ids,
     pause: async (timeoutMs) => {
       now.isPaused = true
+      staleUntilMs = Date.now() + silenceMs
       for (const until = Date.now() + timeoutMs; !clients.every(isIdle) && !now.isStopped; await sleep(10)) {
         const busy = Date.now() > until ? clients.find((client) => !isIdle(client)) : undefined
         if (busy === undefined) continue
