@@ -23,9 +23,23 @@ const repliesOf = (histories: readonly History[]): ((zxid: number) => Place | un
   }
 }
 
+/** True for the last known transaction of an epoch that has ended. The next leader may have committed it, without the knowledge of the former one. */
+const endsEpoch = (histories: readonly History[], wanted: number): boolean => {
+  let next = Number.POSITIVE_INFINITY
+  for (const { entries } of histories)
+    for (const entry of entries)
+      if (entry._tag === "answered" && entry.isReadOnly !== true && entry.zxid > wanted) next = Math.min(next, entry.zxid)
+  return Number.isFinite(next) && epochOf(next) > epochOf(wanted)
+}
+
 /** Returns the errors in the order of the replies to each client. */
 export const orderProblems = (histories: readonly History[]): readonly Violation[] => {
   const firstWith = repliesOf(histories)
+  const ends = new Map<number, boolean>()
+  const isLast = (zxid: number): boolean => {
+    if (!ends.has(zxid)) ends.set(zxid, endsEpoch(histories, zxid))
+    return ends.get(zxid) === true
+  }
   return histories.flatMap(({ client, entries }) => {
     const wrong: Violation[] = []
     let newest = 0
@@ -44,7 +58,7 @@ export const orderProblems = (histories: readonly History[]): readonly Violation
         wrong.push(violation("LinearizableWrites", missed, firstWith(floor), place))
       // A former leader that has not noticed its replacement can answer sync with a zxid of its earlier epoch, because sync needs no quorum.
       // (ZOOKEEPER-2136.)
-      if (asked._tag === "sync" && zxid < floor && epochOf(zxid) === epochOf(floor))
+      if (asked._tag === "sync" && zxid < floor && epochOf(zxid) === epochOf(floor) && !isLast(floor))
         wrong.push(violation("ReadsAfterSync", missed, firstWith(floor), place))
     }
     return wrong

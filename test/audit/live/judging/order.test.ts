@@ -41,6 +41,13 @@ describe("the replies to a client", () => {
     expect(wrongWith(last(), [synced(4, 2 ** 32 + 1)])).toEqual([])
   })
 
+  it("may lack the last transaction of an epoch after a sync, because the next leader may have committed it", () => {
+    const missed = (...later: readonly number[]): readonly string[] =>
+      wrongWith(last(), [synced(4, 5), ...later.map((zxid) => synced(zxid))]).filter((line) => line.includes("was acknowledged"))
+    expect(missed(2 ** 32 + 1)).toEqual([])
+    expect(missed(6, 2 ** 32 + 1)).toHaveLength(1)
+  })
+
   it("may be outdated after an outdated sync, which is reported once with its known exception", () => {
     const writes = [created("/a", "1", 1), set("/a", "2", 1, 5), created("/b", "3", 6)]
     const late = { sentMs: 1, receivedMs: 2 }
