@@ -57,6 +57,9 @@ const play = (port: number, { pieces, ends }: Script, others: Promise<unknown>):
 const batches = isDeep ? 100 : 25
 const perBatch = 100
 
+/** Few random batches have enough incomplete handshakes at the same time. */
+const silent = Array.from({ length: perBatch }, (_, at): Script => ({ pieces: [], ends: at < 20 ? "linger" : "end" }))
+
 describe(`${batches * perBatch} random connections to an election port`, () => {
   it("are all closed and counted, while a correct one keeps working", async () => {
     const self = 1
@@ -84,7 +87,7 @@ describe(`${batches * perBatch} random connections to an election port`, () => {
         port.send(friendId, note(-round))
         expect(await friend.notification()).toEqual(note(-round))
       }),
-      { numRuns: batches },
+      { numRuns: batches, examples: [[silent]] },
     )
     expect(played).toBe(batches * perBatch)
     const { counters } = port

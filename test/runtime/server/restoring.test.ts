@@ -44,42 +44,42 @@ const step = (servers: Servers, random: Random): boolean => {
 
 it("a backup is restored through each server, or refused if others interfere", async () => {
   const results = new Set<string>()
-  await fc.assert(
-    fc.asyncProperty(arbitraryChoices(40), arbitraryChoices(40), fc.integer(), async (some, others, seed) => {
-      const random = new Random(seed)
-      const servers = serversOf(count)
-      const backups = [treeAfter(some), treeAfter(others)] as const
-      const files = backups.map(fileOf)
-      /** Restores a backup on a server while the others work. Returns the message if it is refused. */
-      const restore = async (server: number, file = 0): Promise<string> => {
-        try {
-          await backupsWith(servers.tree(server), servers.service(server)).restore(files[file]!)
-          return "restored"
-        } catch (error) {
-          return error instanceof BackupRefused ? error.message : expect.fail(String(error))
-        }
+  const property = fc.asyncProperty(arbitraryChoices(40), arbitraryChoices(40), fc.integer(), async (some, others, seed) => {
+    const random = new Random(seed)
+    const servers = serversOf(count)
+    const backups = [treeAfter(some), treeAfter(others)] as const
+    const files = backups.map(fileOf)
+    /** Restores a backup on a server while the others work. Returns the message if it is refused. */
+    const restore = async (server: number, file = 0): Promise<string> => {
+      try {
+        await backupsWith(servers.tree(server), servers.service(server)).restore(files[file]!)
+        return "restored"
+      } catch (error) {
+        return error instanceof BackupRefused ? error.message : expect.fail(String(error))
       }
-      const finish = async (attempts: readonly Promise<string>[], failOverPercent: number): Promise<readonly string[]> => {
-        const ended: { results?: readonly string[] } = {}
-        void Promise.all(attempts).then((all) => Object.assign(ended, { results: all }))
-        while (ended.results === undefined) {
-          await turn()
-          if (random.between(1, 100) <= failOverPercent)
-            servers.failOver(random.between(0, count - 1), random.between(servers.applied(servers.leader()), servers.log.length))
-          step(servers, random)
-        }
-        return ended.results
+    }
+    const finish = async (attempts: readonly Promise<string>[], failOverPercent: number): Promise<readonly string[]> => {
+      const ended: { results?: readonly string[] } = {}
+      void Promise.all(attempts).then((all) => Object.assign(ended, { results: all }))
+      while (ended.results === undefined) {
+        await turn()
+        if (random.between(1, 100) <= failOverPercent)
+          servers.failOver(random.between(0, count - 1), random.between(servers.applied(servers.leader()), servers.log.length))
+        step(servers, random)
       }
-      for (const result of await finish([restore(0), restore(1, 1), restore(2)], random.between(0, 1))) results.add(result)
-      for (const server of [random.between(0, count - 1), 0, 1, 2]) {
-        expect(await finish([restore(server)], 0)).toEqual(["restored"])
-        expect([...restoringRequests(servers.tree(server), backups[0])]).toEqual([])
-      }
-      while (step(servers, random));
-      for (const server of [1, 2]) expect([...differencesOf(servers.tree(server), servers.tree(0))]).toEqual([])
-    }),
-    { numRuns: runs(200) },
-  )
+      return ended.results
+    }
+    for (const result of await finish([restore(0), restore(1, 1), restore(2)], random.between(0, 1))) results.add(result)
+    for (const server of [random.between(0, count - 1), 0, 1, 2]) {
+      expect(await finish([restore(server)], 0)).toEqual(["restored"])
+      expect([...restoringRequests(servers.tree(server), backups[0])]).toEqual([])
+    }
+    while (step(servers, random));
+    for (const server of [1, 2]) expect([...differencesOf(servers.tree(server), servers.tree(0))]).toEqual([])
+  })
+  // Few runs have a refusal, so only a fixed seed is sure to have both.
+  await fc.assert(property, { numRuns: 30, seed: 1 })
   const refusal = expect.stringMatching(/repeat the command$/)
   expect([...results].toSorted()).toEqual([refusal, "restored", refusal])
+  await fc.assert(property, { numRuns: runs(200) })
 })

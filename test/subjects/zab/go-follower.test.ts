@@ -11,11 +11,11 @@ const source = readFileSync(new URL("../../../examples/follower.go", import.meta
 const hasGo = spawnSync("go", ["version"]).status === 0
 
 /** Builds the program, and runs a campaign with it. */
-const campaignWith = (text: string): { readonly code: number | null; readonly out: string } => {
+const campaignWith = (text: string, ...options: string[]): { readonly code: number | null; readonly out: string } => {
   const folder = mkdtempSync(join(tmpdir(), "zoocheck-go-"))
   writeFileSync(join(folder, "follower.go"), text)
   execFileSync("go", ["build", "follower.go"], { cwd: folder })
-  const { status, stdout } = spawnSync(executable, ["campaign", "--subject", "follower", "--seconds", "10", "--threads", "1"], {
+  const { status, stdout } = spawnSync(executable, ["campaign", "--subject", "follower", "--threads", "1", ...options], {
     cwd: folder,
     encoding: "utf8",
   })
@@ -24,7 +24,7 @@ const campaignWith = (text: string): { readonly code: number | null; readonly ou
 
 describe.skipIf(!hasGo)("the follower in Go", () => {
   it("violates no property", () => {
-    const { code, out } = campaignWith(source)
+    const { code, out } = campaignWith(source, "--seconds", "10")
     expect(out).toContain("no property is violated by follower")
     expect(code).toBe(0)
   })
@@ -32,7 +32,7 @@ describe.skipIf(!hasGo)("the follower in Go", () => {
   it("violates a property after the change that its text proposes", () => {
     const [, line = "", changed = ""] = /\n(.*\/\/ Replace this line by `([^`]+)`.*)\n/.exec(source) ?? []
     expect(changed).not.toBe("")
-    const { code, out } = campaignWith(source.replace(line, changed))
+    const { code, out } = campaignWith(source.replace(line, changed), "--seconds", "120", "--seed", "1")
     expect(out).toContain("VIOLATED: PacketsAreLegal by follower")
     expect(out).toContain("kept as zoocheck-findings/zab/follower-PacketsAreLegal-")
     expect(code).toBe(1)
