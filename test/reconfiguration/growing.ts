@@ -100,7 +100,11 @@ export const growing = async (most: number, more: readonly string[] = []): Promi
     modeOf,
     start: (id, members) => (processes.get(id) ?? create(id, members)).start(),
     configure,
-    kill: async (id) => processes.get(id)?.kill(),
+    kill: async (id) => {
+      await processes.get(id)?.kill()
+      // A socket reports its end some turns of the event loop later. Until then, a client would send its next request there.
+      for (let turn = 0; turn < 3; turn += 1) await new Promise((resolve) => void setTimeout(resolve, 1))
+    },
     pause: (id) => processes.get(id)?.pause(),
     traceFile,
     serves: async (id, mode) => {

@@ -41,8 +41,11 @@ it("records steps that the specification allows, also after a truncation, a snap
   const alone = await servers.client(leader)
   for (const id of others) servers.pause(id)
   alone.create("/lost", "x").catch(() => undefined)
-  const last = (): string => linesOf(servers.traceFile(leader)).findLast((line) => /"(Propose|Flush)"/.test(line)) ?? ""
-  await expect.poll(last, { timeout: within }).toMatch(/"Flush".*"pending":[1-9]/)
+  const uncommitted = (): bigint => {
+    const { after } = JSON.parse(linesOf(servers.traceFile(leader)).at(-1) ?? "") as { after: { logged: string; processed: string } }
+    return BigInt(after.logged) - BigInt(after.processed)
+  }
+  await expect.poll(uncommitted, { timeout: within }).toBeGreaterThan(0n)
   await Promise.all(first.map((id) => servers.kill(id)))
   await Promise.all(others.map((id) => servers.start(id, first)))
   await servers.leads(...others)

@@ -226,11 +226,16 @@ describe("ensemble", () => {
         await hold.release()
       }
     })
-    const killed = [await servers.restart("leader"), await servers.restart("leader")]
+    const first = await servers.kill("leader")
+    // Otherwise, the same server could be elected again.
+    await servers.leader()
+    await servers.start(first)
+    const killed = [first, await servers.restart("leader")]
     await Promise.all(work)
     // A restarted server follows the new leader, so two different servers were killed.
     expect(new Set(killed).size).toBe(2)
     const [client] = clients
+    await client?.sync()
     expect(await (client === undefined ? 0n : counter(client, "/count").value())).toBe(BigInt(3 * each))
     expect(new Set(taken).size).toBe(3 * each)
     expect(tokens).toEqual(tokens.toSorted((a, b) => Number(a - b)))

@@ -96,7 +96,7 @@ describe.each([
   })
 
   it.skipIf(isMissing)("is repeated in a renewed session", async () => {
-    const client = await connect(server.connectString, { sasl: bob, renewSession: true, sessionTimeoutMs: 1000 })
+    const client = await connect(server.connectString, { sasl: bob, renewSession: true, sessionTimeoutMs: 1000, connectTimeoutMs: 60_000 })
     const { id } = client.session
     // This process is suspended for so long that the session expires.
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2500)

@@ -4,6 +4,7 @@ import { encodeNotification, frame } from "../../../src/wire/notification.ts"
 import { encodeHandshake } from "../../../src/wire/handshake.ts"
 import { joined } from "../../wire/arbitrary-messages.ts"
 import { bytesOf, saslStreams } from "../../wire/golden-streams.ts"
+import { withoutTimeouts } from "../clock.ts"
 import { introducedCaller, rawCaller, type RawPeer } from "./raw-peer.ts"
 import { member, note, openPort, type OpenPort } from "./harness.ts"
 
@@ -78,7 +79,7 @@ const expectWorking = async (port: OpenPort, friend: RawPeer): Promise<void> => 
 describe("invalid input at the election port", () => {
   it.each(cases)("closes only its own connection, which is counted as $reason: $what", async ({ reason, bytes, ends = false }) => {
     const timely = reason === "handshake-timeout" ? { handshakeTimeoutMs: 30 } : {}
-    const { port, friend } = await portAndFriend(timely)
+    const { port, friend } = await withoutTimeouts(() => portAndFriend(timely))
     const caller = await rawCaller(port.address.port)
     const { localPort } = caller.socket
     caller.write(bytes)

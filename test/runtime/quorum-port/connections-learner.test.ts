@@ -1,7 +1,8 @@
 /** The quorum port of a learner: its connection to the leader, and the received packets. */
-import { describe, expect, it } from "vitest"
+import { describe, expect, it, vi } from "vitest"
 import { written, writeInt, writerOf, writeText } from "../../../src/wire/jute-writer.ts"
 import { ack, commit, followerInfo, learnerWithLeader, openConnections, proposal, rawLeader, zxid } from "./connections-harness.ts"
+import { stopClock } from "../clock.ts"
 import { freePort } from "../election-port/raw-peer.ts"
 
 /** A snapshot without sessions, ACLs and nodes. */
@@ -99,24 +100,30 @@ describe("the quorum port of a learner", () => {
   })
 
   it("closes the connection if the leader sends nothing for initLimit or, once synchronized, for syncLimit", async () => {
+    stopClock()
     const starting = await learnerWithLeader({ initLimitMs: 30 })
+    vi.advanceTimersByTime(30)
     expect((await starting.learner.event("Disconnected")).ending).toEqual({ reason: "silent", detail: "received nothing for 30 ms" })
     const synced = await learnerWithLeader({ syncLimitMs: 20 })
     synced.connection.synchronized()
+    vi.advanceTimersByTime(20)
     expect((await synced.learner.event("Disconnected")).ending).toEqual({ reason: "silent", detail: "received nothing for 20 ms" })
   })
 
   it("does not count the time in which the connection was paused", async () => {
+    stopClock()
     const { learner, leader, connection } = await learnerWithLeader({ syncLimitMs: 15 })
     connection.pause()
     connection.synchronized()
     leader.send(commit(1))
     // Meanwhile, a silent connection ends after a longer limit.
     const other = await learnerWithLeader({ initLimitMs: 60 })
+    vi.advanceTimersByTime(60)
     await other.learner.event("Disconnected")
     expect(learner.all("Disconnected")).toEqual([])
     connection.resume()
     await learner.event("PacketReceived")
+    vi.advanceTimersByTime(15)
     expect((await learner.event("Disconnected")).ending.reason).toBe("silent")
   })
 

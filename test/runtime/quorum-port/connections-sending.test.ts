@@ -19,6 +19,7 @@ import {
   proposal,
   zxid,
 } from "./connections-harness.ts"
+import { withoutTimeouts } from "../clock.ts"
 import { runs } from "../../deep.ts"
 
 /** A leader and a learner over their ports, connected. */
@@ -157,7 +158,7 @@ describe("a peer that does not read", () => {
   })
 
   it("is disconnected if it accepts no piece of a snapshot within the time limit, and the snapshot is closed", async () => {
-    const { leader, learner, connection } = await leaderWithLearner({ initLimitMs: 200 })
+    const { leader, learner, connection } = await withoutTimeouts(() => leaderWithLearner({ initLimitMs: 200 }))
     learner.socket.pause()
     let closed = false
     const pieces = async function* (): AsyncGenerator<Uint8Array> {
@@ -251,7 +252,7 @@ describe("a peer that does not read", () => {
   })
 
   it("is disconnected during its synchronization if it sends nothing, although the leader sends new transactions", async () => {
-    const { leader, learner, connection } = await leaderWithLearner({ initLimitMs: 100 })
+    const { leader, learner, connection } = await withoutTimeouts(() => leaderWithLearner({ initLimitMs: 100 }))
     learner.socket.pause()
     connection.send({ _tag: "NEWLEADER", epoch: 1, config: "" })
     // The system's buffers take each packet at once, also if the connection is broken.

@@ -2,12 +2,13 @@
 import { setTimeout as pause } from "node:timers/promises"
 import { setFlagsFromString } from "node:v8"
 import { runInNewContext } from "node:vm"
-import { describe, expect, it } from "vitest"
+import { describe, expect, it, vi } from "vitest"
 import type { Zxid } from "../../../src/base/zxid.ts"
 import { incomingOf } from "../../../src/runtime/server/incoming.ts"
 import { signature } from "../../../src/runtime/server/incoming.ts"
 import type { Connection } from "../../../src/runtime/quorum-port/connection.ts"
 import type { WirePacket } from "../../../src/wire/quorum-packet-contents.ts"
+import { stopClock } from "../clock.ts"
 import { createOf, newFolder, openIn } from "../disk/folder.ts"
 import { type RawEnd, rawLeader, rawLearner } from "../quorum-port/connections-harness.ts"
 import { isLooking, serves, zabServer, type ZabServer } from "./zab-harness.ts"
@@ -53,11 +54,15 @@ describe("a leader", () => {
     server.elect(1)
     await server.until(isLooking)
     expect(server.lost).toEqual(["no quorum formed within initLimit"])
+    stopClock()
     server.elect(1)
     const learner = await rawLearner(server.connections, introduction)
     await receives(learner, "LEADERINFO")
     // Keeps sending, so that the learner is not disconnected as silent.
-    const alive = setInterval(() => learner.send({ _tag: "PING", zxid: zxid(0, 0), body: [] }), 20)
+    const alive = setInterval(() => {
+      learner.send({ _tag: "PING", zxid: zxid(0, 0), body: [] })
+      vi.advanceTimersByTime(20)
+    }, 20)
     await server.until(isLooking)
     clearInterval(alive)
     expect(server.lost).toEqual(["no quorum formed within initLimit", "no quorum formed within initLimit"])
@@ -68,6 +73,7 @@ describe("a learner", () => {
   it("answers PING after synchronization, and leaves a leader that sends nothing for syncLimit", async () => {
     const elsewhere = await rawLeader()
     const server = await zabServer([1, elsewhere.port], { syncLimitMs: 50 })
+    stopClock()
     server.elect(3)
     const leader = await elsewhere.call()
     await receives(leader, "FOLLOWERINFO")
@@ -78,6 +84,7 @@ describe("a learner", () => {
     leader.send({ _tag: "UPTODATE" }, { _tag: "PING", zxid: zxid(1, 0) })
     await receives(leader, "PING")
     expect(serves(server.state())).toBe(true)
+    vi.advanceTimersByTime(50)
     await server.until(isLooking)
     expect(server.lost).toEqual(["received nothing for 50 ms"])
   })
@@ -86,12 +93,15 @@ describe("a learner", () => {
     const elsewhere = await rawLeader()
     elsewhere.close()
     const server = await zabServer([1, elsewhere.port], { initLimitMs: 200 })
+    stopClock()
     server.elect(3)
     await server.until(isLooking)
     expect(server.lost).toEqual([`127.0.0.1:${elsewhere.port} cannot be reached in 1 attempts (ECONNREFUSED)`])
     const there = await rawLeader(elsewhere.port)
     server.elect(3)
     await there.call()
+    await server.until(() => server.events.some(({ _tag }) => _tag === "Connected"))
+    vi.advanceTimersByTime(200)
     await server.until(isLooking)
     expect(server.lost.at(-1)).toBe("received nothing for 200 ms")
   })
@@ -114,11 +124,12 @@ describe("a learner", () => {
     }
     await server.until(({ zab }) => {
       waitingMax = Math.max(waitingMax, server.database.waitingBytes())
-      return zab.lastLogged.counter === 80
+      // The last COMMIT can arrive later than its proposal.
+      return zab.lastLogged.counter === 80 && zab.processed.counter === 80
     })
     // 32 MiB, and the packet that exceeded them.
     expect(waitingMax).toBeLessThan(34 * 1024 * 1024)
-    expect(server.state().zab.processed).toEqual(zxid(1, 80))
+    expect(server.lost).toEqual([])
   })
 })
 
