@@ -54,7 +54,8 @@ const play = (port: number, { pieces, ends }: Script, others: Promise<unknown>):
     })
   })
 
-const batches = isDeep ? 100 : 25
+/** One of them is `silent`. */
+const batches = isDeep ? 101 : 26
 const perBatch = 100
 
 /** Few random batches have enough incomplete handshakes at the same time. */

@@ -19,7 +19,7 @@ import {
   proposal,
   zxid,
 } from "./connections-harness.ts"
-import { withoutTimeouts } from "../clock.ts"
+import { stopClock, withoutTimeouts } from "../clock.ts"
 import { runs } from "../../deep.ts"
 
 /** A leader and a learner over their ports, connected. */
@@ -233,22 +233,18 @@ describe("a peer that does not read", () => {
     const { leader, learner, connection } = await leaderWithLearner({ syncLimitMs: 1000 })
     learner.socket.pause()
     for (let count = 0; count < 1000; count += 1) connection.send(proposal(count + 1, 20_000))
-    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] })
-    try {
-      connection.synchronized()
-      for (let round = 0; round < 5; round += 1) {
-        vi.advanceTimersByTime(900)
-        const waiting = connection.queued()
-        learner.socket.resume()
-        while (connection.queued() > waiting - 100_000) await new Promise(setImmediate)
-        learner.socket.pause()
-      }
-      expect(leader.ended()).toEqual({})
-      vi.advanceTimersByTime(1001)
-      expect((await leader.event("Disconnected")).ending).toEqual({ reason: "silent", detail: "received nothing for 1000 ms" })
-    } finally {
-      vi.useRealTimers()
+    stopClock()
+    connection.synchronized()
+    for (let round = 0; round < 5; round += 1) {
+      vi.advanceTimersByTime(900)
+      const waiting = connection.queued()
+      learner.socket.resume()
+      while (connection.queued() > waiting - 100_000) await new Promise(setImmediate)
+      learner.socket.pause()
     }
+    expect(leader.ended()).toEqual({})
+    vi.advanceTimersByTime(1001)
+    expect((await leader.event("Disconnected")).ending).toEqual({ reason: "silent", detail: "received nothing for 1000 ms" })
   })
 
   it("is disconnected during its synchronization if it sends nothing, although the leader sends new transactions", async () => {
@@ -265,25 +261,21 @@ describe("a peer that does not read", () => {
 
   it("has time to write a large snapshot to its disk before it answers", async () => {
     const { leader, learner, connection } = await leaderWithLearner({ initLimitMs: 1000 })
-    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] })
-    try {
-      const received = learner.received.entries.length
-      connection.send({ _tag: "SNAP", zxid: zxid(5) })
-      const nodes = Array.from({ length: 50 }, (_, index) => ({ path: `/n${index}`, data: new Uint8Array(1_000_000) }))
-      const pieces = async function* (): AsyncGenerator<Uint8Array> {
-        yield snapshotBytes({ sessions: [], acls: [], nodes })
-      }
-      connection.sendSnapshot(pieces())
-      while (connection.queued() > 0 || learner.received.entries.length === received) await new Promise(setImmediate)
-      // 50 MB take 5 seconds.
-      vi.advanceTimersByTime(5500)
-      await new Promise(setImmediate)
-      expect(leader.ended()).toEqual({})
-      vi.advanceTimersByTime(600)
-      expect((await leader.event("Disconnected")).ending.reason).toBe("silent")
-    } finally {
-      vi.useRealTimers()
+    stopClock()
+    const received = learner.received.entries.length
+    connection.send({ _tag: "SNAP", zxid: zxid(5) })
+    const nodes = Array.from({ length: 50 }, (_, index) => ({ path: `/n${index}`, data: new Uint8Array(1_000_000) }))
+    const pieces = async function* (): AsyncGenerator<Uint8Array> {
+      yield snapshotBytes({ sessions: [], acls: [], nodes })
     }
+    connection.sendSnapshot(pieces())
+    while (connection.queued() > 0 || learner.received.entries.length === received) await new Promise(setImmediate)
+    // 50 MB take 5 seconds.
+    vi.advanceTimersByTime(5500)
+    await new Promise(setImmediate)
+    expect(leader.ended()).toEqual({})
+    vi.advanceTimersByTime(600)
+    expect((await leader.event("Disconnected")).ending.reason).toBe("silent")
   })
 
   it("is disconnected if the snapshot for it cannot be read", async () => {

@@ -129,6 +129,7 @@ describe("a learner", () => {
     })
     // 32 MiB, and the packet that exceeded them.
     expect(waitingMax).toBeLessThan(34 * 1024 * 1024)
+    expect(server.state().zab.processed).toEqual(zxid(1, 80))
     expect(server.lost).toEqual([])
   })
 })

@@ -21,6 +21,6 @@ describe("a data directory with a random history", () => {
     await fc.assert(property, { numRuns })
     expect(outcomes.started).toBeGreaterThan(outcomes.refused)
     expect(outcomes.refused).toBeGreaterThan(0)
-    expect(outcomes.acknowledged).toBeGreaterThan(numRuns)
+    expect(outcomes.acknowledged).toBeGreaterThan(outcomes.started + outcomes.refused)
   })
 })
