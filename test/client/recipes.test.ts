@@ -171,7 +171,19 @@ describe("a read-write lock", () => {
       expect(together.filter((holders) => holders.length > 1 && holders.some(({ kind }) => kind === "write"))).toEqual([])
       sawReaders ||= together.some((holders) => holders.length > 1)
     })
-    await fc.assert(property, run)
+    // Worker 0 continues after a pause at the moment when its session expires, and the server still answers a read.
+    const pauses = [
+      [4303, 0, 0, false],
+      [3143, 0, 3000, false],
+      [521, 1, 4094, true],
+      [5981, 0, 3003, true],
+      [865, 0, 25, false],
+      [0, 2, 3000, true],
+      [0, 1, 10, false],
+      [516, 3, 1, false],
+    ] as const
+    const plan = pauses.map(([atMs, worker, forMs, isFrozen]) => ({ atMs, worker, forMs, isFrozen, isSilent: false }))
+    await fc.assert(property, { numRuns: run.numRuns + 1, examples: [[2_013_265_884, plan]], endOnFailure: true })
     expect(sawReaders).toBe(true)
   })
 })

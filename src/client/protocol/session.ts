@@ -55,13 +55,25 @@ const livenessOf = (elapsedMs: () => number): Liveness => {
   let receivedAtMs = 0
   let sentAtMs = 0
   let pingedAtMs: number | undefined
+  /** The time of the first answered message that was sent when the session may have expired already. */
+  let resumedAtMs: number | undefined
   /**
    * Extends the time in which the session cannot expire. The leader, which decides when a session expires, may not know of the message that
    * was sent at `sentMs`: a follower reports its active sessions twice a tick, and the last report is lost if the follower fails. But the
    * leader knows of an earlier message, because the client sends one at least every third of the timeout. So the session cannot expire
    * earlier than two thirds of the timeout after `sentMs`, minus at most half a tick.
+   *
+   * After a pause of the process there is no such earlier message, and a server still answers reads while the leader ends the session. So
+   * replies count again only after a third of the timeout.
    */
-  const confirm = (sentMs: number): void => void (aliveUntilMs = Math.max(aliveUntilMs, sentMs + silenceMaxMs))
+  const confirm = (sentMs: number): void => {
+    if (sentMs > aliveUntilMs) {
+      resumedAtMs ??= sentMs
+      if (sentMs < resumedAtMs + silenceMaxMs / 2) return
+    }
+    resumedAtMs = undefined
+    aliveUntilMs = Math.max(aliveUntilMs, sentMs + silenceMaxMs)
+  }
   return {
     sent: () => void (sentAtMs = elapsedMs()),
     received: () => void (receivedAtMs = elapsedMs()),
@@ -69,6 +81,7 @@ const livenessOf = (elapsedMs: () => number): Liveness => {
       silenceMaxMs = (timeoutMs * 2) / 3
       aliveUntilMs = sentAtMs + silenceMaxMs
       pingedAtMs = undefined
+      resumedAtMs = undefined
     },
     end: () => void (aliveUntilMs = never),
     confirm,
