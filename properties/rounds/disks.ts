@@ -5,6 +5,7 @@ import { gunzipSync } from "node:zlib"
 import { oneDirectory, refusalText } from "../../src/storage/directory.ts"
 import { defaultRecovery, recover } from "../../src/storage/recovery.ts"
 import { treeReplica } from "../../src/storage/replica.ts"
+import { lastZxid } from "../../src/tree/apply.ts"
 import { contentOf } from "../../src/tree/content.ts"
 import { differencesOf, sessionDifferences } from "../../src/tree/difference.ts"
 import type { Tree } from "../../src/tree/tree.ts"
@@ -25,6 +26,17 @@ export const treeOf = (folder: string): Tree | { readonly refused: string } => {
   if (found._tag === "Refused") return { refused: refusalText(found) }
   const differing = found.notes.find(({ what }) => what.includes("digest"))
   return differing === undefined ? found.state.tree : { refused: differing.what }
+}
+
+/** True if the files of running servers end with the same transaction. False if a server deletes a file while it is read. */
+export const haveLoggedTheSame = (members: readonly { readonly folder: string }[]): boolean => {
+  try {
+    const zxids = members.map(({ folder }) => treeOf(folder)).map((tree) => ("refused" in tree ? undefined : numberOf(lastZxid(tree))))
+    return zxids.every((zxid) => zxid !== undefined && zxid === zxids[0])
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error
+    return false
+  }
 }
 
 const decoder = new TextDecoder()

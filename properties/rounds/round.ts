@@ -11,7 +11,7 @@ import { populate, type Population, type PopulationOptions, type Totals } from "
 import { type Status, statusOf } from "../../src/audit/live/clients/status.ts"
 import type { Ensemble, EnsembleOptions, OtherProgram } from "./ensemble.ts"
 import { changingKinds, type EndFault, type Fault, faultKinds, faultsOf, type FaultsOptions } from "./faults.ts"
-import { lastTree } from "./disks.ts"
+import { haveLoggedTheSame, lastTree } from "./disks.ts"
 
 /** The steps of a round that a stage can use. */
 export type StageSteps<Of extends Ensemble> = FaultsOptions<Of> & {
@@ -100,6 +100,7 @@ const workMaxMs = 4000
 const faultDefaultMaxMs = 6000
 const convergenceDefaultTimeoutMs = 90_000
 const pollDefaultIntervalMs = 100
+const diskPollIntervalMs = 500
 
 /** The server whose last logged role is LEADING. If there are several, the one that logged it last. */
 const leaderIn = (log: readonly string[]): number | undefined => {
@@ -309,6 +310,9 @@ export const playRound = async <Of extends Ensemble>({
         problem = await untilConverged(population.living)
         isRemoving = removesSlowly && (await nodeCount()) < before
       }
+      // Learners apply a committed transaction without waiting for their own log, so a killed one may lack the last transactions of its tree.
+      const until = Date.now() + (problem === undefined && ensemble.unexpectedEnds.length === 0 ? convergenceTimeoutMs : 0)
+      while (Date.now() < until && !haveLoggedTheSame(ensemble.members)) await sleep(diskPollIntervalMs)
     }
     if (wrong.length === 0) wrong.push(...ensemble.unexpectedEnds)
     if (problem !== undefined) wrong.push(problem)
