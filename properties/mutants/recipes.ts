@@ -2,6 +2,7 @@
 import { mutant, type SourceMutants } from "./edit.ts"
 
 const inRaces = { conditions: ["races"] } as const
+const inPauses = { conditions: ["pauses"] } as const
 
 export const recipesMutants: SourceMutants = {
   LostWriteBySync: mutant("a client that gets no reply to a transaction calls sync to find out if it was executed")`
@@ -100,4 +101,12 @@ client/recipes/queue.ts
 -    reasons.push(watchLine(ahead.slice(-watchersMax)))
 -    reasons.push(untilDifferent((ahead.length - watchersMax + 1) * lookMs))
 +`,
+  TrustsAfterPause: mutant("a client that continues after a long pause takes the first reply as proof that its session exists", inPauses)`
+client/protocol/session.ts
+-      if (sentMs < resumedAtMs + silenceMaxMs / 2) return
++`,
+  LostOnlyByTimer: mutant("the signal of a lease does not read the clock, so it is aborted too late after a pause", inPauses)`
+client/recipes/lease.ts
+-checkedSignal(losing, () => (released.signal.aborted ? undefined : checkState(client.state)))
++checkedSignal(losing, () => undefined)`,
 }

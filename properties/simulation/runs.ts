@@ -191,11 +191,11 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
       const started = world.spawn(clientMachine, run)
       return () => world.end(started)
     },
-    pause: (ms) => {
+    pause: (ms, readsFirst) => {
       const paused = world.current()
       if (paused === undefined) return
       world.pause(paused)
-      world.schedule(undefined, ms, phases.timer, () => world.resume(paused))
+      world.schedule(undefined, ms, phases.timer, () => world.resume(paused, readsFirst))
     },
   }
   world.spawn(clientMachine, () => {

@@ -232,6 +232,21 @@ const replacing: readonly (readonly [Condition, (random: Random, shape: Shape) =
   ["credentials", (_, { settings }) => ({ changesCredentials: true, tls: "always", settings: [...settings, loginLine] })],
   ["minority", (_, { tls }) => ({ sparesQuorum: true, reconfigures: false, ...(tls && { tls: "always" }) })],
   ["administration", () => ({ hasOperator: true })],
+  [
+    "pauses",
+    (random, { tickTimeMs, tls }) => ({
+      timeoutsMs: [2 * tickTimeMs, 5 * tickTimeMs],
+      // No server fails or restarts, and no epoch ends.
+      faultKinds: 0,
+      certainFault: pick(random, ["slow clients", "deaf clients", "silent clients"]),
+      reconfigures: false,
+      firstCounter: undefined,
+      standalone: undefined,
+      changesCredentials: false,
+      sparesQuorum: false,
+      ...(tls && { tls: "always" }),
+    }),
+  ],
 ]
 
 type Drawing = Omit<Plan, "seconds" | "leftOut" | "skipsSyncs">
@@ -240,7 +255,8 @@ const firstShapeOf = ({ seed, subject = "server", tickTimeMs, conditions = [] }:
   const random = new Random(seed * 10_000 + 4)
   const ofSubject = shapes[subject](new Random(seed), tickTimeMs)
   const withRecipes = { ...ofSubject, ...recipesShape(new Random(seed * 10_000 + 9), ofSubject) }
-  const usual = conditions.includes("races") ? racesShape(withRecipes) : conditions.includes("recipes") ? withRecipes : ofSubject
+  const hasRecipes = conditions.includes("recipes") || conditions.includes("pauses")
+  const usual = conditions.includes("races") ? racesShape(withRecipes) : hasRecipes ? withRecipes : ofSubject
   const shape = conditions.includes("settings") ? { ...usual, ...withSettings(new Random(seed * 10_000 + 7), usual) } : usual
   const [firstCounter, apacheLearners, isSwitchedOn] = [highCounterIn(random), apacheLearnersIn(random, shape), random.chance(0.5)]
   return {

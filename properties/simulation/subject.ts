@@ -22,6 +22,7 @@ const conditions = {
   credentials: "certificates, passwords and zoo.cfg change while servers and visitors connect",
   minority: "faults spare the leader and a quorum of its followers",
   administration: "an operator reads reports and backups over HTTP, and restores a backup at the end",
+  pauses: "clients with leases are paused until their sessions expire, while servers have no faults",
 } as const
 
 export type Condition = keyof typeof conditions
@@ -39,6 +40,7 @@ const available: Readonly<Record<Subject, readonly Condition[]>> = {
     "minority",
     "races",
     "administration",
+    "pauses",
   ],
   service: ["counters", "acknowledgements", "acl", "settings", "tls", "amounts", "standalone", "credentials", "minority", "administration"],
   soak: ["counters", "acknowledgements", "settings", "recipes", "tls", "amounts", "credentials", "minority", "races", "administration"],
@@ -57,6 +59,7 @@ const furtherShares: { readonly [condition in Condition]?: number } = {
   credentials: 0.1,
   minority: 0.05,
   administration: 0.15,
+  pauses: 0,
 }
 
 /** The conditions of a run in a campaign. Every other run has none. The others have each condition in turn, and possibly further ones. */

@@ -191,9 +191,10 @@ export const worldOf = ({ seed, failed }: WorldOptions) => {
     pause: (process: SimulatedProcess): void => {
       process.isPaused = true
     },
-    resume: (process: SimulatedProcess): void => {
+    /** After a signal, Node.js runs its timers first. After a pause of its virtual machine, it can read its sockets first. */
+    resume: (process: SimulatedProcess, readsFirst = false): void => {
       process.isPaused = false
-      for (const event of process.held.splice(0)) postpone(event, now)
+      for (const event of process.held.splice(0)) postpone(event, readsFirst && event.phase === phases.timer ? now + arrivalStepMs : now)
     },
     /** Must be called at the beginning of each system call. @throws Killed if the process has ended */
     enterCall: (): SimulatedProcess => {

@@ -14,6 +14,7 @@ describe("a simulated run with recipes", () => {
   it.each([
     ["recipes", 61],
     ["races", 6],
+    ["pauses", 1],
   ] as const)("finds nothing wrong, and repeats itself: %s", async (condition, seed) => {
     const plan: Plan = { seed, seconds: 0, leftOut: [], skipsSyncs: false, conditions: [condition] }
     const outcome = await players[0].play(plan)

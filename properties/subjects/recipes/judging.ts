@@ -4,6 +4,7 @@ import type { LastTree } from "../../../src/audit/live/judging/evidence.ts"
 /** All properties of recipes by name. docs/checking.md explains them. */
 export const properties = {
   LeasesExclude: "locks, leaderships, shards and permits are never held by more clients than allowed, as long as their sessions exist",
+  LostInTime: "while servers have no faults, the signal of a lease is aborted before another client gets the lease",
   ElementsGoOnce: "each element of a queue goes to exactly one client",
   CounterIsExact: "each addition to a counter is made once, and its result is correct",
   CachesCatchUp: "when nothing changes any more, each cache is equal to the tree of the servers",
@@ -60,9 +61,10 @@ export type SharedCall = {
 /** Calls of one client at a queue or a counter, in their order. */
 export type Burst = { readonly client: string; readonly path: string; readonly calls: readonly SharedCall[] }
 
-/** The results of all recipes of a run. `orders` are the confirmed elements of the queue `paths.orders`. */
+/** The results of all recipes of a run. `holders` has the last holder of each resource. `orders` are the confirmed elements of the queue `paths.orders`. */
 export type Results = {
   readonly uses: Use[]
+  readonly holders: Map<string, string>
   readonly additions: Addition[]
   readonly elements: Elements
   readonly bursts: Burst[]
@@ -71,6 +73,7 @@ export type Results = {
 
 export const noResults = (): Results => ({
   uses: [],
+  holders: new Map(),
   additions: [],
   elements: { put: new Map(), removed: [], unclear: [] },
   bursts: [],

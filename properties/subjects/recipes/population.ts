@@ -1,6 +1,7 @@
 /**
  * Clients that use the recipes of `src/client`. Each client is a simulated process. It loses its connections, continues on other servers, and is
- * paused for less than its session timeout. With the condition `races`, both also happen directly after a request.
+ * paused for less than its session timeout. With the condition `races`, both also happen directly after a request. With `pauses`, some
+ * pauses end at about the time when the session expires.
  */
 import { setTimeout as sleep } from "node:timers/promises"
 import type { History } from "../../../src/audit/live/clients/history.ts"
@@ -15,6 +16,7 @@ import { nodeTransport } from "../../../src/client/transport.ts"
 import { pick } from "../../campaign/ensembles.ts"
 import { activities, usedPath } from "./activities.ts"
 import { cacheActivities, type CheckCache, createCache } from "./caches.ts"
+import { holderActivities } from "./holders.ts"
 import { noResults, problemsOf } from "./judging.ts"
 import { requestBytesMax, transactionActivities } from "./transactions.ts"
 import { watchActivities } from "./watches.ts"
@@ -24,13 +26,13 @@ import { isLegal, type Worker } from "./worker.ts"
 export type ClientProcesses = {
   /** Starts a process. Returns a function that ends it. */
   readonly start: (run: () => void) => () => void
-  /** Pauses the process that calls this function, beginning with its next callback. */
-  readonly pause: (ms: number) => void
+  /** Pauses the process that calls this function, beginning with its next callback. With `readsFirst`, it continues with its sockets, not its timers. */
+  readonly pause: (ms: number, readsFirst?: boolean) => void
 }
 
 export type RecipePopulationOptions = PopulationOptions & {
   readonly processes: ClientProcesses
-  /** The conditions of the run. `recipes` and `races` select the activities. */
+  /** The conditions of the run. `recipes`, `races` and `pauses` select the activities. */
   readonly conditions?: readonly string[] | undefined
 }
 
@@ -40,6 +42,8 @@ const disturbMs = 400
 const lostAgainShare = 0.1
 /** The shares of requests after which a client is paused, so that replies and events arrive together, or loses its connection. */
 const afterRequest = { pauseShare: 0.03, pauseMaxMs: 300, moveShare: 0.003 }
+/** The share of long pauses with the condition `pauses`, and the earliest and the latest end of a session in such a pause, in timeouts. */
+const longPauses = { share: 0.2, least: 2 / 3, most: 7 / 4 }
 /** The maximum number of activities that a client begins at the same time. */
 const togetherMax = 3
 /** The interval at which a client looks if a pause of the run has begun or ended, in ms. */
@@ -77,9 +81,11 @@ export const recipePopulation = ({
 }: RecipePopulationOptions): Population => {
   const common: Common = { newest: 0, acknowledged }
   const hasRaces = conditions.includes("races")
+  const hasLongPauses = conditions.includes("pauses")
   const possible = [
     ...(conditions.includes("recipes") ? activities : []),
     ...(hasRaces ? [...transactionActivities, ...cacheActivities, ...watchActivities] : []),
+    ...(hasLongPauses ? holderActivities : []),
   ]
   const results = noResults()
   const trees = new Set<string>()
@@ -156,6 +162,11 @@ export const recipePopulation = ({
       await sleep(random.between(1, 2 * disturbMs))
       if (isSpared()) continue
       if (random.chance(0.7)) move()
+      else if (hasLongPauses && random.chance(longPauses.share))
+        processes.pause(
+          random.between(Math.round(longPauses.least * timeoutMs), Math.round(longPauses.most * timeoutMs)),
+          random.chance(0.7),
+        )
       else processes.pause(random.skewed(1, timeoutMs / 2))
     }
   }
