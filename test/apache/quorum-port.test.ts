@@ -14,6 +14,7 @@ import { quorumMessages } from "../wire/quorum-golden.ts"
 import { type OpenConnections, openConnections } from "../runtime/quorum-port/connections-harness.ts"
 import { until, untilAgreed } from "./agreement.ts"
 import { writeEnsembleFiles, type ServerFiles } from "./ensemble-files.ts"
+import { fourLetters } from "./four-letter-words.ts"
 import { self, type Talk, talkOf } from "./quorum-talk.ts"
 import { startApache } from "./server-process.ts"
 import { apacheFor, kept, newFolder } from "./servers.ts"
@@ -58,10 +59,9 @@ describe("Apache's leader", () => {
     const theirs = [...places.values()].filter(({ id }) => id !== self)
     const servers = theirs.map((place) => kept(place, startApache(apache, place)))
     const leader = await untilAgreed("a leader", servers)
-    const port = await openConnections(
-      self,
-      [...places.values()].map(({ quorumPort }) => quorumPort),
-    )
+    const quorumPorts = [...places.values()].map(({ quorumPort }) => quorumPort)
+    // Apache's leader opens its quorum port some time after the election.
+    const port = await openConnections(self, quorumPorts, { connectAttempts: 600 })
 
     const { talk, epoch } = await join(port, leader, "FOLLOWERINFO", 0)
     talk.send(createSession(1n))
@@ -84,6 +84,9 @@ describe("Apache's leader", () => {
     await until("both servers serve", servers, (answers) =>
       [...answers.values()].every((answer) => typeof answer !== "string" && answer.peerEpoch === epoch),
     )
+    // Until the leader has applied the transaction, it would send it again before NEWLEADER.
+    const metrics = () => fourLetters(places.get(leader)?.clientPort ?? 0, "mntr")
+    await expect.poll(metrics, { timeout: 90_000 }).toMatch(/^zk_cnt_write_final_proc_time_ms\t1$/m)
     const observing = await join(port, leader, "OBSERVERINFO", epoch)
     expect(observing.epoch).toBe(epoch)
     observing.talk.send(createSession(2n))

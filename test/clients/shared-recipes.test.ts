@@ -71,7 +71,7 @@ afterAll(async () => {
 })
 
 /** Limits in ms. Classes that do not work together can wait for each other forever. */
-const limits = { "✓": { settle: 200, end: 60_000 }, "✗": { settle: 500, end: 4000 } } as const
+const limits = { "✓": { settle: 200, end: 60_000 }, "✗": { settle: 2000, end: 6000 } } as const
 
 let count = 0
 

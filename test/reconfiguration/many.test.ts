@@ -65,7 +65,7 @@ describe("one reconfig request", () => {
     await all.change(client, { members: [1, 2, 3].map((id) => all.line(id)).join(",") })
     // No server changes its role or address, so no client is disconnected.
     await client.create("/after", "x")
-    for (const id of [1, 2, 3]) expect(all.log(id)).not.toMatch("starts again")
+    for (const id of [1, 2, 3]) expect(all.log(id)).not.toMatch("restarting")
     await all.kill(1)
     await createLater(await all.client(2, 3), "/without-1")
   })

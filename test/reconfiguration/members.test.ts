@@ -86,7 +86,7 @@ describe("reconfiguration", () => {
     const text = await all.change(client, { add: all.line(changing, "observer") })
     await all.serves(changing, "observer")
     // A restart would disconnect clients without a reason.
-    for (const id of [1, 2, 3]) expect(all.log(id)).not.toMatch("starts again")
+    for (const id of [1, 2, 3]) expect(all.log(id)).not.toMatch("restarting")
 
     await Promise.all([1, 2, 3].map(all.kill))
     await Promise.all([1, 2, 3].map((id) => all.start(id, [])))

@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { connect, type Socket } from "node:net"
-import { setTimeout as pause } from "node:timers/promises"
+import { setImmediate as nextTurn, setTimeout as pause } from "node:timers/promises"
 
 /**
  * A program that listens, and accepts the first connections after a time. It connects them to the same port of 127.0.0.1, if `relays` is true.
@@ -34,7 +34,13 @@ export const silenceAddress = async (
   for (let isOpen = true; isOpen;) {
     const socket = connect({ host, port }).on("error", () => undefined)
     sockets.push(socket)
-    isOpen = await Promise.race([once(socket, "connect").then(() => true), pause(fullAfterMs, false)])
+    // After a stall of this process, the timer comes before the event of the socket.
+    isOpen = await Promise.race([
+      once(socket, "connect").then(() => true),
+      pause(fullAfterMs)
+        .then(() => nextTurn())
+        .then(() => !socket.connecting),
+    ])
   }
   return async () => {
     for (const socket of sockets) socket.destroy()

@@ -23,8 +23,8 @@ const isBefore39 = async (port: number): Promise<boolean> => {
  */
 const common = ["-Dznode.container.checkIntervalMs=2000000000", "-Dzookeeper.forceSync=no", "-Dzookeeper.preAllocSize=64"]
 
-/** Options of the virtual machine for a fast start. */
-const fastStart = ["-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"]
+/** Options for a fast start. With the usual pause, a follower can give up before a slow leader listens, and that leader waits for initLimit. */
+const fastStart = ["-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Dzookeeper.leaderConnectDelayDuringRetryMs=1000"]
 
 /** A difference: its step, all answers of both servers in this step, and the index of the first answer that differs. */
 export type Difference = {

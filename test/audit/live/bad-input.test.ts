@@ -88,8 +88,8 @@ describe("zoocheck audit live", () => {
 
   it("ends if a server replies only to some creations", async () => {
     const hosts = await lacking(server.connectString, [opCode.create2], undefined, (frame) => frame.includes("/probe-"))
-    const { code, err } = await runCommand({ hosts, settings: { timeout: 1 } })
-    expect([code, err]).toEqual([2, expect.stringMatching(/create \S+\/probe-0: no reply within 1 s/)])
+    const { code, err } = await runCommand({ hosts, settings: { timeout: 3 } })
+    expect([code, err]).toEqual([2, expect.stringMatching(/create \S+\/probe-0: no reply within 3 s/)])
   })
 
   it.each([

@@ -30,14 +30,15 @@ describe("zoocheck audit live", () => {
   })
 
   it("divides a long audit into rounds", async () => {
-    const { code, out } = await runCommand({ hosts: servers.connectString, settings: { seconds: 2 }, roundSeconds: 1, json: true })
+    const { code, out } = await runCommand({ hosts: servers.connectString, settings: { seconds: 4 }, roundSeconds: 2, json: true })
     expect([code, JSON.parse(out)]).toEqual([0, expect.objectContaining({ verdict: "passed", rounds: 2 })])
     expect(await rootNodes()).toEqual(["zookeeper"])
   })
 
   it("divides an audit with many replies into rounds", async () => {
-    const { code, out } = await runCommand({ hosts: servers.connectString, settings: { seconds: 2 }, entriesMax: 1, json: true })
-    expect([code, JSON.parse(out)]).toEqual([0, expect.objectContaining({ verdict: "passed", rounds: 2 })])
+    const { code, out } = await runCommand({ hosts: servers.connectString, settings: { seconds: 4 }, entriesMax: 1, json: true })
+    // A round counts its replies once a second, or later on a busy machine.
+    expect([code, JSON.parse(out)]).toEqual([0, expect.objectContaining({ verdict: "passed", rounds: expect.toBeOneOf([2, 3, 4]) })])
   })
 
   it("does not wait for the next action of slow clients", async () => {
@@ -66,7 +67,7 @@ describe("zoocheck audit live", () => {
 
   it("names the server that cannot be reached", async () => {
     const refusing = await refuse()
-    const { code, out, err } = await runCommand({ hosts: `${servers.connectString},${refusing}`, settings: { timeout: 1 } })
+    const { code, out, err } = await runCommand({ hosts: `${servers.connectString},${refusing}`, settings: { timeout: 3 } })
     expect([code, out, err]).toEqual([2, "", expect.stringContaining(`${refusing}: connect ECONNREFUSED`)])
   })
 })

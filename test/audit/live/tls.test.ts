@@ -66,7 +66,7 @@ describe("zoocheck audit live with TLS", () => {
     ["without a certificate", { "client.secure": true, "ssl.trustStore.location": fixture("server.pem") }, "Check the TLS properties"],
   ])("names the remedy %s", async (_, given, remedy) => {
     const clientConfiguration = given === undefined ? undefined : properties(given)
-    const { code, out, err } = await runCommand({ hosts, clientConfiguration, settings: { timeout: 1 } })
+    const { code, out, err } = await runCommand({ hosts, clientConfiguration, settings: { timeout: 3 } })
     expect([code, out, err]).toEqual([2, "", expect.stringContaining(remedy)])
     expect(err).toMatch(/^[^\n]+\n$/)
   })

@@ -5,7 +5,7 @@ import { join } from "node:path"
 import { setTimeout as pause } from "node:timers/promises"
 import { describe, expect, it } from "vitest"
 import { findTree } from "../../../src/audit/diff.ts"
-import { statusOf } from "../../../src/audit/live/clients/status.ts"
+import { ask, statusOf } from "../../../src/audit/live/clients/status.ts"
 import { NotAudited } from "../../../src/audit/not-audited.ts"
 import { followLeader, membersIn } from "../../../src/audit/observer/leader-search.ts"
 import type { ObserveReport } from "../../../src/audit/observer/observe.ts"
@@ -15,6 +15,7 @@ import { type Client, connect } from "../../../src/client/index.ts"
 import { snapshotBytes } from "../../../src/storage/snapshot-frame.ts"
 import { ensemble, standalone, type TestEnsemble } from "../../../src/testing/index.ts"
 import { applyBytes } from "../../../src/tree/apply.ts"
+import { znodeAt } from "../../../src/tree/content.ts"
 import { beginSnapshot } from "../../../src/tree/snapshot.ts"
 import { encodeTxn } from "../../../src/tree/txn-codec.ts"
 import { newFolder, printed, type Printed } from "../../cli/audit/copies.ts"
@@ -70,8 +71,12 @@ describe("zoocheck audit observe", () => {
     expect(report).toMatchObject({ verdict: "equal", leaders: [{ epoch: 1, digestDiffersSince: null }], hidden: ["/a2"], unnamed: 0 })
     expect(report.servers.map(({ comparisons }) => comparisons > 1)).toEqual([true, true, true])
 
+    await client.sync()
     const command = startCommand(["audit", "observe", servers.connectString])
-    while ((await sessionsOf(servers)) === before) await pause(10)
+    // The command cannot close a session whose handshake it has not finished. It connects to the last server last.
+    const lastPort = Number(servers.servers.at(-1)?.connectString.split(":")[1])
+    while ((await sessionsOf(servers)) !== (before ?? 0) + 3 || !/recved=(?:[2-9]|\d\d+),.*sid=/.test(await ask(lastPort, "cons")))
+      await pause(10)
     command.child.kill("SIGINT")
     expect(await command.ended).toBe(130)
     await client.sync()
@@ -87,8 +92,11 @@ describe("zoocheck audit observe", () => {
     await client.close()
     const leader = await servers.leader()
     const different = leader === 1 ? 2 : 1
+    const folder = join(dataDir, `server-${different}`)
+    // A follower need not have logged a committed transaction.
+    await expect.poll(async () => znodeAt((await findTree(folder)).tree, "/a"), { timeout: 60_000 }).toBeDefined()
     await servers.kill(different)
-    await addNode(join(dataDir, `server-${different}`), "/extra")
+    await addNode(folder, "/extra")
     await servers.start(different)
     const { status, stdout } = await observe(servers.connectString)
     expect(status).toBe(1)

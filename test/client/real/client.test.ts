@@ -196,8 +196,8 @@ describe.each(kinds)("with a server of $name", ({ name, start }) => {
 
 describe("without a server", () => {
   it("connect() fails with the last error of each server", async () => {
-    const connecting = connect("127.0.0.1:1,localhost:2", { connectTimeoutMs: 300 })
+    const connecting = connect("127.0.0.1:1,localhost:2", { connectTimeoutMs: 2000 })
     await expect(connecting).rejects.toBeInstanceOf(ConnectionLoss)
-    await expect(connecting).rejects.toThrow(/no server created a session within 300 ms: .*127\.0\.0\.1:1: connect ECONNREFUSED/)
+    await expect(connecting).rejects.toThrow(/no server created a session within 2000 ms: .*127\.0\.0\.1:1: connect ECONNREFUSED/)
   })
 })

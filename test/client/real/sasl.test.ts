@@ -98,14 +98,16 @@ describe.each([
   it.skipIf(isMissing)("is repeated in a renewed session", async () => {
     const client = await connect(server.connectString, { sasl: bob, renewSession: true, sessionTimeoutMs: 1000, connectTimeoutMs: 60_000 })
     const { id } = client.session
-    // This process is suspended for so long that the session expires.
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2500)
-    const isRenewed = (): Promise<boolean> =>
-      client.exists("/").then(
-        () => client.session.id !== id,
+    const isAnswered = (): Promise<boolean> =>
+      client.sync().then(
+        () => true,
         () => false,
       )
-    while (!(await isRenewed())) await pause(20)
+    while (client.session.id === id) {
+      // This process is suspended for so long that the session expires, unless the server is slow.
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2500)
+      while (!(await isAnswered())) await pause(20)
+    }
     expect(await identities(client)).toContain("sasl:bob")
     await client.close()
   })

@@ -55,6 +55,7 @@ it("each backup of a server under load is consistent, and restores all servers",
   const folder = folderOf()
   const leader = await servers.leader()
   const follower = servers.servers.findIndex(({ id }) => id !== leader)
+  await using atFollower = await connect(servers.servers[follower]?.connectString ?? "")
   const writer = new AbortController()
   let count = 0
   const writing = (async () => {
@@ -70,6 +71,10 @@ it("each backup of a server under load is consistent, and restores all servers",
   })()
   const backups: string[] = []
   for (let index = 0; index < 10; index += 1) {
+    // Between two backups, the follower applies at least one transaction.
+    const seen = count
+    await expect.poll(() => count, { interval: 1, timeout: 60_000 }).toBeGreaterThan(seen + 1)
+    await atFollower.sync("/")
     const file = join(folder, `backup-${index}`)
     expect(await admin(port + follower, "snapshot", file)).toEqual({ code: 0, text: expect.stringContaining("saved") })
     backups.push(file)

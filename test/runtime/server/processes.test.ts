@@ -28,7 +28,7 @@ const expectCorrect = ({ wrong, acknowledged, sessions, counts, epochs }: Round,
 
 // The length is given in cycles, not in seconds, because processes start slowly on a busy machine.
 describe("server processes under faults", () => {
-  it("lose no acknowledged write (three servers and an observer, all faults)", async () => {
+  it("lose no acknowledged write (three servers and an observer, random faults)", async () => {
     const seed = 20_260_301
     expectCorrect(await playRound({ ...short, participants: 3, observers: 1, cyclesMin: isDeep ? 2 : 1, seed }), seed)
   })
@@ -52,6 +52,12 @@ describe("server processes under faults", () => {
       faults,
       skipsFlushes: true,
       convergenceTimeoutMs: 15_000,
+      // The start does not count for this limit.
+      opening: async ({ ensemble }) => {
+        for (const { process } of ensemble.members) process.start()
+        await ensemble.untilServing([1, 2, 3])
+        return []
+      },
     })
     if (round.kept !== undefined) rmSync(round.kept, { recursive: true })
     expect(round.wrong.join("\n")).toMatch(
