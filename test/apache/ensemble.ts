@@ -2,6 +2,7 @@
 import { join } from "node:path"
 import { setTimeout as pause } from "node:timers/promises"
 import { expect, type TestContext } from "vitest"
+import { connect } from "../../src/client/connect.ts"
 import { type Client, clientsFor } from "./client.ts"
 import { type Layout, writeEnsembleFiles, type ServerFiles } from "./ensemble-files.ts"
 import { fourLetters } from "./four-letter-words.ts"
@@ -45,6 +46,15 @@ export type Ensemble = {
 /** Time limit for a condition. It only ends a failed test, and measures nothing. */
 const timeoutMs = 240_000
 const pollIntervalMs = 50
+
+/** A server of Apache ZooKeeper 3.8.0 can leave a committed transaction unapplied until its next request (ZOOKEEPER-4537). */
+const wakeAfterMs = 30_000
+
+/** Sends a request to a server. */
+const wake = async ({ clientPort }: ServerFiles): Promise<void> => {
+  const client = await connect(`127.0.0.1:${clientPort}`).catch(() => undefined)
+  await client?.close()
+}
 
 const roles: Readonly<Record<string, ServerStatus["role"]>> = {
   leader: "leads",
@@ -110,6 +120,20 @@ export const ensembleOf = async (
   const statusOfAll = (): Promise<readonly (readonly [number, ServerStatus | undefined])[]> =>
     Promise.all(running().map(async (id) => [id, await status(id)] as const))
 
+  /**
+   * A follower of Apache ZooKeeper 3.8.0 can acknowledge a proposal before NEWLEADER. Without another follower, Apache's leader then waits until
+   * initLimit is over, and the next attempt can fail in the same way. So both are restarted. Ensembles with a running zoocheck server get no such help.
+   */
+  const restartAfterEarlyAck = async (): Promise<void> => {
+    const pair = running()
+    if (pair.length !== 2 || pair.some((id) => kindOf(id) !== "Apache")) return
+    const isStuck = (output: string): boolean =>
+      output.lastIndexOf("is from a different epoch") > output.lastIndexOf("Have quorum of supporters")
+    if (!pair.some((id) => isStuck(process(id).output()))) return
+    await kill(...pair)
+    start(...pair)
+  }
+
   const until: Ensemble["until"] = async (goal, holds) => {
     const deadline = Date.now() + timeoutMs
     const fail = async (reason: string): Promise<never> => {
@@ -130,6 +154,7 @@ export const ensembleOf = async (
   const untilServing: Ensemble["untilServing"] = async (goal) => {
     let leader: number | undefined
     await until(goal, async () => {
+      await restartAfterEarlyAck()
       const found = await statusOfAll()
       const leaders = found.filter(([, one]) => one?.role === "leads")
       leader = leaders[0]?.[0]
@@ -139,7 +164,12 @@ export const ensembleOf = async (
   }
   const untilSame: Ensemble["untilSame"] = async (goal) => {
     let same = { zxid: "", nodes: 0 }
+    let wakeAt = Date.now() + wakeAfterMs
     await until(goal, async () => {
+      if (Date.now() > wakeAt) {
+        wakeAt = Number.POSITIVE_INFINITY
+        for (const id of running()) if (kindOf(id) === "Apache") await wake(place(id))
+      }
       const [some, ...rest] = (await statusOfAll()).map(([, one]) => one)
       if (some === undefined) return false
       same = { zxid: some.zxid, nodes: some.nodes }

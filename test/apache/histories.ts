@@ -2,6 +2,7 @@
 import { expect } from "vitest"
 import { recovered } from "./data-directory.ts"
 import type { Ensemble } from "./ensemble.ts"
+import { untilLogged } from "./remains.ts"
 import { type WriteHistory, clientOf } from "./writes.ts"
 
 /** Kills a server during writes. Acknowledged writes are recorded in the history. */
@@ -46,9 +47,10 @@ export const logTail = async (ensemble: Ensemble, history: WriteHistory, away: n
   // The server has the highest id, and usually leads already.
   if ((await ensemble.untilServing("all serve")) !== away) await handOver(ensemble, history, away)
   const { dataDir } = ensemble.place(away)
-  const before = recovered(dataDir).last
   // The client needs its session before the others are paused, because a new session is also a write.
   const client = await clientOf(ensemble, away)
+  await untilLogged(ensemble)
+  const before = recovered(dataDir).last
   await Promise.all(others.map((id) => ensemble.process(id).pause()))
   void client.ask("create", { path: tail, data: "text" }).catch(() => undefined)
   await ensemble.until("the leader has logged it", () => Promise.resolve(recovered(dataDir).last > before))
