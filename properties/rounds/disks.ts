@@ -1,4 +1,4 @@
-/** Compares the trees in the files of stopped servers. (I15 in spec/properties.md.) */
+/** Compares the trees in the files of servers. (I15 in spec/properties.md.) */
 import { readdirSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { gunzipSync } from "node:zlib"

@@ -47,10 +47,13 @@ export type Ensemble = {
 const timeoutMs = 240_000
 const pollIntervalMs = 50
 
-/** A server of Apache ZooKeeper 3.8.0 can leave a committed transaction unapplied until its next request (ZOOKEEPER-4537). */
+/**
+ * The time after which `untilSame` wakes servers of Apache ZooKeeper, in ms. Release 3.8.0 can leave a committed transaction unapplied until its
+ * next request (ZOOKEEPER-4537).
+ */
 const wakeAfterMs = 30_000
 
-/** Sends a request to a server. */
+/** Opens and closes a session, which adds two transactions. */
 const wake = async ({ clientPort }: ServerFiles): Promise<void> => {
   const client = await connect(`127.0.0.1:${clientPort}`).catch(() => undefined)
   await client?.close()
@@ -166,11 +169,15 @@ export const ensembleOf = async (
     let same = { zxid: "", nodes: 0 }
     let wakeAt = Date.now() + wakeAfterMs
     await until(goal, async () => {
-      if (Date.now() > wakeAt) {
+      const found = await statusOfAll()
+      const newest = Math.max(...found.map(([, one]) => Number(one?.zxid)))
+      const behind = found.flatMap(([id, one]) => (Number(one?.zxid) < newest ? [id] : []))
+      // The new transactions would hide a zoocheck server that is behind.
+      if (Date.now() > wakeAt && behind.length > 0 && behind.every((id) => kindOf(id) === "Apache")) {
         wakeAt = Number.POSITIVE_INFINITY
-        for (const id of running()) if (kindOf(id) === "Apache") await wake(place(id))
+        for (const id of behind) await wake(place(id))
       }
-      const [some, ...rest] = (await statusOfAll()).map(([, one]) => one)
+      const [some, ...rest] = found.map(([, one]) => one)
       if (some === undefined) return false
       same = { zxid: some.zxid, nodes: some.nodes }
       return rest.every((one) => one?.zxid === some.zxid && one.nodes === some.nodes)

@@ -23,7 +23,7 @@ const isBefore39 = async (port: number): Promise<boolean> => {
  */
 const common = ["-Dznode.container.checkIntervalMs=2000000000", "-Dzookeeper.forceSync=no", "-Dzookeeper.preAllocSize=64"]
 
-/** Options for a fast start. With the usual pause, a follower can give up before a slow leader listens, and that leader waits for initLimit. */
+/** Options for a fast start. With the default of 100 ms between its attempts, a follower can give up before a slow leader listens. */
 const fastStart = ["-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Dzookeeper.leaderConnectDelayDuringRetryMs=1000"]
 
 /** A difference: its step, all answers of both servers in this step, and the index of the first answer that differs. */

@@ -1,6 +1,6 @@
 /**
- * Clients that keep a lease for some time, and rely on its signal `lost` alone. They send nothing meanwhile, like a client that writes to another
- * system. The signal is only in time while servers have no faults.
+ * Clients that keep a lease for some time, and rely on its signal `lost` alone. They write nothing under the lease, like a client that
+ * uses another system. The signal is only in time while servers have no faults.
  */
 import { setTimeout as sleep } from "node:timers/promises"
 import type { Client } from "../../../src/client/client.ts"

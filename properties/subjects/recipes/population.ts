@@ -42,7 +42,7 @@ const disturbMs = 400
 const lostAgainShare = 0.1
 /** The shares of requests after which a client is paused, so that replies and events arrive together, or loses its connection. */
 const afterRequest = { pauseShare: 0.03, pauseMaxMs: 300, moveShare: 0.003 }
-/** The share of long pauses with the condition `pauses`, and the earliest and the latest end of a session in such a pause, in timeouts. */
+/** The share of long pauses with the condition `pauses`, and their minimum and maximum length, in session timeouts. */
 const longPauses = { share: 0.2, least: 2 / 3, most: 7 / 4 }
 /** The maximum number of activities that a client begins at the same time. */
 const togetherMax = 3
@@ -162,12 +162,10 @@ export const recipePopulation = ({
       await sleep(random.between(1, 2 * disturbMs))
       if (isSpared()) continue
       if (random.chance(0.7)) move()
-      else if (hasLongPauses && random.chance(longPauses.share))
-        processes.pause(
-          random.between(Math.round(longPauses.least * timeoutMs), Math.round(longPauses.most * timeoutMs)),
-          random.chance(0.7),
-        )
-      else processes.pause(random.skewed(1, timeoutMs / 2))
+      else if (hasLongPauses && random.chance(longPauses.share)) {
+        const ofSession = (share: number): number => Math.round(share * client.session.timeoutMs)
+        processes.pause(random.between(ofSession(longPauses.least), ofSession(longPauses.most)), random.chance(0.7))
+      } else processes.pause(random.skewed(1, timeoutMs / 2))
     }
   }
   const ends = Array.from({ length: count }, (_, index) =>
