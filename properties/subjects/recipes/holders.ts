@@ -16,7 +16,7 @@ const holding =
     const lease = await acquire(client)
     const own = data()
     if (!lease.lost.aborted) holders.set(resource, own)
-    const untilMs = performance.now() + random.skewed(1, client.session.timeoutMs / 2)
+    const untilMs = performance.now() + random.fraction() * (client.session.timeoutMs / 2)
     while (!lease.lost.aborted && holders.get(resource) === own && performance.now() < untilMs) await sleep(lookMs)
     if (!lease.lost.aborted && holders.get(resource) !== own)
       violated("LostInTime", `${own} and ${holders.get(resource)} had ${resource} at the same time, and no signal was aborted`)

@@ -43,7 +43,7 @@ const lostAgainShare = 0.1
 /** The shares of requests after which a client is paused, so that replies and events arrive together, or loses its connection. */
 const afterRequest = { pauseShare: 0.03, pauseMaxMs: 300, moveShare: 0.003 }
 /** The share of long pauses with the condition `pauses`, and their minimum and maximum length, in session timeouts. */
-const longPauses = { share: 0.2, least: 2 / 3, most: 7 / 4 }
+const longPauses = { share: 0.4, least: 0.9, most: 1.5 }
 /** The maximum number of activities that a client begins at the same time. */
 const togetherMax = 3
 /** The interval at which a client looks if a pause of the run has begun or ended, in ms. */
