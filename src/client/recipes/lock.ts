@@ -92,11 +92,17 @@ const acquire = async (client: RecipeClient, path: string, count: number, option
   // Waiting clients form a queue, and only the first client watches the leases. So a released lease wakes only one client.
   const { signal } = options
   const turn = await waitForTurn(client, childOf(path, "locks"), { signal, kind: "lock-", blocker: (before) => before.at(-1) })
+  const session = client.session?.id
   const joined = createContender(client, leases, { kind: "lease-" })
   try {
     const nodes = await unlessAborted(options.signal, joined)
-    const own = await withToken(client, nodes, options)
-    if (own !== undefined && (await untilFree(client, leases, count, own, options))) return leaseOf(client, own)
+    if (client.session?.id === session) {
+      const own = await withToken(client, nodes, options)
+      if (own !== undefined && (await untilFree(client, leases, count, own, options))) return leaseOf(client, own)
+    } else {
+      // The turn has ended with its session. This client and the one that has the turn now would count each other's node, and wait for ever.
+      await leave(client, nodes, options)
+    }
   } catch (error) {
     void joined.then((own) => leave(client, own)).catch(() => undefined)
     if (!isRecoverable(client, error)) throw error

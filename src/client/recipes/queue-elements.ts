@@ -6,7 +6,7 @@
  */
 import { randomUUID } from "node:crypto"
 import type { Options } from "../ask.ts"
-import { type Client, isRecoverable, type NodeData } from "../client.ts"
+import { isRecoverable, type NodeData } from "../client.ts"
 import { unlessAborted } from "../clock.ts"
 import { ConnectionLoss, NoNode, SessionClosed, SessionExpired, SessionMoved, ThrottledOp } from "../error.ts"
 import { isClientError } from "../failure.ts"
@@ -84,7 +84,7 @@ export type Task = Lease & {
 }
 
 /** The operations of the client that a queue needs. */
-export type QueueClient = RecipeClient & TransactionClient & Partial<Pick<Client, "session">>
+export type QueueClient = RecipeClient & TransactionClient
 
 /**
  * An ephemeral node that keeps the servers from deleting the node of a queue. A new node of the queue would number its elements from 0 again, so a

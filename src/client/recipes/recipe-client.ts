@@ -27,7 +27,9 @@ export type Reads = {
 }
 
 /** The operations of the client that most recipes need. */
-export type RecipeClient = Pick<Client, "create" | "delete" | "onState" | "state" | "sync"> & Partial<Pick<Client, "multi">> & Reads
+export type RecipeClient = Pick<Client, "create" | "delete" | "onState" | "state" | "sync"> &
+  Partial<Pick<Client, "multi" | "session">> &
+  Reads
 
 /**
  * True if reads report the next change of a node. An application's own object may return a fixed result instead: then a recipe would read the node
