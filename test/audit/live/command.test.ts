@@ -36,9 +36,8 @@ describe("zoocheck audit live", () => {
   })
 
   it("divides an audit with many replies into rounds", async () => {
-    const { code, out } = await runCommand({ hosts: servers.connectString, settings: { seconds: 4 }, entriesMax: 1, json: true })
-    // A round counts its replies once a second, or later on a busy machine.
-    expect([code, JSON.parse(out)]).toEqual([0, expect.objectContaining({ verdict: "passed", rounds: expect.toBeOneOf([2, 3, 4]) })])
+    const { code, out } = await runCommand({ hosts: servers.connectString, settings: { seconds: 2 }, entriesMax: 1, json: true })
+    expect([code, JSON.parse(out)]).toEqual([0, expect.objectContaining({ verdict: "passed", rounds: 2 })])
   })
 
   it("does not wait for the next action of slow clients", async () => {
