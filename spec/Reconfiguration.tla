@@ -214,7 +214,7 @@ TypeOK ==
 OneLeaderPerEpoch == \A epoch \in Epochs : Cardinality(established[epoch]) <= 1
 
 \* I4: all committed transactions are one history.
-CommittedPrefixAgreement == \A l \in Server : IsEstablished(l) => Comparable(Decided(l), committed)
+PrefixAgreement == \A l \in Server : IsEstablished(l) => Comparable(Decided(l), committed)
 
 \* I8: every quorum of the voters in a committed history has a server with that history on disk.
 CommitsDurable ==
@@ -234,4 +234,7 @@ LeaderComplete ==
 (***************************************************************************)
 MemberCanLead ==
     \E l \in Server : l \in Voters(history[l]) /\ IsQuorum({s \in Server : ~IsAhead(s, l)}, Voters(history[l]))
+
+\* A former name, for configurations outside of this folder.
+CommittedPrefixAgreement == PrefixAgreement
 =============================================================================

@@ -31,7 +31,7 @@ RecoveryIsPrefix ==
 (* I12 for memory: between two transactions, a running server holds the    *)
 (* state after a prefix of a history.                                      *)
 (***************************************************************************)
-MemoryIsPrefix == (Running /\ applying.zxid = 0) => db = StateAt[db.zxid]
+RecoveryIsPrefixInMemory == (Running /\ applying.zxid = 0) => db = StateAt[db.zxid]
 
 (***************************************************************************)
 (* Durability, this server's part of I8 and I17: everything that it has    *)
@@ -109,4 +109,7 @@ WindowHasNoGaps ==
     \A image \in Images(disk) :
         LET found == Restore(image)
         IN  found.why = "" => IsEndOf(Window(image), HistoryTo[found.db.zxid])
+
+\* A former name, for configurations outside of this folder.
+MemoryIsPrefix == RecoveryIsPrefixInMemory
 =============================================================================

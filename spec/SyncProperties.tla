@@ -59,7 +59,7 @@ Integrity ==
         /\ \A i \in 1..Len(History(s)) : WasProposed(History(s)[i])
 
 \* I4. The committed transactions known to servers are prefixes of one history.
-CommittedAgree ==
+PrefixAgreement ==
     \A s \in Server : Serving(s) => IsPrefix(Known(s), committed)
 
 (***************************************************************************)
@@ -139,7 +139,7 @@ AdvertisedIsDurable ==
           packet.type = "ACKEPOCH" /\ Open(l, s) =>
               LastZxid(Durable(s)) = packet.zxid \/ (packet.rejoins /\ packet.zxid = 0 /\ barred[s] = epoch[s])
 
-RecoveryIsMemory == \A s \in Server : role[s] = "LOOKING" => tree[s] = History(s)
+RecoveryIsPrefixInMemory == \A s \in Server : role[s] = "LOOKING" => tree[s] = History(s)
 
 (***************************************************************************)
 (* I13. A window is the end of the committed history, and has no gap.      *)
@@ -234,4 +234,8 @@ TypeOK ==
 -----------------------------------------------------------------------------
 \* I2 as a step property: promised and adopted epochs never decrease.
 EpochsNeverRegress == [][\A s \in Server : accepted'[s] >= accepted[s] /\ current'[s] >= current[s]]_<<accepted, current>>
+
+\* Former names, for configurations outside of this folder.
+CommittedAgree == PrefixAgreement
+RecoveryIsMemory == RecoveryIsPrefixInMemory
 =============================================================================

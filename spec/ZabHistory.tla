@@ -71,7 +71,7 @@ Integrity == \A s \in Server : Serves(s) => Elements(tree[s]) \subseteq proposed
 (***************************************************************************)
 (* I4: all transactions ever shown to clients are one history.             *)
 (***************************************************************************)
-CommittedPrefixAgreement == \A s \in Server : Serves(s) => Comparable(tree[s], chosen)
+PrefixAgreementOverTime == \A s \in Server : Serves(s) => Comparable(tree[s], chosen)
 
 (***************************************************************************)
 (* I5: a server that shows a transaction also shows all transactions that  *)
@@ -121,4 +121,7 @@ NeverEarlierShown     == \A l \in Server : (Leads(l) /\ Serves(l)) => Earlier(ch
 NeverTwoProposed      == \A a, b \in proposed : EpochOf(a.zxid) = EpochOf(b.zxid) => a = b
 NeverProposedInTerm   == \A txn \in proposed : \A term \in terms : EpochOf(txn.zxid) # term.epoch
 NeverObserverServes == \A s \in Server \ Voter : Serves(s) => tree[s] = <<>>
+
+\* A former name, for configurations outside of this folder.
+CommittedPrefixAgreement == PrefixAgreementOverTime
 =============================================================================

@@ -23,7 +23,7 @@ EpochFilesSane ==
 (* I4: the histories that servers show to clients are prefixes of one      *)
 (* history.                                                                *)
 (***************************************************************************)
-ServedAgree ==
+PrefixAgreement ==
     \A s, t \in Server : (Serves(s) /\ Serves(t)) => Comparable(tree[s], tree[t])
 
 (***************************************************************************)
@@ -145,4 +145,7 @@ OutOfEpochs   == \E s \in Server : acceptedEpoch[s] = MaxEpoch
 Settles         == <>OutOfEpochs \/ <>[](\E l \in Server : Broadcasts(l))
 AllServe        == <>OutOfEpochs \/ <>[](\A s \in Server : Serves(s) \/ ShutOut(s))
 EverybodyServes == <>OutOfEpochs \/ <>[](\A s \in Server : Serves(s))
+
+\* A former name, for configurations outside of this folder.
+ServedAgree == PrefixAgreement
 =============================================================================

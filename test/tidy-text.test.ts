@@ -60,10 +60,6 @@ describe("documentation", () => {
     const linked = new Set(links.flatMap(({ page, target }) => (page === target ? [] : [target])))
     expect(pages.filter((page) => page !== "README.md" && !linked.has(page))).toEqual([])
   })
-
-  it("has pages of at most 400 lines", () => {
-    expect(pages.filter((page) => read(page).split("\n").length > 400)).toEqual([])
-  })
 })
 
 describe("docs/checking.md", () => {

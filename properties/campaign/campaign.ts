@@ -2,6 +2,7 @@
 import { pageOf, pageParts } from "../../src/page/page.ts"
 import { explanationsOf, violationsOf } from "../../src/page/manual.ts"
 import type { Run } from "../../src/page/run.ts"
+import { withFormerNames } from "../former-names.ts"
 import { withSubject } from "../host/subject.ts"
 import { count, rate, table } from "../report/table.ts"
 import type { Cause } from "../../packages/tla/src/index.ts"
@@ -47,7 +48,7 @@ export const commonOptions = (threads: number, properties: readonly string[]) =>
   ...duration,
   seed: seedOption,
   threads: integer("number of threads", 1, threads),
-  property: oneOf("checks only this property", properties),
+  property: withFormerNames(oneOf("checks only this property", properties)),
   "no-keep": flag("does not add violations to the corpus"),
   json: jsonFlag,
   html: htmlFlag,

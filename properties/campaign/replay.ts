@@ -1,4 +1,5 @@
 /** Repetition of the runs of campaigns: by their seed, or from a file with a violating run. */
+import { presentNameOf } from "../former-names.ts"
 import { shellWord, UsageError } from "../options.ts"
 import { storedIn, type ViolatingRun } from "./corpus.ts"
 
@@ -10,7 +11,8 @@ export const storedRunOf =
   <Finding extends ViolatingRun>(kind: string, hasConstants: (run: Partial<Finding>) => boolean) =>
   (file: string): Finding => {
     const run = storedIn(file) as Partial<Finding>
-    if (Array.isArray(run.events) && typeof run.property === "string" && hasConstants(run)) return run as Finding
+    if (Array.isArray(run.events) && typeof run.property === "string" && hasConstants(run))
+      return { ...run, property: presentNameOf(run.property) } as Finding
     throw new UsageError(`--replay: ${file} does not contain a run of ${kind}`)
   }
 

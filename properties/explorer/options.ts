@@ -1,4 +1,5 @@
 /** The options of `npm run explore`. */
+import { withFormerNames } from "../former-names.ts"
 import {
   exclude,
   helpOf,
@@ -74,7 +75,10 @@ const optionsOf = ({ bounds, defaultBound, aboutBounds, mutants, properties, thr
       bounds,
     ),
     mutant: oneOf("adds a seeded fault; npm run campaign -- faults describes them", mutants),
-    property: { ...property, help: "checks only these properties, separated by commas; spec/properties.md describes them" },
+    property: {
+      ...withFormerNames(property),
+      help: "checks only these properties, separated by commas; spec/properties.md describes them",
+    },
     subject: text("FILE", "tests another implementation instead of the protocol: a JavaScript module or a program (examples/README.md)"),
     threads: integer("number of threads", 1, 1, threadsMax),
     "max-states": integer("limit of distinct states", 1, 20_000_000, most),

@@ -10,7 +10,7 @@ const consequences: Readonly<Record<string, string>> = {
   AdvertisedIsDurable: claimsWrongHistory,
   VotesWithItsDisk: claimsWrongHistory,
   KnowsItsDisk: claimsWrongHistory,
-  RecoveryIsMemory: "After a restart, a server can have other data than before",
+  RecoveryIsPrefixInMemory: "After a restart, a server can have other data than before",
   AckIsSound: "The leader counts a write that a power loss can still remove. An acknowledged write can be lost in this way",
   SynchronizedHoldsInitial:
     "The leader begins although too few servers have its history on their disks. If some of them fail, an acknowledged write can be lost",

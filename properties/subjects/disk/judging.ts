@@ -86,7 +86,7 @@ export const properties = {
   /** I14 */
   Restartable: "a server starts on everything that a crash leaves",
   /** I12 */
-  RecoversAPrefix: "the recovered state is the result of a prefix of the history",
+  RecoveryIsPrefix: "the recovered state is the result of a prefix of the history",
   /** I8, I11 */
   KeepsWhatWasFlushed: "the server recovers all transactions that it had flushed, or had recovered earlier and reported to others",
   /** I2 */
@@ -94,7 +94,7 @@ export const properties = {
   /** I13 */
   Continues: "a server continues after every start, and its log has no gap",
   /** I12 */
-  RecoveryIsMemory: "the tree in memory is the one that a start would recover, and snapshots contain only committed transactions",
+  RecoveryIsPrefixInMemory: "the tree in memory is the one that a start would recover, and snapshots contain only committed transactions",
 } as const
 
 export type Property = keyof typeof properties
@@ -148,7 +148,7 @@ export const judge = (recovery: Recovery, expected: Expectation): Verdict => {
     return ends && fingerprintAfter(history, count) === fingerprint ? [{ alternative, count }] : []
   })
   const [match] = matching
-  if (match === undefined) return violated("RecoversAPrefix", `the state at ${told} is not the result of a prefix of the history`)
+  if (match === undefined) return violated("RecoveryIsPrefix", `the state at ${told} is not the result of a prefix of the history`)
   const kept = matching.find(({ alternative, count }) => count >= alternative.least)
   if (kept === undefined) {
     const { alternative, count } = match
@@ -157,7 +157,7 @@ export const judge = (recovery: Recovery, expected: Expectation): Verdict => {
   }
   const tail = kept.alternative.history.slice(0, kept.count).slice(-Math.max(1, window.length))
   if (window.some((zxid, index) => !Zxid.equal(zxid, tail[index]?.zxid ?? Zxid.none)))
-    return violated("RecoversAPrefix", `the recovered recent commits are not the last transactions of the history up to ${told}`)
+    return violated("RecoveryIsPrefix", `the recovered recent commits are not the last transactions of the history up to ${told}`)
   for (const [name, value, { told: least, begun }] of [
     ["acceptedEpoch", accepted, expected.accepted],
     ["currentEpoch", current, expected.current],

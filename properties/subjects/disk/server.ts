@@ -167,7 +167,7 @@ export const serverRun = ({ random, root }: Machine, { script, from, before }: R
 
   const compareTrees = (database: Database): void => {
     if (waiting.length === 0 && fingerprintOf(database.state()) !== fingerprintAfter(history))
-      throw new Failed("RecoveryIsMemory", `the tree in memory is not that of the history up to ${Zxid.format(lastOf(history))}`)
+      throw new Failed("RecoveryIsPrefixInMemory", `the tree in memory is not that of the history up to ${Zxid.format(lastOf(history))}`)
   }
   const lastOf = (some: History): Zxid.Zxid => some.at(-1)?.zxid ?? Zxid.zero
 
@@ -289,7 +289,7 @@ export const serverRun = ({ random, root }: Machine, { script, from, before }: R
         const [snapshot] = snapshotsIn([name])
         const reach = snapshot && readFiles(directoriesOf(root), reachOf(snapshot))
         if (reach !== undefined && uncommitted !== undefined && Zxid.compare(reach, uncommitted) >= 0)
-          fail(new Failed("RecoveryIsMemory", `${name} contains transactions that are possibly not committed`))
+          fail(new Failed("RecoveryIsPrefixInMemory", `${name} contains transactions that are possibly not committed`))
         isWriting = false
         changed()
       },

@@ -113,7 +113,7 @@ export const ensembleRules: readonly Rule[] = [
   {
     id: "histories-diverge",
     severity: "error",
-    property: "CommittedAgree",
+    property: "PrefixAgreement",
     remedy: "replace",
     check: (facts) =>
       diverging(facts).map(({ server, other, difference: { zxid, kind }, shared }) => {
@@ -136,7 +136,7 @@ export const ensembleRules: readonly Rule[] = [
   {
     id: "histories-unrelated",
     severity: "error",
-    property: "CommittedAgree",
+    property: "PrefixAgreement",
     check: (facts) =>
       facts.servers.flatMap((_, server) => {
         if (!isForeign(facts, server)) return []

@@ -45,7 +45,7 @@ export const integrity = (change: Change): boolean =>
   )
 
 /** I4: the committed transactions that a server knows are a prefix of one common history. */
-export const committedAgree = (change: Change): boolean => {
+export const prefixAgreement = (change: Change): boolean => {
   const { servers, committed } = change.world
   for (let at = 0; at < servers.length; at++) {
     const server = servers[at]!
@@ -123,7 +123,7 @@ export const advertisedIsDurable = (change: Change): boolean => {
 }
 
 /** I12: while a server looks for a leader, its tree equals the history on its disk. */
-export const recoveryIsMemory = (change: Change): boolean =>
+export const recoveryIsPrefixInMemory = (change: Change): boolean =>
   everyChanged(change, ({ disk, peer, tree }) => peer?.role !== "LOOKING" || equal(tree, historyOn(disk)))
 
 const isWhole = (history: readonly Txn[]): boolean => gapless(history) && (history[0] === undefined || follows(Zxid.zero, history[0].zxid))

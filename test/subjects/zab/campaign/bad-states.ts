@@ -28,7 +28,7 @@ const withoutMiddle = (txns: readonly Txn[]): readonly Txn[] => txns.toSpliced(1
 
 /** Damaged states, each with an invariant that it must violate. */
 export const damages: readonly (readonly [violated: string, damage: (world: World, leader: number, learner: number) => World])[] = [
-  ["CommittedAgree", (world, _, learner) => withServer(world, learner, (server) => ({ ...server, tree: [...server.tree, foreign] }))],
+  ["PrefixAgreement", (world, _, learner) => withServer(world, learner, (server) => ({ ...server, tree: [...server.tree, foreign] }))],
   ["Integrity", (world, _, learner) => withServer(world, learner, (server) => ({ ...server, tree: [...server.tree, foreign] }))],
   ["LocalPrimaryOrder", (world, _, learner) => withServer(world, learner, (server) => ({ ...server, tree: server.tree.toReversed() }))],
   ["GlobalPrimaryOrder", (world, leader) => withServer(world, leader, (server) => ({ ...server, tree: server.tree.toReversed() }))],
@@ -69,7 +69,7 @@ export const damages: readonly (readonly [violated: string, damage: (world: Worl
       withServer(world, learner, (server) => ({ ...server, disk: { ...server.disk, snap: [], log: [foreign], flushed: 1 } })),
   ],
   [
-    "RecoveryIsMemory",
+    "RecoveryIsPrefixInMemory",
     (world, _, learner) => withServer(world, learner, (server) => ({ ...withPeer(server, { role: "LOOKING" }), tree: [] })),
   ],
   [
