@@ -144,6 +144,7 @@ const server: PartShape = {
     AcceptLearners: {},
     Connect: { leader: integer },
     RoleEnds: {},
+    DropFollower: { follower: integer },
     Disconnect: {},
     SetTimer: { timer: text },
     Serve: { mode: text },

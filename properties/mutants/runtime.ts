@@ -110,9 +110,9 @@ zab/leader.ts
 +      return violation(state, from, "ACK of a proposal before the ACK of NEWLEADER")`,
   EpochNeverEnds: mutant("a leader continues its epoch after the last transaction counter")`
 server/server.ts
--has no zxid left\` })
+-  endRole(step, \`epoch \${zab.epoch} has no zxid left\`)
 -  leaveWhenDiskIsIdle(step)
-+has no zxid left\` })`,
++`,
   SignedLastZxid: mutant("the last zxid of the tree is compared as a signed number")`
 tree/apply.ts
 -zxidLow >>> 0 > tree.zxidLow >>> 0)) {

@@ -40,6 +40,7 @@ export type Host = ZabHost & {
   acceptLearners?(): void
   connect(leader: ServerId): void
   disconnect(wasEstablished: boolean): void
+  dropFollower?(follower: ServerId, why: string): void
   membersChanged?(): void
   askStandalone?(question: OutputOf<"AskStandalone">): void
   awaitStandalone?(member: OutputOf<"AwaitStandalone">): void
@@ -95,6 +96,8 @@ export const execute = (host: Host, output: Output): void => {
     case "Disconnect":
       host.stopTimer?.("role")
       return host.disconnect(output.wasEstablished)
+    case "DropFollower":
+      return host.dropFollower?.(output.follower, output.why)
     case "MembersChanged":
       return host.membersChanged?.()
     case "AskStandalone":

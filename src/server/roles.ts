@@ -18,6 +18,10 @@ import { setTimer, type SetTimer, type State } from "./state.ts"
 export type RoleSettings = {
   /** The time in which a leader must finish the discovery, and then the synchronization. */
   readonly initLimitMs: number
+  /** The length of a tick (default: 2000). */
+  readonly tickMs?: number
+  /** The longest time for which an established leader waits for an acknowledgement or a commit (default: `initLimitMs`). */
+  readonly syncLimitMs?: number
   /** The longest time for which a stopped leader waits for its followers (default: `initLimitMs`). */
   readonly shutdownMs?: number
   /** The first pause of a learner whose roles end early, except for its first role. Each further pause is twice as long, up to the longest. */
@@ -36,6 +40,13 @@ export type RoleSettings = {
   /** A leader of this election round does not resign. Only searches of all reachable states need this limit. (Spec: MaxRound.) */
   readonly lastRound?: number
 }
+
+/** The limits of a role, with their defaults. */
+export const limitsOf = ({ initLimitMs, tickMs = 2000, syncLimitMs = initLimitMs, shutdownMs = initLimitMs }: RoleSettings) => ({
+  tickMs,
+  syncLimitMs,
+  shutdownMs,
+})
 
 /** The usual pauses. */
 export const pauses = { firstPauseMs: 10, longestPauseMs: 1000, settledMs: 1000 }
@@ -127,24 +138,32 @@ export type ServingMode = "leader" | "follower" | "observer" | "read-only"
 export const servingMode = ({ role, settings: { ensemble, self } }: ZabState): ServingMode =>
   role === "LEADING" ? "leader" : isVoter(ensemble, self) ? "follower" : "observer"
 
+/** True if the role of a server has ended, although the server has not left it yet: it pauses, or waits for its disk. */
+export const hasEnded = ({ leaving, end }: State): boolean => leaving || end.isPausing
+
+/** True while a server serves clients in its role. */
+export const servesInRole = (state: State): boolean => isEstablished(state.zab) && !hasEnded(state)
+
 /**
- * The sender of a packet about clients. Leaders and learners exchange these packets without Zab, and only in an established epoch. Returns
+ * The sender of a packet about clients. Leaders and learners exchange these packets without Zab, and only while they serve clients. Returns
  * undefined if the packet must be handled like all others.
  */
-export const senderOfClientTraffic = (zab: ZabState, peer: ServerId): "leader" | "learner" | undefined => {
-  if (!isEstablished(zab)) return undefined
+export const senderOfClientTraffic = (state: State, peer: ServerId): "leader" | "learner" | undefined => {
+  const { zab } = state
+  if (!servesInRole(state)) return undefined
   if (zab.role === "FOLLOWING") return "leader"
   return zab.learners[positionOf(zab.settings.ensemble, peer) ?? -1]?.progress === "SERVING" ? "learner" : undefined
 }
 
 /**
- * `waiting`: a stopped leader waits for its followers. `ready`: the process can end.
+ * A stopped leader waits until all connected participants have its last transaction. Otherwise, the next leader would first have to bring them
+ * up to date. Until that is done, the loss of another server can cost acknowledged writes if Apache ZooKeeper 3.8 runs on a follower.
  *
- * A stopped leader proposes nothing more, and waits until all connected participants have its last
- * transaction. Otherwise, the next leader would first have to bring them up to date. Until that is done, the loss of another server can cost
- * acknowledged writes if Apache ZooKeeper 3.8 runs on a follower.
+ * - `synchronizing`: a participant is being synchronized. This can take long and shows no progress, so the leader still accepts writes.
+ * - `waiting`: the leader proposes nothing more, and waits for the followers that make progress.
+ * - `ready`: the process can end.
  */
-export type Shutdown = "none" | "waiting" | "ready"
+export type Shutdown = "none" | "synchronizing" | "waiting" | "ready"
 
 const noLearners: readonly ServerId[] = []
 
@@ -177,9 +196,11 @@ export const participantsBehind = ({ zab: leader, synchronizedLast: upToDate }: 
   })
 }
 
-/** True if no other server can need anything from this one any more. */
-export const mayEnd = (state: State): boolean => {
-  const { zab, leaving } = state
-  const leads = zab.role === "LEADING" && zab.phase === "BROADCAST" && !leaving
-  return !leads || (zab.pending.length === 0 && participantsBehind(state).length === 0)
-}
+/** True while a server leads an established epoch. */
+export const leads = (state: State): boolean => state.zab.role === "LEADING" && servesInRole(state)
+
+/** True if a leader has a connected participant that has not got UPTODATE yet. */
+export const synchronizesParticipant = ({ settings: { ensemble }, learners }: ZabState): boolean =>
+  learners.some(
+    (learner, position) => learner !== undefined && learner.progress !== "SERVING" && ensemble.members[position]?.role === "participant",
+  )

@@ -7,8 +7,8 @@
  *      └──── leave ◄── disk is idle ┴────────────────────────────┘
  *
  * `take`, near the end of this file, handles each input. The functions before it add outputs in their final form and order, and ask voting.ts,
- * roles.ts and membership.ts for decisions. A server leaves a role only after the disk has finished all tasks, so that its next vote matches
- * its disk.
+ * roles.ts, stalls.ts and membership.ts for decisions. A server stops serving clients at the moment at which its role ends. It leaves the role
+ * only after the disk has finished all tasks, so that its next vote matches its disk.
  */
 import { assert } from "../base/assert.ts"
 import { isVoter, type Member, type ServerId } from "../base/ensemble.ts"
@@ -34,6 +34,7 @@ import { createZab, type Zab } from "../zab/zab.ts"
 import * as Membership from "./membership.ts"
 import * as Roles from "./roles.ts"
 import { rules as protocol, type Rules } from "./rules.ts"
+import * as Stalls from "./stalls.ts"
 import {
   type Action,
   type Change,
@@ -138,6 +139,8 @@ const notified = (step: Draft, from: ServerId, notification: Notification): void
       return startElectionTimer(step, state.election.settings.finalizeWaitMs)
     }
   }
+  // An answer would name a leader, and other servers would wait for it until initLimit.
+  if (state.isWithdrawn) return
   elect(step, { _tag: "Received", from, notification })
   const { zab, isSuccessor, peers, end } = step.state
   // The followers of a successor still look for a leader, and follow it then without another notification.
@@ -178,9 +181,10 @@ const startReadOnlyTimer = (step: Draft): void => {
   if (readOnlyAfterMs !== null) step.outputs.push(setTimer("readOnly", readOnlyAfterMs))
 }
 
-const stopServing = (step: Draft): void => {
+/** Ends the service for clients with the role. The disk may hang, while the others elect a leader that expires the sessions of these clients. */
+const endRole = (step: Draft, why: string): void => {
+  step.outputs.push({ _tag: "RoleEnds", why })
   if (isEstablished(step.state.zab)) step.outputs.push({ _tag: "StopServing" })
-  startReadOnlyTimer(step)
 }
 
 /** Leaves the role: applies all logged transactions to the tree, and starts an election round. It ends at once if the next leader is known. */
@@ -192,27 +196,32 @@ const leave = (step: Draft): void => {
   assert(result.state.role === "LOOKING" && result.state.pending.length === 0, "a server without a role has no proposals")
   const { members, reader } = step.state
   const applied = members && reader ? Membership.eventsOfZab(reader, members, input, result, false) : []
+  startReadOnlyTimer(step)
   step.outputs.push({ _tag: "Disconnect", wasEstablished: isEstablished(before) })
   addZabOutputs(step, result.outputs, false)
   const looking = { zab: result.state, leaving: false, end: Roles.afterRole(end), next: undefined, held: undefined, isSuccessor: false }
-  update(step, { ...looking, peers: Voting.withoutLearners(peers) })
+  update(step, { ...looking, peers: Voting.withoutLearners(peers), isWithdrawn: false, stalls: Stalls.noStalls })
   if (next !== undefined) step.state = Membership.withConfiguration(step.state, next)
   startRound(step, result.action)
   for (const event of applied) changeMembers(step, event)
   if (end.successor !== undefined) elect(step, { _tag: "Appointed", leader: end.successor })
 }
 
-const leaveWhenDiskIsIdle = (step: Draft): void => {
-  if (!step.parts.rules.mayLeave(step.state.unfinishedTasks)) return update(step, { leaving: true })
-  stopServing(step)
-  leave(step)
+const leaveWhenDiskIsIdle = (step: Draft): void =>
+  step.parts.rules.mayLeave(step.state.unfinishedTasks) ? leave(step) : update(step, { leaving: true })
+
+/** Lets the other servers continue as if this one were down. This waits for a half tick, so that a healthy disk's last ACKs and COMMITs go out. */
+const withdraw = (step: Draft): void => {
+  if (step.state.isWithdrawn) return
+  update(step, { isWithdrawn: true })
+  step.outputs.push({ _tag: "Disconnect", wasEstablished: false })
 }
 
 /** Ends the role of a leader. */
 const resign = (step: Draft, why: string): void => {
   const { zab, leaving, election, end } = step.state
   if (zab.role !== "LEADING" || leaving || election.clock >= (end.settings.lastRound ?? Number.POSITIVE_INFINITY)) return
-  step.outputs.push({ _tag: "RoleEnds", why })
+  endRole(step, why)
   leaveWhenDiskIsIdle(step)
 }
 
@@ -222,7 +231,7 @@ const leaveLeader = (step: Draft, why: string): void => {
   if (zab.role !== "FOLLOWING" || leaving || end.isPausing) return
   const lost = Roles.afterLoss(end, zab)
   update(step, { end: lost.end })
-  step.outputs.push({ _tag: "RoleEnds", why })
+  endRole(step, why)
   if (lost.pause === undefined) leaveWhenDiskIsIdle(step)
   else step.outputs.push(lost.pause)
 }
@@ -236,13 +245,23 @@ const checkQuorum = (step: Draft, isRegular: boolean): void => {
   if (isRegular && lackedQuorum !== end.lackedQuorum) update(step, { end: { ...end, lackedQuorum } })
 }
 
+/** Makes a leader drop followers without progress, or resign if it makes none itself. */
+const checkProgress = (step: Draft, unloggedBytes: number): void => {
+  update(step, { stalls: Stalls.afterHalfTick(step.state) })
+  const reason = Stalls.reasonToResign(step.state, unloggedBytes)
+  if (reason !== undefined) return resign(step, reason)
+  const why = `the follower has acknowledged nothing for ${Roles.limitsOf(step.state.end.settings).syncLimitMs} ms; check its disk`
+  for (const follower of Stalls.stalledFollowers(step.state)) step.outputs.push({ _tag: "DropFollower", follower, why })
+}
+
 /** Sends PING to all synchronized learners of a leader, so that both sides notice when a connection is dead. */
-const halfTick = (step: Draft): void => {
+const halfTick = (step: Draft, unloggedBytes: number): void => {
   const { zab: leader } = step.state
   for (const [position, { id }] of leader.settings.ensemble.members.entries())
     if (isSynchronized(leader.learners[position]?.progress))
       step.outputs.push({ _tag: "Zab", output: { _tag: "Send", to: id, packet: { _tag: "PING", zxid: lastKnown(leader) } } })
   checkQuorum(step, true)
+  if (Roles.leads(step.state)) checkProgress(step, unloggedBytes)
 }
 
 const roleTimerEnded = (step: Draft): void => {
@@ -269,7 +288,8 @@ const serve = (step: Draft, members: Membership.Members | undefined): void => {
   assert(isEstablished(zab), "a server serves clients only in an established epoch")
   if (founding.isActive) update(step, { founding: { ...founding, isActive: false } })
   ;(step.moves ??= []).push({ action: "RaiseEpoch", state: step.state, received: undefined, outputs: [] })
-  step.outputs.push({ _tag: "Serve", mode: Roles.servingMode(zab), epoch: zab.epoch }, { _tag: "Established", members })
+  if (!Roles.hasEnded(step.state)) step.outputs.push({ _tag: "Serve", mode: Roles.servingMode(zab), epoch: zab.epoch })
+  step.outputs.push({ _tag: "Established", members })
 }
 
 const noEvents: Membership.MembersInput[] = []
@@ -287,8 +307,7 @@ const runZab = (step: Draft, input: ZabInput): ZabAction => {
   const leaves = state.leaving && rules.mayLeave(unfinishedTasks)
   const isServing = isEstablished(after) && !leaves
   const establishes = isServing && !isEstablished(before)
-  if (leaves) stopServing(step)
-  else name(step, action)
+  if (!leaves) name(step, action)
   step.state = {
     ...state,
     zab: after,
@@ -324,13 +343,14 @@ const propose = (step: Draft, payload: unknown): void => {
   if (!acceptsWrites(step.state)) return
   const zxid = nextZxid(rules.zab, zab)
   if (zxid !== undefined) return void runZab(step, { _tag: "Propose", payload, members: members && reader?.inTxn({ zxid, payload }) })
-  step.outputs.push({ _tag: "RoleEnds", why: `epoch ${zab.epoch} has no zxid left` })
+  endRole(step, `epoch ${zab.epoch} has no zxid left`)
   leaveWhenDiskIsIdle(step)
 }
 
 /** Accepts a learner in the role in which it connects. The learner may not know yet that a reconfiguration has changed its role. */
 const learnerConnected = (step: Draft, learner: ServerId, role: Member["role"] | undefined): void => {
   remember(step, learner, { isLearner: true })
+  update(step, { stalls: Stalls.withoutFollower(step.state.stalls, learner) })
   const { state } = step
   if (role !== undefined && state.zab.role === "LEADING") {
     const next = state.next ?? Membership.configurationOf(state)
@@ -448,6 +468,22 @@ const readyToStop = (step: Draft): void => {
   step.outputs.push({ _tag: "ReadyToStop" })
 }
 
+/** Lets a stopped leader propose nothing more. */
+const awaitFollowers = (step: Draft): void => {
+  update(step, { shutdown: "waiting" })
+  if (!mayEnd(step.state)) step.outputs.push(setTimer("shutdown", Roles.limitsOf(step.state.end.settings).shutdownMs))
+}
+
+const mayEnd = (state: State): boolean => !Roles.leads(state) || Stalls.hasNothingToAwait(state)
+
+const isSynchronizing = (state: State): boolean => Roles.leads(state) && Roles.synchronizesParticipant(state.zab)
+
+/** Takes the next steps of a shutdown that are possible now. */
+const continueShutdown = (step: Draft): void => {
+  if (step.state.shutdown === "synchronizing" && !isSynchronizing(step.state)) awaitFollowers(step)
+  if (step.state.shutdown === "waiting" && mayEnd(step.state)) readyToStop(step)
+}
+
 const timePassed = (step: Draft, timer: TimerName): void => {
   const { leaving, founding, members, election, zab, shutdown } = step.state
   switch (timer) {
@@ -465,7 +501,7 @@ const timePassed = (step: Draft, timer: TimerName): void => {
       update(step, { isReadOnly: true })
       return void step.outputs.push({ _tag: "Serve", mode: "read-only", epoch: zab.currentEpoch })
     case "shutdown":
-      // A follower can hang.
+      if (shutdown === "synchronizing") return awaitFollowers(step)
       return shutdown === "waiting" ? readyToStop(step) : undefined
   }
 }
@@ -501,7 +537,7 @@ const take = (step: Draft, input: Input): void => {
       if (isFollowing(state.zab, input.other)) return leaveLeader(step, `lost its leader: ${input.why}`)
       return state.zab.role === "LEADING" && !input.isReplaced && !leaving ? learnerLost(step, input.other) : undefined
     case "HalfTick":
-      return leaving ? undefined : halfTick(step)
+      return leaving ? withdraw(step) : halfTick(step, input.unloggedBytes ?? 0)
     case "LeaderLost":
       return leaveLeader(step, input.why ?? "lost its leader")
     case "QuorumLost":
@@ -532,12 +568,11 @@ const take = (step: Draft, input: Input): void => {
       return state.zab.role === "LOOKING" ? undefined : nameSuccessor(step, input.leader)
     case "TimePassed":
       return timePassed(step, input.timer)
-    case "StopRequested": {
+    case "StopRequested":
       if (state.shutdown !== "none") return
-      const { shutdownMs, initLimitMs } = state.end.settings
-      update(step, { shutdown: "waiting" })
-      return Roles.mayEnd(state) ? undefined : void step.outputs.push(setTimer("shutdown", shutdownMs ?? initLimitMs))
-    }
+      if (!isSynchronizing(state)) return awaitFollowers(step)
+      update(step, { shutdown: "synchronizing" })
+      return void step.outputs.push(setTimer("shutdown", Roles.limitsOf(state.end.settings).shutdownMs))
     default:
       // A Zab with other rules can have further disk tasks, and gets their results.
       return void runZab(step, input satisfies never)
@@ -550,6 +585,7 @@ export const initial = (settings: Settings, recovered: Recovered): State => ({
   zab: zabInitial(settings.zab, recovered),
   unfinishedTasks: 0,
   leaving: false,
+  isWithdrawn: false,
   end: Roles.firstRole(settings.role),
   peers: {},
   isSuccessor: false,
@@ -561,6 +597,7 @@ export const initial = (settings: Settings, recovered: Recovered): State => ({
   isReadOnly: false,
   shutdown: "none",
   synchronizedLast: [],
+  stalls: Stalls.noStalls,
 })
 
 /** Creates the state machine for a set of rules. `zab` is the part between two elections. */
@@ -578,7 +615,7 @@ export const createServer = (rules: Rules, zab: Zab = createZab(rules.zab)): Ser
     step: (state, input) => {
       const step = draftOf(state)
       take(step, input)
-      if (step.state.shutdown === "waiting" && Roles.mayEnd(step.state)) readyToStop(step)
+      if (step.state.shutdown !== "none") continueShutdown(step)
       return resultOf(step)
     },
   }
@@ -587,8 +624,7 @@ export const createServer = (rules: Rules, zab: Zab = createZab(rules.zab)): Ser
 /** The state machine of the protocol. */
 export const server: Server = createServer(protocol)
 
-const acceptsWrites = ({ zab, leaving, shutdown }: State): boolean =>
-  zab.role === "LEADING" && isEstablished(zab) && !leaving && shutdown === "none"
+const acceptsWrites = (state: State): boolean => Roles.leads(state) && (state.shutdown === "none" || state.shutdown === "synchronizing")
 
 /**
  * The input that proposes a transaction; undefined if this server cannot propose anything. A transaction depends on its zxid, so `make` gets

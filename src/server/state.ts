@@ -20,6 +20,7 @@ import {
 import type { HeldSnapshot } from "../zab/arrival.ts"
 import type { Configuration, ConfigurationReader, Members, VersionedConfiguration } from "./membership.ts"
 import type { RoleEnd, RoleSettings, ServingMode, Shutdown } from "./roles.ts"
+import type { Stalls } from "./stalls.ts"
 import type { Founding, Peers } from "./voting.ts"
 
 /** The settings of a server. Only a reconfiguration changes them. */
@@ -39,8 +40,10 @@ export type State = {
   readonly zab: ZabState
   /** The number of disk tasks that are not finished. */
   readonly unfinishedTasks: number
-  /** True while the server is about to leave its role, but waits for the disk. It then ignores packets from the quorum port. */
+  /** True if the role has ended, but the server waits for the disk before it leaves it. It then ignores packets from the quorum port. */
   readonly leaving: boolean
+  /** True if a half tick has found the server `leaving`. Its disk may hang, so it has closed its connections, and answers no notification. */
+  readonly isWithdrawn: boolean
   readonly end: RoleEnd
   /** The other servers, as this server knows them. */
   readonly peers: Peers
@@ -60,6 +63,8 @@ export type State = {
   readonly shutdown: Shutdown
   /** The learners that this leader has synchronized after its last proposal. */
   readonly synchronizedLast: readonly ServerId[]
+  /** The times for which this leader has waited without progress. */
+  readonly stalls: Stalls
 }
 
 /**
@@ -103,8 +108,11 @@ export type Input =
   | { readonly _tag: "StopRequested" }
   /** A timer of the output `SetTimer` has ended. */
   | { readonly _tag: "TimePassed"; readonly timer: TimerName }
-  /** Half a tick has passed. A leader then checks its quorum, and sends PING to its learners. (Apache: Leader.lead.) */
-  | { readonly _tag: "HalfTick" }
+  /**
+   * Half a tick has passed. A leader then checks its quorum, and sends PING to its learners. `unloggedBytes` is the size of the transactions
+   * that wait for the disk. (Apache: Leader.lead.)
+   */
+  | { readonly _tag: "HalfTick"; readonly unloggedBytes?: number }
   /** The answer to `AskStandalone`: the last zxids of the servers that run in standalone mode, by id. */
   | { readonly _tag: "StandaloneFound"; readonly zxids: Readonly<Record<ServerId, Zxid>> }
   /**
@@ -152,7 +160,12 @@ export type Output =
   | { readonly _tag: "AcceptLearners" }
   /** Connects to the leader that this server follows. */
   | { readonly _tag: "Connect"; readonly leader: number }
-  /** The role of this server must end. `Disconnect` follows at once, or after a pause or the tasks of the disk. `why` is for the log. */
+  /** Closes the connection to a follower that acknowledges nothing. `ConnectionLost` follows. */
+  | { readonly _tag: "DropFollower"; readonly follower: ServerId; readonly why: string }
+  /**
+   * The role of this server ends. A server that has served clients stops in the same step. `Disconnect` follows at once, or after a pause or the
+   * tasks of the disk. `why` is for the log.
+   */
   | { readonly _tag: "RoleEnds"; readonly why: string }
   /**
    * Closes all connections of the quorum port, and stops the timer of the role, because the role ends. `wasEstablished` is true if this server

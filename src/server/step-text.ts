@@ -22,11 +22,12 @@ const shutdownLines = (state: State): readonly string[] => {
   const behind = state.zab.role === "LEADING" ? participantsBehind(state) : []
   if (state.shutdown === "none" || behind.length === 0) return noLines
   const servers = `server${behind.length === 1 ? "" : "s"} ${behind.join(", ")}`
-  return [
-    state.shutdown === "waiting"
-      ? `accepts no more writes, and waits until ${servers} can continue without this leader`
-      : `stops, although the last transactions are missing on ${servers}`,
-  ]
+  const lines = {
+    synchronizing: `continues to lead until ${servers} can follow`,
+    waiting: `accepts no more writes, and waits until ${servers} can continue without this leader`,
+    ready: `stops, although the last transactions are missing on ${servers}`,
+  }
+  return [lines[state.shutdown]]
 }
 
 /** The states before and after each action of the election in a step, and before and after the rest of the step. */
@@ -43,6 +44,7 @@ const linesOf = (before: State | undefined, state: State, reason: string | undef
     ...(before?.election.state === state.election.state ? [] : [`${roleText(state)}${hasEnded ? `: ${reason}` : ""}`]),
     ...(isNewMode || hasHeld ? [`the leader synchronizes this server by ${hasHeld ? "SNAP" : mode}`] : []),
     ...(before?.zab.phase !== phase && phase === "BROADCAST" ? [`epoch ${epoch} is established`] : []),
+    ...(state.isWithdrawn && before?.isWithdrawn === false ? [`${reason}; neither serves nor votes until its disk has finished`] : []),
     ...(before?.shutdown === state.shutdown ? noLines : shutdownLines(state)),
   ]
 }
@@ -54,6 +56,7 @@ export const isUsual = ({ before, state, moves }: Step): boolean =>
   before.zab.role === state.zab.role &&
   before.zab.phase === state.zab.phase &&
   before.zab.mode === state.zab.mode &&
+  before.isWithdrawn === state.isWithdrawn &&
   before.shutdown === state.shutdown
 
 /**

@@ -215,9 +215,12 @@ describe("a leader that has used the last zxid of its epoch", () => {
   it("serves until the next proposal, and then resigns as soon as the disk has finished", () => {
     expect(last).toMatchObject({ leaving: false, zab: { role: "LEADING", pending: [{ zxid: at(3, 1) }] } })
     const leaving = step(last, propose)
-    expect([leaving.outputs, leaving.state.leaving]).toEqual([[{ _tag: "RoleEnds", why: "epoch 3 has no zxid left" }], true])
+    expect([leaving.outputs, leaving.state.leaving]).toEqual([
+      [{ _tag: "RoleEnds", why: "epoch 3 has no zxid left" }, { _tag: "StopServing" }],
+      true,
+    ])
     const left = step(leaving.state, { _tag: "Logged", zxids: [at(3, 1)] })
-    expect(tags(left.outputs)).toEqual(["StopServing", "Disconnect", "Deliver", "Send", "Send", "SetTimer"])
+    expect(tags(left.outputs)).toEqual(["Disconnect", "Deliver", "Send", "Send", "SetTimer"])
     expect(left.state).toMatchObject({ leaving: false, zab: { role: "LOOKING", processed: at(3, 1) } })
   })
 

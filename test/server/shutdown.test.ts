@@ -1,84 +1,12 @@
-/** The end of a server that must stop. Server 1 of three leads epoch 3, and server 2 follows it. */
+/** The end of a server that must stop. */
 import { describe, expect, it } from "vitest"
-import type { Zxid } from "../../src/base/zxid.ts"
-import { server as protocolServer } from "../../src/server/server.ts"
 import { proposalOf } from "../../src/server/server.ts"
-import type { Input, Output, Settings, State, Step } from "../../src/server/state.ts"
-import { stepText } from "../../src/server/step-text.ts"
-import type { Packet } from "../../src/zab/packet.ts"
-import { says, settingsOf, three, voteFor } from "../election/conversation.ts"
-import { roleSettings } from "./role-settings.ts"
+import type { Input } from "../../src/server/state.ts"
+import { ack, at, halfTicks, joins, leading, logged, looking, propose, type Run, run, shutdownMs, tags, vote } from "./leading.ts"
 
-const { start, step } = protocolServer
-
-const shutdownMs = 10_000
-const settings: Settings = {
-  election: settingsOf(1),
-  zab: { ensemble: three, configuration: "", self: 1, windowSize: 5, lastCounter: 0xffff_ffff, lastEpoch: 0x7fff_ffff },
-  role: { ...roleSettings, shutdownMs },
-}
-const at = (epoch: number, counter: number): Zxid => ({ epoch, counter })
-const lastZxid = at(1, 7)
-const recovered = { currentEpoch: 1, acceptedEpoch: 2, lastZxid, base: at(0, 0), window: [] }
-
-const received = (from: number, packet: Packet): Input => ({ _tag: "Received", from, packet })
-const ack = (from: number, zxid: Zxid): Input => received(from, { _tag: "ACK", zxid })
-/** The vote of a server that follows `leader`, or leads itself. */
-const vote = (from: number, leader: number): Input => ({
-  _tag: "Notified",
-  notification: { _tag: "Received", from, notification: says(from === leader ? "LEADING" : "FOLLOWING", voteFor(leader), 1) },
-})
-const logged = (...zxids: readonly Zxid[]): Input => ({ _tag: "Logged", zxids })
-const propose: Input = { _tag: "Propose", payload: "a write" }
 const stop: Input = { _tag: "StopRequested" }
 const timeOver: Input = { _tag: "TimePassed", timer: "shutdown" }
 
-/** The packets of a learner until it has received NEWLEADER. */
-const joins = (learner: number, last = lastZxid): readonly Input[] => [
-  { _tag: "LearnerConnected", learner },
-  received(learner, { _tag: "FOLLOWERINFO", acceptedEpoch: 2, serverId: learner, protocolVersion: 0x1_0000, configVersion: at(0, 0) }),
-  received(learner, { _tag: "ACKEPOCH", epoch: 1, lastZxid: last }),
-]
-
-type Run = { readonly state: State; readonly outputs: readonly Output[]; readonly lines: readonly string[] }
-
-const run = (first: State, ...inputs: readonly Input[]): Run => {
-  let state = first
-  const outputs: Output[] = []
-  const lines: string[] = []
-  const queue = [...inputs]
-  for (let input = queue.shift(); input !== undefined; input = queue.shift()) {
-    const result = step(state, input)
-    const taken: Step = { ...result, before: state, input }
-    lines.push(...stepText(taken, undefined).lines)
-    state = result.state
-    for (const output of result.outputs)
-      if (output._tag === "ReadLog") queue.unshift({ _tag: "LogRead", learner: output.learner, packet: output.packet, txns: undefined })
-      else outputs.push(output)
-  }
-  return { state, outputs, lines }
-}
-
-const looking = start(settings, recovered).state
-const [connected, info, promise] = joins(2) as readonly [Input, Input, Input]
-const leading = run(
-  looking,
-  vote(2, 1),
-  vote(3, 1),
-  connected,
-  info,
-  { _tag: "AcceptedEpochWritten", epoch: 3 },
-  promise,
-  { _tag: "CurrentEpochWritten", epoch: 3 },
-  ack(2, at(3, 0)),
-).state
-
-/** The tags of the outputs, with those of packets and disk tasks. */
-const tags = ({ outputs }: Run): readonly string[] =>
-  outputs.map((output) => {
-    if (output._tag !== "Zab") return output._tag
-    return output.output._tag === "Send" ? output.output.packet._tag : output.output._tag
-  })
 const isReady = (result: Run): boolean => tags(result).includes("ReadyToStop")
 
 describe("a server that must stop", () => {
@@ -121,6 +49,25 @@ describe("a server that must stop", () => {
     expect(isReady(run(quiet, stop))).toBe(true)
     const busy = run(quiet, propose, logged(at(3, 2)), ack(2, at(3, 2))).state
     expect(isReady(run(busy, stop))).toBe(false)
+  })
+
+  it("accepts writes while it waits for the synchronization of a follower, but not beyond a limit", () => {
+    const waiting = run(leading, ...joins(3), stop)
+    expect(waiting.lines.at(-1)).toBe("continues to lead until server 3 can follow")
+    const written = run(waiting.state, propose, logged(at(3, 1)), ack(2, at(3, 1)), ...halfTicks(9))
+    expect([written.state.zab.processed, isReady(written)]).toEqual([at(3, 1), false])
+    const over = run(written.state, timeOver, ...halfTicks(1))
+    expect([proposalOf(over.state, () => "a write"), isReady(over)]).toEqual([undefined, false])
+    expect(isReady(run(over.state, ...halfTicks(1)))).toBe(true)
+  })
+
+  it("waits for a follower only while that follower makes progress", () => {
+    const both = run(leading, ...joins(3), ack(3, at(3, 0)), ...halfTicks(1)).state
+    const behind = run(both, propose, propose, propose, logged(at(3, 3)), ack(2, at(3, 3))).state
+    const slow = run(behind, stop, ...halfTicks(1), ack(3, at(3, 1)), ...halfTicks(2), ack(3, at(3, 2)), ...halfTicks(2))
+    expect(isReady(slow)).toBe(false)
+    expect(run(slow.state, ...halfTicks(1)).lines).toEqual(["stops, although the last transactions are missing on server 3"])
+    expect(tags(run(run(behind, ...halfTicks(2)).state, stop))).toEqual(["ReadyToStop"])
   })
 
   it("waits for a limited time, which a second request does not extend", () => {

@@ -15,7 +15,7 @@ const otherEndings = [
   "broken",
   /** The other side sent nothing for longer than allowed. */
   "silent",
-  /** The send queue exceeded its limit. */
+  /** The send queue exceeded its limit, or a follower has acknowledged nothing for syncLimit. */
   "slow",
   /** This leader could not read the rest of the snapshot that it was sending. */
   "snapshot-failed",

@@ -20,8 +20,8 @@ const nonMembersMax = 16
 /** Minimum time without a leader before the server accepts read-only clients, in ms. (Apache: QuorumPeer.run.) */
 const readOnlyAfterMsMin = 2000
 
-/** Limit for the time for which a stopped leader waits for its followers, in ms. `zkServer.sh stop` fails after 30 seconds. */
-const shutdownMsMax = 20_000
+/** Limit for each of the two waits of a stopped leader for its followers, in ms. `zkServer.sh stop` fails after 30 seconds. */
+const shutdownMsMax = 12_000
 
 /** Settings of the state machine. */
 export const stateMachineSettings = ({ settings, own }: ServerConfig, members: Members, lastCounter = counterMax): Settings => {
@@ -48,6 +48,8 @@ export const stateMachineSettings = ({ settings, own }: ServerConfig, members: M
     role: {
       ...pauses,
       initLimitMs: settings.initLimitTicks * settings.tickTimeMs,
+      tickMs: settings.tickTimeMs,
+      syncLimitMs: settings.syncLimitTicks * settings.tickTimeMs,
       shutdownMs: Math.min(settings.syncLimitTicks * settings.tickTimeMs, shutdownMsMax),
       observerDelayMs: settings.observerElectionDelayMs,
       readOnlyAfterMs: settings.service.sessions.readOnlyEnabled ? Math.max(readOnlyAfterMsMin, settings.tickTimeMs) : null,

@@ -42,7 +42,7 @@ export type ZabHostOptions = {
 
 export type OpenZabHost = Pick<ServiceDependencies, "forward" | "revalidate" | "answerSync"> & {
   readonly connections: Connections
-  readonly host: ZabHost & Required<Pick<Host, "acceptLearners" | "connect" | "disconnect" | "readLog">>
+  readonly host: ZabHost & Required<Pick<Host, "acceptLearners" | "connect" | "disconnect" | "dropFollower" | "readLog">>
   /** Must be called after every step. Continues to read from the leader once the disk has written enough. */
   readonly stepped: () => void
   /** Ignores later events. */
@@ -63,10 +63,11 @@ export const openZabHost = Effect.fnUntraced(function* (
   /** The leader's connection while reading from it is paused. */
   let paused: Connection | undefined
 
-  /** Closes a connection after a protocol violation. */
-  const end = (connection: Connection, detail: string): void => {
-    connection.close({ reason: "protocol", detail })
-    ended(connection, { reason: "protocol", detail })
+  /** Closes a connection, by default after a protocol violation. */
+  const end = (connection: Connection | undefined, detail: string, reason: Ending["reason"] = "protocol"): void => {
+    if (connection === undefined) return
+    connection.close({ reason, detail })
+    ended(connection, { reason, detail })
   }
   const ended = (connection: Connection, ending: Ending): void => {
     const { peer } = connection
@@ -92,7 +93,7 @@ export const openZabHost = Effect.fnUntraced(function* (
   /** Handles a packet about clients. Returns false for every other packet, and for a packet about clients outside an established epoch. */
   const handleClientTraffic = ({ peer, send: answer }: Connection, packet: WirePacket): boolean => {
     const { zab } = state()
-    switch (senderOfClientTraffic(zab, peer)) {
+    switch (senderOfClientTraffic(state(), peer)) {
       case "leader":
         if (packet._tag === "SYNC") clients.synced()
         else if (packet._tag === "REVALIDATE" && "valid" in packet.body)
@@ -172,7 +173,7 @@ export const openZabHost = Effect.fnUntraced(function* (
   }
 
   const connections = yield* openConnections({ self: options.self, members: options.members, on, settings: options.settings })
-  const ticking = setInterval(() => feed({ _tag: "HalfTick" }), options.tickTimeMs / 2)
+  const ticking = setInterval(() => feed({ _tag: "HalfTick", unloggedBytes: database.waitingBytes() }), options.tickTimeMs / 2)
   yield* Effect.addFinalizer(() => Effect.sync(() => clearInterval(ticking)))
 
   /** Adds or removes the parts of a packet that Zab does not know. */
@@ -205,10 +206,8 @@ export const openZabHost = Effect.fnUntraced(function* (
         connection?.send({ _tag: "SNAP", zxid })
         connection?.sendSnapshot(database.snapshot(signature))
       },
-      close: (peer, why) => {
-        const connection = connections.with(peer)
-        if (connection !== undefined) end(connection, why)
-      },
+      close: (peer, why) => end(connections.with(peer), why),
+      dropFollower: (follower, why) => end(connections.with(follower), why, "slow"),
       submit: (task) => database.submit(withCompleteSnapshot(task)),
       deliver: (txn, isCommitted) => {
         const applied = database.deliver(txn, isCommitted)
