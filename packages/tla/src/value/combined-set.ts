@@ -66,6 +66,10 @@ export class LazyUnion extends CombinedSet {
     return this.left.isFinite && this.right.isFinite
   }
 
+  override get isInfinite(): boolean {
+    return this.left.isInfinite || this.right.isInfinite
+  }
+
   protected enumerate() {
     if (this.isFinite) refuseTooMany(Math.max(this.left.size, this.right.size), this)
     return merged(this.finite(this.left), this.finite(this.right))
@@ -103,6 +107,10 @@ export class LazyDifference extends CombinedSet {
 
   get isFinite(): boolean {
     return this.left.isFinite
+  }
+
+  override get isInfinite(): boolean {
+    return this.left.isInfinite && this.right.isFinite
   }
 
   protected enumerate() {

@@ -142,6 +142,22 @@ export const isTooLarge = (set: SetValue): boolean => {
   }
 }
 
+/** The size of a set, or null if it cannot be computed. */
+const knownSize = (set: SetValue): number | null => {
+  try {
+    return set.isFinite ? set.size : null
+  } catch (error) {
+    if (error instanceof EvaluationFailure) return null
+    throw error
+  }
+}
+
+/** True if a set is known to be empty. */
+export const isEmpty = (set: SetValue): boolean => knownSize(set) === 0
+
+/** True if a set is known to have an element. For a set such as `{n \in Nat : P(n)}`, neither this nor `isEmpty` is true. */
+export const hasElements = (set: SetValue): boolean => set.isInfinite || (knownSize(set) ?? 0) > 0
+
 /** `{}` */
 export const emptySet = new FiniteSet([])
 

@@ -1,6 +1,7 @@
 // Infinite sets: Nat, Int, STRING, TLC's Any, and the sequences over a set. They can test membership, but cannot list their elements.
 import { ModelValue, StringValue } from "./atom.ts"
 import { EvaluationFailure } from "./failure.ts"
+import { hasElements } from "./finite-set.ts"
 import { kindName } from "./order.ts"
 import { ExpandableSet, FunctionLike, type SetValue, type Value } from "./shape.ts"
 import { toText } from "./text.ts"
@@ -14,6 +15,10 @@ const refused = (value: Value, set: SetValue): false => {
 abstract class InfiniteSet extends ExpandableSet {
   get isFinite(): boolean {
     return false
+  }
+
+  override get isInfinite(): boolean {
+    return true
   }
 
   get size(): number {
@@ -87,6 +92,11 @@ export class SequenceSet extends InfiniteSet {
   constructor(range: SetValue) {
     super()
     this.range = range
+  }
+
+  /** `Seq({})` contains only the empty sequence. */
+  override get isInfinite(): boolean {
+    return hasElements(this.range)
   }
 
   has(value: Value): boolean {

@@ -185,7 +185,11 @@ export const cardinality = (set: Value): number => {
 }
 
 /** `IsFiniteSet(set)` */
-export const isFiniteSet = (set: Value): boolean => asSet(set).isFinite
+export const isFiniteSet = (value: Value): boolean => {
+  const set = asSet(value)
+  if (set.isFinite || set.isInfinite) return set.isFinite
+  throw new EvaluationFailure(`Attempted to check if the set ${toText(set)} is finite, which is not known.`)
+}
 
 /**
  * Returns the `Domain` object for functions whose domain is `set`. The object is created at the first use, and then stored with the set.

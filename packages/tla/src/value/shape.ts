@@ -46,7 +46,12 @@ export abstract class SetValue {
   domain: Domain | null = null
   /** True if the value is an element. Fails for comparisons that TLC refuses. */
   abstract has(value: Value): boolean
+  /** True if the set is known to be finite. */
   abstract get isFinite(): boolean
+  /** True if the set is known to be infinite. For a set such as `{n \in Nat : P(n)}`, neither is known. */
+  get isInfinite(): boolean {
+    return false
+  }
   /** The number of elements. Fails if the set is infinite, or if the number exceeds 32 bits. */
   abstract get size(): number
   /** All elements in sorted order. Fails if the set is infinite or too large. */

@@ -2,7 +2,7 @@
 import { ModelValue, StringValue } from "./atom.ts"
 import { type Domain, domainOfSet, makeFunction, sequenceDomain } from "./domain.ts"
 import { EvaluationFailure } from "./failure.ts"
-import { emptySet, FiniteSet, isTooLarge, refuseTooMany } from "./finite-set.ts"
+import { emptySet, FiniteSet, hasElements, isEmpty, isTooLarge, refuseTooMany } from "./finite-set.ts"
 import { kindName } from "./order.ts"
 import { CachingSet } from "./caching-set.ts"
 import { FunctionLike, type FunctionValue, SetValue, type Value } from "./shape.ts"
@@ -21,10 +21,11 @@ const checkedSize = (size: number, set: SetValue): number => {
 }
 
 const productSize = (parts: readonly SetValue[], set: SetValue): number =>
-  checkedSize(
-    parts.reduce((size, part) => checkedSize(size * part.size, set), 1),
-    set,
-  )
+  parts.some(isEmpty) ? 0 : parts.reduce((size, part) => checkedSize(size * part.size, set), 1)
+
+/** The elements of the parts of a product. If one part is empty, the others can be infinite. */
+const elementsOfParts = (parts: readonly SetValue[]): readonly (readonly Value[])[] =>
+  parts.some(isEmpty) ? [[]] : parts.map((part) => part.elements())
 
 /** Up to this size, a set stores its elements when they are first needed. */
 const storedSize = 1_000_000
@@ -108,6 +109,10 @@ export class PowerSet extends ComposedSet {
     return this.base.isFinite
   }
 
+  override get isInfinite(): boolean {
+    return this.base.isInfinite
+  }
+
   get size(): number {
     const size = this.base.size
     return checkedSize(size >= 31 ? maximumSize + 1 : 2 ** size, this)
@@ -148,23 +153,30 @@ export class FunctionSet extends ComposedSet {
 
   private hasDomain(domain: Domain): boolean {
     const from = this.from
-    if (!from.isFinite) return false
+    if (!from.isFinite) {
+      if (from.isInfinite || !domain.keys.every((key) => from.has(key))) return false
+      throw new EvaluationFailure(`Attempted to check if a function has the domain ${toText(from)}, which is not known to be finite.`)
+    }
     if (from.size !== domain.size) return false
     const expected = domainOfSet(from)
     return expected === domain || domain.keys.every((key) => from.has(key))
   }
 
   get isFinite(): boolean {
-    return this.from.isFinite && this.to.isFinite
+    return (this.from.isFinite && this.to.isFinite) || isEmpty(this.from)
+  }
+
+  override get isInfinite(): boolean {
+    return (this.to.isInfinite && hasElements(this.from)) || (this.from.isInfinite && this.to.isFinite && this.to.size > 1)
   }
 
   get size(): number {
-    return checkedSize(this.to.size ** this.from.size, this)
+    return isEmpty(this.from) ? 1 : checkedSize(this.to.size ** this.from.size, this)
   }
 
   protected create(length: number) {
     const domain = domainOfSet(this.from)
-    const range = this.to.elements()
+    const range = domain.size === 0 ? [] : this.to.elements()
     return combinations(
       domain.keys.map(() => range),
       (values) => makeFunction(domain, values),
@@ -177,24 +189,27 @@ export class FunctionSet extends ComposedSet {
   }
 
   override equalsWithoutEnumeration(other: SetValue, equal: (a: Value, b: Value) => boolean) {
-    return other instanceof FunctionSet ? equal(this.from, other.from) && equal(this.to, other.to) : undefined
+    if (!(other instanceof FunctionSet)) return undefined
+    const isSameDomain = equal(this.from, other.from)
+    if (isSameDomain && equal(this.to, other.to)) return true
+    // Different parts can give the same set: `[{} -> T]` contains only the empty function, and any other `[S -> {}]` is empty.
+    if (isSameDomain) return isEmpty(this.from) ? true : hasElements(this.from) ? false : undefined
+    return hasElements(this.to) || hasElements(other.to) ? false : undefined
   }
 }
 
-/** Compares two products, or two record sets. True if both are empty, or if `sameShape` is true and all parts are equal. */
+/** Compares two products, or two record sets. They are equal if both are empty, or if `sameShape` is true and all parts are equal. */
 const partsEqual = (
   left: readonly SetValue[],
   right: readonly SetValue[],
   sameShape: boolean,
   equal: (a: Value, b: Value) => boolean,
-): boolean => {
-  const leftEmpty = left.some(isEmpty)
-  const rightEmpty = right.some(isEmpty)
-  if (leftEmpty || rightEmpty) return leftEmpty && rightEmpty
-  return sameShape && left.every((part, index) => equal(part, right[index]!))
+): boolean | undefined => {
+  if (left.some(isEmpty) && right.some(isEmpty)) return true
+  const isOneEmpty = left.some(isEmpty) || right.some(isEmpty)
+  if (!isOneEmpty && sameShape && left.every((part, index) => equal(part, right[index]!))) return true
+  return left.every(hasElements) || right.every(hasElements) ? false : undefined
 }
-
-const isEmpty = (set: SetValue) => set.isFinite && set.size === 0
 
 /** `[a : A, b : B]`; `parts[i]` belongs to the field `fields.keys[i]`. */
 export class RecordSet extends ComposedSet {
@@ -223,7 +238,11 @@ export class RecordSet extends ComposedSet {
   }
 
   get isFinite(): boolean {
-    return this.parts.every((part) => part.isFinite)
+    return this.parts.every((part) => part.isFinite) || this.parts.some(isEmpty)
+  }
+
+  override get isInfinite(): boolean {
+    return this.parts.some((part) => part.isInfinite) && this.parts.every(hasElements)
   }
 
   get size(): number {
@@ -231,11 +250,7 @@ export class RecordSet extends ComposedSet {
   }
 
   protected create(length: number) {
-    return combinations(
-      this.parts.map((part) => part.elements()),
-      (values) => makeFunction(this.fields, values),
-      length,
-    )
+    return combinations(elementsOfParts(this.parts), (values) => makeFunction(this.fields, values), length)
   }
 
   symbolicText(text: (value: Value) => string) {
@@ -270,7 +285,11 @@ export class ProductSet extends ComposedSet {
   }
 
   get isFinite(): boolean {
-    return this.parts.every((part) => part.isFinite)
+    return this.parts.every((part) => part.isFinite) || this.parts.some(isEmpty)
+  }
+
+  override get isInfinite(): boolean {
+    return this.parts.some((part) => part.isInfinite) && this.parts.every(hasElements)
   }
 
   get size(): number {
@@ -279,11 +298,7 @@ export class ProductSet extends ComposedSet {
 
   protected create(length: number) {
     const domain = sequenceDomain(this.parts.length)
-    return combinations(
-      this.parts.map((part) => part.elements()),
-      (values) => makeFunction(domain, values),
-      length,
-    )
+    return combinations(elementsOfParts(this.parts), (values) => makeFunction(domain, values), length)
   }
 
   symbolicText(text: (value: Value) => string) {
