@@ -4,7 +4,7 @@ import { formatLocation, TlaError } from "../src/error.ts"
 import { loadGrammar, moduleFinder, readSource } from "../src/files.ts"
 import { dataText } from "../src/formats/data-text.ts"
 import { loadModules } from "../src/model/load.ts"
-import type { TraceStep } from "../src/explore/result.ts"
+import type { CheckOutcome, TraceStep } from "../src/explore/result.ts"
 import { findModule } from "../src/model-files.ts"
 import { commentAbove } from "../src/prove/promise.ts"
 import { prove, type Gap, type Proof } from "../src/prove/prove.ts"
@@ -31,7 +31,7 @@ const printGap = (gap: Gap, printer: Printer): void => {
   const lines = places.flatMap((place) => (place === null ? [] : [`  ${formatLocation(place.at)}: ${place.name}`]))
   printer.message(codes.invariantViolated, [`${gapText(gap)}.`, ...lines].join("\n"), severities.error)
   if (example === null) {
-    printer.line("There is no counterexample with up to three elements in each constant set. The proof may need another conjunct.\n")
+    printer.line("No counterexample was found with small constant sets. The proof may need another conjunct.\n")
     return
   }
   const { constants, trace } = example
@@ -53,8 +53,20 @@ const printGap = (gap: Gap, printer: Printer): void => {
   printer.line(`The constants are\n${stateText(values, printer)}\n`)
 }
 
-const exitCodeOf = ({ gaps }: Proof): number =>
-  gaps.length === 0 ? exitCodes.success : gaps.some(({ example }) => example !== null) ? exitCodes.safety : exitCodes.general
+/** The exit code, which is 0 only if every theorem is proved, from assumptions that are not known to be contradictory. */
+export const exitCodeOf = ({ gaps, theory, isContradictory }: Proof): number => {
+  if (gaps.some(({ example }) => example !== null)) return exitCodes.safety
+  if (isContradictory) return exitCodes.assumption
+  return gaps.length > 0 || theory.theorems.skipped.length > 0 ? exitCodes.general : exitCodes.success
+}
+
+const theoremForms = "Write Spec => []Inv with the same Spec in all theorems, or Inv => Safety where Inv consists of all invariants."
+
+/** The reasons other than gaps for which a module is not proved. */
+const objectionsTo = ({ theory, isContradictory }: Proof): readonly string[] => [
+  ...theory.theorems.skipped.map((at) => `${at}: this theorem is not checked, because of its form. ${theoremForms}`),
+  ...(isContradictory ? ["The assumptions and Init contradict each other if no constant set is empty, so a proof says nothing."] : []),
+]
 
 /** The proved conjuncts with their sentences: those of the last theorem, because the others only help to prove it. */
 const provedParts = ({ theory: { promises } }: Proof, sources: readonly Source[]): readonly (readonly [string, string | null])[] =>
@@ -63,12 +75,12 @@ const provedParts = ({ theory: { promises } }: Proof, sources: readonly Source[]
 const printProof = (proof: Proof, sources: readonly Source[], printer: Printer): void => {
   const { gaps, proved, theory } = proof
   for (const gap of gaps) printGap(gap, printer)
-  for (const at of theory.theorems.skipped) printer.message(codes.general, `${at}: this theorem is not checked`, severities.warning)
-  if (gaps.length > 0) return
+  for (const objection of objectionsTo(proof)) printer.message(codes.general, objection, severities.error)
+  if (exitCodeOf(proof) !== exitCodes.success) return
   if (!proof.isPossible)
     printer.message(
       codes.general,
-      "No constant sets with up to three elements satisfy the assumptions and Init. If these contradict each other, the proof says nothing.",
+      "No small constant sets were found that satisfy the assumptions and Init. If these contradict each other, the proof says nothing.",
       severities.warning,
     )
   for (const [name, text] of provedParts(proof, sources)) printer.line(`${printer.strong(name)}${text === null ? "" : `: ${text}`}`)
@@ -90,9 +102,16 @@ const gapJson = (gap: Gap): { readonly [key: string]: unknown } => ({
 })
 
 /** The page with the first gap that has an example. */
-const pageFor = (module: string, { gaps }: Proof): string => {
+const pageFor = (module: string, proof: Proof): string => {
+  const { gaps } = proof
+  const reason = objectionsTo(proof).join(" ")
   const gap = gaps.find(({ example }) => example !== null) ?? gaps[0]
-  const outcome = gap === undefined ? ({ _tag: "Holds" } as const) : ({ _tag: "InvariantViolated", name: gap.conjunct.name } as const)
+  const outcome: CheckOutcome =
+    gap !== undefined
+      ? { _tag: "InvariantViolated", name: gap.conjunct.name }
+      : reason === ""
+        ? { _tag: "Holds" }
+        : { _tag: "NotFinished", reason }
   return resultPage(
     module,
     { outcome, trace: gap?.example?.trace ?? [], loopsTo: null, actions: new Map(), distinct: null, diameter: null },
@@ -112,16 +131,17 @@ export const runProof = async (given: CheckArguments, module: string): Promise<n
     const sources = [spec.root, ...spec.modules.values()].map(({ source }) => source)
     if (!given.isJson && !given.isHtml) printProof(proof, sources, printer)
     const exitCode = exitCodeOf(proof)
-    const { gaps, proved, isPossible, theory } = proof
+    const { gaps, proved, isPossible, isContradictory, theory } = proof
     if (given.isJson)
       standardOutput().write(
         `${JSON.stringify({
-          verdict: gaps.length === 0 ? "proved" : "not proved",
+          verdict: exitCode === exitCodes.success ? "proved" : "not proved",
           exitCode,
           proved,
           gaps: gaps.map(gapJson),
           skipped: theory.theorems.skipped,
           isPossible,
+          isContradictory,
         })}\n`,
       )
     if (given.isHtml) standardOutput().write(pageFor(module, proof))

@@ -5,10 +5,10 @@ import type { Resolution } from "../resolve/resolution.ts"
 import type { Expr } from "../syntax/ast.ts"
 import { children } from "../compile/children.ts"
 import { and, not, type Call, type Formula } from "./logic.ts"
-import { symbolOf, typeOf, type Type } from "./types.ts"
+import { definedAs, symbolOf, type Type } from "./types.ts"
 import { wrong } from "./unsupported.ts"
-import type { Translator } from "./translator.ts"
-import { symbolic, type Scope, type State, type Value } from "./value.ts"
+import type { Scope, Translator } from "./translator.ts"
+import { element, hasType, symbolic, withType, type State, type Value } from "./value.ts"
 
 export type Step = {
   /** The name of the action, or `Init`. */
@@ -57,22 +57,24 @@ const assigns = (reader: Reader, expr: Expr, seen: Set<object> = new Set()): boo
 /** The variables in `UNCHANGED <<x, y>>`, also through definitions such as `vars`. */
 export const unchanged = (resolution: Resolution, expr: Expr): readonly string[] => {
   const node = withoutParentheses(expr)
-  if (node.kind === "tuple") return node.elements.flatMap((element) => unchanged(resolution, element))
+  if (node.kind === "tuple") return node.elements.flatMap((each) => unchanged(resolution, each))
   const symbol = symbolOf(resolution, node)
   if (symbol?.kind === "variable") return [symbol.name]
-  if (symbol?.kind === "definition" && symbol.arity === 0 && symbol.body?.kind === "expression")
-    return unchanged(resolution, symbol.body.expr)
+  const body = definedAs(resolution, node)
+  if (body !== null) return unchanged(resolution, body)
   throw wrong(node.at, "UNCHANGED needs variables")
 }
 
 const withValue = (reader: Reader, draft: Draft, name: string, value: Value, at: SourceLocation): Draft => {
   const type = reader.types.get(name)
-  const typed = type === undefined ? value : reader.translator.typed(value, type)
-  if (typed === null) throw wrong(at, `this value does not have the type of ${name}`)
-  return { ...draft, next: new Map(draft.next).set(name, typed) }
+  if (type === undefined || !hasType(value, type)) throw wrong(at, `this value does not have the type of ${name}`)
+  return { ...draft, next: new Map(draft.next).set(name, withType(value, type)) }
 }
 
-/** Continues a draft with a part of the formula. Returns one draft for each alternative. */
+/**
+ * Continues a draft with a part of the formula. Returns one draft for each alternative. The formula is true if and only if the condition
+ * of one draft is true for some parameters and choices, and the variables get the values of that draft.
+ */
 const read = (reader: Reader, expr: Expr, scope: Scope, draft: Draft): readonly Draft[] => {
   const { translator, isAction } = reader
   const node = withoutParentheses(expr)
@@ -88,13 +90,13 @@ const read = (reader: Reader, expr: Expr, scope: Scope, draft: Draft): readonly 
     const test = translator.formula(node.condition, inside())
     return [...read(reader, node.then, scope, condition(test)), ...read(reader, node.else, scope, condition(not(test)))]
   }
-  if (node.kind === "let") return read(reader, node.body, scope, draft)
+  if (node.kind === "let") return read(reader, node.body, translator.inLet(node, scope), draft)
   if (node.kind === "quantifier" && node.quantifier === "exists") {
     const { scope: inner, variables, guard } = translator.bounds(node.bounds, inside())
     const next = { ...condition(guard), parameters: [...draft.parameters, ...variables] }
     return read(reader, node.body, { ...scope, names: inner.names }, next)
   }
-  if (node.kind === "apply" && node.name === "UNCHANGED") {
+  if (isAction && node.kind === "apply" && node.name === "UNCHANGED") {
     const [subject] = node.args
     if (subject === undefined || subject.kind === "lambda") throw wrong(node.at, "UNCHANGED needs variables")
     return [
@@ -111,15 +113,16 @@ const read = (reader: Reader, expr: Expr, scope: Scope, draft: Draft): readonly 
   const name = left === undefined || left.kind === "lambda" ? null : assigned(reader, left)
   if (node.kind === "apply" && name !== null && right !== undefined && !draft.next.has(name)) {
     if (node.name === "=") return [withValue(reader, draft, name, translator.value(right, inside()), right.at)]
-    const type = right.kind === "lambda" ? null : typeOf(translator.spec.resolution, (sort) => translator.constants.sorts.has(sort), right)
+    const type = translator.type(right)
     if (type !== null && type.kind !== "element") {
       const choice = { name: translator.variable(name, "").name, type }
       return [withValue(reader, { ...draft, choices: [...draft.choices, choice] }, name, symbolic(choice.name, type), right.at)]
     }
     const set = translator.set(right, inside())
-    const element = translator.variable(name, set.element ?? "")
-    const chosen = { ...condition(set.has(element)), parameters: [...draft.parameters, element] }
-    return [withValue(reader, chosen, name, { kind: "element", term: element, sort: element.sort }, right.at)]
+    if (set.element === null) throw wrong(right.at, "this set is always empty")
+    const one = translator.variable(name, set.element)
+    const chosen = { ...condition(set.has(one)), parameters: [...draft.parameters, one] }
+    return [withValue(reader, chosen, name, element(one, one.sort), right.at)]
   }
   const symbol = symbolOf(translator.spec.resolution, node)
   if ((node.kind === "name" || node.kind === "apply") && symbol?.kind === "definition") {
@@ -145,7 +148,7 @@ export const readSteps = (reader: Reader, formula: Expr, state: State): readonly
   }
   const scope: Scope = { state, next: null, names: new Map() }
   return read(reader, formula, scope, first).map(({ name, at, parameters, choices, conditions, next }) => {
-    const missing = [...reader.types.keys()].find((variable) => !next.has(variable))
+    const missing = [...reader.types.keys()].find((each) => !next.has(each))
     if (missing !== undefined) throw wrong(at, `${name} gives no value to ${missing}`, reader.isAction ? `Add UNCHANGED ${missing}.` : null)
     return { name, at, parameters, choices, condition: and(conditions), next }
   })

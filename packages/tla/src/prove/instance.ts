@@ -1,7 +1,7 @@
 // Finite instances: each constant set has a few elements, so a formula with quantifiers becomes one without. The solver then always gives an answer,
 // but only for these sizes.
 import type { PlainData } from "../value/plain.ts"
-import { and, call, declarations, no, not, or, replace, textOf, withParts, yes, type Call, type Formula } from "./logic.ts"
+import { and, call, declarations, equivalent, no, not, or, replace, textOf, withParts, yes, type Call, type Formula } from "./logic.ts"
 import type { Theory } from "./obligations.ts"
 import type { Type } from "./types.ts"
 import { membershipIn, orderOf, zeroOf, type State, type Value } from "./value.ts"
@@ -40,11 +40,11 @@ export class Instance {
     this.#theory = theory
     const { sorts, signatures } = theory.translator.constants
     this.#elements = new Map(
-      [...sorts].map(([sort, { isOrdered }]) => {
-        const letter = sort.charAt(0).toLowerCase()
-        const names = Array.from({ length: sizes.get(sort) ?? 1 }, (_, index) => (isOrdered ? `${sort} ${index}` : `${letter}${index + 1}`))
-        return [sort, names.map((name) => call(name, [], sort))]
-      }),
+      // No name of a specification contains a space.
+      [...sorts.keys()].map((sort) => [
+        sort,
+        Array.from({ length: sizes.get(sort) ?? 1 }, (_, index) => call(`${sort} ${index}`, [], sort)),
+      ]),
     )
     this.#names = new Set([...this.#elements.values()].flat().map(({ name }) => name))
     const ordered = [...sorts].flatMap(([sort, { isOrdered }]) => {
@@ -56,7 +56,14 @@ export class Instance {
         }),
       )
     })
-    this.facts = [...theory.assumptions.map((formula) => this.ground(formula)), ...ordered]
+    // Two elements of a set of sets differ in a member.
+    const different = [...sorts].flatMap(([sort, { elements }]) => {
+      if (elements === null) return []
+      const isIn = (one: Call, set: Call): Call => call(membershipIn(sort), [one, set], "Bool")
+      const differ = (a: Call, b: Call): Formula => or(this.elements(elements).map((one) => not(equivalent(isIn(one, a), isIn(one, b)))))
+      return this.elements(sort).flatMap((a, index, sets) => sets.slice(0, index).map((b) => differ(a, b)))
+    })
+    this.facts = [...theory.assumptions.map((formula) => this.ground(formula)), ...ordered, ...different]
     this.preferred = [...sorts].flatMap(([sort, { elements }]) => {
       const [sets, members] = [this.elements(sort), elements === null ? [] : this.elements(elements)]
       if (sets.length !== members.length || sets.length < 3) return []
@@ -179,11 +186,23 @@ export class Instance {
     return [...signatures.keys()].find((name) => interpretation.get(textOf(call(name, [], sort))) === element)
   }
 
+  /** The beginning of the names of a sort's elements: its first letter, or its whole name if the letter is ambiguous. */
+  #prefixOf(sort: string): string {
+    const { sorts, signatures } = this.#theory.translator.constants
+    const letterOf = (name: string): string => name.charAt(0).toLowerCase()
+    const letter = letterOf(sort)
+    const isShared = [...sorts].some(
+      ([other, { isOrdered, elements }]) => other !== sort && !isOrdered && elements === null && letterOf(other) === letter,
+    )
+    return isShared || [...signatures.keys()].some((name) => name.replace(/\d+$/, "") === letter) ? `${sort}_` : letter
+  }
+
   #elementData({ name, sort }: Call, interpretation: Interpretation): PlainData {
     const kind = this.#theory.translator.constants.sorts.get(sort)
-    if (kind?.isOrdered === true) return Number(name.slice(sort.length + 1))
+    const index = Number(name.slice(sort.length + 1))
+    if (kind?.isOrdered === true) return index
     const inner = kind?.elements ?? null
-    if (inner === null) return { "#model": this.#constantFor(name, sort, interpretation) ?? name }
+    if (inner === null) return { "#model": this.#constantFor(name, sort, interpretation) ?? `${this.#prefixOf(sort)}${index + 1}` }
     const members = this.elements(inner).filter(
       (one) => interpretation.get(textOf(call(membershipIn(sort), [one, call(name, [], sort)], "Bool"))) === "true",
     )

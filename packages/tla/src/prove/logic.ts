@@ -125,14 +125,19 @@ export const withParts = (formula: Formula, change: (part: Formula) => Formula):
   }
 }
 
-/** Replaces constants and bound names. Bound names are unique, so none is captured. */
-export const replace = (formula: Formula, values: ReadonlyMap<string, Formula>): Formula =>
-  formula.kind === "call" && formula.args.length === 0
-    ? (values.get(formula.name) ?? formula)
-    : withParts(formula, (part) => replace(part, values))
+/** Replaces free names by terms without bound names. A copy of a quantifier can be inside of itself, and then keeps its own names. */
+export const replace = (formula: Formula, values: ReadonlyMap<string, Formula>): Formula => {
+  if (formula.kind === "call" && formula.args.length === 0) return values.get(formula.name) ?? formula
+  const bound = formula.kind === "all" || formula.kind === "some" ? formula.variables.filter(({ name }) => values.has(name)) : []
+  const free = bound.length === 0 ? values : new Map([...values].filter(([name]) => !bound.some((each) => each.name === name)))
+  return withParts(formula, (part) => replace(part, free))
+}
 
-/** The name in SMT-LIB. The dot separates it from names that the solver defines itself, such as `select`. */
-const quoted = (name: string): string => `|.${name}|`
+/**
+ * The name in SMT-LIB. The dot separates it from names that the solver defines itself, such as `select`. Operators such as `\prec` and `||`
+ * contain characters that SMT-LIB does not allow.
+ */
+const quoted = (name: string): string => `|.${name.replaceAll("|", "{bar}").replaceAll("\\", "{backslash}")}|`
 
 const sortText = (sort: string): string => (sort === "Bool" ? sort : quoted(sort))
 

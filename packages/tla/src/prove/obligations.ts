@@ -1,17 +1,17 @@
 // The formulas that a solver must confirm: Init implies the invariant, each step preserves it, and its consequences follow from it.
 import type { SourceLocation } from "../error.ts"
 import { withoutParentheses } from "../resolve/nodes.ts"
-import type { ResolvedSpec } from "../resolve/resolution.ts"
+import type { Resolution, ResolvedSpec } from "../resolve/resolution.ts"
 import type { DefinitionSymbol } from "../resolve/symbol.ts"
 import type { Expr } from "../syntax/ast.ts"
 import { readSteps, type Step, unchanged } from "./actions.ts"
 import { and, call, declarations, implies, not, or, partsOf, textOf, type Call, type Formula } from "./logic.ts"
 import { factsOf, markOf, unmarked, withPatterns } from "./patterns.ts"
 import { findTheorems, type Theorems } from "./theorems.ts"
-import { readConstants, readVariables, symbolOf, type Type } from "./types.ts"
-import { Translator } from "./translator.ts"
+import { definedAs, readConstants, readVariables, symbolOf, type Type } from "./types.ts"
+import { Translator, withName, type Scope } from "./translator.ts"
 import { wrong } from "./unsupported.ts"
-import { orderOf, symbolic, zeroOf, type Scope, type State, type Value } from "./value.ts"
+import { element, orderOf, symbolic, zeroOf, type State, type Value } from "./value.ts"
 
 /** A named part of an invariant, or of a formula that follows from it. */
 export type Conjunct = { readonly name: string; readonly at: SourceLocation; readonly expr: Expr }
@@ -42,15 +42,16 @@ export type Obligation = {
 }
 
 /** Divides a formula at its named parts. */
-const conjunctsIn = ({ resolution }: ResolvedSpec, expr: Expr, name: string): readonly Conjunct[] => {
+const conjunctsIn = (resolution: Resolution, expr: Expr, name: string): readonly Conjunct[] => {
   const node = withoutParentheses(expr)
   const symbol = symbolOf(resolution, node)
-  const isNamed = symbol?.kind === "definition" && symbol.arity === 0 && symbol.body?.kind === "expression"
-  const body = isNamed && symbol.body !== null ? withoutParentheses(symbol.body.expr) : node
+  const defined = definedAs(resolution, node)
+  const isNamed = symbol?.kind === "definition" && defined !== null
+  const body = withoutParentheses(defined ?? node)
   const ownName = isNamed ? symbol.name : name
   const items = body.kind === "and" ? body.items : []
   return items.some((item) => symbolOf(resolution, item)?.kind === "definition")
-    ? items.flatMap((item) => conjunctsIn({ resolution } as ResolvedSpec, item, ownName))
+    ? items.flatMap((item) => conjunctsIn(resolution, item, ownName))
     : [{ name: ownName, at: isNamed ? symbol.at : node.at, expr: node }]
 }
 
@@ -87,7 +88,7 @@ export const readTheory = (spec: ResolvedSpec): Theory => {
   const state: State = new Map([...types].map(([name, type]) => [name, symbolic(name, type)]))
   const outside: Scope = { state: new Map(), next: null, names: new Map() }
   const conjuncts = (formulas: readonly Expr[]): readonly Conjunct[] =>
-    formulas.flatMap((formula) => conjunctsIn(spec, formula, `the formula in line ${formula.at.line}`))
+    formulas.flatMap((formula) => conjunctsIn(spec.resolution, formula, `the formula in line ${formula.at.line}`))
   return {
     translator,
     theorems,
@@ -99,7 +100,7 @@ export const readTheory = (spec: ResolvedSpec): Theory => {
     consequences: conjuncts(theorems.consequences),
     promises: conjuncts(theorems.consequences.length === 0 ? theorems.invariants : theorems.consequences.slice(-1)),
     assumptions: [
-      ...constants.facts.map(({ expr }) => translator.formula(expr, outside)),
+      ...constants.facts.map((expr) => translator.formula(expr, outside)).filter(({ kind }) => kind !== "true"),
       ...[...constants.sorts].flatMap(([sort, { isOrdered, hasZero }]) => (isOrdered ? orderRules(translator, sort, hasZero) : [])),
     ],
   }
@@ -137,35 +138,38 @@ export const problemOf = (theory: Theory, hasRelations: boolean): Problem => {
   /** True if the relation of this definition has other arguments. */
   const isOther = (definition: DefinitionSymbol, values: readonly Value[]): boolean =>
     (relations.get(definition) ?? sortsOf(values)).join() !== sortsOf(values).join()
+  /** Two modules can have different definitions with the same name. */
+  const nameOf = (definition: DefinitionSymbol): string => `${definition.name} of ${definition.module.name}:${definition.at.line}`
   const asRelation: Scope["named"] = (definition, values) => {
-    const { name, params, body } = definition
+    const { params, body } = definition
     const terms = termsOf(values)
     const inner = body === null ? null : withoutParentheses(body.expr)
-    // A definition in a LET can have the same name as another one, and can use names that are bound around it.
+    // A definition in a LET can use names that are bound around it.
     if (!hasRelations || definition.inLet || params.length === 0 || terms === null || isOther(definition, values)) return null
     if (inner?.kind !== "quantifier" || inner.quantifier !== "forall") return null
     relations.set(definition, sortsOf(values))
-    return call(name, terms, "Bool")
+    return call(nameOf(definition), terms, "Bool")
   }
   const markOfRelation = (name: string, terms: readonly Formula[]): Call => call(`seen ${name}`, terms, "Bool")
   const withMarks: Scope["named"] = (definition, values, body) => {
     const terms = termsOf(values)
     return terms === null || !relations.has(definition) || isOther(definition, values)
       ? null
-      : { kind: "marked", mark: markOfRelation(definition.name, terms), body: body() }
+      : { kind: "marked", mark: markOfRelation(nameOf(definition), terms), body: body() }
   }
   const inductive = invariant.flatMap((conjunct) => factsOf(formulaIn(theory, conjunct, state, asRelation)))
   const definitions = [...relations].flatMap(([definition, sorts]): readonly Formula[] => {
     const variables = sorts.map((sort, index) => translator.variable(definition.params[index]?.name ?? "", sort))
-    const relation = call(definition.name, variables, "Bool")
-    const seen = markOfRelation(definition.name, variables)
-    const names = new Map(
-      definition.params.flatMap((param, index) => {
+    const relation = call(nameOf(definition), variables, "Bool")
+    const seen = markOfRelation(nameOf(definition), variables)
+    const scope = definition.params.reduce<Scope>(
+      (outer, param, index) => {
         const term = variables[index]
-        return term === undefined ? [] : [[param, { kind: "element", term, sort: term.sort } as const] as const]
-      }),
+        return term === undefined ? outer : withName(outer, param, element(term, term.sort))
+      },
+      { state, next: null, names: new Map() },
     )
-    const body = definition.body === null ? relation : translator.formula(definition.body.expr, { state, next: null, names })
+    const body = definition.body === null ? relation : translator.formula(definition.body.expr, scope)
     const both = and([implies(relation, withPatterns(body, true)), implies(withPatterns(body, false), relation)])
     return [
       { kind: "all", variables, body: seen, patterns: [[relation]] },

@@ -165,8 +165,10 @@ export const factsOf = (formula: Formula): readonly Formula[] => {
   if (formula.kind === "and") return formula.items.flatMap(factsOf)
   if (formula.kind === "all" && formula.patterns !== undefined) return [formula]
   return rulesOf(formula, { variables: [], conditions: [], results: [] }).map((rule) => {
-    const { variables, conditions, results } = rule
+    const { conditions, results } = rule
+    // Two copies of a quantifier have the same names. With one object for both, the rule only says less.
+    const variables = [...new Set(rule.variables)]
     const body = implies(and(conditions.map((each) => withPatterns(each, false))), or(results.map((each) => withPatterns(each, true))))
-    return variables.length === 0 ? body : { kind: "all", variables, body, patterns: patternsOf(rule) }
+    return variables.length === 0 ? body : { kind: "all", variables, body, patterns: patternsOf({ ...rule, variables }) }
   })
 }

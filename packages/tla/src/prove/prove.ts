@@ -1,9 +1,11 @@
 // Proves that the invariant of a specification holds for constant sets of any size.
 import type { ResolvedSpec } from "../resolve/resolution.ts"
 import { counterexampleTo, interpret, type Example } from "./counterexample.ts"
-import { Instance } from "./instance.ts"
+import { Instance, type Sizes } from "./instance.ts"
+import { all as forAll, equal, equivalent, call, implies, type Formula } from "./logic.ts"
 import { problemOf, readTheory, type Obligation, type Theory } from "./obligations.ts"
 import { ask, type Solver } from "./solver.ts"
+import { membershipIn } from "./value.ts"
 
 /** A conjunct that is not proved for a step. `example` is null if there is no small state that shows the reason. */
 export type Gap = Pick<Obligation, "step" | "conjunct"> & { readonly example: Example | null }
@@ -13,8 +15,10 @@ export type Proof = {
   /** The number of formulas that the solver has confirmed. */
   readonly proved: number
   readonly gaps: readonly Gap[]
-  /** False if no small instance satisfies the assumptions and Init. They probably contradict each other, and then everything follows from them. */
+  /** False if there is no gap, and no small instance was found that satisfies the assumptions and Init. */
   readonly isPossible: boolean
+  /** True if the solver has confirmed that the assumptions and Init contradict each other. Everything follows from them. */
+  readonly isContradictory: boolean
 }
 
 /** A way to use the solver. */
@@ -45,6 +49,9 @@ export const openObligations = async (
     if (open.length === 0) break
     const { text } = hasRelations ? problem : problemOf(theory, false)
     const lines = await ask(solver, { text: text(open, all.length === open.length ? [] : lemmasFor(open, all)), steps, hasPatterns })
+    // With one more line, an answer would count for the wrong formula.
+    if (lines.length !== open.length)
+      throw new Error(`the solver has ${lines.length} answers to ${open.length} questions: ${lines.join(" ")}`)
     open = open.filter((_, index) => lines[index] !== "unsat")
   }
   return { all, open }
@@ -59,26 +66,59 @@ const lemmasFor = (open: readonly Obligation[], all: readonly Obligation[]): rea
 /** The steps of the solver for an obligation without a small counterexample. It is probably true, so a long search is worthwhile. */
 const longSearch = 20_000_000
 
-/** The sizes of the constant sets in which the prover looks for counterexamples. */
-const smallSizes = [2, 3]
+/** Constant sets of this size. A set is larger if more constants name its elements, because these usually differ. */
+const sizesOf = ({ translator: { constants } }: Theory, size: number): Sizes => {
+  const named = [...constants.signatures.values()].flatMap(({ args, range }) =>
+    args.length === 0 && range.kind === "element" ? [range.sort] : [],
+  )
+  return new Map([...constants.sorts.keys()].map((sort) => [sort, Math.max(size, named.filter((each) => each === sort).length)]))
+}
 
 const exampleFor = async (theory: Theory, obligation: Obligation, solver: Solver): Promise<Example | null> => {
-  for (const size of smallSizes) {
-    const sizes = new Map([...theory.translator.constants.sorts.keys()].map((sort) => [sort, size]))
-    const example = await counterexampleTo(theory, obligation, sizes, solver)
+  for (const size of [2, 3, 1]) {
+    const example = await counterexampleTo(theory, obligation, sizesOf(theory, size), solver)
     if (example !== null) return example
   }
   return null
 }
 
-/** True if the assumptions and Init are true for constant sets with up to three elements. */
-const isPossible = async (theory: Theory, solver: Solver): Promise<boolean> => {
-  for (const size of [1, ...smallSizes]) {
-    const instance = new Instance(theory, new Map([...theory.translator.constants.sorts.keys()].map((sort) => [sort, size])))
+/** True if the assumptions and Init are true for some small constant sets. */
+const hasInstance = async (theory: Theory, solver: Solver): Promise<boolean> => {
+  for (const size of [1, 2, 3]) {
+    const instance = new Instance(theory, sizesOf(theory, size))
     for (const { condition } of theory.initial)
       if ((await interpret(instance, [instance.ground(condition)], [], solver)) !== null) return true
   }
   return false
+}
+
+/** Two elements of a set of sets are equal if they have the same members. */
+const extensionality = ({ translator }: Theory, sort: string, elements: string): Formula => {
+  const [a, b] = [translator.variable("a", sort), translator.variable("b", sort)]
+  const isIn = (one: Formula, set: Formula): Formula => call(membershipIn(sort), [one, set], "Bool")
+  const haveSameMembers = translator.forEach(elements, (one) => equivalent(isIn(one, a), isIn(one, b)))
+  return forAll([a, b], implies(haveSameMembers, equal(a, b)))
+}
+
+/** True if the solver proves that FALSE holds in all initial states. */
+const isContradictory = async (theory: Theory, solver: Solver): Promise<boolean> => {
+  const { translator, theorems } = theory
+  const { at } = theorems.init
+  const sorts = [...translator.constants.sorts]
+  // The solver uses an assumption only for objects that it knows.
+  const objects = sorts.map(([sort]) => translator.variable("one", sort))
+  const denial: Theory = {
+    ...theory,
+    assumptions: [
+      ...theory.assumptions,
+      ...sorts.flatMap(([sort, { elements }]) => (elements === null ? [] : [extensionality(theory, sort, elements)])),
+    ],
+    initial: theory.initial.map((step) => ({ ...step, parameters: [...step.parameters, ...objects] })),
+    steps: [],
+    invariant: [{ name: "FALSE", at, expr: { kind: "boolean", value: false, at } }],
+    consequences: [],
+  }
+  return (await openObligations(denial, solver)).open.length === 0
 }
 
 /** Proves the theorems of the root module, or finds out which step breaks which conjunct. */
@@ -101,5 +141,6 @@ export const prove = async (spec: ResolvedSpec, solver: Solver): Promise<Proof> 
     }
     gaps.push({ step, conjunct, example })
   }
-  return { theory, proved, gaps, isPossible: gaps.length > 0 || (await isPossible(theory, solver)) }
+  const isPossible = gaps.length > 0 || (await hasInstance(theory, solver))
+  return { theory, proved, gaps, isPossible, isContradictory: !isPossible && (await isContradictory(theory, solver)) }
 }

@@ -1,9 +1,10 @@
 // Finds the theorems to prove in a module: `THEOREM Spec => []Inv`, and `THEOREM Inv => Safety`.
-import { formatLocation, type SourceLocation } from "../error.ts"
+import { children } from "../compile/children.ts"
+import { formatLocation } from "../error.ts"
 import { withoutParentheses } from "../resolve/nodes.ts"
 import type { ResolvedSpec, Resolution } from "../resolve/resolution.ts"
-import type { Expr } from "../syntax/ast.ts"
-import { symbolOf } from "./types.ts"
+import type { Expr, ExprOf, Module, Unit } from "../syntax/ast.ts"
+import { conjunctsOf, definedAs } from "./types.ts"
 import { wrong } from "./unsupported.ts"
 
 /** The specification `Init /\ [][Next]_vars`, and the invariants and consequences that its theorems name. */
@@ -24,49 +25,96 @@ const operandsOf = (expr: Expr, operator: string): readonly Expr[] => {
   return node.kind === "apply" && node.name === operator ? node.args.flatMap((arg) => (arg.kind === "lambda" ? [] : [arg])) : []
 }
 
-type Behaviour = Pick<Theorems, "init" | "next" | "subscript">
+const temporalOperators: ReadonlySet<string> = new Set(["[]", "<>", "~>", "-+->"])
 
-/** Reads `Init /\ [][Next]_vars`, or a definition of it. Fairness does not matter for invariants. */
-const behaviourOf = (resolution: Resolution, expr: Expr): Behaviour | null => {
+/** True if a formula, or a definition that it uses, is about behaviours. */
+const isTemporal = (resolution: Resolution, expr: Expr, seen: Set<object> = new Set()): boolean => {
+  if (expr.kind === "fairness" || expr.kind === "temporalQuantifier") return true
+  if (expr.kind === "apply" && temporalOperators.has(expr.name)) return true
+  const symbol = resolution.reference(expr)?.symbol
+  const body = symbol?.kind === "definition" && !seen.has(symbol) ? symbol.body : null
+  if (symbol !== undefined) seen.add(symbol)
+  return [...(body === null ? [] : [body.expr]), ...children(expr)].some((part) => isTemporal(resolution, part, seen))
+}
+
+/** The conjuncts of a specification. Those about single states stay whole. */
+const partsOf = (resolution: Resolution, expr: Expr): readonly Expr[] => {
   const node = withoutParentheses(expr)
-  const symbol = symbolOf(resolution, node)
-  if (symbol?.kind === "definition" && symbol.body?.kind === "expression") return behaviourOf(resolution, symbol.body.expr)
-  const [init, ...rest] = node.kind === "and" ? node.items : []
-  const next = rest
+  if (!isTemporal(resolution, node)) return [node]
+  if (node.kind === "and") return node.items.flatMap((item) => partsOf(resolution, item))
+  const body = resolution.reference(node)?.through.length === 0 ? definedAs(resolution, node) : null
+  return body === null ? [node] : partsOf(resolution, body)
+}
+
+type Behaviour = { readonly init: readonly [Expr, ...Expr[]]; readonly step: ExprOf<"actionSubscript"> }
+
+/** Reads `Init /\ [][Next]_vars`. Other temporal conjuncts, such as fairness, only remove behaviours, so an invariant holds with them, too. */
+const behaviourOf = (resolution: Resolution, expr: Expr): Behaviour | null => {
+  const parts = partsOf(resolution, expr)
+  const [first, ...others] = parts.filter((part) => !isTemporal(resolution, part))
+  const step = parts
     .flatMap((part) => operandsOf(part, "[]"))
     .map(withoutParentheses)
     .find((part) => part.kind === "actionSubscript")
-  return init === undefined || next?.kind !== "actionSubscript" ? null : { init, next: next.action, subscript: next.subscript }
+  return first === undefined || step === undefined ? null : { init: [first, ...others], step }
 }
 
-/** Finds the theorems of the root module. */
-export const findTheorems = ({ root, resolution }: ResolvedSpec): Theorems => {
+type Theorem = Extract<Unit, { readonly kind: "theorem" }>
+
+/** The theorems of a module, after those of the modules that it extends. */
+const theoremsOf = (spec: ResolvedSpec, module: Module): readonly Theorem[] => [
+  ...module.extends.flatMap(({ name }) => {
+    const extended = spec.modules.get(name)
+    return extended === undefined ? [] : theoremsOf(spec, extended.module)
+  }),
+  ...module.units.filter((unit) => unit.kind === "theorem"),
+]
+
+/** The theorems of inner modules, which have their own constants and variables. */
+const innerTheorems = ({ units }: Module): readonly Theorem[] =>
+  units.flatMap((unit) =>
+    unit.kind === "module" ? [...unit.module.units.filter((inner) => inner.kind === "theorem"), ...innerTheorems(unit.module)] : [],
+  )
+
+/** Finds the theorems of the root module, and of the modules that it extends. */
+export const findTheorems = (spec: ResolvedSpec): Theorems => {
+  const { root, resolution } = spec
   const invariants: Expr[] = []
-  const consequences: { readonly expr: Expr; readonly at: SourceLocation }[] = []
-  const skipped: string[] = []
+  const implications: { readonly theorem: Theorem; readonly left: Expr; readonly right: Expr }[] = []
+  const skipped = [...innerTheorems(root.module)]
   let behaviour: Behaviour | null = null
-  const proved = new Set<unknown>()
-  for (const unit of root.module.units) {
-    if (unit.kind !== "theorem") continue
-    const [left, right] = unit.body === null ? [] : operandsOf(unit.body, "=>")
+  for (const theorem of new Set(theoremsOf(spec, root.module))) {
+    const [left, right] = theorem.body === null ? [] : operandsOf(theorem.body, "=>")
     const [always] = right === undefined ? [] : operandsOf(right, "[]")
     const found = left === undefined || always === undefined ? null : behaviourOf(resolution, left)
-    const isSame = behaviour === null || (found?.init === behaviour.init && found.next === behaviour.next)
-    const isPlain = left !== undefined && withoutParentheses(left).kind === "name"
-    if (always !== undefined && found !== null && isSame) {
-      behaviour ??= found
-      invariants.push(always)
-      proved.add(symbolOf(resolution, always) ?? always)
-    } else if (isPlain && right !== undefined && proved.has(symbolOf(resolution, left))) consequences.push({ expr: right, at: unit.at })
-    else skipped.push(formatLocation(unit.at))
+    behaviour ??= found
+    const isSame = found !== null && found.step === behaviour?.step && behaviour.init.every((part) => found.init.includes(part))
+    if (isSame && always !== undefined && !isTemporal(resolution, always)) invariants.push(always)
+    else if (left !== undefined && right !== undefined && ![left, right].some((side) => isTemporal(resolution, side)))
+      implications.push({ theorem, left, right })
+    else skipped.push(theorem)
   }
-  if (behaviour === null)
+  if (behaviour === null || invariants.length === 0)
     throw wrong(
       root.module.at,
       `module ${root.name} has no theorem that the prover can prove`,
       "Write THEOREM Spec => []Inv at its end, where Spec is Init /\\ [][Next]_vars.",
     )
-  // The proof of a consequence uses all invariants, so there must be no other one than the invariant that the theorem names.
-  if (invariants.length > 1) skipped.push(...consequences.splice(0).map(({ at }) => formatLocation(at)))
-  return { ...behaviour, invariants, consequences: consequences.map(({ expr }) => expr), skipped }
+  // The proof of a consequence uses all invariants, so its left side must contain all their conjuncts, and nothing else.
+  const used = new Set(invariants.flatMap((invariant) => conjunctsOf(resolution, invariant)))
+  const consequences: Expr[] = []
+  for (const { theorem, left, right } of implications) {
+    const given = new Set(conjunctsOf(resolution, left))
+    if (given.size === used.size && [...given].every((conjunct) => used.has(conjunct))) consequences.push(right)
+    else skipped.push(theorem)
+  }
+  const { init, step } = behaviour
+  return {
+    init: { kind: "and", items: init, bulleted: false, at: init[0].at },
+    next: step.action,
+    subscript: step.subscript,
+    invariants,
+    consequences,
+    skipped: skipped.map(({ at }) => formatLocation(at)),
+  }
 }

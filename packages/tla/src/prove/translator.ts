@@ -1,14 +1,39 @@
-// Translates expressions of TLA+ to first-order logic.
+// Translates expressions of TLA+ to first-order logic, with one rule for each construct. Anything without a rule is refused.
+//
+// Each rule keeps this true: if the constant sets are not empty, and constants and variables have their types, then the result has the
+// value of the expression. The comment at a rule gives the reason. `value.ts` describes the values.
 import { withoutParentheses } from "../resolve/nodes.ts"
 import type { ResolvedSpec } from "../resolve/resolution.ts"
 import type { DefinitionSymbol, Symbol } from "../resolve/symbol.ts"
-import type { Argument, Bound, Expr, ExprOf } from "../syntax/ast.ts"
-import { all, and, call, choose, equal, equivalent, implies, no, not, or, partsOf, some, yes, type Call, type Formula } from "./logic.ts"
+import type { Argument, Bound, Expr, ExprOf, UpdateStep } from "../syntax/ast.ts"
+import { all, and, call, equal, equivalent, implies, no, not, or, some, yes, type Call, type Formula } from "./logic.ts"
 import { symbolOf, typeOf, type Constants, type Type } from "./types.ts"
 import { unsupported, wrong } from "./unsupported.ts"
-import { membershipIn, orderOf, symbolic, zeroOf, type Scope, type Value } from "./value.ts"
+import { anyOf, chooseValue, commonSort, element, functionOn, hasType, symbolic, truth } from "./value.ts"
+import { membershipIn, orderOf, zeroOf, type State, type Value, type ValueOf } from "./value.ts"
 
-const truth = (formula: Formula): Value => ({ kind: "truth", formula })
+/** The meaning of a name, or of `@`, in the states of the place where it is used. */
+type Meaning = (use: Scope) => Value
+
+/** The meanings of bound names, parameters and `@`. A definition in a LET has the names that are valid at its own place. */
+export type Names = ReadonlyMap<Symbol | "@", Meaning | Names>
+
+export type Scope = {
+  readonly state: State
+  /** The variables that already have a value in the next state. Null outside of actions, and inside of `(…)'`. */
+  readonly next: State | null
+  readonly names: Names
+  /** Replaces calls of definitions, so that the solver knows them by name. Returns null to use the body of the definition. */
+  readonly named?: (definition: DefinitionSymbol, args: readonly Value[], body: () => Formula) => Formula | null
+}
+
+type Named = ExprOf<"name" | "apply">
+
+/** The scope with one more name. Its value is the same in all states. */
+export const withName = (scope: Scope, symbol: Symbol, value: Value): Scope => ({
+  ...scope,
+  names: new Map(scope.names).set(symbol, () => value),
+})
 
 /** Translates the expressions of one specification. */
 export class Translator {
@@ -21,137 +46,89 @@ export class Translator {
     this.constants = constants
   }
 
-  /** A new bound name. Its text begins with `name`, followed by `!`. */
-  variable(name: string, sort: string): Call {
-    this.#variables += 1
-    return call(`${name}!${this.#variables}`, [], sort)
-  }
-
-  formula(expr: Argument, scope: Scope): Formula {
-    const value = this.value(expr, scope)
-    if (value.kind !== "truth") throw wrong(expr.at, "a formula is expected here")
-    return value.formula
-  }
-
-  set(expr: Argument, scope: Scope): Extract<Value, { readonly kind: "set" }> {
-    const value = this.value(expr, scope)
-    if (value.kind === "set") return value
-    const elements = value.kind === "element" ? this.constants.sorts.get(value.sort)?.elements : null
-    if (value.kind !== "element" || elements === null || elements === undefined) throw wrong(expr.at, "a set is expected here")
-    return { kind: "set", element: elements, has: (element) => call(membershipIn(value.sort), [element, value.term], "Bool") }
-  }
-
-  /** Declares the names of quantifiers. `guard` says that they are in their sets. */
-  bounds(bounds: readonly Bound[], scope: Scope): { readonly scope: Scope; readonly variables: readonly Call[]; readonly guard: Formula } {
-    const names = new Map(scope.names)
-    const variables: Call[] = []
-    const guards: Formula[] = []
-    for (const bound of bounds) {
-      if (bound.set === null) throw wrong(bound.at, "the prover needs a set for this name", "Write \\in S after the name.")
-      if (bound.pattern === "tuple") throw unsupported({ kind: "tuple", elements: [], at: bound.at })
-      const set = this.set(bound.set, scope)
-      for (const symbol of this.spec.resolution.bound(bound)) {
-        const variable = this.variable(symbol.name, this.#elementSort(set, bound.set))
-        names.set(symbol, { kind: "element", term: variable, sort: variable.sort })
-        variables.push(variable)
-        guards.push(set.has(variable))
-      }
-    }
-    return { scope: { ...scope, names }, variables, guard: and(guards) }
-  }
-
-  /** True for two equal values. `at` is the place of the comparison. */
-  equal(left: Value, right: Value, at: Expr["at"]): Formula {
-    if (left.kind === "truth" && right.kind === "truth") return equivalent(left.formula, right.formula)
-    if (left.kind === "element" && right.kind === "element" && left.sort === right.sort) return equal(left.term, right.term)
-    if (left.kind === "function" && right.kind === "function" && left.domain === right.domain) {
-      const argument = this.variable("i", left.domain)
-      return all([argument], this.equal(left.at(argument), right.at(argument), at))
-    }
-    if (left.kind === "set" && right.kind === "set") {
-      const sort = left.element ?? right.element
-      if (sort === null) return yes
-      if ((right.element ?? sort) === sort) {
-        const element = this.variable("x", sort)
-        return all([element], equivalent(left.has(element), right.has(element)))
-      }
-    }
-    throw wrong(at, "these values have different types, or types that the prover cannot compare")
-  }
-
-  /** The value as an element of a type, which also gives a type to `{}`. Null if the type does not contain the value. */
-  typed(value: Value, type: Type): Value | null {
-    if (type.kind === "element") return value.kind === "element" && value.sort === type.sort ? value : null
-    if (type.kind === "truth") return value.kind === "truth" ? value : null
-    if (type.kind === "set")
-      return value.kind === "set" && (value.element ?? type.element) === type.element ? { ...value, element: type.element } : null
-    if (value.kind !== "function" || value.domain !== type.domain) return null
-    if (this.typed(value.at(this.variable("i", type.domain)), type.range) === null) return null
-    return { ...value, at: (argument) => this.typed(value.at(argument), type.range) ?? value.at(argument) }
-  }
-
+  /** The rules for the constructs with their own syntax. */
   value(expr: Argument, scope: Scope): Value {
-    if (expr.kind === "lambda") throw unsupported(expr)
-    const node = withoutParentheses(expr)
-    const formulas = (items: readonly Expr[]): readonly Formula[] => items.map((item) => this.formula(item, scope))
+    const node = expr.kind === "lambda" ? expr : withoutParentheses(expr)
     switch (node.kind) {
+      // The operands are formulas, so they are TRUE or FALSE.
       case "boolean":
         return truth(node.value ? yes : no)
-      case "number":
-        return this.#zero(node)
       case "and":
-        return truth(and(formulas(node.items)))
       case "or":
-        return truth(or(formulas(node.items)))
-      case "if":
-        return this.#choose(this.formula(node.condition, scope), this.value(node.then, scope), this.value(node.else, scope), node)
-      case "case":
-        return this.#case(node, scope)
+        return truth((node.kind === "and" ? and : or)(node.items.map((item) => this.formula(item, scope))))
+      // A set contains only elements of its sort, so the quantifier can range over the sort.
       case "quantifier": {
         const { scope: inner, variables, guard } = this.bounds(node.bounds, scope)
         const body = this.formula(node.body, inner)
         return truth(node.quantifier === "forall" ? all(variables, implies(guard, body)) : some(variables, and([guard, body])))
       }
-      case "functionLiteral":
-        return this.#function(node, scope)
-      case "functionApplication":
-        return node.args.reduce((value, arg) => this.#apply(value, arg, scope, node), this.value(node.function, scope))
+      // All branches have a value, so it does not matter that the logic has no order of evaluation.
+      case "if":
+        return chooseValue(this.formula(node.condition, scope), this.value(node.then, scope), this.value(node.else, scope), node.at)
+      // With OTHER, one arm always applies. As in TLC, the first true condition counts.
+      case "case":
+        if (node.other === null) throw wrong(node.at, "the prover supports CASE only with OTHER")
+        return node.arms.reduceRight(
+          (other, { condition, value }) => chooseValue(this.formula(condition, scope), this.value(value, scope), other, node.at),
+          this.value(node.other, scope),
+        )
+      // An assumption says that 0 is in this sort.
+      case "number": {
+        const [sort, another] = [...this.constants.sorts].flatMap(([name, { hasZero }]) => (hasZero ? [name] : []))
+        if (node.value !== 0 || sort === undefined) throw unsupported(node)
+        if (another !== undefined)
+          throw wrong(node.at, `0 can be an element of ${sort} or of ${another}`, "Declare a constant for one of them.")
+        return element(zeroOf(sort), sort)
+      }
+      // The three forms of sets get the definition of their membership in TLA+.
       case "setEnumeration": {
-        const elements = node.elements.map((element) => this.#element(element, scope))
-        const other = elements.find(({ sort }) => sort !== elements[0]?.sort)
-        if (other !== undefined) throw wrong(node.at, "the elements of this set have different types")
-        return { kind: "set", element: elements[0]?.sort ?? null, has: (one) => or(elements.map(({ term }) => equal(one, term))) }
+        const [first] = node.elements
+        const sort = first === undefined ? null : this.#expect("element", first, scope).sort
+        const terms = node.elements.map((each) => this.#term(each, sort, scope))
+        return { kind: "set", element: sort, has: (one) => or(terms.map((term) => equal(one, term))) }
       }
       case "setFilter": {
-        const set = this.set(node.bound.set ?? node, scope)
-        const [symbol] = this.spec.resolution.bound(node.bound)
-        const sort = this.#elementSort(set, node)
-        if (symbol === undefined || node.bound.pattern === "tuple") throw unsupported(node)
+        const { set, sort, symbol } = this.#singleBound([node.bound], node, scope)
         const has = (one: Formula): Formula =>
-          and([set.has(one), this.formula(node.predicate, this.#with(scope, [symbol], [{ kind: "element", term: one, sort }]))])
+          and([set.has(one), this.formula(node.predicate, withName(scope, symbol, element(one, sort)))])
+        // Refuses a wrong predicate even if the set is never used.
+        has(anyOf(sort))
         return { kind: "set", element: sort, has }
       }
       case "setMap": {
-        const { scope: inner, variables, guard } = this.bounds(node.bounds, scope)
-        const { term, sort } = this.#element(node.body, inner)
-        return { kind: "set", element: sort, has: (one) => some(variables, and([guard, equal(one, term)])) }
+        const { sort } = this.#expect("element", node.body, this.bounds(node.bounds, scope).scope)
+        // Each test gets its own bound names, so two tests in one formula stay independent.
+        const has = (one: Formula): Formula => {
+          const { scope: inner, variables, guard } = this.bounds(node.bounds, scope)
+          return some(variables, and([guard, equal(one, this.#term(node.body, sort, inner))]))
+        }
+        return { kind: "set", element: sort, has }
       }
+      // The domain is a whole sort, so every argument of that sort is in it. A function on a subset would be undefined for some.
+      case "functionLiteral": {
+        const { sort, symbol, expr: domain } = this.#singleBound(node.bounds, node, scope)
+        if (this.type(domain)?.kind !== "element")
+          throw wrong(
+            domain.at,
+            `the domain of a function must be all of ${sort}, by its name`,
+            `Write [${symbol.name} \\in ${sort} |-> …], with any value for the other elements.`,
+          )
+        return functionOn(sort, (argument) => this.value(node.body, withName(scope, symbol, element(argument, sort))))
+      }
+      case "functionApplication": {
+        const { domain, at } = this.#expect("function", node.function, scope)
+        return at(this.#key(node, domain, scope))
+      }
+      // Each update changes the result of the one before it.
       case "except":
-        return node.updates.reduce(
-          (base, update) => {
-            const path = update.path.flatMap((step) => {
-              if (step.kind === "field") throw unsupported({ kind: "field", record: node.base, name: step.name, at: step.at })
-              return step.args
-            })
-            return this.#updated(base, path, (previous) => this.value(update.value, { ...scope, previous }), scope, node)
-          },
-          this.value(node.base, scope),
-        )
-      case "previous":
-        if (scope.previous === undefined) throw wrong(node.at, "@ has no value here")
-        return scope.previous
+        return node.updates.reduce((base, { path, value }) => this.#updated(base, path, value, scope), this.value(node.base, scope))
+      case "previous": {
+        const meaning = scope.names.get("@")
+        if (typeof meaning !== "function") throw wrong(node.at, "@ has no value here")
+        return meaning(scope)
+      }
       case "let":
-        return this.value(node.body, scope)
+        return this.value(node.body, this.inLet(node, scope))
       case "name":
       case "apply":
         return this.#named(node, scope)
@@ -160,100 +137,80 @@ export class Translator {
     }
   }
 
-  /** The scope for the body of a definition. */
-  #with(scope: Scope, symbols: readonly Symbol[], values: readonly Value[]): Scope {
-    const names = new Map(scope.names)
-    symbols.forEach((symbol, index) => {
-      const value = values[index]
-      if (value !== undefined) names.set(symbol, value)
-    })
-    return { ...scope, names }
-  }
-
-  /** Reads the arguments of a definition, and returns the scope for its body. */
-  called(
-    node: ExprOf<"name"> | ExprOf<"apply">,
-    definition: DefinitionSymbol,
-    scope: Scope,
-  ): { readonly body: Expr; readonly scope: Scope } {
-    if (definition.recursive || definition.body?.kind !== "expression")
-      throw wrong(node.at, `the prover does not support the ${definition.recursive ? "recursive definition" : "function"} ${node.name}`)
-    const values = node.kind === "name" ? [] : node.args.map((arg) => this.value(arg, scope))
-    return { body: definition.body.expr, scope: this.#with(scope, definition.params, values) }
-  }
-
-  #named(node: ExprOf<"name"> | ExprOf<"apply">, scope: Scope): Value {
+  /** The rules for names. */
+  #named(node: Named, scope: Scope): Value {
     const symbol = symbolOf(this.spec.resolution, node)
     const args = node.kind === "apply" ? node.args : []
-    const known = symbol === null ? undefined : scope.names.get(symbol)
-    if (known !== undefined) {
-      // In `Op(x) == x' = x`, the parameter is an expression, and not its current value.
-      if (symbol !== null && scope.outside?.get(symbol) === known && !this.#isConstant(known))
-        throw wrong(node.at, `the prover does not support ${node.name}' for a parameter that is not constant`, "Write the variable itself.")
-      return known
+    switch (symbol?.kind) {
+      // `called` refuses operators as parameters, so these names have no arguments.
+      case "bound":
+      case "parameter": {
+        const meaning = scope.names.get(symbol)
+        if (typeof meaning !== "function") throw unsupported(node)
+        return meaning(scope)
+      }
+      case "variable": {
+        const value = scope.state.get(symbol.name)
+        if (value !== undefined) return value
+        throw wrong(node.at, `${symbol.name} has no value here yet`, `Give ${symbol.name} its value with = or \\in before this line.`)
+      }
+      // A constant set is its whole sort. Any other constant has its type for all arguments of its sorts.
+      case "constant": {
+        const signature = this.constants.signatures.get(symbol.name)
+        if (args.length !== (signature?.args.length ?? 0)) throw wrong(node.at, `${symbol.name} is declared with other arguments, too`)
+        if (signature === undefined) return { kind: "set", element: symbol.name, has: () => yes }
+        const terms = args.map((arg, index) => this.#term(arg, signature.args[index] ?? null, scope))
+        return symbolic(symbol.name, signature.range, terms)
+      }
+      // A call means the body of the definition.
+      case "definition": {
+        const { body, scope: inner } = this.called(node, symbol, scope)
+        const values = (): readonly Value[] => args.map((arg) => this.value(arg, scope))
+        const formula = scope.named?.(symbol, values(), () => this.formula(body, inner)) ?? null
+        return formula === null ? this.value(body, inner) : truth(formula)
+      }
+      // No module can define the operators of the language, and only the standard modules for numbers have `<=` and `<`.
+      case undefined:
+      case "library": {
+        const [left, right] = args
+        if (left === undefined) throw unsupported(node)
+        return right === undefined ? this.#prefix(node, left, scope) : this.#infix(node, left, right, scope)
+      }
+      default:
+        throw unsupported(node)
     }
-    if (symbol?.kind === "variable") {
-      const value = scope.state.get(symbol.name)
-      if (value === undefined) throw wrong(node.at, `${symbol.name} has no value here yet`, `Write ${symbol.name}' = … before this line.`)
-      return value
-    }
-    if (symbol?.kind === "constant") {
-      const signature = this.constants.signatures.get(symbol.name)
-      if (signature === undefined) return { kind: "set", element: symbol.name, has: () => yes }
-      const terms = args.map((arg, index) => {
-        const { term, sort } = this.#element(arg, scope)
-        if (sort !== signature.args[index]) throw wrong(arg.at, `${symbol.name} needs an element of ${signature.args[index] ?? ""} here`)
-        return term
-      })
-      return symbolic(symbol.name, signature.range, terms)
-    }
-    if (symbol?.kind === "definition") {
-      const { body, scope: inner } = this.called(node, symbol, scope)
-      const values = symbol.params.flatMap((param) => inner.names.get(param) ?? [])
-      const formula = scope.named?.(symbol, values, () => this.formula(body, inner)) ?? null
-      return formula === null ? this.value(body, inner) : truth(formula)
-    }
-    const [left, right] = args
-    if (left === undefined) throw unsupported(node)
-    return right === undefined ? this.#prefix(node, left, scope) : this.#infix(node, left, right, scope)
   }
 
-  #prefix(node: Expr & { readonly name: string }, operand: Argument, scope: Scope): Value {
+  #prefix(node: Named, operand: Argument, scope: Scope): Value {
     if (node.name === "~") return truth(not(this.formula(operand, scope)))
-    if (node.name !== "'") throw unsupported({ ...node, kind: "name", path: [] })
+    if (node.name !== "'") throw unsupported(node)
+    // `e'` is `e` in the next state.
     if (scope.next === null) throw wrong(node.at, "there is no next state here")
-    return this.value(operand, { ...scope, state: scope.next, next: null, outside: scope.names })
+    return this.value(operand, { ...scope, state: scope.next, next: null })
   }
 
-  /** True if the value is certainly the same in all states. */
-  #isConstant(value: Value): boolean {
-    const reads = (formula: Formula): boolean =>
-      (formula.kind === "call" && this.spec.root.variables.some(({ name }) => name === formula.name)) || partsOf(formula).some(reads)
-    return value.kind === "element" && !reads(value.term)
-  }
-
-  #infix(node: ExprOf<"name"> | ExprOf<"apply">, left: Argument, right: Argument, scope: Scope): Value {
-    const both = (): readonly [Value, Value] => [this.value(left, scope), this.value(right, scope)]
-    const sets = (join: (a: Formula, b: Formula) => Formula): Value => {
-      const [a, b] = [this.set(left, scope), this.set(right, scope)]
-      if (a.element !== null && b.element !== null && a.element !== b.element) throw wrong(node.at, "these sets have different types")
-      return { kind: "set", element: a.element ?? b.element, has: (one) => join(a.has(one), b.has(one)) }
-    }
+  #infix(node: Named, left: Argument, right: Argument, scope: Scope): Value {
+    // The sort contains only natural numbers, whose order is total.
     const atMost = (least: Argument, greatest: Argument): Formula => {
-      const [a, b] = [this.#element(least, scope), this.#element(greatest, scope)]
-      if (a.sort !== b.sort || this.constants.sorts.get(a.sort)?.isOrdered !== true)
-        throw wrong(node.at, `${a.sort} has no order`, `Add ASSUME ${a.sort} \\subseteq Nat, if its elements are numbers.`)
-      return call(orderOf(a.sort), [a.term, b.term], "Bool")
+      const { term, sort } = this.#expect("element", least, scope)
+      if (this.constants.sorts.get(sort)?.isOrdered !== true)
+        throw wrong(node.at, `${sort} has no order`, `Add ASSUME ${sort} \\subseteq Nat, if its elements are numbers.`)
+      return call(orderOf(sort), [term, this.#term(greatest, sort, scope)], "Bool")
+    }
+    // The operators on sets get the definition of their membership in TLA+.
+    const sets = (join: (a: Formula, b: Formula) => Formula): ValueOf<"set"> => {
+      const [a, b] = [this.set(left, scope), this.set(right, scope)]
+      return { kind: "set", element: commonSort(a, b, node.at), has: (one) => join(a.has(one), b.has(one)) }
     }
     switch (node.name) {
       case "=>":
         return truth(implies(this.formula(left, scope), this.formula(right, scope)))
       case "<=>":
+        return truth(equivalent(this.formula(left, scope), this.formula(right, scope)))
       case "=":
-        return truth(this.equal(...both(), node.at))
+        return truth(this.equal(this.value(left, scope), this.value(right, scope), node.at))
       case "/=":
-      case "#":
-        return truth(not(this.equal(...both(), node.at)))
+        return truth(not(this.equal(this.value(left, scope), this.value(right, scope), node.at)))
       case "<=":
         return truth(atMost(left, right))
       case ">=":
@@ -267,10 +224,8 @@ export class Translator {
       case "\\notin":
         return truth(not(this.#isIn(left, right, scope)))
       case "\\subseteq": {
-        const [a, b] = [this.set(left, scope), this.set(right, scope)]
-        if (a.element !== null && b.element !== null && a.element !== b.element) throw wrong(node.at, "these sets have different types")
-        const one = this.variable("x", a.element ?? this.#elementSort(b, right))
-        return truth(all([one], implies(a.has(one), b.has(one))))
+        const { element: sort, has } = sets(implies)
+        return truth(this.forEach(sort, has))
       }
       case "\\cup":
         return sets((a, b) => or([a, b]))
@@ -283,87 +238,150 @@ export class Translator {
     }
   }
 
-  /** `a \in S`. The set can also be a type, such as `[Server -> SUBSET Epoch]`. */
+  /** `left = right`. Sets are equal if they have the same elements, and functions on one domain if they have the same results. */
+  equal(left: Value, right: Value, at: Expr["at"]): Formula {
+    if (left.kind === "truth" && right.kind === "truth") return equivalent(left.formula, right.formula)
+    if (left.kind === "element" && right.kind === "element" && left.sort === right.sort) return equal(left.term, right.term)
+    if (left.kind === "function" && right.kind === "function" && left.domain === right.domain)
+      return this.forEach(left.domain, (one) => this.equal(left.at(one), right.at(one), at))
+    if (left.kind === "set" && right.kind === "set")
+      return this.forEach(commonSort(left, right, at), (one) => equivalent(left.has(one), right.has(one)))
+    throw wrong(at, "these values have different types, or types that the prover cannot compare")
+  }
+
+  /** `a \in S`. A value is in its own type, such as `[Server -> SUBSET Epoch]`. It may or may not be in another type. */
   #isIn(left: Argument, right: Argument, scope: Scope): Formula {
-    const type = right.kind === "lambda" ? null : typeOf(this.spec.resolution, (name) => this.constants.sorts.has(name), right)
-    if (type !== null) {
-      if (this.typed(this.value(left, scope), type) !== null) return yes
-      throw wrong(left.at, "this value has another type")
+    const type = this.type(right)
+    if (type === null) {
+      const set = this.set(right, scope)
+      return set.has(this.#term(left, set.element, scope))
     }
-    const set = this.set(right, scope)
-    const { term, sort } = this.#element(left, scope)
-    if ((set.element ?? sort) !== sort) throw wrong(left.at, `an element of ${set.element ?? ""} is expected here`)
-    return set.has(term)
+    if (!hasType(this.value(left, scope), type)) throw wrong(left.at, "this value has another type")
+    return yes
   }
 
-  #element(expr: Argument, scope: Scope): Extract<Value, { readonly kind: "element" }> {
-    const value = this.value(expr, scope)
-    if (value.kind !== "element") throw wrong(expr.at, "an element of a constant set is expected here")
-    return value
+  /** One update of EXCEPT. Each key is in the domain, so the update takes effect, and `@` has a value. */
+  #updated(base: Value, [step, ...rest]: readonly UpdateStep[], value: Expr, scope: Scope): Value {
+    if (step === undefined) {
+      const previous: Meaning = (use) => {
+        if (use.state !== scope.state) throw wrong(value.at, "the prover does not support @ in the next state")
+        return base
+      }
+      return this.value(value, { ...scope, names: new Map(scope.names).set("@", previous) })
+    }
+    if (step.kind === "field") throw unsupported({ kind: "field", record: value, name: step.name, at: step.at })
+    if (base.kind !== "function") throw wrong(step.at, "EXCEPT needs a function")
+    const key = this.#key(step, base.domain, scope)
+    const changed = this.#updated(base.at(key), rest, value, scope)
+    return functionOn(base.domain, (argument) => chooseValue(equal(argument, key), changed, base.at(argument), value.at))
   }
 
-  #elementSort({ element }: Extract<Value, { readonly kind: "set" }>, { at }: Argument): string {
-    if (element === null) throw wrong(at, "this set is always empty")
-    return element
+  /** The argument in `f[a]` or `![a]`. `[a, b]` is the single key `<<a, b>>`, and not `[a][b]`. */
+  #key({ args: [key, another], at }: Pick<ExprOf<"functionApplication">, "args" | "at">, domain: string, scope: Scope): Formula {
+    if (key === undefined || another !== undefined) throw wrong(at, "the prover supports functions with one argument", "Write [a][b].")
+    return this.#term(key, domain, scope)
   }
 
-  #zero(node: ExprOf<"number">): Value {
-    const [sort, another] = [...this.constants.sorts].flatMap(([name, { hasZero }]) => (hasZero ? [name] : []))
-    if (node.value !== 0 || sort === undefined) throw unsupported(node)
-    if (another !== undefined)
-      throw wrong(node.at, `0 can be an element of ${sort} or of ${another}`, "Declare a constant for one of them.")
-    return { kind: "element", term: zeroOf(sort), sort }
+  /** The scope for the body of a LET. */
+  inLet(node: ExprOf<"let">, scope: Scope): Scope {
+    // Each definition can use those before it, so all share this map. None can use itself, because recursion is refused.
+    const names = new Map(scope.names)
+    for (const symbol of this.spec.resolution.let(node)) names.set(symbol, names)
+    return { ...scope, names }
   }
 
-  #function(node: ExprOf<"functionLiteral">, scope: Scope): Value {
-    const [bound] = node.bounds
-    const symbols = node.bounds.flatMap((each) => this.spec.resolution.bound(each))
-    if (bound === undefined || bound.set === null || symbols.length !== 1)
-      throw wrong(node.at, "the prover supports functions with one argument", "Write [a \\in A |-> [b \\in B |-> e]].")
-    const domain = this.#elementSort(this.set(bound.set, scope), bound.set)
-    if (symbolOf(this.spec.resolution, bound.set)?.kind !== "constant")
-      throw wrong(bound.set.at, "the domain of a function must be a constant set")
+  /**
+   * The body of a definition, with the names of the place where it is written. A parameter stands for the text of its argument, with the
+   * names of the call. So in `Op(v) == v' = v`, the argument is read once in each state.
+   */
+  called(node: Named, definition: DefinitionSymbol, scope: Scope): { readonly body: Expr; readonly scope: Scope } {
+    if (definition.recursive || definition.body?.kind !== "expression")
+      throw wrong(node.at, `the prover does not support recursive definitions and definitions of functions, such as ${node.name}`)
+    const around = scope.names.get(definition)
+    const names = new Map(typeof around === "object" ? around : [])
+    for (const [index, param] of definition.params.entries()) {
+      const arg = node.kind === "apply" ? node.args[index] : undefined
+      if (arg === undefined || param.arity > 0)
+        throw wrong(node.at, "the prover does not support operators as arguments", `Write one ${node.name} for each operator.`)
+      names.set(param, (use) => this.value(arg, { ...use, names: scope.names }))
+    }
+    return { body: definition.body.expr, scope: { ...scope, names } }
+  }
+
+  /** Declares the names of quantifiers as new variables of the logic. `guard` says that they are in their sets. */
+  bounds(bounds: readonly Bound[], scope: Scope): { readonly scope: Scope; readonly variables: readonly Call[]; readonly guard: Formula } {
+    const declared = bounds
+      .flatMap((bound) => this.#namesOf(bound, scope))
+      .map((name) => ({ ...name, term: this.variable(name.symbol.name, name.sort) }))
     return {
-      kind: "function",
-      domain,
-      at: (argument) => this.value(node.body, this.#with(scope, symbols, [{ kind: "element", term: argument, sort: domain }])),
+      scope: declared.reduce((inner, { symbol, term, sort }) => withName(inner, symbol, element(term, sort)), scope),
+      variables: declared.map(({ term }) => term),
+      guard: and(declared.map(({ set, term }) => set.has(term))),
     }
   }
 
-  #apply(value: Value, arg: Expr, scope: Scope, node: Expr): Value {
-    if (value.kind !== "function") throw wrong(node.at, "this value is no function")
-    const { term, sort } = this.#element(arg, scope)
-    if (sort !== value.domain) throw wrong(arg.at, `an element of ${value.domain} is expected here`)
-    return value.at(term)
+  #namesOf(bound: Bound, scope: Scope): readonly BoundName[] {
+    const { set: expr, pattern, at } = bound
+    if (expr === null) throw wrong(at, "the prover needs a set for this name", "Write \\in S after the name.")
+    if (pattern === "tuple") throw unsupported({ kind: "tuple", elements: [], at })
+    const set = this.set(expr, scope)
+    const sort = set.element
+    if (sort === null) throw wrong(expr.at, "this set is always empty")
+    return this.spec.resolution.bound(bound).map((symbol) => ({ symbol, expr, set, sort }))
   }
 
-  /** The value with another value at the end of the path. */
-  #updated(base: Value, path: readonly Expr[], change: (previous: Value) => Value, scope: Scope, node: Expr): Value {
-    const [first, ...rest] = path
-    if (first === undefined) return change(base)
-    if (base.kind !== "function") throw wrong(node.at, "EXCEPT needs a function")
-    const { term, sort } = this.#element(first, scope)
-    if (sort !== base.domain) throw wrong(first.at, `an element of ${base.domain} is expected here`)
-    const changed = this.#updated(base.at(term), rest, change, scope, node)
-    return { ...base, at: (argument) => this.#choose(equal(argument, term), changed, base.at(argument), node) }
+  #singleBound(bounds: readonly Bound[], node: Expr, scope: Scope): BoundName {
+    const [name, another] = bounds.flatMap((bound) => this.#namesOf(bound, scope))
+    if (name !== undefined && another === undefined) return name
+    throw wrong(node.at, "the prover supports functions with one argument", "Write [a \\in A |-> [b \\in B |-> e]].")
   }
 
-  #case(node: ExprOf<"case">, scope: Scope): Value {
-    if (node.other === null) throw wrong(node.at, "the prover supports CASE only with OTHER")
-    return node.arms.reduceRight(
-      (other, { condition, value }) => this.#choose(this.formula(condition, scope), this.value(value, scope), other, node),
-      this.value(node.other, scope),
-    )
+  /** A new bound name. Its text begins with `name`, followed by `!`. */
+  variable(name: string, sort: string): Call {
+    this.#variables += 1
+    return call(`${name}!${this.#variables}`, [], sort)
   }
 
-  #choose(condition: Formula, then: Value, otherwise: Value, node: Expr): Value {
-    if (then.kind === "truth" && otherwise.kind === "truth") return truth(choose(condition, then.formula, otherwise.formula))
-    if (then.kind === "element" && otherwise.kind === "element" && then.sort === otherwise.sort)
-      return { ...then, term: choose(condition, then.term, otherwise.term) }
-    if (then.kind === "function" && otherwise.kind === "function" && then.domain === otherwise.domain)
-      return { ...then, at: (argument) => this.#choose(condition, then.at(argument), otherwise.at(argument), node) }
-    if (then.kind === "set" && otherwise.kind === "set" && (then.element ?? otherwise.element) === (otherwise.element ?? then.element))
-      return { kind: "set", element: then.element ?? otherwise.element, has: (one) => choose(condition, then.has(one), otherwise.has(one)) }
-    throw wrong(node.at, "the two values have different types")
+  /** A formula about each element of a sort. Without a sort, it is about the elements of `{}`. */
+  forEach(sort: string | null, body: (one: Call) => Formula): Formula {
+    if (sort === null) return yes
+    const one = this.variable("x", sort)
+    return all([one], body(one))
+  }
+
+  /** The type that an expression names, or null. */
+  type(expr: Argument): Type | null {
+    return expr.kind === "lambda" ? null : typeOf(this.spec.resolution, this.constants.sorts, expr)
+  }
+
+  formula(expr: Argument, scope: Scope): Formula {
+    return this.#expect("truth", expr, scope).formula
+  }
+
+  /** A set. An element of a constant set of sets, such as a quorum, is one as well. */
+  set(expr: Argument, scope: Scope): ValueOf<"set"> {
+    const value = this.value(expr, scope)
+    if (value.kind === "set") return value
+    const elements = value.kind === "element" ? (this.constants.sorts.get(value.sort)?.elements ?? null) : null
+    if (value.kind !== "element" || elements === null) throw wrong(expr.at, "a set is expected here")
+    return { kind: "set", element: elements, has: (one) => call(membershipIn(value.sort), [one, value.term], "Bool") }
+  }
+
+  /** An element of this sort, or of any sort for null. */
+  #term(expr: Argument, sort: string | null, scope: Scope): Formula {
+    const value = this.#expect("element", expr, scope)
+    if (value.sort !== (sort ?? value.sort)) throw wrong(expr.at, `an element of ${sort ?? ""} is expected here`)
+    return value.term
+  }
+
+  #expect<Kind extends keyof typeof expected>(kind: Kind, expr: Argument, scope: Scope): ValueOf<Kind> {
+    const value = this.value(expr, scope)
+    if (value.kind !== kind) throw wrong(expr.at, `${expected[kind]} is expected here`)
+    return value as ValueOf<Kind>
   }
 }
+
+/** A bound name with its set. */
+type BoundName = { readonly symbol: Symbol; readonly expr: Expr; readonly set: ValueOf<"set">; readonly sort: string }
+
+const expected = { truth: "a formula", element: "an element of a constant set", function: "a function" }

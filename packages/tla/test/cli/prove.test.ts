@@ -35,6 +35,19 @@ it("names the action and the conjunct of a failed proof, and shows a small state
   `)
 })
 
+it.each([
+  ["Skipped", 255, /Skipped.tla:9:1: this theorem is not checked/],
+  ["Contradictory", 10, /The assumptions and Init contradict each other/],
+])("does not call the module %s proved, in any form of output", async (name, exitCode, reason) => {
+  const run = (...options: readonly string[]) => zoocheckTla(["-prove", ...options, `../../prove/specs/${name}.tla`])
+  const [text, json, page] = [await run(), await run("-json"), await run("-html")]
+  expect([text.code, json.code, page.code]).toEqual([exitCode, exitCode, exitCode])
+  expect(text.stdout).toMatch(reason)
+  expect(text.stdout).not.toContain("Proved")
+  expect(JSON.parse(json.stdout)).toMatchObject({ verdict: "not proved", exitCode })
+  expect(page.stdout).toMatch(reason)
+})
+
 it("prints the same facts as JSON and as a page", async () => {
   const json = await zoocheckTla(["-prove", "-json", forgetful])
   expect(JSON.parse(json.stdout)).toMatchObject({ verdict: "not proved", exitCode: 12, gaps: [{ action: "Take", conjunct: "OneHolder" }] })

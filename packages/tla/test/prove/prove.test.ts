@@ -93,11 +93,6 @@ describe("unsupported expressions", () => {
   it("asks for a theorem", async () => {
     expect(await errorOf("---- MODULE Small ----\n====")).toMatch(/no theorem .*\n.*THEOREM Spec => \[\]Inv/)
   })
-
-  it("does not confuse a parameter with its current value", async () => {
-    const text = module("Keeps(v) == v' = v\nInit == x = {}\nNext == Keeps(x)\nInv == x \\subseteq Value")
-    expect(await errorOf(text)).toContain("for a parameter that is not constant")
-  })
 })
 
 /** Conjuncts that are not proved, skipped theorems, and whether the assumptions are possible. */
@@ -123,7 +118,7 @@ describe("a theorem that is not true", () => {
     expect(gaps).toContain("Next")
   })
 
-  it("is skipped if it is about another behaviour, or follows from one of several invariants", async () => {
+  it("is skipped if it is about another behaviour, or follows from another formula than the invariants", async () => {
     const theorems = "Bad == Init /\\ [][x' = Value]_x\nType == x \\subseteq Value\nYes == TRUE\nTHEOREM Bad => []Type\n"
     const text = module(sets).replace("====", `${theorems}THEOREM Spec => []Type\nTHEOREM Type => Yes\n====`)
     expect(await proofOf(text)).toEqual({ gaps: [], skipped: 2, isPossible: true })
