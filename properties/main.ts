@@ -40,6 +40,8 @@ The names are:
     coverage         the functions of the server and the client that no simulated run enters, or only without faults
     faults           lists the seeded faults, with the results of the checks that find them
     differential     the TLA+ evaluator compared with TLC
+    prover           the prover for TLA+ compared with the checker
+    sets             the checker's symbolic sets compared with the lists of their elements
 
 npm run campaign -- NAME --help lists the options. With --html, every campaign prints its result as a page for a browser.`
 
@@ -93,6 +95,8 @@ const campaigns: ReadonlyMap<string, Run> = new Map<string, Run>([
   ["coverage", async (args) => (await import("./code-coverage/main.ts")).coverageCommand(args)],
   ["faults", async (args) => (await import("./mutation-testing/list.ts")).listFaults(args)],
   ["differential", async (args) => (await import("../packages/tla/differential/main.ts")).differential(args)],
+  ["prover", async (args) => (await import("../packages/tla/differential/own-campaigns.ts")).proverCampaign(args)],
+  ["sets", async (args) => (await import("../packages/tla/differential/own-campaigns.ts")).setsCampaign(args)],
 ])
 
 /** The campaigns that store violating runs in the corpus, and draw them with `--html`. */
