@@ -6,6 +6,8 @@
  */
 import { setTimeout as sleep } from "node:timers/promises"
 import type { Random } from "../../src/base/random.ts"
+import * as revocationData from "../../src/runtime/client-port/tls/revocation-data.ts"
+import { decoder } from "../../src/runtime/client-port/tls/revocation.ts"
 import { pick } from "../campaign/ensembles.ts"
 import { type FaultsOptions, noEnd } from "../rounds/faults.ts"
 import { type Authority, authorityCertificate, keyStoreOf, revocationList } from "./certificates.ts"
@@ -14,6 +16,9 @@ import type { SimulatedFault } from "./faults.ts"
 import { loginModule } from "./settings.ts"
 import { isTroubled } from "./troubles.ts"
 import { isAccepted, secureClientPort, type Visit, visitKinds, visitorHost } from "./visits.ts"
+
+// A real import would end at a moment that the seed does not determine.
+decoder.load = () => Promise.resolve(revocationData)
 
 type Options = FaultsOptions<SimulatedEnsemble>
 

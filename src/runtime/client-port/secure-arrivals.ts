@@ -3,7 +3,7 @@
  */
 import type { X509Certificate } from "node:crypto"
 import type { Socket } from "node:net"
-import { createServer, type TlsOptions, type TLSSocket } from "node:tls"
+import { createServer, type SecureContext, type Server, type TlsOptions, type TLSSocket } from "node:tls"
 import { type Counters, newCounters, type Reason } from "./connections.ts"
 import { deadlinesOf } from "./limits.ts"
 import type { CheckClientNames } from "./tls/client-names.ts"
@@ -61,6 +61,16 @@ const originOf = ({ remoteAddress, remotePort }: Socket): string => `${remoteAdd
 const refusalOf = ({ authorizationError }: TLSSocket): string =>
   `the certificate is not accepted: ${String(authorizationError).toLowerCase().replaceAll("_", " ")}`
 
+/**
+ * Applies the option `allowPartialTrustChain`, which the servers of Node.js accept but ignore. No public function reaches their context. If a release
+ * renames it, only chains that end in a trusted root are accepted.
+ */
+const allowPartialChains = (server: Server, { allowPartialTrustChain }: TlsOptions): void => {
+  const shared = Reflect.get(server, "_sharedCreds") as SecureContext | undefined
+  const context = shared?.context as { readonly setAllowPartialTrustChain?: () => void } | undefined
+  if (allowPartialTrustChain === true) context?.setAllowPartialTrustChain?.()
+}
+
 /** Creates the handler of new connections. */
 export const secureArrivals = ({
   tls,
@@ -83,7 +93,11 @@ export const secureArrivals = ({
   // This server does not listen on a port. It gets its connections from `beginNext`.
   // Node.js would close a connection without a trusted certificate itself, and not report the reason.
   const handshakes = createServer({ ...tls, rejectUnauthorized: false, handshakeTimeout: handshakeTimeoutMs })
-  renewals?.((renewed) => handshakes.setSecureContext(renewed))
+  allowPartialChains(handshakes, tls)
+  renewals?.((renewed) => {
+    handshakes.setSecureContext(renewed)
+    allowPartialChains(handshakes, renewed)
+  })
   /**
    * Certificates with those of their issuers, which only the check of revocation needs. Some releases of Node.js 24 and 26 drop the issuers before they
    * report the connection. The first key of a handshake is the only sign of it before that.

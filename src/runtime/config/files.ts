@@ -1,5 +1,6 @@
 /** Reads configuration files, and converts system errors to readable reasons. */
 import { closeSync, openSync, readSync } from "node:fs"
+import { open } from "node:fs/promises"
 import type { ReadFile } from "./settings-reader.ts"
 
 /** The maximum size of a configuration file, in bytes. A larger file must be something else, such as a log or a device. */
@@ -12,29 +13,59 @@ const reasons: Readonly<Record<string, string>> = {
   EISDIR: "is a folder",
 }
 
-/** Reads a file up to a size limit, or returns the reason why it cannot be read. */
-export const readBytes = (
-  path: string,
-  bytesMax = textBytesMax,
-): Buffer<ArrayBuffer> | { readonly wrong: string; readonly isAbsent: boolean } => {
+/** The reason why a file cannot be read. */
+type Unreadable = { readonly wrong: string; readonly isAbsent: boolean }
+
+const unreadable = (error: unknown): Unreadable => {
+  const { code = "", message } = error as NodeJS.ErrnoException
+  return { wrong: reasons[code] ?? `cannot be read (${message})`, isAbsent: code === "ENOENT" || code === "ENOTDIR" }
+}
+
+const tooLong = (bytesMax: number): Unreadable => ({ wrong: `is longer than ${bytesMax} bytes`, isAbsent: false })
+
+const pieceBytes = 65_536
+
+/** Reads a file up to a size limit, or returns the reason why it cannot be read. A running server must use `readBytesLater`. */
+export const readBytes = (path: string, bytesMax = textBytesMax): Buffer<ArrayBuffer> | Unreadable => {
   try {
     const file = openSync(path, "r")
     try {
       const pieces: Buffer[] = []
-      for (let length = 0; ;) {
-        const piece = Buffer.allocUnsafe(65_536)
+      for (let length = 0; length <= bytesMax;) {
+        const piece = Buffer.allocUnsafe(pieceBytes)
         const read = readSync(file, piece)
         if (read === 0) return Buffer.concat(pieces)
         pieces.push(piece.subarray(0, read))
         length += read
-        if (length > bytesMax) return { wrong: `is longer than ${bytesMax} bytes`, isAbsent: false }
       }
+      return tooLong(bytesMax)
     } finally {
       closeSync(file)
     }
   } catch (error) {
-    const { code = "", message } = error as NodeJS.ErrnoException
-    return { wrong: reasons[code] ?? `cannot be read (${message})`, isAbsent: code === "ENOENT" || code === "ENOTDIR" }
+    return unreadable(error)
+  }
+}
+
+/** Like `readBytes`, but does not block the main thread if the volume hangs. */
+export const readBytesLater = async (path: string, bytesMax = textBytesMax): Promise<Buffer<ArrayBuffer> | Unreadable> => {
+  try {
+    const file = await open(path, "r")
+    try {
+      const pieces: Buffer[] = []
+      for (let length = 0; length <= bytesMax;) {
+        const piece = Buffer.allocUnsafe(pieceBytes)
+        const { bytesRead } = await file.read(piece, 0, pieceBytes, null)
+        if (bytesRead === 0) return Buffer.concat(pieces)
+        pieces.push(piece.subarray(0, bytesRead))
+        length += bytesRead
+      }
+      return tooLong(bytesMax)
+    } finally {
+      await file.close()
+    }
+  } catch (error) {
+    return unreadable(error)
   }
 }
 

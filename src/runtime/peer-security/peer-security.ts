@@ -200,9 +200,20 @@ export const peerSecurityOf = ({ tls, logins, own }: PeerSecurityOptions): PeerS
 // Reads the keys and certificates for the connections between servers.
 
 /** The options that are the same for both directions. */
-const clientOptions = ({ key, cert, ca, ciphers, minVersion, maxVersion, allowPartialTrustChain }: TlsOptions): ConnectionOptions =>
+const clientOptions = ({
+  key,
+  cert,
+  ca,
+  ciphers,
+  minVersion,
+  maxVersion,
+  secureOptions,
+  allowPartialTrustChain,
+}: TlsOptions): ConnectionOptions =>
   Object.fromEntries(
-    Object.entries({ key, cert, ca, ciphers, minVersion, maxVersion, allowPartialTrustChain }).filter(([, value]) => value !== undefined),
+    Object.entries({ key, cert, ca, ciphers, minVersion, maxVersion, secureOptions, allowPartialTrustChain }).filter(
+      ([, value]) => value !== undefined,
+    ),
   )
 
 const readPeerTls = Effect.fnUntraced(function* (

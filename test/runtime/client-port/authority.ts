@@ -43,7 +43,7 @@ afterAll(() => {
 })
 
 /** Creates an authority. Skips the test without openssl. */
-export const newAuthority = (context: TestContext): Authority => {
+export const newAuthority = (context: TestContext, key: "rsa" | "ec" = "rsa"): Authority => {
   if (spawnSync("openssl", ["version"]).error !== undefined) context.skip("there is no openssl")
   const folder = mkdtempSync(join(tmpdir(), "zoocheck-authority-"))
   folders.push(folder)
@@ -55,7 +55,8 @@ export const newAuthority = (context: TestContext): Authority => {
   write("index.txt", "")
   write("serial", "1000\n")
   write("crlnumber", "1000\n")
-  openssl("req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "365", "-subj", "/CN=authority", "-keyout", "ca.key", "-out", "ca.pem")
+  const newKey = key === "rsa" ? ["rsa:2048"] : ["ec", "-pkeyopt", "ec_paramgen_curve:P-256"]
+  openssl("req", "-x509", "-newkey", ...newKey, "-nodes", "-days", "365", "-subj", "/CN=authority", "-keyout", "ca.key", "-out", "ca.pem")
   const issue = (name: string, extensions: readonly string[], options: readonly string[] = []): string => {
     const added = extensions.flatMap((one) => ["-addext", one])
     // Elliptic-curve keys take less time.

@@ -1,12 +1,13 @@
 /** Certificates whose authority answers questions about their revocation, with a responder of openssl. */
 import { X509Certificate } from "node:crypto"
 import { appendFileSync, readFileSync, writeFileSync } from "node:fs"
-import { createServer, type Server } from "node:http"
+import { createServer, type RequestListener, type Server } from "node:http"
 import type { AddressInfo } from "node:net"
 import { join } from "node:path"
 import { buffer } from "node:stream/consumers"
 import { afterEach, describe, expect, it, type TestContext, vi } from "vitest"
-import { type RevocationCheck, revocationCheck } from "../../../src/runtime/client-port/tls/revocation.ts"
+import { type RevocationCheck, revocationCheck, revocationCheckOf } from "../../../src/runtime/client-port/tls/revocation.ts"
+import type { ServerTls } from "../../../src/runtime/client-port/tls/security.ts"
 import { newAuthority } from "./authority.ts"
 
 const servers: Server[] = []
@@ -103,8 +104,8 @@ describe.for([
     const day = 24 * 60
     const end = asksStatus ? day : 30 * day
     expect([await checkAt(-10), await checkAt(end + 10)]).toEqual([undefined, undefined])
-    expect(await checkAt(-60)).toMatch(/is no valid revocation list/)
-    expect(await checkAt(31 * day)).toMatch(/is no valid revocation list/)
+    expect(await checkAt(-60)).toMatch(/is no valid revocation list now/)
+    expect(await checkAt(31 * day)).toMatch(/is no valid revocation list now/)
   })
 })
 
@@ -227,4 +228,94 @@ it("a revoked certificate is refused although one of another authority has the s
   other.authority.revoke("eve")
   const check = revocationCheck(false, { authorities: [...one.trusted().authorities, ...other.trusted().authorities], lists: [] })
   expect([await check(alice), await check(eve)]).toEqual([undefined, revoked])
+})
+
+it("a list from the network is used for an hour, also for a certificate that is first seen at the end of this hour", async (context) => {
+  const { authority, certificateOf, trusted } = await prepared(context)
+  const [alice, eve] = [certificateOf("alice"), certificateOf("eve")]
+  const check = revocationCheck(false, trusted())
+  const now = Date.now()
+  const at = (minutes: number, certificate: X509Certificate) => {
+    vi.useFakeTimers({ toFake: ["Date"], now: now + minutes * 60_000 })
+    return check(certificate)
+  }
+  expect(await at(0, alice)).toBeUndefined()
+  authority.revoke("eve")
+  expect([await at(59, eve), await at(61, eve)]).toEqual([undefined, revoked])
+})
+
+/** Starts a server whose answers the test gives. */
+const serverWith = async (listener: RequestListener): Promise<string> => {
+  const server = createServer(listener)
+  servers.push(server)
+  await new Promise<void>((resolve) => void server.listen(0, "127.0.0.1", resolve))
+  return `http://localhost:${(server.address() as AddressInfo).port}`
+}
+
+it("an older list does not replace a newer one", async (context) => {
+  const { authority, lists, newList, certificateOf, trusted } = await prepared(context)
+  let served: Buffer | undefined
+  const eve = certificateOf("eve", [lists(await serverWith((_, response) => response.end(served)))])
+  authority.openssl("ca", "-config", "ca.cnf", "-gencrl", "-crl_lastupdate", "20200101000000Z", "-out", "old.pem")
+  authority.revoke("eve")
+  served = newList()
+  const check = revocationCheck(false, trusted())
+  expect(await check(eve)).toBe(revoked)
+  served = readFileSync(join(authority.folder, "old.pem"))
+  expect(await revocationCheck(false, trusted())(eve)).toBeUndefined()
+  vi.useFakeTimers({ toFake: ["Date"], now: Date.now() + 2 * 3_600_000 })
+  expect(await check(eve)).toBe(revoked)
+})
+
+it("callers share one request to an authority that hangs, and are refused at its time limit", async (context) => {
+  const { lists, certificateOf, trusted } = await prepared(context)
+  let requests = 0
+  const address = await serverWith((_, response) => {
+    requests += 1
+    response.write("the beginning of an answer")
+  })
+  const [alice, bob] = [certificateOf("alice", [lists(address)]), certificateOf("bob", [lists(address)])]
+  const check = revocationCheck(false, trusted())
+  const refusal = expect.stringMatching(/cannot be checked: .*timeout/) as unknown
+  expect(await Promise.all([check(alice), check(alice), check(bob)])).toEqual([refusal, refusal, refusal])
+  expect(requests).toBe(1)
+})
+
+it("a list that arrives in the trust store while an authority is asked counts for that caller", async (context) => {
+  const { authority, lists, newList, certificateOf, trusted } = await prepared(context)
+  const ca = trusted().authorities.map(String)
+  let renew: (tls: ServerTls) => void = () => undefined
+  const address = await serverWith((_, response) => {
+    const before = newList()
+    authority.revoke("eve")
+    newList()
+    renew({ ca, lists: [readFileSync(join(authority.folder, "list.pem"), "utf8")] })
+    response.end(before)
+  })
+  const check = revocationCheckOf({ checksLists: true, asksStatus: false }, { ca }, (listener) => void (renew = listener))
+  expect(await check?.(certificateOf("eve", [lists(address)]))).toBe(revoked)
+})
+
+it("lists that each cover some reasons count together", async (context) => {
+  const { authority, trusted } = await prepared(context)
+  const address = await serverWith(({ url = "" }, response) => response.end(readFileSync(join(authority.folder, url))))
+  const halves = {
+    a: "keyCompromise,CACompromise",
+    b: "affiliationChanged,superseded,cessationOfOperation,certificateHold,privilegeWithdrawn,AACompromise",
+  }
+  const pointsOf = (...names: readonly (keyof typeof halves)[]): X509Certificate => {
+    const sections = names.map((name) => `[${name}]\nfullname=URI:${address}/${name}.crl\nreasons=${halves[name]}\n`)
+    writeFileSync(join(authority.folder, "points.cnf"), `crlDistributionPoints=${names.join()}\n${sections.join("")}`)
+    return new X509Certificate(readFileSync(authority.issueFor(names.join(""), "DNS:localhost", "-extfile", "points.cnf")))
+  }
+  const [both, half, eve] = [pointsOf("a", "b"), pointsOf("a"), pointsOf("b", "a")]
+  authority.openssl("ca", "-config", "ca.cnf", "-gencrl", "-out", "a.crl")
+  authority.revoke("ba")
+  authority.openssl("ca", "-config", "ca.cnf", "-gencrl", "-out", "b.crl")
+  const check = revocationCheck(false, trusted())
+  expect([await check(both), await check(half), await check(eve)]).toEqual([
+    undefined,
+    expect.stringContaining("cannot be checked"),
+    revoked,
+  ])
 })

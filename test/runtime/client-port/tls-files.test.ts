@@ -88,10 +88,15 @@ describe("ssl.trustStore.location", () => {
       expect(subjects((await read({ trusted: file(name) })).ca)).toEqual(["CN=authority"])
   })
 
+  it("can be the key store, if keytool has added the authority as a trusted entry", async () => {
+    const both = await read({ keys: file("alice-and-trust.p12"), trusted: file("alice-and-trust.p12") })
+    expect([subjects(both.cert), subjects(both.ca)]).toEqual([["C=DE,O=Example\\, Inc.,CN=alice", "CN=authority"], ["CN=authority"]])
+  })
+
   it("is rejected with the key that causes the error", async () => {
     expect(await errorOf({ trusted: file("trust.jks", "wrong") })).toMatch(/^ssl.trustStore.password: /)
     // Java does not trust certificates that are stored with their private key.
-    for (const nobody of [written("nobody.pem", ""), file("server.jks")])
+    for (const nobody of [written("nobody.pem", ""), file("server.jks"), file("alice.p12"), file("two-keys.p12")])
       expect(await errorOf({ trusted: nobody })).toMatch(/^ssl.trustStore.location: .*it contains no trusted certificate; add/)
   })
 })
@@ -99,6 +104,12 @@ describe("ssl.trustStore.location", () => {
 describe("the TLS options", () => {
   it("limit the version to the range of the allowed ones", async () => {
     expect(await read({ protocols: ["TLSv1.3", "TLSv1.2"] })).toMatchObject({ minVersion: "TLSv1.2", maxVersion: "TLSv1.3" })
+  })
+
+  it("are rejected if no allowed version has an allowed cipher suite", async () => {
+    expect(await errorOf({ protocols: ["TLSv1.3"], cipherSuites: ["TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"] })).toBe(
+      "ssl.ciphersuites: has no suite for TLSv1.3; add one, or allow another version with ssl.enabledProtocols",
+    )
   })
 
   it("accept cipher suites by Java's and OpenSSL's names", async () => {

@@ -9,7 +9,7 @@ type OwnKey = { readonly key: KeyObject; readonly chain: readonly X509Certificat
 
 export type KeyStore = {
   readonly keys: readonly OwnKey[]
-  /** The trusted certificates: in a PEM file all certificates, in other files those that are not in the chain of a private key. */
+  /** The trusted certificates: in a PEM file all certificates, in other files the trusted entries. */
   readonly trusted: readonly X509Certificate[]
   /** Revocation lists, in PEM. Only PEM files can contain them. */
   readonly lists?: readonly string[]
@@ -18,21 +18,23 @@ export type KeyStore = {
 /** The error for a file that cannot be decrypted. The file may also be damaged, which usually looks the same as a wrong password. */
 export const locked = wrong("this password does not open the file", "set the password with which the file was created")
 
-/** Finds the certificate chain of each private key. All other certificates are trusted. */
-const storeOf = (keys: readonly KeyObject[], certificates: readonly X509Certificate[]): KeyStore => {
+const isAmong = (all: readonly X509Certificate[], { raw }: X509Certificate): boolean => all.some((one) => one.raw.equals(raw))
+
+/** Finds the certificate chain of each private key. All other certificates are trusted, and those in `marked`. */
+const storeOf = (keys: readonly KeyObject[], certificates: readonly X509Certificate[], marked: readonly X509Certificate[]): KeyStore => {
   const own = keys.flatMap((key) => {
     const first = certificates.find((certificate) => certificate.checkPrivateKey(key))
     if (first === undefined) return []
     const chain = [first]
     for (let last: X509Certificate | undefined = first; last !== undefined;) {
       const issued: X509Certificate = last
-      last = certificates.find((certificate) => !chain.includes(certificate) && issued.checkIssued(certificate))
+      last = certificates.find((certificate) => !isAmong(chain, certificate) && issued.checkIssued(certificate))
       if (last !== undefined) chain.push(last)
     }
     return [{ key, chain }]
   })
-  const taken = new Set(own.flatMap(({ chain }) => chain))
-  return { keys: own, trusted: certificates.filter((certificate) => !taken.has(certificate)) }
+  const taken = own.flatMap(({ chain }) => chain)
+  return { keys: own, trusted: certificates.filter((one) => marked.includes(one) || !isAmong(taken, one)) }
 }
 
 // Reads PEM files, which may contain several keys and certificates. (Apache: common.PEMFileLoader, util.PemReader.)
@@ -50,7 +52,7 @@ export const readPem = (bytes: Uint8Array, password: string): Parsed<KeyStore> =
     // A PEM file does not say which certificates are trusted. So the server trusts all certificates in the file, including those that
     // belong to the key.
     const lists = parts.filter(({ kind }) => kind === "X509 CRL").map(({ text }) => text)
-    return value({ ...storeOf(keys, certificates), trusted: certificates, lists })
+    return value({ ...storeOf(keys, certificates, certificates), lists })
   } catch (error) {
     if (parts.some(({ text }) => text.includes("ENCRYPTED"))) return locked
     return wrong(`its key cannot be read (${(error as Error).message})`, "use a private key in the PEM format of openssl")
@@ -59,10 +61,17 @@ export const readPem = (bytes: Uint8Array, password: string): Parsed<KeyStore> =
 
 // Reads PKCS#12 key stores, the default format of keytool. Uses node-forge, because Node.js cannot read certificates from this format.
 
+/** Loads node-forge, which is slow to load, and which few servers need. */
+export const loadPkcs12 = async () => (await import("node-forge")).default
+
+/** The attribute with which keytool marks a trusted entry. */
+const trustedUsage = "2.16.840.1.113894.746875.1.1"
+
 /** Reads a PKCS#12 file. */
 export const readPkcs12 = async (bytes: Uint8Array, password: string): Promise<Parsed<KeyStore>> => {
-  // Imported only now, because node-forge loads slowly and few servers need it.
-  const { asn1, pki, pkcs12 } = (await import("node-forge")).default
+  const { asn1, pki, pkcs12 } = await loadPkcs12()
+  // node-forge drops the attributes that have no name.
+  pki.oids[trustedUsage] = trustedUsage
   const whole = asn1.fromDer(Buffer.from(bytes).toString("latin1"))
   let store
   try {
@@ -79,10 +88,10 @@ export const readPkcs12 = async (bytes: Uint8Array, password: string): Promise<P
     .map(({ key, asn1: other }) =>
       createPrivateKey({ key: der(key ? pki.wrapRsaPrivateKey(pki.privateKeyToAsn1(key)) : other), format: "der", type: "pkcs8" }),
     )
-  const certificates = bags
-    .filter(({ type }) => type === pki.oids["certBag"])
-    .map(({ cert, asn1: other }) => new X509Certificate(der(cert ? pki.certificateToAsn1(cert) : other)))
-  return value(storeOf(keys, certificates))
+  const certificateBags = bags.filter(({ type }) => type === pki.oids["certBag"])
+  const certificates = certificateBags.map(({ cert, asn1: other }) => new X509Certificate(der(cert ? pki.certificateToAsn1(cert) : other)))
+  const marked = certificates.filter((_, index) => trustedUsage in (certificateBags[index]?.attributes ?? {}))
+  return value(storeOf(keys, certificates, marked))
 }
 
 // Reads key stores in the format JKS, which keytool creates with `-storetype JKS`. (Java: sun.security.provider.JavaKeyStore,

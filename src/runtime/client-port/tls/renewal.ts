@@ -8,6 +8,7 @@ import type * as Scope from "effect/Scope"
 import type { TlsPrefix } from "../../config/keys.ts"
 import type { TlsSettings } from "../../config/service-settings.ts"
 import type { Log } from "../../server/log.ts"
+import { loadPkcs12 } from "./key-store.ts"
 import { readTls, type ServerTls } from "./security.ts"
 
 /** Calls the listener with the new options each time the files have changed. */
@@ -18,16 +19,22 @@ const intervalMs = 5000
 
 /** The sizes and times of the files; empty for a missing file, which may be about to be replaced. */
 const stateOf = async (paths: readonly string[]): Promise<string> => {
-  const states = await Promise.all(
-    paths.map((path) =>
-      stat(path).then(
+  const states: string[] = []
+  for (const path of paths)
+    states.push(
+      await stat(path).then(
         ({ mtimeMs, size, ino }) => `${mtimeMs} ${size} ${ino}`,
         () => "",
       ),
-    ),
-  )
+    )
   return states.join()
 }
+
+/**
+ * The last check of each server, by its log. The checks for all ports of a server take turns. So a hanging volume occupies only one of the four
+ * threads that Node.js has for files.
+ */
+const lastChecks = new WeakMap<Log, Promise<void>>()
 
 /**
  * Watches the files until the scope closes. If they cannot be used, the server logs the reason, keeps the former keys, and tries again. Returns
@@ -41,7 +48,10 @@ export const openRenewals = (
 ): Effect.Effect<Renewals | undefined, never, Scope.Scope> =>
   Effect.gen(function* () {
     if (!settings.renews) return undefined
-    const paths = [settings.keys, settings.trusted].flatMap((file) => (file === null ? [] : [file.path]))
+    const files = [settings.keys, settings.trusted].filter((file) => file !== null)
+    const paths = files.map(({ path }) => path)
+    // A Java key store can be replaced by a PKCS#12 file. Loading its reader only then would block the running server.
+    if (files.some(({ format }) => format !== "PEM")) yield* Effect.promise(loadPkcs12)
     const listeners: ((tls: ServerTls) => void)[] = []
     let known = yield* Effect.promise(() => stateOf(paths))
     let latest: ServerTls | undefined
@@ -60,11 +70,19 @@ export const openRenewals = (
       if (read.failure.message !== warning) log("WARN", `the former keys and certificates remain in use: ${read.failure.message}`, "Tls")
       warning = read.failure.message
     }
-    let isChecking = false
+    /** The number of intervals since the last check began; undefined if it has ended. */
+    let intervals: number | undefined
     const timer = setInterval(() => {
-      if (isChecking) return
-      isChecking = true
-      void check().finally(() => void (isChecking = false))
+      if (intervals !== undefined) {
+        intervals += 1
+        if (intervals === Math.ceil(intervalMs / everyMs))
+          log("WARN", `the former keys and certificates remain in use while a volume hangs: ${paths.join(", ")}`, "Tls")
+        return
+      }
+      intervals = 0
+      const checked = (lastChecks.get(log) ?? Promise.resolve()).then(check, check)
+      lastChecks.set(log, checked)
+      void checked.finally(() => void (intervals = undefined))
     }, everyMs)
     timer.unref()
     yield* Effect.addFinalizer(() => Effect.sync(() => clearInterval(timer)))

@@ -1,44 +1,34 @@
 /**
- * Decodes revocation lists and answers of the status protocol, and checks their signatures. (RFC 5280, RFC 6960.) A library for this would add 4% to
- * the package, and verify fewer kinds of keys than Node.js.
+ * Interprets revocation lists (RFC 5280) and answers of the status protocol (RFC 6960). PKI.js decodes them, and Node.js checks their signatures,
+ * because it knows more kinds of keys. Only servers that check revocations load this module.
  */
 import { constants, createHash, type KeyObject, verify, X509Certificate } from "node:crypto"
-import { type Element, elementsIn, identifierOf, tag } from "../../authentication/der.ts"
+import * as Asn1 from "asn1js"
+import * as Pki from "pkijs"
+import { type Element, elementsIn, tag } from "../../authentication/der.ts"
 
 /** The clock of an authority can differ from that of this server by 15 minutes, as in Java. */
-export const clockToleranceMs = 900_000
+const clockToleranceMs = 900_000
 
-const tags = { boolean: 0x01, utcTime: 0x17, generalizedTime: 0x18, uri: 0x86, extensionsOfList: 0xa0, extensionsOfCertificate: 0xa3 }
-
-const childrenOf = (bytes: Uint8Array, element: Element | undefined): readonly Element[] =>
-  element === undefined ? [] : (elementsIn(bytes, element.begin, element.end) ?? [])
-
-const whole = (bytes: Uint8Array, { from, end }: Element): Uint8Array => bytes.subarray(from, end)
-const content = (bytes: Uint8Array, { begin, end }: Element): Uint8Array => bytes.subarray(begin, end)
-
-const isTime = ({ tag: kind }: Element): boolean => kind === tags.utcTime || kind === tags.generalizedTime
-
-/** The time in an element of the type UTCTime or GeneralizedTime, in ms since 1970. */
-const timeOf = (bytes: Uint8Array, element: Element | undefined): number => {
-  const text = element === undefined ? "" : Buffer.from(content(bytes, element)).toString("latin1")
-  const [, year = "", ...parts] = /^(\d{2}|\d{4})(\d{2})(\d{2})(\d{2})(\d{2})(\d{2})Z$/.exec(text) ?? []
-  const [month = "", day = "", hour = "", minute = "", second = ""] = parts
-  const full = year.length === 4 ? year : `${Number(year) < 50 ? 20 : 19}${year}`
-  return Date.parse(`${full}-${month}-${day}T${hour}:${minute}:${second}Z`)
-}
-
-/** The period in which a list or an answer is valid, in ms since 1970. */
+/** The period in which a list or an answer is valid, in ms since 1970. Includes the tolerance for clocks. */
 export type Validity = { readonly fromMs: number; readonly untilMs: number }
 
-const isValid = ({ fromMs, untilMs }: Validity, nowMs: number): boolean =>
-  fromMs - clockToleranceMs <= nowMs && nowMs <= untilMs + clockToleranceMs
+const validityOf = (from: Date, until: Date): Validity => ({
+  fromMs: from.getTime() - clockToleranceMs,
+  untilMs: until.getTime() + clockToleranceMs,
+})
+
+/** True if the time is in the period. */
+export const isValid = ({ fromMs, untilMs }: Validity, nowMs: number): boolean => fromMs <= nowMs && nowMs <= untilMs
+
+// Signatures.
 
 /** The hash functions by object identifier. */
 const hashes: Readonly<Record<string, string>> = {
-  "1.3.14.3.2.26": "sha1",
-  "2.16.840.1.101.3.4.2.1": "sha256",
-  "2.16.840.1.101.3.4.2.2": "sha384",
-  "2.16.840.1.101.3.4.2.3": "sha512",
+  [Pki.id_sha1]: "sha1",
+  [Pki.id_sha256]: "sha256",
+  [Pki.id_sha384]: "sha384",
+  [Pki.id_sha512]: "sha512",
 }
 
 const pss = "1.2.840.113549.1.1.10"
@@ -57,185 +47,290 @@ const signatures: Readonly<Record<string, string | null>> = {
   "1.3.101.113": null,
 }
 
-/** The hash function in the parameters of RSA-PSS. By default, it is SHA-1. */
-const hashOfPss = (bytes: Uint8Array, parameters: Element | undefined): string | undefined => {
-  const [first] = childrenOf(bytes, parameters)
-  if (first?.tag !== 0xa0) return "sha1"
-  const [identifier] = childrenOf(bytes, childrenOf(bytes, first)[0])
-  return identifier === undefined ? undefined : hashes[identifierOf(bytes, identifier)]
+const isSigned = (signed: Uint8Array, algorithm: Pki.AlgorithmIdentifier, signature: Asn1.BitString, key: KeyObject): boolean => {
+  const isPss = algorithm.algorithmId === pss
+  const hash = isPss
+    ? hashes[new Pki.RSASSAPSSParams({ schema: algorithm.algorithmParams }).hashAlgorithm.algorithmId]
+    : signatures[algorithm.algorithmId]
+  const padding = isPss ? { padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: constants.RSA_PSS_SALTLEN_AUTO } : {}
+  return hash !== undefined && verify(hash, signed, { key, ...padding }, signature.valueBlock.valueHexView)
 }
 
-/** Checks the signature of a sequence of signed data, algorithm and signature. */
-const isSigned = (bytes: Uint8Array, [signed, algorithm, signature]: readonly Element[], key: KeyObject): boolean => {
-  const [identifier, parameters] = childrenOf(bytes, algorithm)
-  const name = identifier === undefined ? "" : identifierOf(bytes, identifier)
-  const hash = name === pss ? hashOfPss(bytes, parameters) : signatures[name]
-  if (signed === undefined || signature === undefined || hash === undefined) return false
-  const padding = name === pss ? { padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: constants.RSA_PSS_SALTLEN_AUTO } : {}
-  // The first byte of a bit string is the number of unused bits.
-  return verify(hash, whole(bytes, signed), { key, ...padding }, content(bytes, signature).subarray(1))
-}
-
-type Extension = { readonly name: string; readonly isCritical: boolean; readonly value: Uint8Array }
-
-/** The extensions in an element with a tag of its own. */
-const extensionsIn = (bytes: Uint8Array, tagged: Element | undefined): readonly Extension[] =>
-  childrenOf(bytes, childrenOf(bytes, tagged)[0]).flatMap((extension) => {
-    const [identifier, ...rest] = childrenOf(bytes, extension)
-    const value = rest.at(-1)
-    if (identifier === undefined || value === undefined) return []
-    const isCritical = rest.some((part) => part.tag === tags.boolean && content(bytes, part)[0] !== 0)
-    return [{ name: identifierOf(bytes, identifier), isCritical, value: content(bytes, value) }]
-  })
-
-/** The fields of a certificate that both protocols need. */
-const partsOf = ({ raw }: X509Certificate) => {
-  const [certificate] = elementsIn(raw) ?? []
-  const [signed] = childrenOf(raw, certificate)
-  const fields = childrenOf(raw, signed).filter(({ tag: kind }, index) => index > 0 || kind !== 0xa0)
-  const [serial, , , , subject, publicKey, ...rest] = fields
-  const [, key] = childrenOf(raw, publicKey)
-  const found = extensionsIn(
-    raw,
-    rest.find(({ tag: kind }) => kind === tags.extensionsOfCertificate),
-  )
-  return { raw, serial, subject, key, extensions: found }
-}
-
-const serialText = (bytes: Uint8Array, serial: Element | undefined): string =>
-  serial === undefined ? "" : Buffer.from(content(bytes, serial)).toString("hex")
-
-const extensions = { distributionPoints: "2.5.29.31", issuingDistributionPoint: "2.5.29.28" }
-
-const urisIn = (bytes: Uint8Array, element: Element): readonly string[] =>
-  element.tag === tags.uri
-    ? [Buffer.from(content(bytes, element)).toString("latin1")]
-    : (element.tag & 0x20) === 0
-      ? []
-      : childrenOf(bytes, element).flatMap((child) => urisIn(bytes, child))
-
-/** The addresses of the revocation lists that a certificate names. Several can lead to the same list. */
-export const listAddresses = (certificate: X509Certificate): readonly string[] => {
-  const found = partsOf(certificate).extensions.find(({ name }) => name === extensions.distributionPoints)
-  return found === undefined ? [] : (elementsIn(found.value) ?? []).flatMap((element) => urisIn(found.value, element))
-}
-
-/** The certificates about which a list says something. An authority can have one list for users, and one for other authorities, or many parts. */
-type Scope = {
-  /** The addresses of a list that is only a part; undefined for a complete list. */
-  readonly addresses: readonly string[] | undefined
-  readonly only: "users" | "authorities" | undefined
-}
-
-/** Reads the scope of a list. Undefined if it is another kind of list, for example one with the changes since an earlier list. */
-const scopeOf = (found: readonly Extension[]): Scope | undefined => {
-  const critical = found.filter(({ isCritical }) => isCritical)
-  const [point, ...others] = critical
-  if (point === undefined) return { addresses: undefined, only: undefined }
-  if (others.length > 0 || point.name !== extensions.issuingDistributionPoint) return undefined
-  const parts = childrenOf(point.value, elementsIn(point.value)?.[0])
-  const isSet = (kind: number): boolean => parts.some((part) => part.tag === kind && content(point.value, part)[0] !== 0)
-  // Only some reasons, lists of several authorities, and attribute certificates.
-  if (parts.some(({ tag: kind }) => kind === 0x83) || isSet(0x84) || isSet(0x85)) return undefined
-  const name = parts.find(({ tag: kind }) => kind === 0xa0)
-  return {
-    addresses: name === undefined ? undefined : urisIn(point.value, name),
-    only: isSet(0x81) ? "users" : isSet(0x82) ? "authorities" : undefined,
+/** The result of `read`; undefined if it throws, as PKI.js does for malformed data, and Node.js for an algorithm that does not fit the key. */
+const unlessMalformed = <A>(read: () => A | undefined): A | undefined => {
+  try {
+    return read()
+  } catch {
+    return undefined
   }
 }
 
-/** The serial numbers of revoked certificates. */
-export type RevocationList = Validity & Scope & { readonly revoked: ReadonlySet<string> }
+// The fields of certificates.
 
-/** Reads a list, in DER or PEM. Returns undefined if the issuer has not signed it. */
-export const readList = (given: Uint8Array, issuer: X509Certificate): RevocationList | undefined => {
-  const [, base64] =
-    given[0] === tag.sequence ? [] : (/-----BEGIN X509 CRL-----([\s\S]+?)-----END/.exec(Buffer.from(given).toString("latin1")) ?? [])
-  const bytes = base64 === undefined ? given : Buffer.from(base64, "base64")
-  const parts = childrenOf(bytes, elementsIn(bytes)?.[0])
-  if (!isSigned(bytes, parts, issuer.publicKey)) return undefined
-  const fields = childrenOf(bytes, parts[0])
-  const firstTime = fields.findIndex(isTime)
-  const [from, until] = fields.filter(isTime)
-  const entries = fields.slice(firstTime).find(({ tag: kind }) => kind === tag.sequence)
-  const scope = scopeOf(
-    extensionsIn(
-      bytes,
-      fields.find(({ tag: kind }) => kind === tags.extensionsOfList),
-    ),
+const decoded = ({ raw }: X509Certificate): Pki.Certificate => Pki.Certificate.fromBER(Uint8Array.from(raw))
+
+/** The value of an extension. `parsedValue` of PKI.js would replace a malformed one by an empty one. */
+const extension = (all: readonly Pki.Extension[] | undefined, name: string): Asn1.AsnType | undefined => {
+  const found = all?.find(({ extnID }) => extnID === name)
+  if (found === undefined) return undefined
+  const read = Asn1.fromBER(found.extnValue.valueBlock.valueHexView)
+  Pki.AsnError.assert(read, `the extension ${name}`)
+  return read.result
+}
+
+const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString("hex")
+
+/** A text that is the same for equal distinguished names. Their string types, blanks and case can differ. (RFC 5280, 7.1.) */
+const directoryName = ({ typesAndValues }: Pki.RelativeDistinguishedNames): string =>
+  JSON.stringify(
+    typesAndValues.map(({ type, value }) => [
+      type,
+      value instanceof Asn1.BaseStringBlock
+        ? value.getValue().trim().replaceAll(/ +/g, " ").toLowerCase()
+        : hex((value as Asn1.AsnType).valueBeforeDecodeView),
+    ]),
   )
-  if (scope === undefined) return undefined
-  const revoked = new Set(childrenOf(bytes, entries).map((entry) => serialText(bytes, childrenOf(bytes, entry)[0])))
-  return { revoked, fromMs: timeOf(bytes, from), untilMs: timeOf(bytes, until), ...scope }
+
+const nameTypes = { directory: 4, uri: 6 }
+
+/** The names of a distribution point as texts. Addresses stay as they are. Names relative to the issuer are not supported, and match nothing. */
+const namesOf = (name: Pki.DistributionPointName): readonly string[] =>
+  (Array.isArray(name) ? name : []).map((one) => {
+    if (one.type === nameTypes.uri) return one.value as string
+    return one.type === nameTypes.directory ? directoryName(one.value as Pki.RelativeDistinguishedNames) : one.toString()
+  })
+
+/** A set of reasons for revocations, with one bit for each. */
+export const allReasons = 0x7f80
+
+/** Reads the content of the bit string `ReasonFlags`, whose first byte is the number of unused bits. */
+const reasonsIn = (content: Uint8Array | undefined): number =>
+  content === undefined ? allReasons : (((content[1] ?? 0) << 8) | (content[2] ?? 0)) & allReasons
+
+/** A place where the authority publishes a list for a certificate, with the reasons that this list covers. */
+export type Point = { readonly names: readonly string[]; readonly reasons: number }
+
+/** The fields of a certificate that decide which lists apply to it. */
+export type Subject = {
+  readonly serial: string
+  readonly isAuthority: boolean
+  readonly points: readonly Point[]
+  /** The names of the issuer. They stand for a distribution point that every certificate has. (RFC 5280, end of 6.3.3.) */
+  readonly issuerNames: readonly string[]
 }
 
-/** True if the certificate is in the list, and false if it is not. Undefined if the list says nothing about it, or is not valid now. */
-export const isRevokedIn = (list: RevocationList, certificate: X509Certificate, nowMs: number): boolean | undefined => {
-  if (!isValid(list, nowMs)) return undefined
-  if (list.only !== undefined && certificate.ca !== (list.only === "authorities")) return undefined
-  const named = listAddresses(certificate)
-  if (list.addresses !== undefined && !list.addresses.some((address) => named.includes(address))) return undefined
-  const { raw, serial } = partsOf(certificate)
-  return list.revoked.has(serialText(raw, serial))
+/** Reads a point. Returns undefined if another authority signs its list, because indirect lists are not supported. */
+const pointOf = (schema: Asn1.AsnType): Point | undefined =>
+  unlessMalformed(() => {
+    const { distributionPoint, reasons, cRLIssuer } = new Pki.DistributionPoint({ schema })
+    if (distributionPoint === undefined || cRLIssuer !== undefined) return undefined
+    return { names: namesOf(distributionPoint), reasons: reasonsIn(reasons?.valueBlock.valueHexView) }
+  })
+
+/** Reads the fields of a certificate. */
+export const subjectOf = (certificate: X509Certificate): Subject => {
+  const { serialNumber, issuer, extensions } = decoded(certificate)
+  const [constraints, points, otherNames] = [Pki.id_BasicConstraints, Pki.id_CRLDistributionPoints, Pki.id_IssuerAltName].map((name) =>
+    extension(extensions, name),
+  )
+  return {
+    serial: hex(serialNumber.valueBlock.valueHexView),
+    isAuthority: constraints !== undefined && new Pki.BasicConstraints({ schema: constraints }).cA,
+    points: (points instanceof Asn1.Sequence ? points.valueBlock.value : []).flatMap((point) => pointOf(point) ?? []),
+    issuerNames: [directoryName(issuer), ...(otherNames === undefined ? [] : namesOf(new Pki.AltName({ schema: otherNames }).altNames))],
+  }
 }
 
-const encoded = (kind: number, ...parts: readonly Uint8Array[]): Uint8Array => {
-  const inner = Buffer.concat(parts)
-  const length = inner.length < 0x80 ? [inner.length] : [0x82, inner.length >> 8, inner.length & 0xff]
-  return Buffer.concat([Uint8Array.of(kind, ...length), inner])
+// Revocation lists.
+
+/** The certificates and reasons that a list covers. An authority can divide its list into parts. (RFC 5280, 5.2.5.) */
+type Scope = {
+  /** The names of the distribution point; undefined if the list is for all points. */
+  readonly names: readonly string[] | undefined
+  readonly hasUsers: boolean
+  readonly hasAuthorities: boolean
+  readonly reasons: number
 }
 
-/** SHA-1, which identifies certificates in the status protocol. */
-const sha1 = encoded(tag.sequence, Uint8Array.of(0x06, 0x05, 0x2b, 0x0e, 0x03, 0x02, 0x1a, 0x05, 0x00))
-const hashed = (bytes: Uint8Array): Uint8Array => encoded(tag.octetString, createHash("sha1").update(bytes).digest())
+/** The number of the field `onlySomeReasons`. */
+const reasonsField = 3
 
-/** Identifies a certificate in requests and answers of the status protocol, by hashes of its issuer's name and key, and by its number. */
-const certificateId = (certificate: X509Certificate, issuer: X509Certificate): readonly Uint8Array[] => {
-  const { raw, serial } = partsOf(certificate)
-  const { raw: issuerRaw, subject, key } = partsOf(issuer)
-  if (serial === undefined || subject === undefined || key === undefined) return []
-  return [hashed(whole(issuerRaw, subject)), hashed(content(issuerRaw, key).subarray(1)), whole(raw, serial)]
+const scopeOf = (point: Asn1.AsnType | undefined): Scope => {
+  if (point === undefined) return { names: undefined, hasUsers: true, hasAuthorities: true, reasons: allReasons }
+  const read = new Pki.IssuingDistributionPoint({ schema: point })
+  // The serial numbers in an indirect list can belong to other authorities.
+  const isUsable = !read.indirectCRL && !read.onlyContainsAttributeCerts
+  // PKI.js takes the number of unused bits for the reasons.
+  const reasons = (point as Asn1.Sequence).valueBlock.value.find(({ idBlock }) => idBlock.tagNumber === reasonsField)
+  return {
+    names: read.distributionPoint === undefined ? undefined : namesOf(read.distributionPoint),
+    hasUsers: isUsable && !read.onlyContainsCACerts,
+    hasAuthorities: isUsable && !read.onlyContainsUserCerts,
+    reasons: reasonsIn((reasons as Asn1.Primitive | undefined)?.valueBlock.valueHexView),
+  }
+}
+
+export type RevocationList = Validity &
+  Scope & {
+    /** True if the list has only the changes since an earlier one. */
+    readonly isDelta: boolean
+    /** True if the certificate with this serial number is revoked. */
+    readonly revokes: (serial: string) => boolean
+  }
+
+const deltaIndicator = Pki.id_BaseCRLNumber
+
+/** The extensions of lists that are understood. A list with any other critical extension must not be used. */
+const knownExtensions = [
+  Pki.id_IssuingDistributionPoint,
+  Pki.id_AuthorityKeyIdentifier,
+  Pki.id_IssuerAltName,
+  Pki.id_CRLNumber,
+  deltaIndicator,
+]
+
+/** The reason with which a delta list ends the suspension of a certificate. */
+const removeFromList = 8
+
+/** True unless the certificate has a key usage without `cRLSign`. */
+const signsLists = ({ extensions }: Pki.Certificate): boolean => {
+  const usage = extension(extensions, Pki.id_KeyUsage) as Asn1.BitString | undefined
+  return usage === undefined || ((usage.valueBlock.valueHexView[0] ?? 0) & 0x02) !== 0
+}
+
+/**
+ * Decodes a list without its entries, which are decoded when they are needed. For a list with 50,000 entries, PKI.js would stop the server for
+ * seconds, and take 500 MB.
+ */
+const decodeList = (bytes: Uint8Array) => {
+  const partsOf = (whole: Element | undefined): readonly Element[] => {
+    const parts = whole === undefined ? undefined : elementsIn(bytes, whole.begin, whole.end)
+    if (parts === undefined) throw new Error("the list is malformed")
+    return parts
+  }
+  const decode = ({ from, end }: Element): Asn1.AsnType => Asn1.fromBER(bytes.subarray(from, end)).result
+  const [signed, ...signature] = partsOf(elementsIn(bytes)?.[0])
+  const fields = partsOf(signed)
+  // The first two sequences are the algorithm and the issuer.
+  const [, , entries] = fields.filter((field) => field.tag === tag.sequence)
+  const head = new Asn1.Sequence({ value: fields.filter((field) => field !== entries).map(decode) })
+  return {
+    list: new Pki.CertificateRevocationList({ schema: new Asn1.Sequence({ value: [head, ...signature.map(decode)] }) }),
+    signed: bytes.subarray(signed?.from, signed?.end),
+    entryFinder: () => {
+      const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+      const bySerial = new Map<string, Element>()
+      for (const entry of entries === undefined ? [] : partsOf(entries)) {
+        const [serial] = partsOf(entry)
+        bySerial.set(text.toString("hex", serial?.begin ?? 0, serial?.end ?? 0), entry)
+      }
+      return (serial: string): Pki.RevokedCertificate | undefined => {
+        const entry = bySerial.get(serial)
+        return entry === undefined ? undefined : new Pki.RevokedCertificate({ schema: decode(entry) })
+      }
+    },
+  }
+}
+
+/** Reads a list, in DER or PEM. Returns undefined if it is not one of this issuer, or must not be used. */
+export const readList = (given: Uint8Array, issuer: X509Certificate): RevocationList | undefined =>
+  unlessMalformed(() => {
+    const [, base64] =
+      given[0] === tag.sequence ? [] : (/-----BEGIN X509 CRL-----([^-]+)-----END/.exec(Buffer.from(given).toString("latin1")) ?? [])
+    const { list, signed, entryFinder } = decodeList(base64 === undefined ? given : Buffer.from(base64, "base64"))
+    const authority = decoded(issuer)
+    const extensions = list.crlExtensions?.extensions ?? []
+    if (directoryName(list.issuer) !== directoryName(authority.subject) || !signsLists(authority)) return undefined
+    if (!isSigned(signed, list.signatureAlgorithm, list.signatureValue, issuer.publicKey)) return undefined
+    if (list.nextUpdate === undefined || extensions.some(({ critical, extnID }) => critical && !knownExtensions.includes(extnID)))
+      return undefined
+    const entryOf = entryFinder()
+    const isDelta = extension(extensions, deltaIndicator) !== undefined
+    return {
+      ...validityOf(list.thisUpdate.value, list.nextUpdate.value),
+      ...scopeOf(extension(extensions, Pki.id_IssuingDistributionPoint)),
+      isDelta,
+      revokes: (serial) => {
+        const entry = entryOf(serial)
+        if (entry === undefined || !isDelta) return entry !== undefined
+        const reason = extension(entry.crlEntryExtensions?.extensions, Pki.id_CRLReason) as Asn1.Enumerated | undefined
+        return reason?.valueBlock.valueDec !== removeFromList
+      },
+    }
+  })
+
+/**
+ * The statement of a list about a certificate: "revoked", or the reasons for which it is not revoked. These are none if the list is not for this
+ * certificate. `source` is the point from which the list was loaded. (RFC 5280, 6.3.3.)
+ */
+export const statementOf = (list: RevocationList, subject: Subject, source?: Point): "revoked" | number => {
+  if (!(subject.isAuthority ? list.hasAuthorities : list.hasUsers)) return 0
+  const ofIssuer = { names: subject.issuerNames, reasons: allReasons }
+  const points =
+    list.names === undefined
+      ? [source ?? ofIssuer]
+      : [...subject.points, ofIssuer].filter(({ names }) => names.some((name) => list.names?.includes(name)))
+  if (points.length === 0) return 0
+  if (list.revokes(subject.serial)) return "revoked"
+  return list.isDelta ? 0 : list.reasons & points.reduce((all, { reasons }) => all | reasons, 0)
+}
+
+// The status protocol.
+
+/** Identifies a certificate by hashes of its issuer's name and key, and by its number. All responders know SHA-1 for this. */
+const idOf = (certificate: X509Certificate, issuer: X509Certificate): Pki.CertID => {
+  const hashed = (bytes: Uint8Array): Asn1.OctetString => new Asn1.OctetString({ valueHex: createHash("sha1").update(bytes).digest() })
+  const { issuer: name, serialNumber } = decoded(certificate)
+  return new Pki.CertID({
+    hashAlgorithm: new Pki.AlgorithmIdentifier({ algorithmId: Pki.id_sha1, algorithmParams: new Asn1.Null() }),
+    issuerNameHash: hashed(new Uint8Array(name.valueBeforeDecode)),
+    issuerKeyHash: hashed(decoded(issuer).subjectPublicKeyInfo.subjectPublicKey.valueBlock.valueHexView),
+    serialNumber,
+  })
 }
 
 /** A request for the status of a certificate. */
-export const statusRequest = (certificate: X509Certificate, issuer: X509Certificate): Uint8Array =>
-  [0, 1, 2, 3].reduce((inner) => encoded(tag.sequence, inner), encoded(tag.sequence, sha1, ...certificateId(certificate, issuer)))
+export const statusRequest = (certificate: X509Certificate, issuer: X509Certificate): Uint8Array<ArrayBuffer> => {
+  const tbsRequest = new Pki.TBSRequest({ requestList: [new Pki.Request({ reqCert: idOf(certificate, issuer) })] })
+  return new Uint8Array(new Pki.OCSPRequest({ tbsRequest }).toSchema(true).toBER())
+}
 
 export type Status = Validity & { readonly isRevoked: boolean }
 
 const signsAnswers = "1.3.6.1.5.5.7.3.9"
 
 /** The keys that may sign answers about certificates of this issuer: its own, and those of responders with a certificate from it. */
-const answerKeys = (bytes: Uint8Array, certificates: Element | undefined, issuer: X509Certificate, nowMs: number): readonly KeyObject[] => {
-  const delegated = childrenOf(bytes, childrenOf(bytes, certificates)[0]).map((one) => new X509Certificate(whole(bytes, one)))
+const answerKeys = (certificates: readonly Pki.Certificate[], issuer: X509Certificate, nowMs: number): readonly KeyObject[] => {
   const isDelegated = (one: X509Certificate): boolean =>
+    one.checkIssued(issuer) &&
     one.verify(issuer.publicKey) &&
     one.keyUsage?.includes(signsAnswers) &&
-    isValid({ fromMs: Date.parse(one.validFrom), untilMs: Date.parse(one.validTo) }, nowMs)
-  return [issuer, ...delegated.filter(isDelegated)].map(({ publicKey }) => publicKey)
+    isValid(validityOf(new Date(one.validFrom), new Date(one.validTo)), nowMs)
+  const delegated = certificates.map((one) => new X509Certificate(Buffer.from(one.toSchema().toBER()))).filter(isDelegated)
+  return [issuer, ...delegated].map(({ publicKey }) => publicKey)
 }
 
+/** The tags of the states in an answer. The third state is "unknown". */
+const states = { good: 0, revoked: 1 }
+
+const hasCritical = (extensions: readonly Pki.Extension[] = []): boolean => extensions.some(({ critical }) => critical)
+
 /** Reads an answer. Returns undefined if it is not about this certificate, not signed for its issuer, or not valid now. */
-export const readStatus = (bytes: Uint8Array, certificate: X509Certificate, issuer: X509Certificate, nowMs: number): Status | undefined => {
-  const [response] = elementsIn(bytes) ?? []
-  const [, tagged] = childrenOf(bytes, response)
-  const [, octets] = childrenOf(bytes, childrenOf(bytes, tagged)[0])
-  if (octets === undefined) return undefined
-  const answer = content(bytes, octets)
-  const parts = childrenOf(answer, elementsIn(answer)?.[0])
-  if (!answerKeys(answer, parts[3], issuer, nowMs).some((key) => isSigned(answer, parts, key))) return undefined
-  const statuses = childrenOf(answer, parts[0]).find(({ tag: kind }) => kind === tag.sequence)
-  const id = Buffer.concat(certificateId(certificate, issuer))
-  for (const single of childrenOf(answer, statuses)) {
-    const [about, state, from, until] = childrenOf(answer, single)
-    // The hash function comes first. Some responders leave out its empty parameters.
-    const [, ...named] = childrenOf(answer, about)
-    if (state === undefined || !id.equals(Buffer.concat(named.map((part) => whole(answer, part))))) continue
-    const fromMs = timeOf(answer, from)
-    // Without a second time, newer information is available at any time.
-    const validity = { fromMs, untilMs: until?.tag === 0xa0 ? timeOf(answer, childrenOf(answer, until)[0]) : fromMs }
-    const kind = state.tag & 0x1f
-    return isValid(validity, nowMs) && kind < 2 ? { ...validity, isRevoked: kind === 1 } : undefined
-  }
-  return undefined
-}
+export const readStatus = (bytes: Uint8Array, certificate: X509Certificate, issuer: X509Certificate, nowMs: number): Status | undefined =>
+  unlessMalformed(() => {
+    const { responseStatus, responseBytes } = Pki.OCSPResponse.fromBER(Uint8Array.from(bytes))
+    if (responseStatus.valueBlock.valueDec !== 0 || responseBytes?.responseType !== Pki.id_PKIX_OCSP_Basic) return undefined
+    const answer = Pki.BasicOCSPResponse.fromBER(Uint8Array.from(responseBytes.response.valueBlock.valueHexView))
+    const { tbsView, responses, responseExtensions } = answer.tbsResponseData
+    const isBy = (key: KeyObject) => unlessMalformed(() => isSigned(tbsView, answer.signatureAlgorithm, answer.signature, key)) === true
+    if (!answerKeys(answer.certs ?? [], issuer, nowMs).some(isBy) || hasCritical(responseExtensions)) return undefined
+    const id = idOf(certificate, issuer)
+    const found = responses.flatMap(({ certID, certStatus, thisUpdate, nextUpdate, singleExtensions }) => {
+      // Without a second time, newer information is available at any time.
+      const validity = validityOf(thisUpdate, nextUpdate ?? thisUpdate)
+      const state = (certStatus as Asn1.AsnType).idBlock.tagNumber
+      const counts = certID.isEqual(id) && isValid(validity, nowMs) && !hasCritical(singleExtensions)
+      return counts && (state === states.good || state === states.revoked) ? [{ ...validity, isRevoked: state === states.revoked }] : []
+    })
+    return found.find(({ isRevoked }) => isRevoked) ?? found[0]
+  })

@@ -4,35 +4,52 @@
  * is a minute ahead. (Java: PKIXRevocationChecker.)
  */
 import { X509Certificate } from "node:crypto"
+import { lookup } from "node:dns/promises"
+import { isIP } from "node:net"
 import type { TlsSettings } from "../../config/service-settings.ts"
 import type { Renewals } from "./renewal.ts"
-import {
-  clockToleranceMs,
-  isRevokedIn,
-  listAddresses,
-  readList,
-  readStatus,
-  type RevocationList,
-  statusRequest,
-  type Validity,
-} from "./revocation-data.ts"
+import type { Point, RevocationList, Subject, Validity } from "./revocation-data.ts"
 import type { ServerTls } from "./security.ts"
 
+/** The decoder is large, and few servers need it. The simulation cannot wait for a real import, and replaces `load`. */
+export const decoder = { load: () => import("./revocation-data.ts") }
+type Decoder = Awaited<ReturnType<typeof decoder.load>>
+
+/** The time limit for a request, including the lookup of the host. */
 const timeoutMs = 5000
 const answerBytesMax = 16 * 1024 * 1024
 
-/** An answer is used for this time at most, in ms. */
+/** An answer is asked for again after this time, in ms. */
 const keptMs = 3_600_000
 /** The most answers that are kept. */
 const keptMax = 10_000
 
 const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))
 
+/** The lookups that have not ended, by host. */
+const lookups = new Map<string, Promise<unknown>>()
+
+/**
+ * Waits until the name service knows the host. A lookup cannot be cancelled, and occupies a thread. If each request began its own while the name
+ * service hangs, the lookups of the other servers would wait behind them all.
+ */
+const untilKnown = (host: string, signal: AbortSignal): Promise<unknown> => {
+  if (isIP(host.replace(/^\[(.*)\]$/, "$1")) !== 0) return Promise.resolve()
+  const found = lookups.get(host) ?? lookup(host).finally(() => lookups.delete(host))
+  lookups.set(host, found)
+  return new Promise((resolve, reject) => {
+    signal.addEventListener("abort", () => reject(new Error("the name service does not answer")))
+    found.then(resolve, reject)
+  })
+}
+
 /** Sends an HTTP request. Authorities do not use HTTPS, because their answers are signed. */
 const fetchBytes = async (address: string, body?: Uint8Array<ArrayBuffer>): Promise<Uint8Array> => {
   const posted = body === undefined ? {} : { method: "POST", headers: { "Content-Type": "application/ocsp-request" }, body }
   try {
-    const response = await fetch(address, { ...posted, signal: AbortSignal.timeout(timeoutMs) })
+    const signal = AbortSignal.timeout(timeoutMs)
+    await untilKnown(new URL(address).hostname, signal)
+    const response = await fetch(address, { ...posted, signal })
     if (!response.ok) throw new Error(`status ${response.status}`)
     const parts: Uint8Array[] = []
     let length = 0
@@ -48,44 +65,72 @@ const fetchBytes = async (address: string, body?: Uint8Array<ArrayBuffer>): Prom
   }
 }
 
-/**
- * Asks all addresses with `http://` at once, and returns the first answer that can be used. The first address of many authorities begins with `ldap:`.
- */
-const askAny = async <A>(addresses: readonly string[], missing: string, ask: (address: string) => Promise<A>): Promise<A> => {
-  const usable = addresses.filter((address) => /^http:/i.test(address))
-  if (usable.length === 0) throw new Error(missing)
-  return Promise.any(usable.map(ask)).catch((error: unknown) => {
-    throw error instanceof AggregateError ? error.errors[0] : error
-  })
-}
+/** The first address of many authorities begins with `ldap:`. */
+const isHttp = (address: string): boolean => /^http:/i.test(address)
 
-/** An answer is asked for again after `untilMs`. Until `validUntilMs`, it still counts if no authority answers then. */
-type Answer = { readonly untilMs: number; readonly validUntilMs: number }
+/** Returns the first result. Fails with the first error if all attempts fail, or with `missing` if there are none. */
+const firstOf = <A>(attempts: readonly Promise<A>[], missing: string): Promise<A> =>
+  Promise.any(attempts).catch((error: unknown) => {
+    throw (error as AggregateError).errors[0] ?? new Error(missing)
+  })
+
+/** An answer is asked for again after `freshUntilMs`. If no authority answers then, it still counts while it is valid. */
+type Answer = Validity & { readonly freshUntilMs: number }
+
+const answerOf = ({ fromMs, untilMs }: Validity): Answer => ({ fromMs, untilMs, freshUntilMs: Math.min(untilMs, Date.now() + keptMs) })
 
 /** The time between two attempts to replace a valid answer while no authority answers. */
 const retryMs = 60_000
 
-/** Keeps answers until they are outdated. Several callers can wait for the same answer. */
+/** Keeps answers until they are outdated. Several callers wait for the same request. */
 const answersBy = <A extends Answer>() => {
-  const kept = new Map<string, Promise<A>>()
-  return async (key: string, ask: () => Promise<A>): Promise<A> => {
-    const known = await kept.get(key)
-    if (known !== undefined && Date.now() < known.untilMs) return known
+  const kept = new Map<string, A>()
+  const asking = new Map<string, Promise<A>>()
+  const renew = async (key: string, ask: () => Promise<A>): Promise<A> => {
+    const known = kept.get(key)
+    const stillValid = (): A | undefined =>
+      known !== undefined && Date.now() < known.untilMs
+        ? { ...known, freshUntilMs: Math.min(known.untilMs, Date.now() + retryMs) }
+        : undefined
+    const answer = await ask().then(
+      // An older answer, from a cache or an attacker, lacks later revocations.
+      (found) => (known !== undefined && found.fromMs < known.fromMs && !isRevocation(found) ? (stillValid() ?? found) : found),
+      (error: unknown) => stillValid() ?? Promise.reject(error),
+    )
+    kept.delete(key)
     const [oldest] = kept.keys()
     if (kept.size >= keptMax && oldest !== undefined) kept.delete(oldest)
-    const asked = ask().catch((error: unknown) => {
-      if (known === undefined || known.validUntilMs <= Date.now()) throw error
-      return { ...known, untilMs: Date.now() + retryMs }
-    })
-    kept.set(key, asked)
-    asked.catch(() => kept.delete(key))
+    kept.set(key, answer)
+    return answer
+  }
+  return async (key: string, ask: () => Promise<A>): Promise<A> => {
+    const known = kept.get(key)
+    if (known !== undefined && Date.now() < known.freshUntilMs) return known
+    const asked = asking.get(key) ?? renew(key, ask).finally(() => asking.delete(key))
+    asking.set(key, asked)
     return asked
   }
 }
 
-const usableUntil = ({ untilMs }: Validity): Answer => {
-  const validUntilMs = untilMs + clockToleranceMs
-  return { untilMs: Math.min(validUntilMs, Date.now() + keptMs), validUntilMs }
+type Result = Answer & { readonly isRevoked: boolean }
+
+const isRevocation = (answer: Answer | Result): boolean => "isRevoked" in answer && answer.isRevoked
+
+/** Collects the statements of lists about a certificate. Returns the result once a list revokes it, or the lists cover all reasons. */
+const statementsAbout = (subject: Subject, { allReasons, isValid, statementOf }: Decoder) => {
+  let covered = 0
+  const used: Answer[] = []
+  return (list: RevocationList, answer: Answer, source?: Point): Result | undefined => {
+    const { fromMs, untilMs, freshUntilMs } = answer
+    const statement = isValid(list, Date.now()) ? statementOf(list, subject, source) : 0
+    if (statement === "revoked") return { fromMs, untilMs, freshUntilMs, isRevoked: true }
+    if ((statement & ~covered) !== 0) used.push(answer)
+    covered |= statement
+    if (covered !== allReasons) return undefined
+    // The result is outdated with the first of its lists.
+    const least = (key: keyof Answer): number => Math.min(...used.map((one) => one[key]))
+    return { fromMs: least("fromMs"), untilMs: least("untilMs"), freshUntilMs: least("freshUntilMs"), isRevoked: false }
+  }
 }
 
 /** The trusted certificates, and the revocation lists beside them, in PEM. */
@@ -96,13 +141,14 @@ export type RevocationCheck = (certificate: X509Certificate) => Promise<string |
 
 /** Creates the check. If neither a list nor an authority has an answer, the certificate is refused. */
 export const revocationCheck = (asksStatus: boolean, { authorities, lists }: Trusted): RevocationCheck => {
+  const loaded = decoder.load()
   /** The results by certificate, so that a caller whose time limit was too short for the answers can soon connect. */
-  const results = answersBy<Answer & { readonly isRevoked: boolean }>()
+  const results = answersBy<Result>()
   const downloads = answersBy<Answer & { readonly list: RevocationList }>()
   /** The lists in the trust store by the certificate of their authority. */
   const own = new Map<string, readonly RevocationList[]>()
 
-  const ownLists = (issuer: X509Certificate): readonly RevocationList[] => {
+  const ownLists = (issuer: X509Certificate, { readList }: Decoder): readonly RevocationList[] => {
     const known = own.get(issuer.fingerprint256)
     if (known !== undefined) return known
     const found = lists.map((list) => readList(Buffer.from(list), issuer)).filter((list) => list !== undefined)
@@ -110,42 +156,47 @@ export const revocationCheck = (asksStatus: boolean, { authorities, lists }: Tru
     return found
   }
 
-  const askStatus = (certificate: X509Certificate, issuer: X509Certificate) => {
+  const askStatus = (certificate: X509Certificate, issuer: X509Certificate, { readStatus, statusRequest }: Decoder): Promise<Result> => {
     const addresses = [...(certificate.infoAccess ?? "").matchAll(/^OCSP - URI:(.*)$/gm)].map(([, address = ""]) => address)
-    return askAny(addresses, "the certificate names no server for its status", async (address) => {
-      const answer = await fetchBytes(address, Uint8Array.from(statusRequest(certificate, issuer)))
-      const found = readStatus(answer, certificate, issuer, Date.now())
+    const answers = addresses.filter(isHttp).map(async (address) => {
+      const found = readStatus(await fetchBytes(address, statusRequest(certificate, issuer)), certificate, issuer, Date.now())
       if (found === undefined) throw new Error(`${address} has given no valid answer`)
-      return { isRevoked: found.isRevoked, ...usableUntil(found) }
+      return { ...answerOf(found), isRevoked: found.isRevoked }
     })
+    return firstOf(answers, "the certificate names no server for its status")
   }
 
-  const findInLists = async (certificate: X509Certificate, issuer: X509Certificate) => {
+  const findInLists = async (certificate: X509Certificate, issuer: X509Certificate, data: Decoder): Promise<Result> => {
+    const subject = data.subjectOf(certificate)
+    const add = statementsAbout(subject, data)
     // Operators append new lists. An older one can still be valid, but lacks later revocations.
-    const answers = ownLists(issuer).flatMap((list) => {
-      const isRevoked = isRevokedIn(list, certificate, Date.now())
-      return isRevoked === undefined ? [] : [{ isRevoked, ...usableUntil(list) }]
-    })
-    const found = answers.find(({ isRevoked }) => isRevoked) ?? answers[0]
+    const stored = ownLists(issuer, data)
+    const answers = stored.map((list) => add(list, answerOf(list)))
+    const found = answers.find((result) => result?.isRevoked) ?? answers.findLast((result) => result !== undefined)
     if (found !== undefined) return found
-    const missing = ownLists(issuer).length > 0 ? "the revocation list in the trust store is not valid now" : "there is no revocation list"
-    return askAny(listAddresses(certificate), missing, async (address) => {
-      const { list } = await downloads(`${address} ${issuer.fingerprint256}`, async () => {
-        const read = readList(await fetchBytes(address), issuer)
-        if (read === undefined) throw new Error(`${address} is no revocation list of the authority`)
-        return { list: read, ...usableUntil(read) }
-      })
-      const isRevoked = isRevokedIn(list, certificate, Date.now())
-      if (isRevoked === undefined) throw new Error(`${address} is no valid revocation list for this certificate`)
-      return { isRevoked, ...usableUntil(list) }
-    })
+    const fromPoints = subject.points.flatMap((point) =>
+      point.names.filter(isHttp).map(async (address) => {
+        const download = await downloads(`${address} ${issuer.fingerprint256}`, async () => {
+          const list = data.readList(await fetchBytes(address), issuer)
+          if (list === undefined) throw new Error(`${address} is no revocation list of the authority`)
+          if (!data.isValid(list, Date.now())) throw new Error(`${address} is no valid revocation list now`)
+          return { ...answerOf(list), list }
+        })
+        const result = add(download.list, download, point)
+        if (result === undefined) throw new Error(`${address} is no valid revocation list for this certificate`)
+        return result
+      }),
+    )
+    const problem = stored.some((list) => data.isValid(list, Date.now())) ? "does not cover this certificate" : "is not valid now"
+    return firstOf(fromPoints, stored.length > 0 ? `the revocation list in the trust store ${problem}` : "there is no revocation list")
   }
 
-  const find = async (certificate: X509Certificate, issuer: X509Certificate) => {
+  const find = async (certificate: X509Certificate, issuer: X509Certificate): Promise<Result> => {
+    const data = await loaded
     const reasons: unknown[] = []
     for (const ask of asksStatus ? [askStatus, findInLists] : [findInLists])
       try {
-        return await ask(certificate, issuer)
+        return await ask(certificate, issuer, data)
       } catch (error) {
         reasons.push(error)
       }
@@ -190,5 +241,12 @@ export const revocationCheckOf = (
   renewals?.((renewed) => {
     check = checkWith(renewed)
   })
-  return (certificate) => check(certificate)
+  return async (certificate) => {
+    for (;;) {
+      const used = check
+      const refusal = await used(certificate)
+      // New lists can arrive while the check waits for an authority.
+      if (refusal !== undefined || used === check) return refusal
+    }
+  }
 }

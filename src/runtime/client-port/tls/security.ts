@@ -3,7 +3,7 @@ import { constants, type X509Certificate } from "node:crypto"
 import { type ConnectionOptions, DEFAULT_CIPHERS, getCiphers, type SecureVersion, type TlsOptions } from "node:tls"
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
-import { readBytes } from "../../config/files.ts"
+import { readBytesLater } from "../../config/files.ts"
 import type { TlsPrefix } from "../../config/keys.ts"
 import type { KeyFile, TlsSettings } from "../../config/service-settings.ts"
 import { type Parsed, wrong } from "../../config/settings-reader.ts"
@@ -54,7 +54,7 @@ const kinds = { PEM: "PEM", PKCS12: "a PKCS#12 file", JKS: "a Java key store" }
 
 const readStore = (store: Store, file: KeyFile): Effect.Effect<KeyStore, TlsError> =>
   Effect.gen(function* () {
-    const bytes = readBytes(file.path, storeBytesMax)
+    const bytes = yield* Effect.promise(() => readBytesLater(file.path, storeBytesMax))
     const found = !("wrong" in bytes)
       ? yield* Effect.promise(() =>
           read(file, bytes).catch((error: unknown) =>
@@ -110,23 +110,39 @@ const readTrusted = (file: KeyFile, prefix: TlsPrefix): Effect.Effect<Pick<Serve
     })
   })
 
-/**
- * The TLS versions in ascending order. Node.js accepts only a range, so all versions between the lowest and the highest configured one are
- * enabled.
- */
-const versions: readonly SecureVersion[] = ["TLSv1", "TLSv1.1", "TLSv1.2", "TLSv1.3"]
+/** The TLS versions in ascending order, with the options of OpenSSL that disable them. */
+const versions: readonly { readonly name: SecureVersion; readonly disable: number }[] = [
+  { name: "TLSv1", disable: constants.SSL_OP_NO_TLSv1 },
+  { name: "TLSv1.1", disable: constants.SSL_OP_NO_TLSv1_1 },
+  { name: "TLSv1.2", disable: constants.SSL_OP_NO_TLSv1_2 },
+  { name: "TLSv1.3", disable: constants.SSL_OP_NO_TLSv1_3 },
+]
 
-const readCiphers = (names: readonly string[], prefix: TlsPrefix): Effect.Effect<Pick<TlsOptions, "ciphers">, TlsError> => {
-  const suites = names.map(cipherSuite)
-  const unknown = names.find((_name, index) => suites[index] === undefined)
-  if (unknown === undefined) return Effect.succeed({ ciphers: suites.length === 0 ? DEFAULT_CIPHERS : suites.join(":") })
-  return Effect.fail(
-    new TlsError({
-      key: `${prefix}ciphersuites`,
-      wrong: `this Node.js has no cipher suite ${unknown}`,
-      right: "remove it, or the whole line",
-    }),
-  )
+type Allowed = Pick<TlsOptions, "ciphers" | "minVersion" | "maxVersion"> & { readonly secureOptions: number }
+
+/** The allowed versions and cipher suites. A version without a listed suite is disabled, because OpenSSL would use its default suites for it. */
+const readAllowed = (
+  { protocols, cipherSuites }: Pick<TlsSettings, "protocols" | "cipherSuites">,
+  prefix: TlsPrefix,
+): Effect.Effect<Allowed, TlsError> => {
+  const refuse = (what: string, right: string) => Effect.fail(new TlsError({ key: `${prefix}ciphersuites`, wrong: what, right }))
+  const unknown = cipherSuites.find((name) => cipherSuite(name) === undefined)
+  if (unknown !== undefined) return refuse(`this Node.js has no cipher suite ${unknown}`, "remove it, or the whole line")
+  // OpenSSL's names begin with TLS_ only for the suites of TLS 1.3.
+  const suites = cipherSuites.map((name) => cipherSuite(name)?.toUpperCase() ?? "")
+  const hasSuite = (version: string): boolean =>
+    suites.length === 0 || suites.some((one) => one.startsWith("TLS_") === (version === "TLSv1.3"))
+  const allowed = versions.filter(({ name }) => protocols.includes(name) && hasSuite(name))
+  const [lowest, highest] = [allowed[0], allowed.at(-1)]
+  if (lowest === undefined || highest === undefined)
+    return refuse(`has no suite for ${protocols.join(" or ")}`, `add one, or allow another version with ${prefix}enabledProtocols`)
+  const gaps = versions.slice(versions.indexOf(lowest), versions.indexOf(highest)).filter((version) => !allowed.includes(version))
+  return Effect.succeed({
+    ciphers: suites.length === 0 ? DEFAULT_CIPHERS : suites.join(":"),
+    minVersion: lowest.name,
+    maxVersion: highest.name,
+    secureOptions: gaps.reduce((all, { disable }) => all | disable, 0),
+  })
 }
 
 /**
@@ -140,7 +156,7 @@ export const readTls: (settings: TlsSettings, prefix?: TlsPrefix) => Effect.Effe
   settings,
   prefix = "ssl.",
 ) {
-  const { keys, trusted, protocols, cipherSuites, clientCertificate, checksLists, asksStatus } = settings
+  const { keys, trusted, clientCertificate, checksLists, asksStatus } = settings
   if (keys === null)
     return yield* new TlsError({
       key: `${prefix}keyStore.location`,
@@ -153,17 +169,16 @@ export const readTls: (settings: TlsSettings, prefix?: TlsPrefix) => Effect.Effe
       wrong: `needs ${prefix}trustStore.location`,
       right: "add this key with the file of the trusted certificates",
     })
-  const allowed = versions.filter((version) => protocols.includes(version))
+  const allowed = yield* readAllowed(settings, prefix)
   return {
     ...(yield* readOwnKey(keys, prefix)),
     ...(trusted === null ? withoutTrusted[prefix] : yield* readTrusted(trusted, prefix)),
-    ...(yield* readCiphers(cipherSuites, prefix)),
-    ...(allowed.length === 0 ? {} : { minVersion: allowed[0], maxVersion: allowed.at(-1) }),
+    ...allowed,
     // With "want", Node.js also accepts untrusted certificates. secure-arrivals.ts then refuses the client.
     requestCert: clientCertificate !== "none",
     rejectUnauthorized: clientCertificate === "need",
     // A resumed session has only the certificate of the caller, not those of its authorities, which can be revoked as well.
-    ...(checksLists || asksStatus ? { secureOptions: constants.SSL_OP_NO_TICKET } : {}),
+    ...(checksLists || asksStatus ? { secureOptions: allowed.secureOptions | constants.SSL_OP_NO_TICKET } : {}),
     // As in Java, every certificate in the trust store is trusted, even if the certificate of its issuer is missing.
     allowPartialTrustChain: true,
   }
@@ -173,11 +188,12 @@ export const readTls: (settings: TlsSettings, prefix?: TlsPrefix) => Effect.Effe
  * Reads the keys and trusted certificates of a client. If they are not set, the defaults of Node.js apply: the client sends no certificate,
  * and trusts the public certificate authorities.
  */
-export const readClientTls: (settings: Pick<TlsSettings, "keys" | "trusted">) => Effect.Effect<ConnectionOptions, TlsError> =
-  Effect.fnUntraced(function* ({ keys, trusted }) {
-    return {
-      ...(keys === null ? {} : yield* readOwnKey(keys, "ssl.")),
-      ...(trusted === null ? {} : { ca: (yield* readTrusted(trusted, "ssl.")).ca }),
-      allowPartialTrustChain: true,
-    }
-  })
+export const readClientTls: (settings: TlsSettings) => Effect.Effect<ConnectionOptions, TlsError> = Effect.fnUntraced(function* (settings) {
+  const { keys, trusted } = settings
+  return {
+    ...(yield* readAllowed(settings, "ssl.")),
+    ...(keys === null ? {} : yield* readOwnKey(keys, "ssl.")),
+    ...(trusted === null ? {} : { ca: (yield* readTrusted(trusted, "ssl.")).ca }),
+    allowPartialTrustChain: true,
+  }
+})
