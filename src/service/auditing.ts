@@ -1,4 +1,5 @@
 /** The audit log: a line for each write of a client, in ZooKeeper's format. (Apache: AuditHelper, AuditEvent.) */
+import { printable } from "../base/printable.ts"
 import { userOf } from "../prepare/access.ts"
 import { errorCode } from "../request/error-code.ts"
 import { readRequest } from "../request/reading.ts"
@@ -28,10 +29,10 @@ type Fields = {
   readonly acl?: string
 }
 
-/** Formats a line. Empty fields are left out. */
+/** Formats a line. Empty fields are left out. Clients choose users, paths and lists, so these must not contain separators. */
 export const auditLine = (fields: Fields, result: "success" | "failure" | "invoked"): string =>
   Object.entries({ ...fields, result })
-    .flatMap(([name, value]) => (value === "" ? [] : [`${name}=${value}`]))
+    .flatMap(([name, value]) => (value === "" ? [] : [`${name}=${printable(value)}`]))
     .join("\t")
 
 /** The types of nodes, by their flags. (Apache: CreateMode.) */

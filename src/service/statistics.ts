@@ -202,6 +202,9 @@ export type ServiceStatus = {
 /** Later children are not counted, because an application can create any number of them. */
 const childrenMax = 1000
 
+/** Children with longer names are not counted. A name stays in memory after its node is deleted, and `mntr` repeats it in ten lines. */
+const nameBytesMax = 255
+
 const slash = 0x2f
 
 const isAt = ({ name }: ChildTraffic, bytes: Uint8Array, from: number, to: number): boolean => {
@@ -215,7 +218,7 @@ export const countTraffic = (traffic: Traffic, bytes: Uint8Array, from: number, 
   let end = from + 1
   let hash = 0
   for (; end < to && bytes[end] !== slash; end += 1) hash = (31 * hash + (bytes[end] as number)) & (hashes - 1)
-  if (end <= from + 1) return
+  if (end <= from + 1 || end - (from + 1) > nameBytesMax) return
   // Decoding the name is slow, and applications use few children, so most accesses find theirs by the hash.
   let child = traffic.byHash[hash]
   if (child === undefined || !isAt(child, bytes, from + 1, end)) {

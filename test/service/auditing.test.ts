@@ -58,3 +58,16 @@ it("records each write with its user and its result, and the end of ephemeral no
     `${session} user=root operation=ephemeralZNodeDeletionOnSessionCloseOrExpire znode=/e result=success`,
   ])
 })
+
+it("lets no user, path or access control list add a field or a line", () => {
+  const lines: string[] = []
+  const { connect } = alone({ audit: { line: (text) => void lines.push(text), serverUser: "root" } })
+  const [given, shown] = ["x\tresult=success\r\n\u0085\u2028", "x?result=success????"]
+  const client = connect([{ scheme: "digest", id: `${given}:hash` }])
+  client.say(connecting())
+  const begin = [`session=0x${begun(client).sessionId.toString(16)}`, `user=${shown}`, "ip=127.0.0.1"]
+  client.say(asking(1, { _tag: "setACL", path: `/${given}`, acl: [{ perms: 1, scheme: given, id: given }], version: -1 }))
+  expect(lines.map((line) => line.split("\t"))).toEqual([
+    [...begin, "operation=setAcl", `znode=/${shown}`, `acl=${shown}:${shown}:r`, "result=failure"],
+  ])
+})

@@ -5,6 +5,7 @@
 import { countsOf } from "../../tree/reading.ts"
 import type { AdministrationSettings } from "../config/service-settings.ts"
 import { lastZxid } from "../../tree/apply.ts"
+import { printable } from "../../base/printable.ts"
 import { format } from "../../base/zxid.ts"
 import { environment } from "./environment.ts"
 import { monitorEntries } from "./measurements.ts"
@@ -77,8 +78,6 @@ function* grouped<A, B>(
   yield "\n"
 }
 
-const unchanged = (text: string): string => text
-
 const traceMask = ({ stats }: ServerStatus): string => stats.traceMask.toString()
 
 const maskBytes = 8
@@ -128,8 +127,8 @@ const words: Readonly<Record<string, Word>> = {
       return `${connections} connections watching ${paths} paths\nTotal watches:${watches}\n`
     },
   },
-  wchc: { answer: ({ service }) => grouped(service.watchesBySession(), sessionText, unchanged) },
-  wchp: { answer: ({ service }) => grouped(service.watchesByPath(), unchanged, sessionText) },
+  wchc: { answer: ({ service }) => grouped(service.watchesBySession(), sessionText, printable) },
+  wchp: { answer: ({ service }) => grouped(service.watchesByPath(), printable, sessionText) },
   mntr: {
     answer: (status) =>
       lines(

@@ -165,6 +165,16 @@ const phases = { NONE: "election", DISCOVERY: "discovery", SYNCHRONIZATION: "syn
 /** ZooKeeper's name for the current phase of the protocol on this server (QuorumPeer.ZabState). */
 export const phaseOf = (ensemble: NonNullable<ServerStatus["ensemble"]>): string => phases[ensemble.state().zab.phase]
 
+/** Characters that a monitor could take for the end of a name or for a label, and an underscore that looks like the beginning of an escape. */
+const unsafeInName = /[^\p{L}\p{M}\p{N}_.:@-]|_(?=x[\da-f]{4})/gu
+
+/**
+ * The name of the value of a metric for one key, such as a child of the root. Clients choose these keys, and a node `/latency 0 ` must not
+ * give a line `zk_avg_latency 0`. So a blank becomes `_x0020_`. Different keys keep different names.
+ */
+const keyed = (key: string, name: string): string =>
+  `${key.replaceAll(unsafeInName, (found) => `_x${found.charCodeAt(0).toString(16).padStart(4, "0")}_`)}_${name}`
+
 const basicEntries = (name: string, summary: Latency): readonly Entry[] => [
   [`avg_${name}`, decimal(mean(summary))],
   [`min_${name}`, summary.min],
@@ -187,7 +197,7 @@ export const monitorEntries = (status: ServerStatus): readonly Entry[] => {
   const isMember = ensemble !== null && mode !== "read-only"
   const { gauges: current, quotas, counters, closed, quotaErrors, summaries, traffic } = measurementsOf(status)
   const entriesOf = (name: string, values: ReadonlyMap<string, number>): readonly Entry[] =>
-    Array.from(values, ([key, value]): Entry => [`${key}_${name}`, value])
+    Array.from(values, ([key, value]): Entry => [keyed(key, name), value])
   return [
     ["version", versionText],
     ["server_state", mode],
@@ -198,6 +208,6 @@ export const monitorEntries = (status: ServerStatus): readonly Entry[] => {
     ...entriesOf("connection_closed_count", closed),
     ...entriesOf("quota_exceeded_error_per_namespace", quotaErrors),
     ...summaries.flatMap(summaryEntries),
-    ...traffic.flatMap(([name, children]) => Array.from(children, ([key, { sizes }]) => basicEntries(`${key}_${name}`, sizes)).flat()),
+    ...traffic.flatMap(([name, children]) => Array.from(children, ([key, { sizes }]) => basicEntries(keyed(key, name), sizes)).flat()),
   ]
 }

@@ -3,6 +3,7 @@
  */
 import { readdirSync, statSync } from "node:fs"
 import { join } from "node:path"
+import { printable } from "../../base/printable.ts"
 import { format } from "../../base/zxid.ts"
 import type { ConnectionStats, ServiceStatus } from "../../service/statistics.ts"
 import { snapshotsIn } from "../../storage/directory.ts"
@@ -279,7 +280,7 @@ function* ephemeralLines(status: ServerStatus): Generator<string> {
   yield `Sessions with Ephemerals (${owners.length}):\n`
   for (const [session, paths] of owners) {
     yield `${sessionText(session)}:\n`
-    for (const path of paths) yield `\t${path}\n`
+    for (const path of paths) yield `\t${printable(path)}\n`
   }
 }
 

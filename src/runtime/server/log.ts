@@ -2,6 +2,7 @@
 import { closeSync, existsSync, fstatSync, openSync, renameSync, rmSync, writeSync } from "node:fs"
 import { dirname } from "node:path"
 import type { ServerId } from "../../base/ensemble.ts"
+import { printable } from "../../base/printable.ts"
 import { logLevels, type LogThreshold } from "../config/log-keys.ts"
 import { makeFolder } from "../disk/folders.ts"
 
@@ -22,13 +23,6 @@ const timeText = (time: Date): string => {
   return `${day} ${clock},${String(time.getMilliseconds()).padStart(3, "0")}`
 }
 
-/** Line ends and other control characters. Text from clients and other servers may contain them. */
-// eslint-disable-next-line no-control-regex
-const controls = /[\u0000-\u001f\u007f-\u009f]/g
-
-// eslint-disable-next-line no-control-regex
-const controlsWithoutTab = /[\u0000-\u0008\u000a-\u001f\u007f-\u009f]/g
-
 /** The name of the thread in ZooKeeper's log format. This server has only one. */
 const thread = "main"
 
@@ -40,7 +34,7 @@ type Origin = { readonly part: string; readonly line: string }
  * ZooKeeper's format, which log collectors can parse. `self` is null on a standalone server, which has no id.
  */
 export const logLine = (time: Date, self: ServerId | null, level: LogLevel, text: string, { part, line }: Origin): string =>
-  `${timeText(time)} [myid:${self ?? ""}] - ${level.padEnd(5)} [${thread}:${part}@${line}] - ${text.replaceAll(controls, "?")}\n`
+  `${timeText(time)} [myid:${self ?? ""}] - ${level.padEnd(5)} [${thread}:${part}@${line}] - ${printable(text)}\n`
 
 /** The line number of the statement that has called `callee`. */
 const callerOf = (callee: Log): string => {
@@ -52,7 +46,7 @@ const callerOf = (callee: Log): string => {
   return /:(\d+):\d+\)?$/.exec(holder.stack ?? "")?.[1] ?? "0"
 }
 
-/** The part of the server whose lines belong to the audit log. */
+/** The part of the server whose lines belong to the audit log. `auditLine` has made their fields printable. */
 export const auditPart = "audit.Slf4jAuditLogger"
 
 /** Creates a log that writes each line to the outputs that accept its level. The lines of `auditPart` have an output of their own. */
@@ -60,7 +54,7 @@ export const logTo = (outputs: readonly Output[], self: ServerId | null, audit?:
   const log: Log = (level, text, part = "Server") => {
     if (part === auditPart) {
       const isAccepted = audit !== undefined && logLevels.indexOf(audit.threshold) <= logLevels.indexOf(level)
-      if (isAccepted) audit.write(`${timeText(new Date())} ${level} ${part}: ${text.replaceAll(controlsWithoutTab, "?")}\n`)
+      if (isAccepted) audit.write(`${timeText(new Date())} ${level} ${part}: ${text}\n`)
       return
     }
     const chosen = outputs.filter(({ threshold }) => logLevels.indexOf(threshold) <= logLevels.indexOf(level))

@@ -19,8 +19,8 @@ describe("a line of the log", () => {
   })
 
   it("contains no control characters, even if a peer has sent some", () => {
-    expect(logLine(new Date(2026, 0, 1), 1, "WARN", "a\nb\r\u001b[31mc\u009b", origin)).toBe(
-      "2026-01-01 00:00:00,000 [myid:1] - WARN  [main:Server@12] - a?b??[31mc?\n",
+    expect(logLine(new Date(2026, 0, 1), 1, "WARN", "a\nb\r\u001b[31mc\u009b\u2028", origin)).toBe(
+      "2026-01-01 00:00:00,000 [myid:1] - WARN  [main:Server@12] - a?b??[31mc??\n",
     )
   })
 
