@@ -149,6 +149,14 @@ service/requests.ts
 service/watching.ts
 -    if (!hasPermission(acl, permission.read, connection.identities, context.settings.prepare)) return
 +    if (!hasPermission(acl, permission.read, connection.identities, context.settings.prepare) && type < 0) return`,
+  MissedEventsForAll: mutant("after a reconnection, clients receive watch events of nodes that they may not read")`
+service/watching.ts
+-  if (hasPermissionAt(tree, row, permission.read, connection.identities, context.settings.prepare))
++  if (row !== Row.none)`,
+  LateLoginLosesEvents: mutant("a client that authenticates after setWatches does not receive the events that it has missed")`
+service/connecting.ts
+-  sendWithheldEvents(context, connection)
++  context.watches.takeWithheld(connection)`,
   ReadOnlyAcceptsAll: mutant("a server without a quorum serves clients that do not accept a read-only server")`
 service/connecting.ts
 -  if (context.mode === "read-only" && request.readOnly !== true) return closeConnection(context, connection, "not_read_only_client")`,

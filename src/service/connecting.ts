@@ -14,6 +14,7 @@ import { beginFrame, type Connection } from "./connection.ts"
 import { requestSession } from "./requests.ts"
 import { beginBareReply, closeConnection, ordersTransactions, send, type ServiceContext } from "./service-context.ts"
 import type { Owner } from "./session-registry.ts"
+import { sendWithheldEvents } from "./watching.ts"
 
 // Session passwords. They are computed from the session id, so that every server can check them. (Apache:
 // ZooKeeperServer.generatePasswd, checkPasswd; java.util.Random.)
@@ -173,11 +174,13 @@ const bytesOf = (identities: readonly Identity[]): number =>
   identities.reduce((sum, { scheme, id }) => sum + 8 + bytesIn(scheme) + bytesIn(id), 0)
 
 /** Adds identities to a connection. Returns false if all identities together exceed the size limit. */
-const addIdentities = ({ settings }: ServiceContext, connection: Connection, identities: readonly Identity[]): boolean => {
+const addIdentities = (context: ServiceContext, connection: Connection, identities: readonly Identity[]): boolean => {
   const isNew = ({ scheme, id }: Identity): boolean => connection.identities.every((one) => one.scheme !== scheme || one.id !== id)
   const all = [...identities.filter(isNew), ...connection.identities]
-  if (all.length > connection.identities.length && bytesOf(all) > settings.identityBytesMax) return false
+  if (all.length === connection.identities.length) return true
+  if (bytesOf(all) > context.settings.identityBytesMax) return false
   connection.identities = all
+  sendWithheldEvents(context, connection)
   return true
 }
 

@@ -37,7 +37,7 @@ export const settings: Settings = {
     txnBytesMax: 2 * 0xf_ffff,
     limits: largestTree,
     refused: () => undefined,
-    schemes: ["ip", "digest", "x509"],
+    schemes: ["ip", "digest", "x509", "sasl"],
     anySaslUser: undefined,
     x509SuperUser: undefined,
   },

@@ -116,6 +116,7 @@ export const servicePopulation = ({
       number,
       timeoutMs: random.between(...timeoutsMs),
       users,
+      logsInLate: users.length > 0 && number % 3 === 2,
       renumbers: number % 2 === 1,
       acceptsReadOnly: hasReadOnlyMode && readersIn.chance(0.6),
       nextId: () => (ids += 1),

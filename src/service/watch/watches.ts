@@ -15,6 +15,10 @@ export type WatchKind = "data" | "child" | "persistent" | "recursive"
 /** The kind of watches that removeWatches or checkWatches selects. */
 export type WatchSelection = WatchKind | "any"
 
+/** The lists of one-time watches in a setWatches request. `exist` has the watches of missing nodes. */
+export const oneTimeLists = ["data", "exist", "child"] as const
+export type OneTimeList = (typeof oneTimeLists)[number]
+
 /** Notifies a watcher of an event at a path. `type` is an `eventType`. */
 export type Notify<W> = (watcher: W, type: number, path: string) => void
 
@@ -26,6 +30,10 @@ export type Watches<W> = {
   readonly remove: (watcher: W, path: string, which: WatchSelection) => boolean
   /** True if the watcher has a selected watch at this path. */
   readonly has: (watcher: W, path: string, which: WatchSelection) => boolean
+  /** Keeps a restored watch that has missed a change of a node which the watcher may not read. Further changes do not fire it. */
+  readonly withhold: (watcher: W, path: string, list: OneTimeList) => void
+  /** Removes and returns the withheld watches of a watcher. */
+  readonly takeWithheld: (watcher: W) => readonly (readonly [list: OneTimeList, path: string])[]
   /** Removes all watches of a watcher. */
   readonly forget: (watcher: W) => void
   /** Notifies the watchers of a change of a node. Creation and deletion also notify the child watches of the parent. */
@@ -57,6 +65,8 @@ const inChild = { data: 0, child: once, persistent, recursive, any: Table.allMod
 export const watchesOf = <W extends object>(): Watches<W> => {
   const data = Table.emptyTable<W>()
   const child = Table.emptyTable<W>()
+  const withheld = { data: Table.emptyTable<W>(), exist: Table.emptyTable<W>(), child: Table.emptyTable<W>() }
+  const tables = [data, child, ...Object.values(withheld)]
 
   const takeAbove = (path: string): { readonly parent: string; readonly watchers: ReadonlySet<W> } => {
     const parent = path.slice(0, Math.max(path.lastIndexOf("/"), 1))
@@ -74,9 +84,15 @@ export const watchesOf = <W extends object>(): Watches<W> => {
       return fromData || fromChild
     },
     has: (watcher, path, which) => Table.has(data, watcher, path, inData[which]) || Table.has(child, watcher, path, inChild[which]),
+    withhold: (watcher, path, list) => Table.add(withheld[list], watcher, path, once),
+    takeWithheld: (watcher) =>
+      oneTimeLists.flatMap((list) => {
+        const paths = [...(withheld[list].byWatcher.get(watcher)?.keys() ?? [])]
+        Table.forget(withheld[list], watcher)
+        return paths.map((path) => [list, path] as const)
+      }),
     forget: (watcher) => {
-      Table.forget(data, watcher)
-      Table.forget(child, watcher)
+      for (const table of tables) Table.forget(table, watcher)
     },
     created: (path, notify) => {
       const here = Table.takeForNode(data, path)
@@ -99,13 +115,13 @@ export const watchesOf = <W extends object>(): Watches<W> => {
       return data.count === 0 && child.count === 0
     },
     get bytes() {
-      return data.bytes + child.bytes
+      return data.bytes + child.bytes + withheld.data.bytes + withheld.exist.bytes + withheld.child.bytes
     },
     largestWatcher: () => {
       let most = 0
       let found: W | undefined
-      for (const watcher of new Set([...data.byWatcher.keys(), ...child.byWatcher.keys()])) {
-        const bytes = Table.bytesFor(data, watcher) + Table.bytesFor(child, watcher)
+      for (const watcher of new Set(tables.flatMap(({ byWatcher }) => [...byWatcher.keys()]))) {
+        const bytes = tables.reduce((sum, table) => sum + Table.bytesFor(table, watcher), 0)
         if (bytes <= most) continue
         most = bytes
         found = watcher

@@ -47,6 +47,7 @@ it("a client keeps its history on the next server, unless it has closed its sess
     number: 0,
     timeoutMs: 4000,
     users: [],
+    logsInLate: false,
     renumbers: false,
     acceptsReadOnly: true,
     nextId: () => 1,

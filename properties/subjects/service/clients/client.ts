@@ -15,7 +15,7 @@ import { answerTo, askedOf, eventNames, sessionText } from "../../../../src/audi
 import { connectFrame, type Connection, type Identity, openConnection, requestFrame } from "./connection.ts"
 import { silenceOf } from "./silence.ts"
 import type { Credentials } from "./users.ts"
-import { forgetTold, watchingNothing, watchLeftBy } from "./watching.ts"
+import { aroundLogin, forgetTold, watchingNothing, watchLeftBy } from "./watching.ts"
 
 /** The reserved xids. (Apache: ClientCnxn.) */
 const eventXid = -1
@@ -31,6 +31,8 @@ export type ClientOptions = {
   readonly timeoutMs: number
   /** The users with which the client authenticates on each connection. */
   readonly users: readonly Credentials[]
+  /** True if the client authenticates only after it has registered its one-time watches again. Apache's client does so before. */
+  readonly logsInLate: boolean
   /** True if the xids start again at 1 on each connection, as in kazoo. Apache's client continues them. */
   readonly renumbers: boolean
   /** True if the client accepts a server without a quorum, which is read-only. */
@@ -55,6 +57,7 @@ export const clientOf = ({
   number,
   timeoutMs: wishedMs,
   users,
+  logsInLate,
   renumbers,
   acceptsReadOnly,
   nextId,
@@ -147,9 +150,12 @@ export const clientOf = ({
     isConnected = true
     const readOnly = isReadOnly ? ({ readOnly: acceptsReadOnly ? "accepted" : "refused" } as const) : {}
     tell({ _tag: "opened", session: sessionText(session.sessionId), timeoutMs, atMs: receivedAtMs, server, ...readOnly })
-    for (const user of users) connection?.send(requestFrame(authXid, { _tag: "auth", scheme: "digest", auth: encodeUtf8(user) }))
     restoringSince ??= lastZxid
-    for (const restore of setWatchesOf({ paths: (kind) => [...watched[kind]] }, restoringSince)) send(setWatchesXid, restore)
+    const restores = setWatchesOf({ paths: (kind) => [...watched[kind]] }, restoringSince)
+    const { before, after } = logsInLate ? aroundLogin(restores) : { before: [], after: restores }
+    for (const restore of before) send(setWatchesXid, restore)
+    for (const user of users) connection?.send(requestFrame(authXid, { _tag: "auth", scheme: "digest", auth: encodeUtf8(user) }))
+    for (const restore of after) send(setWatchesXid, restore)
     if (waiting.length === 0) restoringSince = undefined
     settle(true)
   }

@@ -31,3 +31,14 @@ export const forgetTold = ({ data, exist, child }: Watched, { type, path }: Watc
   exist.delete(path)
   if (type === eventType.deleted) child.delete(path)
 }
+
+type SetWatches = Extract<Request, { readonly _tag: "setWatches" }>
+
+/**
+ * Divides the requests that register watches again: the one-time watches precede the login, and the others follow it. So the last reply follows
+ * all events for missed changes, as the checks expect.
+ */
+export const aroundLogin = (requests: readonly SetWatches[]): Record<"before" | "after", readonly SetWatches[]> => ({
+  before: requests.map((request) => ({ ...request, persistent: [], persistentRecursive: [] })),
+  after: requests.map((request) => ({ ...request, data: [], exist: [], child: [] })),
+})

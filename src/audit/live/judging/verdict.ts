@@ -73,6 +73,10 @@ const problemsWith = (
       ...watchProblems(history, {
         events,
         mayRead: ({ acl = [] }) => allows(acl, perms.read, history.identities ?? []),
+        isHidden: (path, zxid) => {
+          const node = tree.at(indexAt(zxid))(path)
+          return node !== undefined && !allows(node.acl, perms.read, history.identities ?? [])
+        },
         isCommitted: ({ isReadOnly, zxid }) => isReadOnly !== true || indices.has(zxid),
       }),
     ]),

@@ -190,6 +190,8 @@ type WatchChecks = {
   readonly events: WatchEvents
   /** True if the client may read a node with this event. */
   readonly mayRead?: (event: WatchEvent) => boolean
+  /** True if the node exists after this transaction, and the client may not read it. */
+  readonly isHidden?: (path: string, zxid: number) => boolean
   /** False if a reply shows transactions that the ensemble never commits, as that of a read-only server can. */
   readonly isCommitted?: (answer: Answered) => boolean
   /** The request with this zxid. */
@@ -199,7 +201,7 @@ type WatchChecks = {
 /** Checks all watch events of a client. */
 export const watchProblems = (
   { client, entries }: History,
-  { events: known, mayRead = () => true, isCommitted = () => true, causeOf = () => undefined }: WatchChecks,
+  { events: known, mayRead = () => true, isHidden = () => false, isCommitted = () => true, causeOf = () => undefined }: WatchChecks,
 ): readonly Violation[] => {
   const wrong: Violation[] = []
   const watches = new Map<string, Watch>()
@@ -248,7 +250,8 @@ export const watchProblems = (
   const checkDue = (watch: Watch, { asked, zxid }: Answered, place: Place): void => {
     const { events } = watch
     for (let event = events[watch.next]; event !== undefined && event.zxid <= zxid && watch.state !== "spent"; event = events[watch.next]) {
-      if (!mayRead(event)) watch.state = isOnce(watch.mode) ? "spent" : "set"
+      // After a reconnection, the present list of the node counts, which `renew` has checked.
+      if (watch.state !== "lost" && !mayRead(event)) watch.state = isOnce(watch.mode) ? "spent" : "set"
       else if (!done.has(event)) {
         const isLate = comesLater(entries, place.index, event, watch)
         const problem = isLate
@@ -270,6 +273,16 @@ export const watchProblems = (
     }
   }
 
+  /** Continues a watch after a reconnection without an event, because the client may not read the node. The client also keeps an older watch. */
+  const keepHidden = (watch: Watch, isChanged: boolean, zxid: number): void => {
+    const { mode, path, isOfAbsent, hasOlder } = watch
+    const events = known.of(mode, path)
+    const next = firstIndex(events, (event) => event.zxid > zxid)
+    watches.set(`${mode} ${path}`, { ...watch, events, next, since: zxid, state: isChanged ? "spent" : "set" })
+    // The server can have accepted the older watch, for the data.
+    if (hasOlder && isOfAbsent) forgotten.set(path, watch)
+  }
+
   /** Checks the events for the changes that the client has missed before another server has accepted all of its watches. */
   const renew = (answer: Answered, place: Place): void => {
     const { zxid } = answer
@@ -283,6 +296,17 @@ export const watchProblems = (
       const isChanged = isOfAbsent ? isThere === true : isThere === false || (missed !== undefined && missed.zxid <= zxid)
       const event = isThere === false ? "deleted" : isOfAbsent ? "created" : mode === "child" ? "childrenChanged" : "dataChanged"
       end(watch)
+      if (isCommitted(answer) && isHidden(path, zxid) && (isExact || returned === undefined)) {
+        if (returned !== undefined)
+          report(
+            "WatchesNotRepeated",
+            `received ${returned.event} for ${path} after a reconnection, but may not read it`,
+            watch.place,
+            place,
+          )
+        else keepHidden(watch, isChanged, zxid)
+        continue
+      }
       // The known changes do not describe the tree of this server. It has used the watch up, or keeps it.
       if (!isCommitted(answer)) {
         if (returned === undefined) set(mode, path, zxid, watch.place, isOfAbsent)
