@@ -312,7 +312,14 @@ export const watchProblems = (
         if (returned === undefined) set(mode, path, zxid, watch.place, isOfAbsent)
         continue
       }
-      if (!isExact && (returned !== undefined || isChanged)) continue
+      // The event for a deletion can also belong to the other watch of the node.
+      const isDeleted = renewed.some((other) => other.path === path && other.returned?.event === "deleted")
+      if (!isExact && (returned !== undefined || isChanged)) {
+        // The change can have come between the request and the login that permits its event.
+        if (returned === undefined && !isDeleted) keepHidden(watch, true, zxid)
+        else if (hasOlder) forgotten.set(path, watch)
+        continue
+      }
       if (returned !== undefined) {
         if (hasOlder && isThere !== undefined && returned.event === (isThere ? "created" : "deleted")) {
           forgotten.set(path, watch)
@@ -323,8 +330,7 @@ export const watchProblems = (
         const what = `received ${returned.event} for ${path} after a reconnection, but expected ${expected}`
         report("WatchesNotRepeated", what, watch.place, place)
       } else if (!isChanged) set(mode, path, zxid, watch.place, isOfAbsent)
-      // The event for a deletion can also belong to the other watch of the node.
-      else if (!renewed.some((other) => other.path === path && other.returned?.event === "deleted")) checkDue(watch, answer, place)
+      else if (!isDeleted) checkDue(watch, answer, place)
     }
     firstRenewal = undefined
   }
