@@ -8,6 +8,4 @@ export const notSimulated: Readonly<Record<string, string>> = {
   "src/runtime/bind-failure.ts": "only words an error; each simulated server has a machine of its own, on which its ports are free",
   "src/runtime/config/client-address.ts": "belongs to commands such as status, and not to the server process",
   "src/runtime/config/keys.ts": "handles unknown keys and Java properties once at the start, where no fault has an effect",
-  "src/runtime/config/log-keys.ts": "the checks read the log on the standard output, so runs keep its settings",
-  "src/service/auditing.ts": "only words the lines of the audit log, and changes no state",
 }

@@ -19,9 +19,11 @@ runtime/disk/file-steps.ts
 +        void datasync(handle).catch(() => undefined)
 +        return undefined`,
   MainThreadUnsynced: mutant("a server with little to do does not sync its log", { conditions: ["amounts"] })`
-runtime/disk/file-steps.ts
--return fdatasyncSync(handle.fd)
-+return undefined`,
+runtime/disk/database.ts
+-    await write(plan.steps)
+-    flushed(
++    await write(txns.length === 1 ? plan.steps.filter(({ _tag }) => _tag !== "Datasync") : plan.steps)
++    flushed(`,
   ErrorIgnored: mutant("an error of a sync is ignored", { kind: "damage" })`
 runtime/disk/file-steps.ts
 -fdatasync(fd, (error) => (error === null ? resolve() : reject(error)))
@@ -64,7 +66,7 @@ runtime/client-port/secure-arrivals.ts
 +    if (waiting.size > 1) nextTurn(beginNext)`,
   SilenceIgnored: mutant("a server does not close a quorum connection on which it receives nothing")`
 runtime/quorum-port/channel.ts
--if (signs === before && silence !== undefined) end("silent", \`received nothing for \${limitMs} ms\`)
+-if (signs === before && silence !== undefined) end("silent", why())
 +if (signs === before && silence !== undefined) startSilenceTimer()`,
   LearnerNotLost: mutant("a leader counts acknowledgements of learners whose connection has ended")`
 server/server.ts
@@ -193,6 +195,37 @@ tree/apply.ts
 runtime/server/backups.ts
 -backupParts(snapshot, digest)
 +backupParts({ [Symbol.iterator]: () => database.snapshot() }, digest)`,
+  ServesUntilDiskIsIdle: mutant("a server whose role has ended serves clients until its disk has finished", { conditions: ["hangs"] })`
+server/server.ts
+-if (isEstablished(step.state.zab)) step.outputs.push
++if (isEstablished(step.state.zab) && step.state.unfinishedTasks === 0) step.outputs.push
+server/server.ts
+-  step.outputs.push({ _tag: "Disconnect", wasEstablished: isEstablished(before) })
++  step.outputs.push({ _tag: "StopServing" }, { _tag: "Disconnect", wasEstablished: isEstablished(before) })`,
+  WriteBlocks: mutant("the main thread writes to the log")`
+runtime/disk/file-steps.ts
+-written += await writeAt(handle, bytes, written, left, offset + written)
++written += process.getBuiltinModule("node:fs").writeSync(handle.fd, bytes, written, left, offset + written)`,
+  StopAwaitsFrozen: mutant("a stopped leader waits for a follower that makes no progress", { conditions: ["outages"] })`
+server/stalls.ts
+-stall !== undefined && stall.ms >= limitMs
++stall !== undefined && limitMs < 0`,
+  PingsOvertake: mutant("a learner answers pings while a write of the client is stuck")`
+service/requests.ts
+-if (isIdle(connection) || ordersTransactions(context)) return answerPing
++if (connection.phase !== "closed") return answerPing`,
+  KeepsUnreportedClients: mutant("a learner without contact to its leader keeps clients whose sessions expire")`
+service/service.ts
+-    if (silentMs <= settings.tickTimeMs) return
++    if (silentMs >= 0) return`,
+  KeepsStalledFollower: mutant("a leader keeps a follower that answers PING, but acknowledges nothing", { conditions: ["hangs"] })`
+server/server.ts
+-step.outputs.push({ _tag: "DropFollower", follower, why })
++void [follower, why]`,
+  StaysWithoutCommits: mutant("a leader that commits nothing stays as long as a quorum is connected", { conditions: ["outages"] })`
+server/stalls.ts
+-if (stalls.commits.ms > syncLimitMs) return
++if (stalls.commits.ms < 0) return`,
   RestoreOutlivesRole: mutant("a restore waits for its transaction for ever if the server's role ends", withOperator)`
 service/own-requests.ts
 -  finish(context, "ended")

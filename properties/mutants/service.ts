@@ -80,8 +80,8 @@ service/service.ts
 +closeConnection(context, connection, "client_closed_session")`,
   TouchesForgotten: mutant("learners do not report active sessions to the leader")`
 service/service.ts
--takeTouched: () => sessions.takeTouched(),
-+takeTouched: () => [],`,
+-return sessions.takeTouched()
++return []`,
   OnlyOwnersReturn: mutant("only the first learner that resumes a session may resume it again")`
 service/session-registry.ts
 -      if (!global.touch(session, nowMs, timeoutMs)) return false

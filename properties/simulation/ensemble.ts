@@ -11,7 +11,7 @@ import { phases } from "./event-queue.ts"
 import type { FileTree } from "./file-tree.ts"
 import type { LogEntry } from "./judging.ts"
 import type { Endpoint, LateReset, Network, Route } from "./network.ts"
-import { loginLine, loginLines, logins } from "./settings.ts"
+import { logFileLine, logFileLines, loginLine, loginLines, logins, usualLimits } from "./settings.ts"
 import type { Shape } from "./shape.ts"
 import { lastStep, tlsLines, writeStores } from "./tls-change.ts"
 import { type Troubles, troublesOf } from "./troubles.ts"
@@ -39,6 +39,8 @@ export type SimulatedEnsemble = Omit<Ensemble, "members"> & {
   readonly entries: readonly LogEntry[]
   /** The faulty times of servers and links. Faults that do not use the functions of the ensemble must add theirs. */
   readonly troubles: Troubles
+  /** The calls of the file system that running members have made in their main threads. */
+  readonly blockingCalls: readonly string[]
   /** Loses all further data of the current connections between two servers. */
   readonly stall: (one: number, other: number) => void
   /** Lets a learner reconnect to its leader before the last data of its former connection has arrived. See `Network`. */
@@ -77,6 +79,9 @@ export const isQuorumPort = ({ isCaller, local, remote }: Endpoint): boolean => 
 /** True for both sides of a connection that carries notifications of elections. */
 export const isElectionPort = ({ isCaller, local, remote }: Endpoint): boolean => (isCaller ? remote : local).port === electionPort
 
+/** True for the client's side of a connection to the plain client port of a server. */
+export const isClientPort = ({ remote }: Endpoint): boolean => remote.address === loopback && remote.port > firstClientPort
+
 const loopback = "127.0.0.1"
 
 /**
@@ -92,7 +97,7 @@ export const routeIn =
     return { machine: machineAt(hostOf(id)), port: firstClientPort + id, link: `${from}-${port}` }
   }
 
-const commonSettings = ["initLimit=10", "syncLimit=5", "maxClientCnxns=0", "admin.enableServer=false", "4lw.commands.whitelist=srvr,mntr"]
+const commonSettings = [...usualLimits, "maxClientCnxns=0", "admin.enableServer=false", "4lw.commands.whitelist=srvr,mntr"]
 
 /**
  * Starts a server in the current simulated process. Returns a function that stops the server as SIGTERM does. `ended` gets the exit code,
@@ -112,7 +117,8 @@ const serverProcessOf = (
   config: string,
   onLine: (line: string) => void,
   onUnexpectedEnd: (code: number | string) => void,
-  setTrouble: (cause: "down" | "paused", isActive: boolean) => void,
+  onBlockingCall: (call: string, path: string) => void,
+  setTrouble: (cause: "down" | "frozen", isActive: boolean) => void,
 ): SimulatedServer => {
   const observer = world.current()
   let process: SimulatedProcess | undefined
@@ -130,7 +136,7 @@ const serverProcessOf = (
     if (ended === undefined) return
     process = undefined
     setTrouble("down", true)
-    setTrouble("paused", false)
+    setTrouble("frozen", false)
     if (!isExpected && threats === 0) onUnexpectedEnd(code)
     // The code that waits for this end runs in the clients' process, so `tell` is called there.
     const tell = tellEnd
@@ -168,6 +174,9 @@ const serverProcessOf = (
           (text) => {
             isLoaded = true
             for (const line of text.split("\n")) if (line !== "") onLine(line)
+            // Before its first election and after its ports are closed, nobody depends on a member.
+            if (text.includes(" - LOOKING leader=")) own.atBlockingCall = onBlockingCall
+            else if (text.endsWith(" - stopped\n")) own.atBlockingCall = undefined
           },
           (code) => {
             if (process === own) over(code)
@@ -191,12 +200,12 @@ const serverProcessOf = (
       return gone as Promise<number>
     },
     pause: () => {
-      setTrouble("paused", process !== undefined)
+      setTrouble("frozen", process !== undefined)
       if (process !== undefined) world.pause(process)
     },
     resume: () => {
-      setTrouble("paused", false)
-      if (process !== undefined) world.resume(process)
+      setTrouble("frozen", false)
+      if (process !== undefined) world.resume(process, world.random.chance(0.5))
     },
     limitFiles: (bytes) => {
       isExpected = true
@@ -233,6 +242,7 @@ export const openSimulated = (
   const log: string[] = []
   const entries: LogEntry[] = []
   const unexpectedEnds: string[] = []
+  const blockingCalls: string[] = []
   const troubles = troublesOf(world.now)
   const lineOf: Ensemble["lineOf"] = (id, role) =>
     `server.${id}=${hostOf(id)}:${quorumPort}:${electionPort}:${role};${firstClientPort + id}`
@@ -251,9 +261,10 @@ export const openSimulated = (
     if (secured.length > 0) writeFileSync(`${folder}/logins.conf`, logins)
     if (tls !== undefined) writeStores(folder, machine.host)
     if (tls === "always") secured.push(...tlsLines(folder, lastStep))
+    const logging = settings.includes(logFileLine) ? logFileLines(`${folder}/logs`) : []
     writeFileSync(
       `${folder}/zoo.cfg`,
-      [...commonSettings, ...settings, ...secured, ...changing, `dataDir=${folder}/data`, ...lines, ""].join("\n"),
+      [...commonSettings, ...settings, ...secured, ...logging, ...changing, `dataDir=${folder}/data`, ...lines, ""].join("\n"),
     )
     tree.syncAll(machine.host)
     tree.diskOf(machine.host).skipsSyncs = skipsFlushes
@@ -266,6 +277,7 @@ export const openSimulated = (
         entries.push({ atMs: world.now(), server: id, text: line })
       },
       (code) => void unexpectedEnds.push(`server ${id} has ended with ${code}`),
+      (call, path) => void blockingCalls.push(`MainThreadIsFree: server ${id} waits in its main thread for ${call} of ${path}`),
       (cause, isActive) => troubles.set([id], cause, isActive),
     )
     return {
@@ -329,6 +341,7 @@ export const openSimulated = (
     log,
     entries,
     troubles,
+    blockingCalls,
     note: (text) => void entries.push({ atMs: world.now(), server: undefined, text }),
     unexpectedEnds,
     close: async () => {

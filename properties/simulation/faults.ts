@@ -174,7 +174,8 @@ export const simulatedFaults = ({ world, tree }: Simulation, tickTimeMs: number)
     if (process === undefined) return noEnd
     const busyMs = random.skewed(1, 3.75 * tickTimeMs)
     ensemble.troubles.add([victim.id], busyMs)
-    process.busyUntil = world.now() + busyMs
+    process.busyUntil = Math.max(process.busyUntil, world.now() + busyMs)
+    process.wokeAtMs = process.busyUntil
     return noEnd
   }),
 ]

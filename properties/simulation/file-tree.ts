@@ -64,6 +64,8 @@ export type DiskState = {
   skipsSyncs: boolean
   /** The longest additional time of a call, in ms. */
   delayMs: number
+  /** The calls and files that hang, and the simulated time at which they return. */
+  hangs: readonly { readonly calls: RegExp; readonly concerns: RegExp; readonly untilMs: number }[]
   /** Called with the path of each file that a process closes. */
   closed?: ((path: string) => void) | undefined
 }
@@ -170,7 +172,7 @@ export const fileTree = () => {
     diskOf: (host: string): DiskState => {
       const known = disks.get(host)
       if (known !== undefined) return known
-      const disk: DiskState = { fault: undefined, fileBytesMax: Number.POSITIVE_INFINITY, skipsSyncs: false, delayMs: 0 }
+      const disk: DiskState = { fault: undefined, fileBytesMax: Number.POSITIVE_INFINITY, skipsSyncs: false, delayMs: 0, hangs: [] }
       disks.set(host, disk)
       return disk
     },

@@ -6,8 +6,9 @@ import { type FileTree, systemError } from "./file-tree.ts"
 import { SimulatedTimer } from "./timers.ts"
 import type { SimulatedProcess, World } from "./world.ts"
 
-type Open = { readonly node: Node; readonly path: string; position: number }
+type Open = { readonly node: Node; readonly path: string; readonly appends: boolean; position: number }
 type Encoding = BufferEncoding | { readonly encoding?: BufferEncoding } | undefined
+type Done<A = never> = (error: Error | null, result?: A) => void
 type StatOptions = { readonly bigint?: boolean; readonly throwIfNoEntry?: boolean }
 
 /** The longest time of a call, in ms. Most are much shorter. */
@@ -39,9 +40,33 @@ export const filesOf = (world: World, tree: FileTree) => {
     if (!fault.isLasting) disk.fault = undefined
     throw systemError(fault.code, call, path)
   }
-  /** Executes a call that takes time. The call takes effect at the beginning or at the end of that time. */
-  const later = <A>(call: () => A, longestMs = callMs): Promise<A> => {
+  /** The time for which a call that begins now hangs, in ms. */
+  const hangMs = (process: SimulatedProcess, name: string, path: string): number =>
+    tree
+      .diskOf(process.machine.host)
+      .hangs.reduce(
+        (ms, { calls, concerns, untilMs }) => (calls.test(name) && concerns.test(path) ? Math.max(ms, untilMs - world.now()) : ms),
+        0,
+      )
+  /** The path of a descriptor, or the path itself. */
+  const pathOf = (target: string | number): string =>
+    typeof target === "string" ? target : (filesOfProcess(world.current() as SimulatedProcess).get(target)?.path ?? "")
+  /** Makes a function block the main thread of its process while its call hangs. Its first argument is a path or a descriptor. */
+  const blocking =
+    <Target extends string | number, Rest extends unknown[], A>(name: string, call: (target: Target, ...rest: Rest) => A) =>
+    (target: Target, ...rest: Rest): A => {
+      // The kernel answers these calls from its memory.
+      if (pathOf(target).startsWith("/proc/")) return call(target, ...rest)
+      const process = world.current() as SimulatedProcess
+      const ms = hangMs(process, name, pathOf(target))
+      process.atBlockingCall?.(name, pathOf(target))
+      if (ms > 0) world.block(ms)
+      return call(target, ...rest)
+    }
+  /** Executes a call in a worker thread. The call takes effect at the beginning or at the end of its time. */
+  const later = <A>(name: string, target: string | number, call: () => A, longestMs = callMs): Promise<A> => {
     const process = world.enterCall()
+    const path = pathOf(target)
     return new Promise((resolve, reject) => {
       const attempt = (): (() => void) => {
         try {
@@ -53,7 +78,8 @@ export const filesOf = (world: World, tree: FileTree) => {
       }
       const done = random.chance(0.5) ? attempt() : undefined
       const { delayMs } = tree.diskOf(process.machine.host)
-      world.schedule(process, random.fraction() * random.fraction() * (longestMs + delayMs), phases.arrival, () => (done ?? attempt())())
+      const ms = hangMs(process, name, path) + random.fraction() * random.fraction() * (longestMs + delayMs)
+      world.schedule(process, ms, phases.arrival, () => (done ?? attempt())())
     })
   }
 
@@ -73,7 +99,6 @@ export const filesOf = (world: World, tree: FileTree) => {
   }
 
   const open = (process: SimulatedProcess, path: string, flags = "r", mode = 0o666): number => {
-    if (flags.startsWith("a")) throw new Error("files that are opened for appending are not simulated")
     enter("open", path, process, !flags.startsWith("r"))
     let node = tree.find(path)
     if (node !== undefined && flags.includes("x")) throw systemError("EEXIST", "open", path)
@@ -82,7 +107,7 @@ export const filesOf = (world: World, tree: FileTree) => {
       node = tree.create(path, mode, world.now())
     } else if (flags.startsWith("w") && node._tag === "File") truncate(node, 0, world.now())
     descriptors += 1
-    filesOfProcess(process).set(descriptors, { node, path, position: 0 })
+    filesOfProcess(process).set(descriptors, { node, path, appends: flags.startsWith("a"), position: 0 })
     return descriptors
   }
   const close = (process: SimulatedProcess, descriptor: number): void => {
@@ -118,7 +143,7 @@ export const filesOf = (world: World, tree: FileTree) => {
     enter("write", one.path, process)
     const file = fileOf(one, "write")
     const bytes = typeof given === "string" ? Buffer.from(given) : given
-    const position = at ?? one.position
+    const position = one.appends ? bytesOf(file).length : (at ?? one.position)
     const room = tree.diskOf(process.machine.host).fileBytesMax - position
     if (room <= 0) throw systemError("ENOSPC", "write", one.path)
     const length = Math.min(count ?? bytes.length - from, room)
@@ -174,13 +199,29 @@ export const filesOf = (world: World, tree: FileTree) => {
     close(process, descriptor)
   }
 
+  const list = (path: string, options?: { readonly withFileTypes?: boolean }) => {
+    enter("scandir", path)
+    const { written } = tree.folderAt(path, "scandir")
+    return options?.withFileTypes === true
+      ? Array.from(written, ([name, node]) => ({ name, isFile: () => node._tag === "File", isDirectory: () => node._tag === "Folder" }))
+      : [...written.keys()]
+  }
+  const makeFolder = (path: string, { recursive = false }: { readonly recursive?: boolean } = {}): void => {
+    enter("mkdir", path)
+    if (!recursive) return tree.makeFolder(path)
+    const parts = path.split("/")
+    for (let count = 2; count <= parts.length; count += 1) {
+      const one = parts.slice(0, count).join("/")
+      if (tree.find(one) === undefined) tree.makeFolder(one)
+    }
+  }
+
   const handleOf = (process: SimulatedProcess, fd: number) => ({
     fd,
     read: (into: Uint8Array, from?: number, length?: number, at?: number | null) =>
-      later(() => ({ bytesRead: read(process, fd, into, from, length, at), buffer: into })),
-    write: (bytes: Uint8Array, from?: number, length?: number, at?: number | null) =>
-      later(() => ({ bytesWritten: writeTo(process, fd, bytes, from, length, at), buffer: bytes })),
-    close: () => later(() => close(process, fd)),
+      later("read", fd, () => ({ bytesRead: read(process, fd, into, from, length, at), buffer: into })),
+    stat: () => later("stat", fd, () => statOf(openOf(process, fd, "fstat").node)),
+    close: () => later("close", fd, () => close(process, fd)),
   })
 
   const watched = new Map<unknown, SimulatedTimer>()
@@ -199,46 +240,37 @@ export const filesOf = (world: World, tree: FileTree) => {
 
   return {
     sync: {
-      accessSync: (path: string) => void stat(path),
-      existsSync: (path: string) => world.enterCall() !== undefined && tree.find(path) !== undefined,
-      openSync: (path: string, flags?: string, mode?: number) => open(world.enterCall(), path, flags, mode),
-      closeSync: (descriptor: number) => close(world.enterCall(), descriptor),
-      readSync: (...[descriptor, ...rest]: [number, Uint8Array, number?, number?, number?]) => read(world.enterCall(), descriptor, ...rest),
-      writeSync: (...[descriptor, ...rest]: [number, Uint8Array | string, number?, number?, number?]) =>
+      accessSync: blocking("stat", (path: string) => void stat(path)),
+      existsSync: blocking("stat", (path: string) => world.enterCall() !== undefined && tree.find(path) !== undefined),
+      openSync: blocking("open", (path: string, flags?: string, mode?: number) => open(world.enterCall(), path, flags, mode)),
+      closeSync: blocking("close", (descriptor: number) => close(world.enterCall(), descriptor)),
+      readSync: blocking("read", (descriptor: number, ...rest: [Uint8Array, number?, number?, number?]) =>
+        read(world.enterCall(), descriptor, ...rest),
+      ),
+      writeSync: blocking("write", (descriptor: number, ...rest: [Uint8Array | string, number?, number?, number?]) =>
         writeTo(world.enterCall(), descriptor, ...rest),
-      fdatasync: (descriptor: number, done: (error: Error | null) => void) =>
-        void later(sync(world.enterCall(), descriptor, "fdatasync"), syncMs).then(() => done(null), done),
-      // Servers only call this for a disk that has been quick.
-      fdatasyncSync: (descriptor: number) => {
-        const process = world.enterCall()
-        world.block(random.fraction() * (callMs + tree.diskOf(process.machine.host).delayMs))
-        sync(process, descriptor, "fdatasync")()
+      ),
+      write: (fd: number, bytes: Uint8Array, from: number, count: number, at: number | null, done: Done<number>) => {
+        const process = world.current() as SimulatedProcess
+        later("write", fd, () => writeTo(process, fd, bytes, from, count, at)).then((written) => done(null, written), done)
       },
+      fdatasync: (descriptor: number, done: Done) =>
+        void later("fdatasync", descriptor, sync(world.enterCall(), descriptor, "fdatasync"), syncMs).then(() => done(null), done),
+      fdatasyncSync: blocking("fdatasync", (descriptor: number) => sync(world.enterCall(), descriptor, "fdatasync")()),
       // Servers sync a folder right after they have opened it, so a crash at this call would be the same as one at that call.
-      fsync: (descriptor: number, done: (error: Error | null) => void) =>
-        void later(sync(world.current() as SimulatedProcess, descriptor, "fsync"), syncMs).then(() => done(null), done),
-      fsyncSync: (descriptor: number) => sync(world.enterCall(), descriptor, "fsync")(),
-      fstatSync: (descriptor: number) => statOf(openOf(world.enterCall(), descriptor, "fstat").node),
-      statSync: (path: string, options?: StatOptions) => world.enterCall() && stat(path, options),
-      readdirSync: (path: string, options?: { readonly withFileTypes?: boolean }) => {
-        enter("scandir", path)
-        const { written } = tree.folderAt(path, "scandir")
-        return options?.withFileTypes === true
-          ? Array.from(written, ([name, node]) => ({ name, isFile: () => node._tag === "File", isDirectory: () => node._tag === "Folder" }))
-          : [...written.keys()]
-      },
-      readFileSync: (path: string, encoding?: Encoding) => textOr(readAll(world.enterCall(), path), encoding),
-      writeFileSync: (path: string, content: Uint8Array | string) => writeAll(world.enterCall(), path, content),
-      rmSync: (path: string, options?: { readonly force?: boolean }) => enter("unlink", path) && remove(path, options),
-      mkdirSync: (path: string, { recursive = false }: { readonly recursive?: boolean } = {}) => {
-        enter("mkdir", path)
-        if (!recursive) return tree.makeFolder(path)
-        const parts = path.split("/")
-        for (let count = 2; count <= parts.length; count += 1) {
-          const one = parts.slice(0, count).join("/")
-          if (tree.find(one) === undefined) tree.makeFolder(one)
-        }
-      },
+      fsync: (descriptor: number, done: Done) =>
+        void later("fsync", descriptor, sync(world.current() as SimulatedProcess, descriptor, "fsync"), syncMs).then(
+          () => done(null),
+          done,
+        ),
+      fsyncSync: blocking("fsync", (descriptor: number) => sync(world.enterCall(), descriptor, "fsync")()),
+      fstatSync: blocking("stat", (descriptor: number) => statOf(openOf(world.enterCall(), descriptor, "fstat").node)),
+      statSync: blocking("stat", (path: string, options?: StatOptions) => world.enterCall() && stat(path, options)),
+      readdirSync: blocking("scandir", list),
+      readFileSync: blocking("read", (path: string, encoding?: Encoding) => textOr(readAll(world.enterCall(), path), encoding)),
+      writeFileSync: blocking("write", (path: string, content: Uint8Array | string) => writeAll(world.enterCall(), path, content)),
+      rmSync: blocking("unlink", (path: string, options?: { readonly force?: boolean }) => enter("unlink", path) && remove(path, options)),
+      mkdirSync: blocking("mkdir", makeFolder),
       // Reports no changes, as on a network file system. So the server must notice each change with `watchFile`.
       watch: () => Object.assign(new EventEmitter(), { close: () => undefined }),
       watchFile,
@@ -247,25 +279,28 @@ export const filesOf = (world: World, tree: FileTree) => {
     promises: {
       open: async (path: string, flags?: string) => {
         const process = world.enterCall()
-        return handleOf(process, await later(() => open(process, path, flags)))
+        return handleOf(process, await later("open", path, () => open(process, path, flags)))
       },
-      rename: (from: string, to: string) => later(() => enter("rename", from) && tree.rename(from, to)),
-      unlink: (path: string) => later(() => enter("unlink", path) && tree.remove(path, "unlink")),
-      rm: (path: string, options?: { readonly force?: boolean }) => later(() => remove(path, options)),
-      truncate: (path: string, size = 0) => later(() => enter("ftruncate", path) && truncate(tree.fileAt(path, "open"), size, world.now())),
+      rename: (from: string, to: string) => later("rename", from, () => enter("rename", from) && tree.rename(from, to)),
+      unlink: (path: string) => later("unlink", path, () => enter("unlink", path) && tree.remove(path, "unlink")),
+      rm: (path: string, options?: { readonly force?: boolean }) => later("unlink", path, () => remove(path, options)),
+      truncate: (path: string, size = 0) =>
+        later("ftruncate", path, () => enter("ftruncate", path) && truncate(tree.fileAt(path, "open"), size, world.now())),
       chmod: (path: string, mode: number) =>
-        later(() => {
+        later("chmod", path, () => {
           tree.fileAt(path, "chmod").mode = mode
         }),
-      stat: (path: string) => later(() => stat(path)),
-      realpath: (path: string) => later(() => (stat(path) === undefined ? "" : path)),
+      stat: (path: string, options?: StatOptions) => later("stat", path, () => stat(path, options)),
+      readdir: (path: string, options?: { readonly withFileTypes?: boolean }) => later("scandir", path, () => list(path, options)),
+      mkdir: (path: string) => later("mkdir", path, () => makeFolder(path)),
+      realpath: (path: string) => later("stat", path, () => (stat(path) === undefined ? "" : path)),
       readFile: async (path: string, encoding?: Encoding) => {
         const process = world.enterCall()
-        return textOr(await later(() => readAll(process, path)), encoding)
+        return textOr(await later("read", path, () => readAll(process, path)), encoding)
       },
       writeFile: (path: string, content: Uint8Array | string, options: { readonly mode?: number; readonly flush?: boolean } = {}) => {
         const process = world.enterCall()
-        return later(() => writeAll(process, path, content, options.mode, options.flush))
+        return later("write", path, () => writeAll(process, path, content, options.mode, options.flush))
       },
     },
   }

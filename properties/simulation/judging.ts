@@ -26,7 +26,7 @@ export const leaderProblems = (log: readonly LogEntry[]): readonly string[] => {
  * killed, the other server must follow a later leader, or needs a snapshot, or is too slow.
  */
 const legalEnding =
-  /^(?:the other side closed the connection within|the learner's history is ahead|LEADERINFO of epoch|cannot truncate the log|.* wait to be sent)/
+  /^(?:the other side closed the connection within|the learner's history is ahead|LEADERINFO of epoch|cannot truncate the log|.* wait to be sent|the follower has acknowledged nothing)/
 
 /** Finds packets that a server has refused. All simulated servers follow the protocol, so there must be none. */
 export const refusalProblems = (log: readonly LogEntry[]): readonly string[] =>

@@ -58,7 +58,7 @@ ${about[subject]}`,
     "lying-disks": flag("disks report a sync without doing it; the campaign must find the lost data"),
     with: option(
       "NAMES",
-      `gives all runs these conditions, separated by commas: ${conditionsOf(subject).join(", ")}, or none (default: every other run has some)`,
+      `gives all runs these conditions, separated by commas: ${conditionsOf(subject).join(", ")}, or none (default: two of five runs have hangs, and every other run has others)`,
       (names) => (names === undefined ? undefined : readConditions(subject, names)),
     ),
     replay: text("RUN", "repeats one run; the report of a violation contains the complete command"),

@@ -129,6 +129,9 @@ const isWrongAnyway = async ({ player, wrong }: Healthy, plan: Plan): Promise<bo
   return true
 }
 
+/** The search ends after this number of runs that fail even without a mutant. */
+const wrongRunsMax = 5
+
 /** Searches for a run that is wrong only with the mutant. */
 const killOf = async (
   family: MutantSubject,
@@ -140,7 +143,8 @@ const killOf = async (
   const player = playerOf(name)
   const elapsed = (): number => Math.round(player.processorMs() / 100) / 10
   try {
-    for (let runs = 1; elapsed() < seconds && runs <= runsMax; runs += 1) {
+    // A server that cannot even start fails every run, and takes no processor time.
+    for (let runs = 1; elapsed() < seconds && runs <= runsMax && healthy.wrong.size < wrongRunsMax; runs += 1) {
       const campaign = campaigns[(runs - 1) % campaigns.length] ?? campaigns[0]
       const own = campaign === "server" ? {} : { subject: campaign }
       const number = Math.ceil(runs / campaigns.length)

@@ -104,6 +104,8 @@ export type NetworkOptions = {
   readonly sent?: (endpoint: Endpoint, bytes: Uint8Array, sendLater: SendLater) => Uint8Array
   /** Called with all bytes when they arrive at the other side, and the endpoint that has sent them. */
   readonly arrived?: (from: Endpoint, bytes: Uint8Array) => void
+  /** Called when a process reads bytes from this side. */
+  readonly read?: (endpoint: Endpoint) => void
   /** Returns the minimum latency of a link. */
   readonly latencyMsOf?: (link: string) => number
 }
@@ -112,7 +114,7 @@ export type NetworkOptions = {
 export const networkOf = (
   world: World,
   routeOf: (process: SimulatedProcess, host: string, port: number) => Route,
-  { sent = (_, bytes) => bytes, arrived: noteArrival = () => undefined, latencyMsOf = () => 0 }: NetworkOptions = {},
+  { sent = (_, bytes) => bytes, arrived: noteArrival = () => undefined, read, latencyMsOf = () => 0 }: NetworkOptions = {},
 ) => {
   const { random } = world
   const links = new Map<string, Link>()
@@ -194,6 +196,7 @@ export const networkOf = (
     if (taken < length) arrived.unshift(bytes.subarray(taken))
     if (peer !== undefined) release(peer, taken)
     world.note(taken)
+    read?.(endpoint)
     receiver?.data(bytes.subarray(0, taken))
   }
   /** The other process has read bytes, so more can be sent. */

@@ -7,6 +7,7 @@ import type { Population } from "../../src/audit/live/clients/population.ts"
 import { Random } from "../../src/base/random.ts"
 import { apacheAcknowledgements } from "./acknowledgements.ts"
 import { administrationLines, operatorOf } from "./administration.ts"
+import { claimsOf } from "./claims.ts"
 import { setConstants } from "./constants.ts"
 import { compareWithCore } from "./core-steps.ts"
 import { credentialsOf } from "./credentials.ts"
@@ -24,6 +25,7 @@ import { advanceClocks, drawFaults, lateData, longFaults, type SimulatedFault, s
 import { phases } from "./event-queue.ts"
 import { fileTree } from "./file-tree.ts"
 import { growthOf } from "./growth.ts"
+import { hangFaults } from "./hangs.ts"
 import type { EnterWorld } from "./install.ts"
 import { durabilityOf } from "./durability.ts"
 import { endlessProblem, leaderProblems, type LogEntry, notificationCount, refusalProblems, silenceProblems } from "./judging.ts"
@@ -33,11 +35,13 @@ import { minorityFaults } from "./minority-faults.ts"
 import { networkOf } from "./network.ts"
 import { packetLog } from "./packet-log.ts"
 import { failedOutcome, type Outcome, type Plan } from "./plan.ts"
+import { stalledFollowers, stopProblems, writeProbe } from "./progress.ts"
 import { quorumTraffic } from "./quorum-traffic.ts"
 import { stabilityProblems } from "./stability.ts"
 import { tlsChange } from "./tls-change.ts"
 import { visitorHost } from "./visits.ts"
 import { wireChecks } from "./wire-checks.ts"
+import { timeLimitsOf } from "./settings.ts"
 import { shapeOf } from "./shape.ts"
 import { type SimulatedProcess, worldOf } from "./world.ts"
 
@@ -90,6 +94,8 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     limits,
     slowLinks = false,
     hasLongFaults = false,
+    hasHangs = false,
+    hangsLong = false,
     certainFault,
     tickTimeMs,
     firstCounter,
@@ -145,19 +151,28 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
       isLikeApache: (host) => apacheLearners.some((id) => host === hostOf(id)),
       found: (what) => void early.push(`a packet breaks the rule packet-legal: ${what}`),
     })
+  const timeLimits = timeLimitsOf(shape.settings, tickTimeMs)
+  const participants = shape.reconfigures || standalone !== undefined ? undefined : shape.participants
+  const hasLocalSessions = shape.settings.includes("localSessionsEnabled=true")
+  const claims = claimsOf(world, { ...timeLimits, participants, hasLocalSessions, ensemble: () => ensemble })
+  const probe = hasHangs && participants !== undefined ? writeProbe(world, timeLimits, participants) : undefined
+  const followers = stalledFollowers(world, timeLimits)
   const network = networkOf(world, routeIn(world.machineAt), {
     sent: (endpoint, bytes, sendLater) => {
       if (endpoint.local.address === visitorHost || endpoint.remote.address === visitorHost) return bytes
+      claims.sent(endpoint, bytes)
       if (isElectionPort(endpoint)) notifications.sent(world.now())
       if (!isQuorumPort(endpoint)) return bytes
       const passed = translate?.(endpoint, bytes, sendLater) ?? bytes
       packets.sent(endpoint, passed, (packet, end) => {
         traffic.sent(endpoint, packet)
+        followers.sent(endpoint, packet)
         recorded?.sent(endpoint, packet, end)
       })
       return passed
     },
     arrived: (from, bytes) => (isQuorumPort(from) ? recorded?.arrived(from, bytes) : undefined),
+    read: claims.read,
     latencyMsOf: (link) => (slowLinks && isBetweenServers(link) ? latencies.skewed(0, latencyMaxMs) : 0),
   })
   enterWorld(world, tree, network)
@@ -181,10 +196,12 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     await credentials?.check(ensemble)
     return problems
   }
+  const hangs = hasHangs ? hangFaults(simulation, { tickTimeMs, areLong: hangsLong, others: faults }) : []
   const drawn = sparesQuorum
-    ? minorityFaults(faults, shape.participants, tickTimeMs)
-    : [...drawFaults(new Random(seed), faults, shape.faultKinds), ...faults.filter(({ name }) => name === certainFault)]
+    ? minorityFaults([...faults, ...hangs], shape.participants, tickTimeMs)
+    : [...drawFaults(new Random(seed), faults, shape.faultKinds), ...faults.filter(({ name }) => name === certainFault), ...hangs]
   const operator = hasOperator ? operatorOf(new Random(seed * 10_000 + 9200)) : undefined
+  let lastingFaults = 0
   const clientMachine = world.machineAt("clients")
   const processes: ClientProcesses = {
     start: (run) => {
@@ -210,6 +227,8 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
         ensemble = openSimulated(simulation, { ...options, settings, membersAtFirst: shape.membersAtFirst, tls })
         credentials?.install(ensemble)
         void operator?.begin(ensemble)
+        const opened = ensemble
+        if (probe !== undefined) world.spawn(world.machineAt("probe"), () => void probe.run(opened))
         return ensemble
       },
       opening: growth?.opening,
@@ -224,6 +243,8 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
       noted: (line) => {
         phase?.(true)
         ensemble?.note(line)
+        lastingFaults += line.startsWith("end of ") ? -1 : 1
+        probe?.setActive(lastingFaults > 0)
       },
       started: (clients) => (population = clients),
       report: () => phase?.(false),
@@ -249,6 +270,11 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     ...traffic.wrong(),
     ...early,
     ...notifications.wrong(),
+    ...claims.wrong(),
+    ...followers.wrong(),
+    ...(probe?.wrong() ?? []),
+    ...(ensemble?.blockingCalls.slice(0, 1) ?? []),
+    ...stopProblems(log, ensemble?.troubles.all ?? [], timeLimits),
     ...leaderProblems(log),
     ...silenceProblems(log),
     ...refusalProblems(log),

@@ -26,7 +26,8 @@ export const leftOut: Readonly<Record<string, RegExp>> = {
     /^(?:dynamicConfigFile|version|clientPort|clientPortAddress)$/,
   "all files of a simulated server are in one folder, which does not exist before its first start":
     /^(?:dataDir|dataLogDir|datadir\.autocreate|db\.autocreate)$/,
-  "the checks read the log on the standard output, at the level INFO": /^(?:root\.logger|console\.|log\.|audit)/,
+  "the checks read the log on the standard output, at the level INFO": /^(?:console\.|(?:audit)?log\.threshold)/,
+  "the simulation adds it to `audit.enable`": /^(?:root\.logger|log\.(?:dir|file)|auditlog\.file)$/,
   "the condition `credentials` decides the TLS of clients": /^(?:secureClientPort|client\.|X509|ssl\.(?!quorum))/,
   "the condition `tls` decides it": /^(?:sslQuorum|portUnification|ssl\.quorum\.)/,
   "all servers have the same logins, or none": /^quorum\.auth\.(?:server|learner)/,
@@ -87,6 +88,9 @@ export const furtherChoices = (tickTimeMs: number): Choices => ({
   // New settings come last, so that the seeds of stored runs still give the others the same values.
   emulate353TTLNodes: flag,
   "quorum.auth.enableSasl": [true, false, false],
+  "audit.enable": flag,
+  "log.maxfilesize": ["1KB", "20KB"],
+  "log.maxbackupindex": [0, 2],
 })
 
 /** The drawn settings of a run, by key. */
@@ -98,6 +102,29 @@ export const drawSettings = (random: Random, choices: Choices): Drawn =>
 
 /** The line with which servers log in to each other. The simulation adds the others, and the file with the logins. */
 export const loginLine = "quorum.auth.enableSasl=true"
+
+/** The line with which servers write their logs to files, too. */
+export const logFileLine = "audit.enable=true"
+
+/** The further lines for log files in this folder. */
+export const logFileLines = (folder: string): readonly string[] => [
+  "root.logger=INFO,CONSOLE,ROLLINGFILE",
+  `log.dir=${folder}`,
+  "log.file=server.log",
+]
+
+/** The time limits of servers unless a run draws others. */
+export const usualLimits = ["initLimit=10", "syncLimit=5"]
+
+/** The time limits between servers, in ms. */
+export type TimeLimits = { readonly tickMs: number; readonly initLimitMs: number; readonly syncLimitMs: number }
+
+/** The time limits that result from these lines of zoo.cfg. */
+export const timeLimitsOf = (lines: readonly string[], tickMs: number): TimeLimits => {
+  const msOf = (key: string): number =>
+    Number([...usualLimits, ...lines].findLast((line) => line.startsWith(`${key}=`))?.split("=")[1]) * tickMs
+  return { tickMs, initLimitMs: msOf("initLimit"), syncLimitMs: msOf("syncLimit") }
+}
 
 /** The lines of zoo.cfg. */
 export const linesOf = (settings: Drawn): readonly string[] => Object.entries(settings).map(([key, value]) => `${key}=${value}`)

@@ -24,6 +24,10 @@ export type Shape = Required<
   readonly faultKinds: number
   /** The name of a fault that can always occur in the run, in addition to the randomly selected ones. */
   readonly certainFault?: string
+  /** True if disks hang, and links fail partly, in addition to the other faults. */
+  readonly hasHangs?: boolean
+  /** True if all these faults last longer than the ensemble may need to acknowledge writes again. */
+  readonly hangsLong?: boolean
   /** True for faults that are useful only in long runs. */
   readonly hasLongFaults?: boolean
   /** True for clients that use the recipes of `src/client`. */
@@ -238,6 +242,7 @@ const replacing: readonly (readonly [Condition, (random: Random, shape: Shape) =
       timeoutsMs: [2 * tickTimeMs, 5 * tickTimeMs],
       // No server fails or restarts, and no epoch ends.
       faultKinds: 0,
+      hasHangs: false,
       certainFault: pick(random, ["slow clients", "deaf clients", "silent clients"]),
       reconfigures: false,
       firstCounter: undefined,
@@ -247,6 +252,8 @@ const replacing: readonly (readonly [Condition, (random: Random, shape: Shape) =
       ...(tls && { tls: "always" }),
     }),
   ],
+  // Long faults with busy clients would take most of the campaign's time.
+  ["outages", (_, { tickTimeMs }) => ({ hasHangs: true, hangsLong: true, faultKinds: 0, clients: 2, pauseMs: 2 * tickTimeMs })],
 ]
 
 type Drawing = Omit<Plan, "seconds" | "leftOut" | "skipsSyncs">
@@ -261,6 +268,7 @@ const firstShapeOf = ({ seed, subject = "server", tickTimeMs, conditions = [] }:
   const [firstCounter, apacheLearners, isSwitchedOn] = [highCounterIn(random), apacheLearnersIn(random, shape), random.chance(0.5)]
   return {
     ...shape,
+    hasHangs: conditions.includes("hangs"),
     ...(conditions.includes("counters") ? { firstCounter } : {}),
     ...(conditions.includes("tls") ? { tls: !shape.reconfigures && isSwitchedOn ? "switched on" : "always" } : {}),
     ...(conditions.includes("acl") && {

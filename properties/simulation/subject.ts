@@ -23,6 +23,8 @@ const conditions = {
   minority: "faults spare the leader and a quorum of its followers",
   administration: "an operator reads reports and backups over HTTP, and restores a backup at the end",
   pauses: "clients with leases are paused until their sessions expire, while servers have no faults",
+  hangs: "disks also hang, and links also fail in one direction or between random pairs",
+  outages: "all faults are hangs and partial partitions, and last long enough to show if writes continue",
 } as const
 
 export type Condition = keyof typeof conditions
@@ -41,6 +43,7 @@ const available: Readonly<Record<Subject, readonly Condition[]>> = {
     "races",
     "administration",
     "pauses",
+    "outages",
   ],
   service: ["counters", "acknowledgements", "acl", "settings", "tls", "amounts", "standalone", "credentials", "minority", "administration"],
   soak: ["counters", "acknowledgements", "settings", "recipes", "tls", "amounts", "credentials", "minority", "races", "administration"],
@@ -48,7 +51,7 @@ const available: Readonly<Record<Subject, readonly Condition[]>> = {
 }
 
 /** The conditions that a campaign can use. */
-export const conditionsOf = (subject: Subject): readonly Condition[] => available[subject]
+export const conditionsOf = (subject: Subject): readonly Condition[] => [...available[subject], "hangs"]
 
 /** The probability of each condition in a run that has another one. */
 const furtherShare = 0.3
@@ -60,15 +63,20 @@ const furtherShares: { readonly [condition in Condition]?: number } = {
   minority: 0.05,
   administration: 0.15,
   pauses: 0,
+  outages: 0,
 }
 
-/** The conditions of a run in a campaign. Every other run has none. The others have each condition in turn, and possibly further ones. */
+/** The share of all runs with the condition `hangs`. */
+const hangsShare = 0.4
+
+/** The conditions of a run in a campaign. Every other run has each condition in turn, and possibly further ones. Any run can have hangs. */
 export const conditionsIn = (subject: Subject, seed: number, number: number): readonly Condition[] => {
-  if (number % 2 === 0) return []
+  const hangs: readonly Condition[] = new Random(seed * 10_000 + 9300).chance(hangsShare) ? ["hangs"] : []
+  if (number % 2 === 0) return hangs
   const random = new Random(seed * 10_000 + 3)
-  const possible = conditionsOf(subject)
+  const possible = available[subject]
   const first = ((number - 1) / 2) % possible.length
-  return possible.filter((name, index) => index === first || random.chance(furtherShares[name] ?? furtherShare))
+  return [...possible.filter((name, index) => index === first || random.chance(furtherShares[name] ?? furtherShare)), ...hangs]
 }
 
 /** Reads a list such as `counters,acl`; `none` is the empty list. @throws UsageError if the campaign does not have a condition */

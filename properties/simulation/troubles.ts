@@ -1,7 +1,7 @@
 /** Records the times in which a server, or the link between two servers, is faulty. At all other times, checks can demand more of them. */
 
 /** `servers` has one id for a server, two for a link, and none for the whole ensemble. `untilMs` is infinite while the trouble lasts. */
-export type Trouble = { readonly servers: readonly number[]; readonly fromMs: number; untilMs: number }
+export type Trouble = { readonly servers: readonly number[]; readonly fromMs: number; untilMs: number; readonly cause?: string | undefined }
 
 export type Troubles = ReturnType<typeof troublesOf>
 
@@ -12,13 +12,14 @@ export const troublesOf = (now: () => number) => {
   return {
     all: all as readonly Trouble[],
     /** Records a trouble that begins now, and ends by itself. */
-    add: (servers: readonly number[], forMs = 0): void => void all.push({ servers, fromMs: now(), untilMs: now() + forMs }),
+    add: (servers: readonly number[], forMs = 0, cause?: string): void =>
+      void all.push({ servers, fromMs: now(), untilMs: now() + forMs, cause }),
     /** Begins or ends the trouble with this cause. */
     set: (servers: readonly number[], cause: string, isActive: boolean): void => {
       const key = `${cause} ${servers.join()}`
       const known = lasting.get(key)
       if (isActive && known === undefined) {
-        const trouble = { servers, fromMs: now(), untilMs: Number.POSITIVE_INFINITY }
+        const trouble = { servers, fromMs: now(), untilMs: Number.POSITIVE_INFINITY, cause }
         all.push(trouble)
         lasting.set(key, trouble)
       } else if (!isActive && known !== undefined) {

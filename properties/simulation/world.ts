@@ -28,6 +28,10 @@ export class SimulatedProcess {
   readonly held: ProcessEvent[] = []
   /** The simulated time until which the process is busy. Events that are due earlier wait until then. */
   busyUntil = 0
+  /** The end of the last pause, or of the last time in which a fault has kept the process busy. */
+  wokeAtMs = 0
+  /** Called for each system call that would block the main thread if the disk hung. */
+  atBlockingCall: ((call: string, path: string) => void) | undefined
   /** The number of system calls until the process is killed. With 1, the next call kills the process. */
   callsLeft = Number.POSITIVE_INFINITY
   /** Called when a system call kills the process. The system call itself has no effect. */
@@ -193,6 +197,7 @@ export const worldOf = ({ seed, failed }: WorldOptions) => {
     },
     /** After a signal, Node.js runs its timers first. After a pause of its virtual machine, it can read its sockets first. */
     resume: (process: SimulatedProcess, readsFirst = false): void => {
+      if (process.isPaused) process.wokeAtMs = Math.max(process.wokeAtMs, now)
       process.isPaused = false
       for (const event of process.held.splice(0)) postpone(event, readsFirst && event.phase === phases.timer ? now + arrivalStepMs : now)
     },

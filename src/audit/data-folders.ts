@@ -192,10 +192,12 @@ const locate = (
       fileVersions: () => attempt(folders.data, () => fileVersionsOf(folders)),
       pathOf: (name, folder = name.startsWith("log.") ? "log" : "data") => join(name === "myid" ? dataDir : folders[folder], name),
       read: (reading, pause) =>
-        readInParts(folders, reading, async ({ file: { folder, name }, offset }) => {
-          const file = join(folders[folder], name)
-          progress(offset === 0 ? file : `${file}, ${Math.round(offset / 2 ** 20)} MiB`)
-          await pause?.()
+        readInParts(folders, reading, {
+          before: async ({ file: { folder, name }, offset }) => {
+            const file = join(folders[folder], name)
+            progress(offset === 0 ? file : `${file}, ${Math.round(offset / 2 ** 20)} MiB`)
+            await pause?.()
+          },
         }),
     },
   }

@@ -144,6 +144,30 @@ const closeLocal = (context: ServiceContext, connection: Connection, xid: number
   closeConnection(context, connection, "client_closed_session")
 }
 
+const answerPing = (context: ServiceContext, connection: Connection, xid: number): void => {
+  beginReply(context.dependencies.tree(), xid)
+  send(context, connection)
+  connection.stats.lastResponseAtMs = context.dependencies.wallClockMs()
+}
+
+/**
+ * Handles a ping. On a learner, it waits for the earlier requests, as in ZooKeeper: if a write is stuck, the leader may not hear of the session
+ * either, so the client must try another server in time. A server that expires sessions itself has renewed this one, and answers at once.
+ */
+export const receivePing = (context: ServiceContext, connection: Connection, xid: number, receivedAtMs: number): void => {
+  if (isIdle(connection) || ordersTransactions(context)) return answerPing(context, connection, xid)
+  enqueue(context, connection, {
+    xid,
+    type: opCode.ping,
+    receivedAtMs,
+    awaits: "turn",
+    bytes: 0,
+    copy: undefined,
+    from: 0,
+    create2Parts: noParts,
+  })
+}
+
 const answerRequest = (
   context: ServiceContext,
   connection: Connection,
@@ -151,6 +175,7 @@ const answerRequest = (
   reader: Jute.Reader,
 ): void => {
   const tree = context.dependencies.tree()
+  if (type === opCode.ping) return answerPing(context, connection, xid)
   if (type === opCode.closeSession) return closeLocal(context, connection, xid)
   if (type === opCode.sync && context.mode !== "read-only") {
     const { at, end } = reader

@@ -11,7 +11,7 @@ import { preparationOf } from "../prepare/prepare.ts"
 import { opCode, restoreOp } from "../request/request.ts"
 import { adoptTtlNodesOf353 } from "../tree/owner.ts"
 import { containerRemoval, ownerlessRemoval } from "./node-removal.ts"
-import { answerReady, dequeue, receiveRequest, requestCopies } from "./requests.ts"
+import { answerReady, dequeue, receivePing, receiveRequest, requestCopies } from "./requests.ts"
 import { countChanges, type Mode, noCounters, type ServiceStatus, serviceStatusOf, shortNames } from "./statistics.ts"
 import { errorCode } from "../request/error-code.ts"
 import type { RestoringRequest } from "../request/restoring.ts"
@@ -83,8 +83,13 @@ export type Service = {
   readonly touched: (sessions: readonly SessionTimeout[]) => void
   /** On a leader: returns true if the session is open, and moves it to the learner that asked. */
   readonly revalidate: (learner: number, session: SessionTimeout) => boolean
-  /** On a learner: returns the sessions that were active since the last call. */
+  /** On a learner: returns the sessions that were active since the last call. Must be called for each PING of the leader. */
   readonly takeTouched: () => readonly SessionTimeout[]
+  /**
+   * On a learner: disconnects the clients whose sessions may expire soon, because the leader has not asked for them. They can still keep their
+   * sessions on another server. Must be called several times in each tick.
+   */
+  readonly releaseUnreported: () => void
   /**
    * On a learner: handles the leader's answer to `revalidate`. `proposed` is the zxid of the leader's last proposal before the answer; zero
    * or omitted if the learner does not know it.
@@ -154,10 +159,8 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
       send(context, connection)
       return closeConnection(context, connection, "authentication_required")
     }
-    if (type !== opCode.ping) return receiveRequest(context, connection, { xid, type, receivedAtMs: now }, reader)
-    beginReply(dependencies.tree(), xid)
-    send(context, connection)
-    connection.stats.lastResponseAtMs = dependencies.wallClockMs()
+    if (type === opCode.ping) receivePing(context, connection, xid, now)
+    else receiveRequest(context, connection, { xid, type, receivedAtMs: now }, reader)
   }
 
   /** One reader is reused for all frames of a buffer. */
@@ -262,6 +265,22 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
     }
   }
 
+  /** The time at which this learner has last reported its sessions, or has begun to serve. */
+  let reportedAtMs = 0
+
+  const releaseUnreported = (): void => {
+    if (context.mode !== "follower" && context.mode !== "observer") return
+    const silentMs = dependencies.elapsedMs() - reportedAtMs
+    if (silentMs <= settings.tickTimeMs) return
+    for (const connection of context.bySession.values()) {
+      const { timeoutMs } = connection.stats
+      // The last report that has reached the leader can be half a tick older. Clients give up a silent server after two thirds of their timeout,
+      // and an earlier limit would disconnect more of them than ZooKeeper does while a link loses packets.
+      if (connection.phase === "open" && !connection.isLocal && silentMs > Math.max(timeoutMs - settings.tickTimeMs, (2 * timeoutMs) / 3))
+        closeConnection(context, connection, "leader_silent")
+    }
+  }
+
   const removeContainers = containerRemoval(context)
   const removeOwnerless = ownerlessRemoval(context)
 
@@ -298,6 +317,7 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
     serve: (mode, epoch) => {
       context.mode = mode
       context.epoch = epoch
+      reportedAtMs = dependencies.elapsedMs()
       context.preparation.forget()
       if (settings.ttlOf353Enabled) adoptTtlNodesOf353(dependencies.tree())
       sessions.begin(ordersTransactions(context), dependencies.tree().sessions, dependencies.elapsedMs())
@@ -330,7 +350,11 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
       counters.revalidations += 1
       return ordersTransactions(context) && takeOverSession(context, session, learner)
     },
-    takeTouched: () => sessions.takeTouched(),
+    takeTouched: () => {
+      reportedAtMs = dependencies.elapsedMs()
+      return sessions.takeTouched()
+    },
+    releaseUnreported,
     revalidated: (session, isValid, proposed = Zxid.zero) => revalidated(context, session, isValid, proposed),
     synced: () => context.syncs.shift()?.(true),
     order: (restoring, done) => orderOwn(context, restoring, done),

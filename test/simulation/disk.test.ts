@@ -79,13 +79,24 @@ it("changes both names of a rename or none, and can lose the content of a rename
   expect(afterPowerLoss(make, contentOf)).toEqual(["new=", "new=a", "old=", "old=a"])
 })
 
-it("refuses to open a file for appending, which no simulated server does", async () => {
-  const errors: unknown[] = []
-  const world = worldOf({ seed: 1, failed: (_, error) => void errors.push(error) })
-  const files = filesOf(world, fileTree())
-  world.spawn(world.machineAt("server"), () => void files.sync.openSync("/file", "a"))
-  await world.run(() => errors.length > 0)
-  expect(String(errors[0])).toContain("not simulated")
+it("a hanging call returns at the end of the hang, and only a synchronous one stops its process", async () => {
+  const world = worldOf({ seed: 1, failed: (_, error) => expect.fail(String(error)) })
+  const tree = fileTree()
+  const files = filesOf(world, tree)
+  tree.makeFolder("/server")
+  tree.diskOf("server").hangs = [{ calls: /stat/, concerns: /server/, untilMs: 5000 }]
+  const seconds: Record<string, number> = {}
+  const note = (name: string): void => void (seconds[name] = Math.floor(world.now() / 1000))
+  world.spawn(world.machineAt("server"), () => {
+    void files.promises.stat("/server").then(() => note("worker"))
+    void files.promises.readdir("/server").then(() => {
+      note("other call")
+      files.sync.statSync("/server")
+      note("main thread")
+    })
+  })
+  await world.run(() => "worker" in seconds)
+  expect(seconds).toEqual({ "other call": 0, "main thread": 5, worker: 5 })
 })
 
 it("reads zeros where a file was cut and has grown again", () => {

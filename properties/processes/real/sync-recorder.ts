@@ -3,13 +3,13 @@
  * writes the flushed length to a journal, before the server learns that the flush is complete. A simulated power loss can remove everything
  * beyond this length. With ZOOCHECK_LYING_SYNC, flushes are reported as successful without being done. A power loss must then cause errors.
  */
-import fs, { fdatasync, fdatasyncSync, openSync, readFileSync, readlinkSync, writeSync } from "node:fs"
+import fs, { fdatasync, openSync, readFileSync, readlinkSync, writeSync } from "node:fs"
 import { syncBuiltinESMExports } from "node:module"
 import { basename } from "node:path"
 
 const journal = process.env["ZOOCHECK_SYNC_JOURNAL"]
 const lies = process.env["ZOOCHECK_LYING_SYNC"] !== undefined
-const [datasync, datasyncSync] = [fdatasync, fdatasyncSync]
+const datasync = fdatasync
 
 type Done = (error: Error | null) => void
 
@@ -26,12 +26,6 @@ if (journal !== undefined) {
     // The flush concerns everything that was written before it. The preallocated zeros at the end are no content.
     const written = readFileSync(path).findLastIndex((byte) => byte !== 0) + 1
     return () => record(path, written)
-  }
-  fs.fdatasyncSync = (file) => {
-    if (lies) return
-    const flushed = recorderOf(file)
-    datasyncSync(file)
-    flushed()
   }
   const recordedSync = (file: number, done: Done): void => {
     if (lies) return void setImmediate(done, null)

@@ -11,8 +11,8 @@ const host = "disk"
 /** The limit of events in a run. All programs need fewer events, so a program that exceeds the limit counts as endless. */
 const eventsMax = 10_000
 
-/** With every eighth seed, the main thread syncs single transactions, and short logs already get zeros after their entries. */
-const constantsFor = (seed: number) => (seed % 8 === 5 ? { "runtime/firstExcessMs": 0, "storage/filledRangeBytes": 1024 } : {})
+/** With every eighth seed, short logs already get zeros after their entries. */
+const constantsFor = (seed: number) => (seed % 8 === 5 ? { "storage/filledRangeBytes": 1024 } : {})
 
 /** The program waits for something that cannot happen any more, or never ends. */
 export class Stuck extends Error {}

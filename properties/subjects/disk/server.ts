@@ -276,7 +276,6 @@ export const serverRun = ({ random, root }: Machine, { script, from, before }: R
   const play = async (): Promise<void> => {
     let opened: Database | undefined
     const database = await openDatabase({
-      requests: () => 0,
       folders,
       windowSize,
       logSettings,

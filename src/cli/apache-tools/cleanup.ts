@@ -3,7 +3,7 @@ import { existsSync, lstatSync, statSync } from "node:fs"
 import { join } from "node:path"
 import { readDataFolders } from "../../runtime/config/data-folders.ts"
 import type { Folders } from "../../runtime/disk/file-steps.ts"
-import { foldersOf, readFolders } from "../../runtime/disk/folders.ts"
+import { foldersOf, makeFolder, readFolders } from "../../runtime/disk/folders.ts"
 import { purgeFolders } from "../../runtime/disk/purging.ts"
 import { logsIn, refusalText, snapshotsIn } from "../../storage/directory.ts"
 import { retainedMin } from "../../storage/purge.ts"
@@ -21,8 +21,8 @@ Removes old snapshots, and the logs that only they need. The server may be runni
 const fail = (message: string): ToolFailure => new ToolFailure(unexpectedError, message)
 
 /** The logs and snapshots in the folders, with their times of modification. */
-const filesIn = (folders: Folders): readonly { readonly path: string; readonly timeMs: number }[] => {
-  const { data, log } = readFolders(folders)
+const filesIn = async (folders: Folders): Promise<readonly { readonly path: string; readonly timeMs: number }[]> => {
+  const { data, log } = await readFolders(folders)
   // If logs or snapshots are in the wrong folder, the purge could remove files that a server still needs.
   const misplaced = misplacedFile({ data, log })
   if (misplaced !== undefined) throw fail(refusalText(misplaced))
@@ -51,7 +51,8 @@ export const runCleanup = async (args: readonly string[], { out, err, environmen
   if (missing !== undefined) throw fail(`${missing}: there is no such folder`)
 
   const folders = foldersOf(dataDir, dataLogDir)
-  const before = filesIn(folders)
+  for (const path of [folders.data, folders.log]) makeFolder(path)
+  const before = await filesIn(folders)
   const dateOf = dateFormat(localeOf(environment), "medium")
   let code = 0
   try {

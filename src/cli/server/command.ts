@@ -126,10 +126,10 @@ const queryStatus = async ({ address, tls }: ClientAddress, { out, err, environm
   const answer = await (isSecure ? tlsOptionsOf(tls, environment) : Promise.resolve(null))
     .then((options) => askWord("srvr", reachableAddress(address), statusTimeoutMs, options))
     .catch(() => "")
-  const lines = answer.match(/^(?:Zxid|Mode): .*$/gm) ?? []
+  const lines = answer.match(/^(?:Zxid|Mode|Disk \w+): .*$/gm) ?? []
   if (lines.some((line) => line.startsWith("Mode"))) {
     out(`${lines.join("\n")}\n`)
-    return 0
+    return lines.some((line) => line.startsWith("Disk hangs")) ? failed : 0
   }
   // The server runs, and its answer says why it has no mode.
   if (answer !== "") err(answer.endsWith("\n") ? answer : `${answer}\n`)
@@ -144,7 +144,7 @@ const queryStatus = async ({ address, tls }: ClientAddress, { out, err, environm
 }
 
 /**
- * Prints the mode of a server. The exit code is 0 if the server serves clients. The command needs no permission to read anything except the
+ * Prints the mode of a server. The exit code is 0 if the server serves clients, and its disk does not hang. The command needs no permission to read anything except the
  * configuration file.
  */
 export const printStatus = async (file: string, context: CommandContext): Promise<number> => {

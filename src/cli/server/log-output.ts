@@ -5,7 +5,8 @@
 import { isAbsolute, join } from "node:path"
 import type { Environment } from "../../runtime/config/java-properties.ts"
 import type { ServerSettings } from "../../runtime/config/zoo-cfg.ts"
-import { openLogFile, type Output } from "../../runtime/server/log.ts"
+import type { Output } from "../../runtime/server/log.ts"
+import { type LogWriter, openLogFile } from "../../runtime/server/log-files.ts"
 import { logFolderOf, logNameOf } from "./script-paths.ts"
 
 /**
@@ -13,24 +14,6 @@ import { logFolderOf, logNameOf } from "./script-paths.ts"
  * rotates the file.
  */
 export const outputVariable = "ZOOCHECK_OUTPUT"
-
-/**
- * Wraps a function that writes log lines and may throw, for example because the disk is full or the reader of a pipe has exited. Counts the
- * lost lines, and reports them when a line can be written again.
- */
-export const lossyLog = (write: (text: string) => void): ((text: string) => void) => {
-  let lost = 0
-  let reason = ""
-  return (text) => {
-    try {
-      write(lost === 0 ? text : `${lost} lines of this log are lost: ${reason}\n${text}`)
-      lost = 0
-    } catch (error) {
-      lost += 1
-      reason = error instanceof Error ? error.message : String(error)
-    }
-  }
-}
 
 /** The limits of the audit log in ZooKeeper's logging configuration. */
 const auditLimits = { bytesMax: 10 * 1024 ** 2, keptFiles: 10 }
@@ -41,45 +24,59 @@ export type LogOutputs = {
   readonly audit: Output | undefined
   /** One line for each file that cannot be written. */
   readonly warnings: readonly string[]
-  readonly close: () => void
+  /** Waits until the lines are written, but not for an output that hangs. */
+  readonly flush: () => Promise<void>
+  /** The same, and closes the files. */
+  readonly close: () => Promise<void>
 }
 
+/** The longest wait for an output, in ms. */
+const flushMs = 2000
+
+const briefly = (all: readonly Promise<void>[]): Promise<void> =>
+  new Promise((resolve) => {
+    const limit = setTimeout(resolve, flushMs)
+    void Promise.allSettled(all).then(() => {
+      clearTimeout(limit)
+      resolve()
+    })
+  })
+
 /** Opens the configured outputs. `out` writes to standard output. */
-export const openLogOutputs = (
+export const openLogOutputs = async (
   { log, dataDir }: Pick<ServerSettings, "log" | "dataDir">,
-  out: (text: string) => void,
+  out: LogWriter,
   environment: Environment,
-): LogOutputs => {
-  const files: { readonly close: () => void }[] = []
+): Promise<LogOutputs> => {
+  const files: Awaited<ReturnType<typeof openLogFile>>[] = []
   const warnings: string[] = []
-  const fileAt = (
+  const fileAt = async (
     path: string,
     limits: { readonly bytesMax: number; readonly keptFiles: number } = log,
-  ): ((text: string) => void) | undefined => {
+  ): Promise<LogWriter | undefined> => {
     try {
-      const file = openLogFile(path, limits)
+      const file = await openLogFile(path, limits)
       files.push(file)
-      return lossyLog(file.write)
+      return file
     } catch (error) {
       warnings.push(`cannot write the log ${path}: ${error instanceof Error ? error.message : String(error)}`)
       return undefined
     }
   }
   const outputFile = environment[outputVariable] ?? ""
-  const console = outputFile === "" || log.console === "OFF" ? out : (fileAt(outputFile) ?? out)
-  const name = log.name ?? logNameOf(environment, "log")
+  const console = outputFile === "" || log.console === "OFF" ? out : ((await fileAt(outputFile)) ?? out)
+  const name = (): string => log.name ?? logNameOf(environment, "log")
   const inFolder = (file: string): string => (isAbsolute(file) ? file : join(log.folder ?? logFolderOf(dataDir, environment), file))
-  const rollingFile = log.file === "OFF" ? undefined : fileAt(inFolder(name))
-  const auditFile = log.audit === null ? undefined : fileAt(inFolder(log.audit.name), auditLimits)
+  const rollingFile = log.file === "OFF" ? undefined : await fileAt(inFolder(name()))
+  const auditFile = log.audit === null ? undefined : await fileAt(inFolder(log.audit.name), auditLimits)
   return {
-    audit: log.audit === null || auditFile === undefined ? undefined : { threshold: log.audit.threshold, write: auditFile },
+    audit: log.audit === null || auditFile === undefined ? undefined : { threshold: log.audit.threshold, write: auditFile.write },
     outputs: [
-      { threshold: log.console, write: console },
-      ...(rollingFile === undefined ? [] : [{ threshold: log.file, write: rollingFile }]),
+      { threshold: log.console, write: console.write },
+      ...(rollingFile === undefined ? [] : [{ threshold: log.file, write: rollingFile.write }]),
     ],
     warnings,
-    close: () => {
-      for (const { close } of files) close()
-    },
+    flush: () => briefly([out, ...files].map(({ flush }) => flush())),
+    close: () => briefly([out.flush(), ...files.map(({ close }) => close())]),
   }
 }

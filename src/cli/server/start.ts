@@ -1,5 +1,5 @@
 /** Runs a server in this process until it is stopped, or prints why it cannot run. */
-import { existsSync } from "node:fs"
+import { existsSync, writeSync } from "node:fs"
 import { memoryUsage, resourceUsage, uptime, version } from "node:process"
 import * as Effect from "effect/Effect"
 import type * as FileSystem from "effect/FileSystem"
@@ -7,16 +7,17 @@ import type * as Scope from "effect/Scope"
 import { InvariantViolation } from "../../base/assert.ts"
 import type { Environment } from "../../runtime/config/java-properties.ts"
 import { loadServerConfig } from "../../runtime/config/load.ts"
-import { type Log, logTo, writeAll } from "../../runtime/server/log.ts"
+import { type Log, logTo } from "../../runtime/server/log.ts"
+import { descriptorWriter, type LogWriter } from "../../runtime/server/log-files.ts"
 import { open, type Server } from "../../runtime/server/server.ts"
 import { errorLine, type ServerError } from "../../runtime/server/server-error.ts"
 import { openStandalone } from "../../runtime/server/standalone.ts"
 import type { StopPolicy } from "../process.ts"
-import { lossyLog, openLogOutputs } from "./log-output.ts"
+import { openLogOutputs } from "./log-output.ts"
 import { configFileOf } from "./script-paths.ts"
 
-/** `out` gets the log, `err` the reasons why a server cannot run. */
-export type Streams = { readonly out: (text: string) => void; readonly err: (text: string) => void }
+/** `err` gets the reasons why a server cannot run. `console` gets the log, or else `out`. */
+export type Streams = { readonly out: (text: string) => void; readonly err: (text: string) => void; readonly console?: LogWriter }
 
 /**
  * ZooKeeper's exit codes: a bug, a wrong configuration, unusable files, the AdminServer's port in use, another port in use. (Apache: ExitCode.)
@@ -62,7 +63,7 @@ const notifyParent = (): void => {
  */
 export const startServer = Effect.fnUntraced(function* (
   { config: named, trace, traceZab = null }: ServerOptions,
-  { out, err }: Streams,
+  { out, err, console = { write: out, flush: async () => undefined } }: Streams,
   environment: Environment,
 ): Effect.fn.Return<number, never, FileSystem.FileSystem> {
   const fail = (code: number, lines: readonly string[]): Effect.Effect<number> =>
@@ -78,30 +79,32 @@ export const startServer = Effect.fnUntraced(function* (
     zabTraceFile: string | null,
   ): Effect.Effect<number | undefined, never, FileSystem.FileSystem> =>
     loadServerConfig(file, environment).pipe(
-      Effect.flatMap((config) => {
-        const { outputs, audit, warnings, close } = openLogOutputs(config.settings, out, environment)
-        const log = logTo(outputs, config.own?.id ?? null, audit)
-        for (const warning of [...config.warnings, ...warnings]) log("WARN", warning, "Configuration")
-        const stopLogging = logSignals(log)
-        const server: Effect.Effect<Pick<Server, "defect"> & Partial<Pick<Server, "moved">>, ServerError, Scope.Scope> =
-          config.own === null ? openStandalone({ config, log }) : open({ config, log, traceFile, zabTraceFile })
-        return server.pipe(
-          Effect.tap(() => Effect.sync(notifyParent)),
-          Effect.flatMap(({ defect, moved = Effect.never }) => Effect.raceFirst(defect, moved)),
-          Effect.scoped,
-          Effect.as(undefined),
-          Effect.catch((error) => fail(exitCodeOf(error), [errorLine(config, error)])),
-          Effect.catchDefect((defect) =>
-            defect instanceof InvariantViolation ? fail(defectCode, [assertionLine(defect)]) : Effect.die(defect),
-          ),
-          Effect.ensuring(
-            Effect.sync(() => {
-              stopLogging()
-              close()
-            }),
-          ),
-        )
-      }),
+      Effect.flatMap((config) =>
+        Effect.acquireUseRelease(
+          Effect.promise(() => openLogOutputs(config.settings, console, environment)),
+          ({ outputs, audit, warnings, flush }) => {
+            const log = logTo(outputs, config.own?.id ?? null, audit)
+            for (const warning of [...config.warnings, ...warnings]) log("WARN", warning, "Configuration")
+            const stopLogging = logSignals(log)
+            const server: Effect.Effect<Pick<Server, "defect"> & Partial<Pick<Server, "moved">>, ServerError, Scope.Scope> =
+              config.own === null ? openStandalone({ config, log }) : open({ config, log, traceFile, zabTraceFile })
+            // The reason is the last line, also if the log and the errors go to the same file.
+            const failLast = (code: number, line: string) => Effect.andThen(Effect.promise(flush), fail(code, [line]))
+            return server.pipe(
+              Effect.tap(() => Effect.sync(() => void flush().then(notifyParent))),
+              Effect.flatMap(({ defect, moved = Effect.never }) => Effect.raceFirst(defect, moved)),
+              Effect.scoped,
+              Effect.as(undefined),
+              Effect.catch((error) => failLast(exitCodeOf(error), errorLine(config, error))),
+              Effect.catchDefect((defect) =>
+                defect instanceof InvariantViolation ? failLast(defectCode, assertionLine(defect)) : Effect.die(defect),
+              ),
+              Effect.ensuring(Effect.sync(stopLogging)),
+            )
+          },
+          ({ close }) => Effect.promise(close),
+        ),
+      ),
       Effect.catch(({ lines }) => fail(refusedCode, lines)),
     )
   let code = yield* runOnce(trace, traceZab)
@@ -112,9 +115,18 @@ export const startServer = Effect.fnUntraced(function* (
 
 const standardOutput = 1
 
-/** The streams of this process. The log does not use `process.stdout`, because that stream writes nothing more after its first error. */
+/** Writes to the standard output, unless the reader of a pipe has exited or the disk is full. */
+const print = (text: string): void => {
+  const bytes = Buffer.from(text)
+  try {
+    for (let written = 0; written < bytes.length;) written += writeSync(standardOutput, bytes, written)
+  } catch {}
+}
+
+/** The streams of this process. They do not use `process.stdout`, because that stream writes nothing more after its first error. */
 export const processStreams: Streams = {
-  out: lossyLog((text) => void writeAll(standardOutput, text)),
+  out: print,
+  console: descriptorWriter(standardOutput),
   err: (text) => void process.stderr.write(text),
 }
 

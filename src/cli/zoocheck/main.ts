@@ -31,5 +31,7 @@ const run = async (args: readonly string[]): Promise<void> => {
   }
 }
 
+// Each file and each lookup of a name that hangs keeps one of these threads. With Node's four, a hanging volume would stop the work of others.
+if (process.argv[2] === "server") process.env["UV_THREADPOOL_SIZE"] ??= "24"
 enableCompileCache?.()
 void run(process.argv.slice(2))

@@ -11,7 +11,7 @@ import type { HttpSettings } from "../config/service-settings.ts"
 import { formatIp } from "../host-addresses.ts"
 import { type Log, logRejections } from "../server/log.ts"
 import type { BackupCommands } from "./backup-commands.ts"
-import { commandNames, runCommand } from "./commands.ts"
+import { commandNames, measuresFolders, runCommand } from "./commands.ts"
 import { observeCollections } from "./environment.ts"
 import { type HttpAnswer, type HttpPortError, type HttpRequest, type HttpSecurity, notFound, openHttpPort } from "./http-port.ts"
 import { prometheusText } from "./prometheus.ts"
@@ -99,7 +99,9 @@ const adminAnswers = (
     if (name === undefined) return notFound
     const backup = backups?.run(name, searchParams, request)
     if (backup !== undefined) return backup
-    return { status: 200, body: runCommand(name, searchParams, status), headers: { "Content-Type": "application/json" } }
+    const answer = { status: 200, body: runCommand(name, searchParams, status), headers: { "Content-Type": "application/json" } }
+    // The command runs when its body is read.
+    return (measuresFolders(name) ? status.disk.measure()?.then(() => answer) : undefined) ?? answer
   }
 }
 

@@ -9,8 +9,8 @@ import { environment } from "./environment.ts"
 import { decimal, type FieldValue, type Json, jsonPieces, longList, longObject } from "./json.ts"
 import { monitorEntries, phaseOf } from "./measurements.ts"
 import { mean } from "./metrics.ts"
-import { configurationOf, connectionObject, ephemeralsBySession, lastSnapshot, sizesOf, withoutSecrets } from "./reports.ts"
-import { isServing, learnersOf, notServing, type ServerStatus } from "./server-status.ts"
+import { configurationOf, connectionObject, ephemeralsBySession, lastSnapshot, withoutSecrets } from "./reports.ts"
+import { diskFailure, isServing, learnersOf, notServing, type ServerStatus } from "./server-status.ts"
 import { versionText } from "./version.ts"
 
 // The commands of the AdminServer about the ensemble: `leader`, `voting_view`, `observers` and `zabstate`.
@@ -130,10 +130,11 @@ type Answer = ReadonlyMap<string, FieldValue> | Fields
 type Command = {
   /** The names of the command. Responses contain the first one. */
   readonly names: readonly [string, ...string[]]
-  /** Runs the command. If this takes long, returns a generator, which yields regularly so that other work can run. */
-  readonly run: (status: ServerStatus, parameters: URLSearchParams) => Answer | Generator<"", Answer>
+  readonly run: (status: ServerStatus, parameters: URLSearchParams) => Answer
   /** True if the command also works while the server serves no clients. */
   readonly always?: true
+  /** True if the answer needs current sizes of the data folders. */
+  readonly measures?: true
 }
 
 const none: Fields = {}
@@ -150,13 +151,13 @@ function* fieldsOf(
 
 const sizes = (last: number, min: number, max: number): Json => ({ last_buffer_size: last, min_buffer_size: min, max_buffer_size: max })
 
-function* serverFields(status: ServerStatus): Generator<"", Fields> {
+const serverFields = (status: ServerStatus): Fields => {
   const { service, replica, stats } = status
   const { counters } = service
   const { tree } = replica()
   const mode = service.mode() ?? ""
   const responses = sizes(counters.lastResponseBytes, counters.minResponseBytes, counters.maxResponseBytes)
-  const { data, log } = yield* sizesOf(status)
+  const { data, log } = status.disk.sizes()
   return {
     version: versionText,
     read_only: mode === "read-only",
@@ -234,10 +235,8 @@ const commands: readonly Command[] = [
   { names: ["connections", "cons"], run: (status) => connections(status, false) },
   {
     names: ["dirs"],
-    *run(status) {
-      const { data, log } = yield* sizesOf(status)
-      return { datadir_size: data, logdir_size: log }
-    },
+    run: ({ disk }) => ({ datadir_size: disk.sizes().data, logdir_size: disk.sizes().log }),
+    measures: true,
   },
   {
     names: ["dump"],
@@ -264,13 +263,19 @@ const commands: readonly Command[] = [
     run: ({ configurationText }) => ({ initial_configuration: configurationText === null ? null : withoutSecrets(configurationText) }),
   },
   { names: ["is_read_only", "isro"], run: ({ service }) => ({ read_only: service.mode() === "read-only" }) },
-  { names: ["last_snapshot", "lsnp"], run: lastSnapshot },
+  { names: ["last_snapshot", "lsnp"], run: lastSnapshot, measures: true },
   { names: ["leader", "lead"], run: leaderOf },
   { names: ["monitor", "mntr"], run: (status) => new Map(monitorEntries(status)) },
   { names: ["observer_connection_stat_reset", "orst"], run: () => none },
   { names: ["observers", "obsr"], run: observersOf },
-  { names: ["ruok"], run: () => none },
-  { names: ["server_stats", "srvr"], run: serverFields },
+  {
+    names: ["ruok"],
+    run: (status) => {
+      const error = diskFailure(status)
+      return error === undefined ? none : { error }
+    },
+  },
+  { names: ["server_stats", "srvr"], run: serverFields, measures: true },
   { names: ["set_trace_mask", "stmk"], run: setTraceMask, always: true },
   {
     names: ["stat_reset", "srst"],
@@ -281,9 +286,8 @@ const commands: readonly Command[] = [
   },
   {
     names: ["stats", "stat"],
-    *run(status) {
-      return { ...(yield* serverFields(status)), ...connections(status, true) }
-    },
+    run: (status) => ({ ...serverFields(status), ...connections(status, true) }),
+    measures: true,
   },
   {
     names: ["system_properties", "sysp"],
@@ -308,7 +312,8 @@ const byName = new Map(commands.flatMap((command) => command.names.map((name) =>
 /** The first name of each command. */
 export const commandNames: readonly string[] = commands.map(({ names: [name] }) => name)
 
-const isGenerator = (answer: ReturnType<Command["run"]>): answer is Generator<"", Answer> => Symbol.iterator in answer && "next" in answer
+/** True if the sizes of the data folders must be measured before this command runs. */
+export const measuresFolders = (name: string): boolean => byName.get(name)?.measures === true
 
 /** Runs the command with this name. Returns the response as JSON, in small pieces. If the command fails, `error` contains the reason. */
 export function* runCommand(name: string, parameters: URLSearchParams, status: ServerStatus): Generator<string> {
@@ -316,8 +321,7 @@ export function* runCommand(name: string, parameters: URLSearchParams, status: S
   const refuse = (error: string): Generator<string> => jsonPieces(longObject(Object.entries({ command: name, error })))
   if (command === undefined) return yield* refuse(`Unknown command: ${name}`)
   if (command.always !== true && !isServing(status)) return yield* refuse(notServing)
-  const running = command.run(status, parameters)
-  const answer = isGenerator(running) ? yield* running : running
+  const answer = command.run(status, parameters)
   const fields = new Map<string, FieldValue>(answer instanceof Map ? (answer as ReadonlyMap<string, FieldValue>) : Object.entries(answer))
   fields.set("command", command.names[0])
   if (!fields.has("error")) fields.set("error", null)

@@ -7,19 +7,24 @@ import type { AdministrationSettings } from "../config/service-settings.ts"
 import { lastZxid } from "../../tree/apply.ts"
 import { printable } from "../../base/printable.ts"
 import { format } from "../../base/zxid.ts"
+import { stallText } from "../disk/file-waits.ts"
 import { environment } from "./environment.ts"
 import { monitorEntries } from "./measurements.ts"
-import { configurationOf, connectionLine, dumpLines, membershipText, sessionText, sizesOf } from "./reports.ts"
-import { type ServerStatus, isServing, notServing } from "./server-status.ts"
+import { configurationOf, connectionLine, dumpLines, membershipText, sessionText } from "./reports.ts"
+import { diskFailure, type ServerStatus, isServing, notServing } from "./server-status.ts"
 import { decimalText } from "./json.ts"
 import { mean } from "./metrics.ts"
 import { versionText } from "./version.ts"
 
+type WordAnswer = string | Iterable<string>
+
 type Word = {
   /** Returns the answer. A long answer is created in small pieces. `rest` has the bytes after the word. */
-  readonly answer: (status: ServerStatus, rest: Uint8Array) => string | Iterable<string>
+  readonly answer: (status: ServerStatus, rest: Uint8Array) => WordAnswer
   /** True if the word also works while the server serves no clients. */
   readonly always?: true
+  /** True if the answer needs current sizes of the data folders. */
+  readonly measures?: true
 }
 
 const lines = (fields: Iterable<readonly [string, unknown]>, between = "="): string =>
@@ -28,6 +33,12 @@ const lines = (fields: Iterable<readonly [string, unknown]>, between = "="): str
 function* connectionLines({ service }: ServerStatus, isBrief: boolean): Generator<string> {
   for (const connection of service.connections()) yield connectionLine(connection, isBrief)
   yield "\n"
+}
+
+/** The last line of `srvr` and `stat`, also of a server that serves no clients. Empty unless a file operation stalls. */
+const diskLine = (status: ServerStatus): string => {
+  const stall = status.disk.stall()
+  return stall === undefined ? "" : `Disk ${diskFailure(status) === undefined ? "stalls" : "hangs"}: ${stallText(stall)}\n`
 }
 
 /** First lines of `srvr` and `stat`. */
@@ -56,14 +67,15 @@ const serverLines = (status: ServerStatus): string => {
       ": ",
     ),
     mode === "leader" ? `Proposal sizes last/min/max: ${lastProposalBytes}/${minProposalBytes}/${maxProposalBytes}\n` : "",
+    diskLine(status),
   ].join("")
 }
 
-function* configuredLines(status: ServerStatus): Generator<string> {
+const configuredLines = (status: ServerStatus): string => {
   const { clientPort, secureClientPort, dataDir, dataLogDir, ...rest } = configurationOf(status)
-  const { data, log } = yield* sizesOf(status)
+  const { data, log } = status.disk.sizes()
   const first = { clientPort, secureClientPort, dataDir, dataDirSize: data, dataLogDir, dataLogSize: log }
-  yield lines(Object.entries({ ...first, ...rest })) + membershipText(status)
+  return lines(Object.entries({ ...first, ...rest })) + membershipText(status)
 }
 
 function* grouped<A, B>(
@@ -90,7 +102,7 @@ const setTraceMask = (status: ServerStatus, rest: Uint8Array): string => {
 }
 
 const words: Readonly<Record<string, Word>> = {
-  ruok: { answer: () => "imok", always: true },
+  ruok: { answer: (status) => diskFailure(status) ?? "imok", always: true },
   srvr: { answer: (status) => versionLines(status) + serverLines(status) },
   stat: {
     *answer(status) {
@@ -99,7 +111,7 @@ const words: Readonly<Record<string, Word>> = {
       yield serverLines(status)
     },
   },
-  conf: { answer: configuredLines },
+  conf: { answer: configuredLines, measures: true },
   cons: { answer: (status) => connectionLines(status, false) },
   crst: {
     answer: ({ service }) => {
@@ -116,10 +128,8 @@ const words: Readonly<Record<string, Word>> = {
   dump: { answer: dumpLines },
   envi: { answer: () => `Environment:\n${lines(environment())}`, always: true },
   dirs: {
-    *answer(status) {
-      const { data, log } = yield* sizesOf(status)
-      yield `datadir_size: ${data}\nlogdir_size: ${log}\n`
-    },
+    answer: ({ disk }) => `datadir_size: ${disk.sizes().data}\nlogdir_size: ${disk.sizes().log}\n`,
+    measures: true,
   },
   wchs: {
     answer: ({ service }) => {
@@ -171,9 +181,11 @@ export const fourLetterWord = (
   word: string,
   status: ServerStatus,
   rest: Uint8Array = new Uint8Array(0),
-): string | Iterable<string> | undefined => {
+): WordAnswer | Promise<WordAnswer> | undefined => {
   const known = Object.hasOwn(words, word) ? words[word] : undefined
   if (known === undefined) return undefined
   if (!isAllowed(word, status)) return `${word} is not executed because it is not in the whitelist.\n`
-  return known.always === true || isServing(status) ? known.answer(status, rest) : `${notServing}\n`
+  const answer = (): WordAnswer =>
+    known.always === true || isServing(status) ? known.answer(status, rest) : `${notServing}\n${diskLine(status)}`
+  return (known.measures === true && isServing(status) ? status.disk.measure()?.then(answer) : undefined) ?? answer()
 }

@@ -87,6 +87,7 @@ const gaugeValues = (status: ServerStatus): GaugeValues => {
     ephemerals_count: ephemerals,
     approximate_data_size: dataBytes,
     global_sessions: service.sessions().size,
+    disk_wait_ms: status.disk.longestMs(),
     local_sessions: service.localSessions(),
     auth_failed_count: counters.authFailed,
     last_client_response_size: counters.lastResponseBytes,

@@ -37,6 +37,8 @@ export const gauges = {
   learners: "Servers that are connected to this leader.",
   min_client_response_size: "The smallest answer or event, in bytes; -1 before the first one.",
   quorum_size: "Servers that vote.",
+  disk_wait_ms:
+    "Time for which the oldest unfinished file operation is overdue, in ms, in steps of a second. ZooKeeper has no such metric.",
 } as const
 
 /** Metrics like `gauges`, with a value for each child of the root that has a quota, or below which there are quotas. */

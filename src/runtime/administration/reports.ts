@@ -1,12 +1,9 @@
 /**
  * Reports that exist both as a four-letter word and as a command of the AdminServer: data folders, configuration, connections and sessions.
  */
-import { readdirSync, statSync } from "node:fs"
-import { join } from "node:path"
 import { printable } from "../../base/printable.ts"
 import { format } from "../../base/zxid.ts"
 import type { ConnectionStats, ServiceStatus } from "../../service/statistics.ts"
-import { snapshotsIn } from "../../storage/directory.ts"
 import { ephemeralPaths } from "../../tree/reading.ts"
 import { formatAddress } from "../../wire/address.ts"
 import { configurationText } from "../config/membership.ts"
@@ -16,51 +13,15 @@ import type { Json } from "./json.ts"
 import { mean } from "./metrics.ts"
 import type { ServerStatus } from "./server-status.ts"
 
-// Finds the sizes of a server's data folders, and its newest snapshot.
-
-/** The names of the files in a folder; empty if the folder cannot be read. */
-const namesIn = (folder: string): readonly string[] => {
-  try {
-    return readdirSync(folder)
-  } catch {
-    return []
-  }
-}
-
-/** The size and time of a file; undefined if the file was removed in the meantime. */
-const statOf = (path: string): { readonly size: number; readonly mtimeMs: number } | undefined => statSync(path, { throwIfNoEntry: false })
-
-/** The total size of the files in a folder, in bytes; 0 if the folder does not exist. Yields after each file. */
-function* bytesIn(folder: string): Generator<"", number> {
-  let bytes = 0
-  for (const name of namesIn(folder)) {
-    bytes += statOf(join(folder, name))?.size ?? 0
-    yield ""
-  }
-  return bytes
-}
-
 /** The folders for snapshots (`data`) and for transaction logs (`log`). */
 const foldersIn = ({ config: { settings } }: Pick<ServerStatus, "config">): { readonly data: string; readonly log: string } =>
   foldersOf(settings.dataDir, settings.dataLogDir)
 
-/**
- * The sizes of the two data folders, in bytes, including preallocated space. Yields after each file, so that other work can run: a folder
- * may contain thousands of files on a slow disk.
- */
-export function* sizesOf(status: Pick<ServerStatus, "config">): Generator<"", { readonly data: number; readonly log: number }> {
-  const { data, log } = foldersIn(status)
-  const dataBytes = yield* bytesIn(data)
-  return { data: dataBytes, log: data === log ? dataBytes : yield* bytesIn(log) }
-}
-
 /** The zxid of the newest snapshot as a hexadecimal number, and its time in seconds since 1970. Both are 0 if there is no snapshot. */
-export const lastSnapshot = (status: Pick<ServerStatus, "config">): { readonly zxid: string; readonly timestamp: number } => {
-  const { data } = foldersIn(status)
-  const [newest] = snapshotsIn(namesIn(data))
+export const lastSnapshot = ({ disk }: ServerStatus): { readonly zxid: string; readonly timestamp: number } => {
+  const newest = disk.sizes().newestSnapshot
   if (newest === undefined) return { zxid: "0", timestamp: 0 }
-  const writtenAtMs = statOf(join(data, newest.name))?.mtimeMs ?? 0
-  return { zxid: format(newest.zxid).slice(2), timestamp: Math.floor(writtenAtMs / 1000) }
+  return { zxid: format(newest.zxid).slice(2), timestamp: Math.floor(newest.writtenAtMs / 1000) }
 }
 
 // The content of the command `conf`: the configuration that the server uses. (Apache: ZooKeeperServerConf.)

@@ -5,6 +5,8 @@ import type { ServiceStatus } from "../../service/statistics.ts"
 import type { ReplayedTree } from "../../storage/replica.ts"
 import type { Counters } from "../client-port/connections.ts"
 import type { ServerConfig, StandaloneConfig } from "../config/load.ts"
+import { type FileWaits, hangsAfterMs, stallText } from "../disk/file-waits.ts"
+import type { FolderMeter } from "../disk/folder-sizes.ts"
 import type { Connections } from "../quorum-port/connections.ts"
 import type { ServerStats } from "./server-stats.ts"
 
@@ -28,6 +30,14 @@ export type ServerStatus = {
   /** Null for a standalone server. */
   readonly ensemble: EnsembleStatus | null
   readonly stats: ServerStats
+  /** The sizes of the data folders, and the operations for which the server waits. */
+  readonly disk: FolderMeter & Pick<FileWaits, "longestMs" | "stall">
+}
+
+/** The reason for which health checks fail; undefined unless the disk hangs. */
+export const diskFailure = ({ disk }: ServerStatus): string | undefined => {
+  const stall = disk.stall()
+  return stall !== undefined && stall.ms >= hangsAfterMs ? `the disk hangs: ${stallText(stall)}` : undefined
 }
 
 /** True while the server serves clients. Most commands work only then. */

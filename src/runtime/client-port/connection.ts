@@ -27,6 +27,8 @@ export type Client = {
   readonly ended: () => void
 }
 
+type WordAnswer = string | Iterable<string>
+
 /** The functions that serve the clients of a port. */
 export type Serving = {
   /**
@@ -38,7 +40,7 @@ export type Serving = {
    * Returns the answer to a four-letter word: a string, or for a long answer, pieces that are created on demand. Returns undefined if the
    * word is unknown. The connection is closed after the answer. `rest` has the bytes that arrived with the word. (Apache: server.command.)
    */
-  readonly fourLetterWord: (word: string, transport: ClientTransport, rest: Uint8Array) => string | Iterable<string> | undefined
+  readonly fourLetterWord: (word: string, transport: ClientTransport, rest: Uint8Array) => WordAnswer | Promise<WordAnswer> | undefined
 }
 
 export type ConnectionOptions = {
@@ -158,16 +160,27 @@ export const connectionOver = ({
       if (reply === undefined && !wasHeard && isTlsHandshake(length))
         return close("tls_handshake", "the client uses TLS, but this port does not; TLS needs secureClientPort or client.portUnification")
       if (reply === undefined) return close("frame_length")
-      if (typeof reply !== "string") {
-        answer = reply[Symbol.iterator]()
-        socket.setTimeout(answerSilenceMs, () => close("too_slow"))
-        answered()
-        return slices.later(job)
-      }
+      if (typeof reply !== "string") return answerLater(reply)
       output.send(Buffer.from(reply))
       close()
     },
   })
+
+  /** Begins an answer to a four-letter word that is long, or not known yet. */
+  const answerLater = (reply: Iterable<string> | Promise<WordAnswer>): void => {
+    socket.setTimeout(answerSilenceMs, () => close("too_slow"))
+    answered()
+    const begin = (pieces: WordAnswer): void => {
+      answer = (typeof pieces === "string" ? [pieces] : pieces)[Symbol.iterator]()
+      isPaused = false
+      wake()
+    }
+    if (!(reply instanceof Promise)) return begin(reply)
+    // The client may close its side meanwhile, and still waits for the answer.
+    answer = [].values()
+    isPaused = true
+    void reply.then(begin)
+  }
 
   /** Sends the next pieces of a long answer. Returns true if the time slice is over, and pieces are left. */
   const sendPieces = (pieces: Iterator<string>): boolean => {

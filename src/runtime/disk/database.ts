@@ -6,7 +6,7 @@ import { basename, dirname } from "node:path"
 import { crc32 } from "node:zlib"
 import { assert } from "../../base/assert.ts"
 import * as Zxid from "../../base/zxid.ts"
-import { type Refusal, refusalText, snapshotsIn, Unreadable } from "../../storage/directory.ts"
+import { type FileNames, type FileReading, type Refusal, refusalText, snapshotsIn, Unreadable } from "../../storage/directory.ts"
 import type { FileStep } from "../../storage/file-step.ts"
 import { appendAll, flush, type LogSettings, logWriter, roll, defaultLogSettings } from "../../storage/log-writer.ts"
 import { applyChecked, type ReplayedTree, snapshotPartBytes as defaultSnapshotPartBytes, treeReplica } from "../../storage/replica.ts"
@@ -26,10 +26,10 @@ import type { Recovered } from "../../zab/state.ts"
 import type { DiskResult, DiskTask } from "../../zab/disk-task.ts"
 import { diskOver, type Folders } from "./file-steps.ts"
 import { readInParts } from "./file-reading.ts"
-import { readFolders } from "./folders.ts"
+import { fileWaits, type FileWaits } from "./file-waits.ts"
+import { makeFolder, readFolders } from "./folders.ts"
 import { purgeFolders } from "./purging.ts"
 import { isFull, type SnapshotInterval, snapshotsOf } from "./snapshots.ts"
-import { type SyncThread, syncThreadChoice } from "./sync-thread.ts"
 
 export type DatabaseOptions = {
   readonly folders: Folders
@@ -55,11 +55,8 @@ export type DatabaseOptions = {
   readonly snapshotOmitted?: (why: string) => void
   /** Called after transactions were written and synced, with their number. */
   readonly flushed?: (tookMs: number, transactions: number) => void
-  /**
-   * Returns the number of all requests that clients have sent, or undefined while the server must not wait for its disk. Without this function,
-   * only worker threads sync. See sync-thread.ts.
-   */
-  readonly requests?: () => number | undefined
+  /** Records all file operations while they run. */
+  readonly waits?: FileWaits
   /** Called when a task is complete. */
   readonly done: (done: DiskResult) => void
   /** Called once, when a disk operation fails. The database executes no tasks after that. */
@@ -86,6 +83,7 @@ export type Database = {
    * case.
    */
   readonly purge: (retained: number) => Promise<readonly string[]>
+  readonly waits: FileWaits
   /** The bytes of transactions that wait to be logged. */
   readonly waitingBytes: () => number
   /**
@@ -102,7 +100,7 @@ export type Database = {
   readonly truncationProblem: (zxid: Zxid.Zxid) => Promise<string | undefined>
   /**
    * Reads from the log the transactions that a learner lacks. Meanwhile, the server continues to write to the log. Returns undefined if the
-   * log does not contain all of them, or if sending a snapshot is faster.
+   * log does not contain all of them, if sending a snapshot is faster, or if the disk stalls: a snapshot comes from memory.
    */
   readonly missingTxns: (learner: Zxid.Zxid) => Promise<readonly Txn[] | undefined>
   /** Completes the tasks in the queue, abandons a snapshot in progress, and closes the files. Accepts no more tasks. */
@@ -145,15 +143,18 @@ export const openDatabase = async ({
   snapshotTaken = () => undefined,
   snapshotOmitted = () => undefined,
   flushed = () => undefined,
-  requests = () => undefined,
+  waits = fileWaits(),
   done,
   failed,
 }: DatabaseOptions): Promise<Database> => {
   useNativeCrc(crc32)
   const replica = treeReplica()
   const applied = emptyApplied()
-  const disk = diskOver(folders)
-  const syncThread = syncThreadChoice()
+  const disk = diskOver(folders, waits)
+  const names = (): Promise<FileNames> => readFolders(folders, waits)
+  /** Runs a function of src/storage on the files that exist now. */
+  const readFiles = async <A>(reading: (names: FileNames) => FileReading<A>): Promise<A> =>
+    readInParts(folders, reading(await names()), { waits })
 
   const refusedFor = (refusal: Refusal): FilesRefused => {
     const folder = folders[refusal.file.folder]
@@ -163,12 +164,13 @@ export const openDatabase = async ({
   }
   const rules = trustsEmpty ? trustingRules : recoveryRules
   const read = async (): Promise<Found<ReplayedTree>> => {
-    const found = await readInParts(folders, recovery(readFolders(folders), replica, { rules, alone, window: windowSize }))
+    const found = await readFiles((files) => recovery(files, replica, { rules, alone, window: windowSize }))
     if (found._tag === "Refused") throw refusedFor(found)
     return found
   }
   const windowOf = ({ recent }: Found<ReplayedTree>): readonly Txn[] => recent.map(asTxn)
 
+  for (const folder of [folders.data, folders.log]) makeFolder(folder)
   const first = await read()
   await disk.run(first.steps)
   let { state, epochs } = first
@@ -178,7 +180,7 @@ export const openDatabase = async ({
    * The zxid of the oldest snapshot. The log cannot be truncated to an earlier zxid. For a later zxid, `planTruncation` decides if a
    * truncation is possible.
    */
-  const base = snapshotsIn(readFolders(folders).data.names).at(-1)?.zxid ?? Zxid.zero
+  const base = snapshotsIn((await names()).data.names).at(-1)?.zxid ?? Zxid.zero
 
   /** Tasks that do not come from Zab. */
   type InternalTask =
@@ -203,9 +205,9 @@ export const openDatabase = async ({
    * Executes steps that write to a log or an epoch file. If the disk is full, a snapshot in progress has probably taken the last space. Then
    * abandons the snapshot, and executes all steps again. This also writes the bytes again whose sync has failed.
    */
-  const write = async (steps: readonly FileStep[], thread?: SyncThread): Promise<void> => {
+  const write = async (steps: readonly FileStep[]): Promise<void> => {
     try {
-      await disk.run(steps, thread)
+      await disk.run(steps)
     } catch (error) {
       if (!isFull(error)) throw error
       await snapshots.makeSpace(error.message)
@@ -218,11 +220,8 @@ export const openDatabase = async ({
     const plan = flush(appendAll(writer, txns.map(bytesOf)))
     const bytes = txns.reduce((sum, txn) => sum + bytesOf(txn).length, 0)
     const begunAtMs = performance.now()
-    // The sync of a snapshot delays that of the log.
-    await write(plan.steps, syncThread.choose(txns.length, bytes, snapshots.isWriting() ? undefined : requests(), begunAtMs))
-    const tookMs = performance.now() - begunAtMs
-    syncThread.flushed(tookMs)
-    flushed(tookMs, txns.length)
+    await write(plan.steps)
+    flushed(performance.now() - begunAtMs, txns.length)
     writer = plan.writer
     waitingBytes -= bytes
     snapshots.flushed()
@@ -236,7 +235,7 @@ export const openDatabase = async ({
   const truncationPlan = async (zxid: Zxid.Zxid): Promise<Truncation> => {
     await snapshots.abandon()
     if (lastPlan === undefined || !Zxid.equal(lastPlan.zxid, zxid))
-      lastPlan = { zxid, plan: await readInParts(folders, planTruncation(readFolders(folders), zxid)) }
+      lastPlan = { zxid, plan: await readFiles((files) => planTruncation(files, zxid)) }
     return lastPlan.plan
   }
 
@@ -263,7 +262,7 @@ export const openDatabase = async ({
   const installSnapshot = async (zxid: Zxid.Zxid, content: unknown): Promise<DiskResult> => {
     const received = content === emptySnapshot ? replica.empty() : (content as ReplayedTree)
     await snapshots.abandon()
-    await disk.run(install(readFolders(folders), zxid, replica.save(received).body))
+    await disk.run(install(await names(), zxid, replica.save(received).body))
     state = received
     writer = logWriter(zxid, logSettings)
     return { _tag: "SnapshotInstalled", zxid }
@@ -339,6 +338,7 @@ export const openDatabase = async ({
 
   const snapshots = snapshotsOf({
     folders,
+    waits,
     interval: snapshotInterval,
     partBytes: snapshotPartBytes,
     tree: () => state.tree,
@@ -374,8 +374,9 @@ export const openDatabase = async ({
     purge: (retained) =>
       new Promise((resolve, reject) => {
         if (closed || hasFailed) resolve([])
-        else push({ _tag: "Purge", purge: () => purgeFolders(folders, retained).then(resolve, reject) })
+        else push({ _tag: "Purge", purge: () => purgeFolders(folders, retained, waits).then(resolve, reject) })
       }),
+    waits,
     waitingBytes: () => waitingBytes,
     takeSnapshot: snapshots.beginNow,
     snapshot: (ending) => freeze(state.tree, defaultSnapshotPartBytes, ending),
@@ -386,8 +387,9 @@ export const openDatabase = async ({
       }),
     missingTxns: async (learner) => {
       const bytesMax = Math.min(nodeBytesOf(state.tree) * snapshotSizeFactor, missingBytesMax)
+      if (waits.stall() !== undefined) return undefined
       try {
-        const txns = await readInParts(folders, missingTxns(readFolders(folders), learner, bytesMax))
+        const txns = await waits.unlessStalled(readFiles((files) => missingTxns(files, learner, bytesMax)))
         return txns?.map(asTxn)
       } catch (error) {
         // Autopurge can remove a log that is being read, and the system can refuse to list the folder. The learner then gets a snapshot.

@@ -9,6 +9,7 @@ import { createGunzip } from "node:zlib"
 import { type FileReading, type FileRequest, Incomplete, notGzip, unreadable, Unreadable } from "../../storage/directory.ts"
 import { plain } from "../../wire/quorum-packet-reading.ts"
 import type { Folders } from "./file-steps.ts"
+import { fileWaits, type FileWaits } from "./file-waits.ts"
 
 /** The maximum size of a part, in bytes. Processing a part takes a few milliseconds. */
 const partBytes = 1024 * 1024
@@ -76,12 +77,12 @@ const gzipSource = (path: string): Source => {
 
 /**
  * Runs a function of src/storage that requests parts of files, and returns its result. Calls `before` with each request, waits until its
- * promise has resolved, and then reads the part.
+ * promise has resolved, and then reads the part. `waits` records each read while it runs.
  */
 export const readInParts = async <A>(
   folders: Folders,
   reading: FileReading<A>,
-  before?: (request: FileRequest) => Promise<void>,
+  { before, waits = fileWaits() }: { readonly before?: (request: FileRequest) => Promise<void>; readonly waits?: FileWaits } = {},
 ): Promise<A> => {
   let source: (Source & { readonly path: string }) | undefined
   const close = async (): Promise<void> => {
@@ -89,8 +90,10 @@ export const readInParts = async <A>(
     source = undefined
     await former?.close()
   }
-  const answer = async ({ file: { folder, name }, offset, isGzip }: FileRequest): Promise<Uint8Array | Unreadable> => {
-    const path = join(folders[folder], name)
+  const pathOf = ({ file: { folder, name } }: FileRequest): string => join(folders[folder], name)
+  const answer = async (request: FileRequest): Promise<Uint8Array | Unreadable> => {
+    const { offset, isGzip } = request
+    const path = pathOf(request)
     try {
       if (offset === 0 || source?.path !== path) {
         await close()
@@ -105,11 +108,11 @@ export const readInParts = async <A>(
     let step = reading.next()
     while (step.done !== true) {
       await before?.(step.value)
-      const bytes = await answer(step.value)
+      const bytes = await waits.during("read", pathOf(step.value), answer(step.value))
       step = bytes instanceof Unreadable ? reading.throw(bytes) : reading.next(bytes)
     }
     return step.value
   } finally {
-    await close()
+    if (source !== undefined) await waits.during("closing", source.path, close())
   }
 }

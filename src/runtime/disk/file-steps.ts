@@ -1,25 +1,22 @@
 /**
  * Executes the file operations that src/storage plans as lists of steps. The last written file stays open, because the next step usually
- * writes to the same file.
+ * writes to the same file. Worker threads make all system calls, so that a server continues while its disk hangs.
  */
-import { fdatasync, fdatasyncSync, writeSync } from "node:fs"
+import { fdatasync, write } from "node:fs"
 import { open, rename, truncate, unlink, type FileHandle } from "node:fs/promises"
 import { constants } from "node:os"
-import { join } from "node:path"
+import { join, sep } from "node:path"
 import type { FileName, FileStep, Folder } from "../../storage/file-step.ts"
 import { sectorBytes } from "../../storage/log-scan.ts"
+import { fileWaits, type FileWaits } from "./file-waits.ts"
 import { syncFolder } from "./folders.ts"
-import type { SyncThread } from "./sync-thread.ts"
 
 /** The paths of the folder for snapshots (`data`) and of the folder for logs (`log`). */
 export type Folders = Readonly<Record<Folder, string>>
 
 export type Disk = {
-  /**
-   * Executes the steps in order. If one fails, rejects with the system's error, and does not execute the later ones. `thread` syncs the files, by
-   * default a worker.
-   */
-  readonly run: (steps: Iterable<FileStep>, thread?: SyncThread) => Promise<void>
+  /** Executes the steps in order. If one fails, rejects with the system's error, and does not execute the later ones. */
+  readonly run: (steps: Iterable<FileStep>) => Promise<void>
   readonly close: () => Promise<void>
 }
 
@@ -31,11 +28,11 @@ export const errorCodeOf = (error: unknown): string | undefined => {
 
 const isMissingFile = (error: unknown): boolean => (error as NodeJS.ErrnoException).code === "ENOENT"
 
-/**
- * The maximum size of synchronous writes, in bytes. An asynchronous write uses a worker thread. Passing a small write to that thread takes
- * longer than the write itself, and would delay every write request.
- */
-const synchronousBytesMax = 256 * 1024
+/** Writes bytes at an offset, and returns their number. Uses the callback API, like `datasync`. */
+const writeAt = ({ fd }: FileHandle, bytes: Uint8Array, from: number, length: number, offset: number): Promise<number> =>
+  new Promise((resolve, reject) =>
+    write(fd, bytes, from, length, offset, (error, count) => (error === null ? resolve(count) : reject(error))),
+  )
 
 /** Syncs a file. Uses the callback API, because the promise of `FileHandle.datasync` resolves 10 µs later, which adds to each write. */
 const datasync = ({ fd }: FileHandle): Promise<void> =>
@@ -46,14 +43,12 @@ const datasync = ({ fd }: FileHandle): Promise<void> =>
  * later sectors are written. Otherwise, a power loss could take only the end of this sector, and the next start would report damage: see
  * `isTorn`.
  */
-const writeAll = async (handle: FileHandle, bytes: Uint8Array, offset: number, synchronousBytes: number): Promise<void> => {
-  const isSmall = bytes.length <= synchronousBytes
+const writeAll = async (handle: FileHandle, bytes: Uint8Array, offset: number): Promise<void> => {
   let written = 0
   while (written < bytes.length) {
     const filled = written === 0 ? 0 : (offset + written) % sectorBytes
     const left = Math.min(bytes.length - written, filled === 0 ? Number.POSITIVE_INFINITY : sectorBytes - filled)
-    if (isSmall) written += writeSync(handle.fd, bytes, written, left, offset + written)
-    else written += (await handle.write(bytes, written, left, offset + written)).bytesWritten
+    written += await writeAt(handle, bytes, written, left, offset + written)
     if (filled !== 0 && written < bytes.length) await datasync(handle)
   }
 }
@@ -67,13 +62,26 @@ const writeAgain = async (handle: FileHandle, { from, to }: { readonly from: num
   for (let at = from; at < to;) {
     const { bytesRead } = await handle.read(part, 0, Math.min(part.length, to - at), at)
     if (bytesRead === 0) return
-    await writeAll(handle, part.subarray(0, bytesRead), at, synchronousBytesMax)
+    await writeAll(handle, part.subarray(0, bytesRead), at)
     at += bytesRead
   }
 }
 
-/** Creates an executor for these folders. Writes of up to `synchronousBytes` are synchronous. (Spec: Proceed in module Recovery.) */
-export const diskOver = (folders: Folders, synchronousBytes = synchronousBytesMax): Disk => {
+/** The names of the steps for operators. */
+const operations: Readonly<Record<FileStep["_tag"], string>> = {
+  Create: "creation",
+  WriteAt: "write",
+  Truncate: "truncation",
+  Datasync: "fdatasync",
+  Rename: "renaming",
+  Unlink: "removal",
+  SyncDirectory: "fsync",
+}
+
+/** Creates an executor for these folders. `waits` records each step while it runs. (Spec: Proceed in module Recovery.) */
+export const diskOver = (folders: Folders, waits: FileWaits = fileWaits()): Disk => {
+  /** The bytes that the next sync has to write. */
+  let unsyncedBytes = 0
   let opened: { readonly file: FileName; readonly handle: FileHandle } | undefined
   const pathOf = ({ folder, name }: FileName): string => join(folders[folder], name)
   /** The handle of the file if it is open. Both folders can be the same. */
@@ -102,18 +110,17 @@ export const diskOver = (folders: Folders, synchronousBytes = synchronousBytesMa
     await openAs(file, "wx+")
   }
 
-  const execute = async (step: FileStep, thread: SyncThread): Promise<void> => {
+  const execute = async (step: FileStep): Promise<void> => {
     switch (step._tag) {
       case "Create":
         return create(step.file)
       case "WriteAt":
-        return writeAll(openHandleOf(step.file) ?? (await openAs(step.file, "r+")), step.bytes, step.offset, synchronousBytes)
+        return writeAll(openHandleOf(step.file) ?? (await openAs(step.file, "r+")), step.bytes, step.offset)
       case "Truncate":
         return truncate(pathOf(step.file), step.size)
       case "Datasync": {
         const handle = openHandleOf(step.file) ?? (await openAs(step.file, "r+"))
         if (step.unsure !== undefined) await writeAgain(handle, step.unsure)
-        if (thread === "main") return fdatasyncSync(handle.fd)
         return datasync(handle)
       }
       case "Rename":
@@ -128,8 +135,13 @@ export const diskOver = (folders: Folders, synchronousBytes = synchronousBytesMa
   }
 
   return {
-    run: async (steps, thread = "worker") => {
-      for (const step of steps) await execute(step, thread)
+    run: async (steps) => {
+      for (const step of steps) {
+        const path = step._tag === "SyncDirectory" ? folders[step.folder] : `${folders[step.file.folder]}${sep}${step.file.name}`
+        if (step._tag === "WriteAt") unsyncedBytes += step.bytes.length
+        await waits.during(operations[step._tag], path, execute(step), unsyncedBytes)
+        if (step._tag === "Datasync" || step._tag === "Create") unsyncedBytes = 0
+      }
     },
     close,
   }

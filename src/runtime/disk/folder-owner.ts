@@ -17,6 +17,7 @@ import {
   watchFile as poll,
   writeFileSync,
 } from "node:fs"
+import { stat as statOf } from "node:fs/promises"
 import { hostname } from "node:os"
 import { join, resolve } from "node:path"
 import { makeFolder } from "./folders.ts"
@@ -221,6 +222,13 @@ const identityOf = (file: string): string | undefined => {
   return stat && `${stat.dev}:${stat.ino}`
 }
 
+/** The same without blocking. */
+const laterIdentityOf = (file: string): Promise<string | undefined> =>
+  statOf(file, { bigint: true }).then(
+    ({ dev, ino }) => `${dev}:${ino}`,
+    (error: NodeJS.ErrnoException) => (error.code === "ENOENT" || error.code === "ENOTDIR" ? undefined : Promise.reject(error)),
+  )
+
 const textOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))
 
 /**
@@ -258,16 +266,20 @@ const watchLock = (folder: string, file: string, release: () => void, { renewed,
   const folderIdentity = identityOf(folder)
   let unlock = release
   let identity = identityOf(file)
-  let isLost = false
+  /** True after the ownership is lost or released. */
+  let isOver = false
 
   const lose = (why: string): void => {
-    isLost = true
+    isOver = true
     watched.close()
     lost(`${folder}: ${why}`)
   }
-  const renew = (): void => {
-    if (identityOf(folder) !== folderIdentity) return lose("the folder was removed or replaced while it was in use")
-    if (identityOf(file) === identity) return
+  /** Only a removed lock file needs calls that block. The volume has then answered just before. */
+  const renew = async (): Promise<void> => {
+    const [ofFolder, ofFile] = [await laterIdentityOf(folder), await laterIdentityOf(file)]
+    if (isOver) return
+    if (ofFolder !== folderIdentity) return lose("the folder was removed or replaced while it was in use")
+    if (ofFile === identity) return
     const attempt = lockFile(file)
     if (attempt._tag === "Held") return lose("its lock file was removed, and another process owns the folder now")
     if (attempt._tag === "Unsupported") return lose(`its lock file was removed, and cannot be locked again: ${attempt.why}`)
@@ -278,13 +290,12 @@ const watchLock = (folder: string, file: string, release: () => void, { renewed,
     writeOwner(folder, ownText())
     renewed(file)
   }
+  /** The checks run one after the other, so that a hanging volume keeps only one thread. */
+  let checking = Promise.resolve()
   const check = (): void => {
-    if (isLost) return
-    try {
-      renew()
-    } catch (error) {
-      lose(`its lock file cannot be checked: ${textOf(error)}`)
-    }
+    checking = checking
+      .then(() => (isOver ? undefined : renew()))
+      .catch((error: unknown) => (isOver ? undefined : lose(`its lock file cannot be checked: ${textOf(error)}`)))
   }
   const watched = watchFile(file, check)
   writeOwner(folder, ownText())
@@ -294,7 +305,8 @@ const watchLock = (folder: string, file: string, release: () => void, { renewed,
     release: () => {
       watched.close()
       // If the folder has another owner, `zoocheck.pid` belongs to that owner and must stay.
-      if (!isLost) writeOwner(folder, undefined)
+      if (!isOver) writeOwner(folder, undefined)
+      isOver = true
       unlock()
     },
   }

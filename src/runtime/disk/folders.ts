@@ -1,9 +1,10 @@
 /** Creates and syncs folders, and finds and lists the data folders of a server. */
-import { closeSync, fsync, fsyncSync, mkdirSync, openSync, readdirSync, statSync } from "node:fs"
-import { open } from "node:fs/promises"
+import { closeSync, type Dirent, fsync, fsyncSync, mkdirSync, openSync, readdirSync, statSync } from "node:fs"
+import { open, readdir } from "node:fs/promises"
 import { dirname, join } from "node:path"
 import type { FileNames } from "../../storage/directory.ts"
 import type { Folders } from "./file-steps.ts"
+import { fileWaits, type FileWaits } from "./file-waits.ts"
 
 // Creates folders. Used instead of `mkdirSync` with the option `recursive`, which never returns if the system refuses to create a folder,
 // as in /proc.
@@ -64,20 +65,17 @@ export const foldersOf = (dataDir: string, dataLogDir: string): Folders => ({
   log: join(dataLogDir, "version-2"),
 })
 
-/** Lists the files in a folder. @throws the system's error */
-export const namesIn = (path: string): FileNames["data"] => ({
-  names: readdirSync(path, { withFileTypes: true })
-    .filter((entry) => !entry.isDirectory())
-    .map(({ name }) => name),
+const filesAmong = (entries: readonly Dirent[]): FileNames["data"] => ({
+  names: entries.filter((entry) => !entry.isDirectory()).map(({ name }) => name),
 })
 
-/** Lists the files in the folders. Creates folders that do not exist. */
-export const readFolders = ({ data, log }: Folders): FileNames => {
-  makeFolder(data)
-  if (data === log) {
-    const both = namesIn(data)
-    return { data: both, log: both }
-  }
-  makeFolder(log)
-  return { data: namesIn(data), log: namesIn(log) }
+/** Lists the files in a folder. @throws the system's error */
+export const namesIn = (path: string): FileNames["data"] => filesAmong(readdirSync(path, { withFileTypes: true }))
+
+/** Lists the files in the folders without blocking. Rejects with the system's error. */
+export const readFolders = async (folders: Folders, waits: FileWaits = fileWaits()): Promise<FileNames> => {
+  const list = async (path: string): Promise<FileNames["data"]> =>
+    filesAmong(await waits.during("listing", path, readdir(path, { withFileTypes: true })))
+  const data = await list(folders.data)
+  return { data, log: folders.log === folders.data ? data : await list(folders.log) }
 }

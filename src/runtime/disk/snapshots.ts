@@ -13,12 +13,14 @@ import { beginSnapshot as beginTree, type Snapshot } from "../../tree/snapshot.t
 import type { Tree } from "../../tree/tree.ts"
 import { digestVersion } from "../../tree/txn.ts"
 import { diskOver, errorCodeOf, type Folders } from "./file-steps.ts"
+import type { FileWaits } from "./file-waits.ts"
 
 /** The distance to the next snapshot, which starts after this number of transactions or after this number of logged bytes. */
 export type SnapshotInterval = { readonly txns: number; readonly bytes: number }
 
 export type SnapshotsOptions = {
   readonly folders: Folders
+  readonly waits: FileWaits
   /** Returns the distance to the next snapshot. Called once for each snapshot. */
   readonly interval: () => SnapshotInterval
   /** The approximate size of the parts in which a snapshot is written, in bytes. */
@@ -44,8 +46,6 @@ export type Snapshots = {
   readonly applied: (isCommitted: boolean, bytes: number) => void
   /** Begins a snapshot now, unless one is being written. All transactions in the tree must be committed. */
   readonly beginNow: () => void
-  /** True while a snapshot is being written. */
-  readonly isWriting: () => boolean
   /** Must be called when logged transactions have become durable. A snapshot may wait for them. */
   readonly flushed: () => void
   /** Abandons the current snapshot and removes its file. */
@@ -70,10 +70,19 @@ type Current = {
 }
 
 /** Creates the writer of periodic snapshots. (Spec: TakeSnapshot in module Recovery.) */
-export const snapshotsOf = ({ folders, interval, partBytes, tree, roll, log, taken, omitted, failed }: SnapshotsOptions): Snapshots => {
-  // Clients wait for transactions, but not for snapshots. So all writes of a snapshot are asynchronous: they take longer, but
-  // never block the event loop.
-  const disk = diskOver(folders, 0)
+export const snapshotsOf = ({
+  folders,
+  waits,
+  interval,
+  partBytes,
+  tree,
+  roll,
+  log,
+  taken,
+  omitted,
+  failed,
+}: SnapshotsOptions): Snapshots => {
+  const disk = diskOver(folders, waits)
   let { txns: txnsLeft, bytes: bytesLeft } = interval()
   let closed = false
   let current: (Current & { readonly ended: Promise<void> }) | undefined
@@ -173,7 +182,6 @@ export const snapshotsOf = ({ folders, interval, partBytes, tree, roll, log, tak
     beginNow: () => {
       if (current === undefined && !closed) begin()
     },
-    isWriting: () => current !== undefined,
     flushed: () => wake(),
     abandon,
     makeSpace: async (why) => {

@@ -9,6 +9,7 @@ import { isSentBy, type PacketLimits, type PacketSender } from "../../wire/quoru
 import { encodePacket, type WirePacket } from "../../wire/quorum-packet-contents.ts"
 import { plain } from "../../wire/quorum-packet-reading.ts"
 import { assert } from "../../base/assert.ts"
+import { diskBytesPerMs } from "../disk/file-waits.ts"
 import type { ChannelCounters, Ending, EndingReason, Traffic } from "./connection.ts"
 import { sendQueue, type SnapshotPieces } from "./send-queue.ts"
 
@@ -48,7 +49,7 @@ export type Channel = {
   readonly limit: (limits: PacketLimits) => void
   /** Must be called when NEWLEADER is acknowledged. From then on, `silenceMs` is the longest allowed time without data. */
   readonly synchronized: (silenceMs: number) => void
-  /** Stops reading until `resume`, so that further packets wait on the other side. Meanwhile, silence does not end the connection. */
+  /** Stops reading until `resume`, so that further packets wait on the other side. Until `synchronized`, silence does not count meanwhile. */
   readonly pause: () => void
   readonly resume: () => void
   /** Ends the connection and counts the reason. */
@@ -59,12 +60,6 @@ export type Channel = {
  * A learner has caught up when at most this many bytes wait to be sent. The limit is not 0, because the queue is never empty under load.
  */
 const caughtUpBytes = 65_536
-
-/**
- * A slow disk writes this many bytes per millisecond. A learner is silent while it writes the leader's snapshot, or while it reads its own files
- * again after TRUNC, so both sides allow more silence than initLimit if the tree is large.
- */
-const diskBytesPerMs = 10_000
 
 /** The last packet that a channel has sent, and its bytes. A leader sends the same packet to several learners, and encodes it once. */
 const last: { packet: WirePacket | undefined; bytes: Uint8Array } = { packet: undefined, bytes: new Uint8Array(0) }
@@ -156,13 +151,16 @@ export const channelOver = ({
 
   const startSilenceTimer = (): void => {
     stopSilenceTimer()
-    if (closed || paused) return
+    // A synchronized learner pauses while its disk is behind, and serves clients meanwhile. So its time limit continues.
+    if (closed || (paused && !isSynchronized)) return
+    // A learner is silent while it writes the leader's snapshot, or while it reads its own files again after TRUNC.
     const limitMs = isSynchronized ? allowedMs : allowedMs + Math.ceil(synchronizationBytes / diskBytesPerMs)
+    const why = (): string => `received nothing for ${limitMs} ms${paused ? ", because the disk is behind" : ""}`
     silence = setTimeout(() => {
       // If this process was suspended, data from the other side may still be unread. So the event loop reads the socket once more.
       const before = signs
       setImmediate(() => {
-        if (signs === before && silence !== undefined) end("silent", `received nothing for ${limitMs} ms`)
+        if (signs === before && silence !== undefined) end("silent", why())
       })
     }, limitMs)
   }
@@ -250,7 +248,7 @@ export const channelOver = ({
     },
     pause: () => {
       paused = true
-      stopSilenceTimer()
+      if (!isSynchronized) stopSilenceTimer()
     },
     resume: () => {
       if (!paused || closed) return

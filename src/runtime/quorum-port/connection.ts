@@ -117,7 +117,7 @@ export type Connection = {
   readonly queued: () => number
   /** Must be called when NEWLEADER is acknowledged. Reduces the timeout for silence from initLimit to syncLimit. */
   readonly synchronized: () => void
-  /** Stops reading until `resume`, so that further packets wait on the other side. Meanwhile, silence does not end the connection. */
+  /** Stops reading until `resume`, so that further packets wait on the other side. Until `synchronized`, silence does not count meanwhile. */
   readonly pause: () => void
   readonly resume: () => void
   /** Ends the connection and counts the reason. No event about the connection follows. */

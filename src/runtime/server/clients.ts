@@ -122,7 +122,7 @@ type ServiceOptions = {
 }
 
 /**
- * Skips one tick after the process or the machine was suspended, or the main thread has waited for the disk. The requests that clients have sent
+ * Skips one tick after the process or the machine was suspended. The requests that clients have sent
  * meanwhile are still unread, so this tick would expire the sessions of live clients. A session lasts at least two ticks by default, and its client pings
  * after a third of that. So a pause that can end a session delays a tick by more than a quarter.
  */
@@ -147,11 +147,14 @@ export const openService = ({ settings, leaderServes, dependencies }: ServiceOpt
       return {
         service: { ...service, accept },
         ticking: setInterval(pauseAwareTick(service.tick, settings.tickTimeMs, clocks.elapsedMs), settings.tickTimeMs),
+        // After a pause of this process, the leader's PING may still be unread. So the event loop reads the sockets first.
+        releasing: setInterval(() => setImmediate(service.releaseUnreported), settings.tickTimeMs / 4),
       }
     }),
-    ({ service, ticking }) =>
+    ({ service, ticking, releasing }) =>
       Effect.sync(() => {
         clearInterval(ticking)
+        clearInterval(releasing)
         service.stop()
       }),
   ).pipe(Effect.map(({ service }) => service))

@@ -19,6 +19,8 @@ import { readNamed } from "../config/files.ts"
 import type { ServiceSettings } from "../config/service-settings.ts"
 import type { Database } from "../disk/database.ts"
 import { openAutopurge } from "../disk/autopurge.ts"
+import { folderMeter } from "../disk/folder-sizes.ts"
+import { foldersOf } from "../disk/folders.ts"
 import { backupsOf } from "./backups.ts"
 import { accessSettingsOf } from "./clients.ts"
 import { type Log, logRejections } from "./log.ts"
@@ -27,7 +29,7 @@ import { type Log, logRejections } from "./log.ts"
 export type EndpointError = ClientPortError | HttpPortError | TlsError
 
 export type EndpointOptions = {
-  readonly status: Omit<ServerStatus, "service" | "configurationText" | "clientPort">
+  readonly status: Omit<ServerStatus, "service" | "configurationText" | "clientPort" | "disk">
   readonly service: Service
   readonly database: Database
   readonly log: Log
@@ -60,13 +62,14 @@ export const openEndpoints = Effect.fnUntraced(function* ({
   database,
   log,
 }: EndpointOptions): Effect.fn.Return<ClientPort.ClientPort, EndpointError, Scope.Scope> {
-  const { service: settings } = given.config.settings
+  const { service: settings, dataDir, dataLogDir } = given.config.settings
   // Undefined until both client ports are open. A four-letter word can arrive at the first port before the second one is open.
   let counters: ClientPort.ClientPort["counters"] | undefined
   const status: ServerStatus = {
     ...given,
     service: service.status,
     clientPort: () => counters,
+    disk: { ...database.waits, ...folderMeter(foldersOf(dataDir, dataLogDir), database.waits) },
     configurationText: configurationText(given.config.file),
   }
   const logRefusals = logRejections(log, "client port")

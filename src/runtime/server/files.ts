@@ -11,6 +11,7 @@ import { initialize } from "../config/data-folders.ts"
 import type { ServerSettings } from "../config/zoo-cfg.ts"
 import { type Database, type DatabaseOptions, FilesRefused, openDatabase } from "../disk/database.ts"
 import { errorCodeOf } from "../disk/file-steps.ts"
+import { fileWaits, type FileWaits, stallText, waitIntervalMs } from "../disk/file-waits.ts"
 import { foldersOf } from "../disk/folders.ts"
 import type { Log } from "./log.ts"
 import { ownFolders } from "./ownership.ts"
@@ -19,8 +20,7 @@ import { ownFolders } from "./ownership.ts"
 export class DiskError extends Data.TaggedError("DiskError")<{ readonly message: string }> {}
 
 /** Callbacks for completed and failed disk operations. `alone` is true for a standalone server. */
-export type DiskEvents = Pick<DatabaseOptions, "done" | "alone"> &
-  Required<Pick<DatabaseOptions, "requests">> & { readonly failed: (error: DiskError) => void }
+export type DiskEvents = Pick<DatabaseOptions, "done" | "alone"> & { readonly failed: (error: DiskError) => void }
 
 /** Keeps the data folders locked and the database open until the scope closes. `random` returns numbers between 0 and 1. */
 export const openFiles = (
@@ -34,9 +34,29 @@ export const openFiles = (
   const lost = (message: string): void => events.failed(new DiskError({ message }))
   return ownFolders(foldersOf(dataDir, dataLogDir), log, lost).pipe(
     Effect.mapError(({ cause }) => new DiskError({ message: filesMessage(dataDir, cause) })),
-    Effect.andThen(openLocked(settings, random, stats, log, events)),
+    Effect.andThen(watchDisk(log)),
+    Effect.flatMap((waits) => openLocked(settings, random, stats, log, waits, events)),
   )
 }
+
+/** The interval at which the log repeats that the disk stalls, in ms. */
+const repeatMs = 60_000
+
+/** Ages the file operations until the scope closes, and logs the beginning and the end of each stall. */
+const watchDisk = Effect.fnUntraced(function* (log: Log): Effect.fn.Return<FileWaits, never, Scope.Scope> {
+  const waits = fileWaits()
+  let stalledMs = 0
+  const tick = (): void => {
+    waits.tick()
+    const stall = waits.stall()
+    if (stall === undefined && stalledMs > 0) log("INFO", "the disk answers again", "Database")
+    if (stall !== undefined && stalledMs % repeatMs === 0) log("WARN", `${stallText(stall)}; check the disk or its volume`, "Database")
+    stalledMs = stall === undefined ? 0 : stalledMs + waitIntervalMs
+  }
+  const ticking = setInterval(tick, waitIntervalMs)
+  yield* Effect.addFinalizer(() => Effect.sync(() => clearInterval(ticking)))
+  return waits
+})
 
 /**
  * Deletes the file `initialize`, which permits a single start without data. The new database must already be on the disk: if a crash left
@@ -58,7 +78,8 @@ const openLocked = (
   random: () => number,
   { opened, flushed, snapshotTaken, clocks }: ServerStats,
   log: Log,
-  { alone = false, requests, done, failed }: DiskEvents,
+  waits: FileWaits,
+  { alone = false, done, failed }: DiskEvents,
 ): Effect.Effect<Database, DiskError, Scope.Scope> =>
   Effect.acquireRelease(
     Effect.tryPromise({
@@ -88,7 +109,7 @@ const openLocked = (
               "Database",
             ),
           flushed,
-          requests,
+          waits,
           done,
           failed: (why) => failed(new DiskError({ message: `disk operation failed: ${why}` })),
         })

@@ -87,8 +87,6 @@ export const open = Effect.fnUntraced(function* ({
   let started = false
 
   const database = yield* openFiles(settings, () => random.nextDoubleUnsafe(), stats, log, {
-    // A leader continues with its followers if its own disk hangs. A blocked learner only delays its own clients while the others form a quorum.
-    requests: (): number | undefined => (driver.state().zab.role === "LEADING" ? undefined : service.status.counters.received),
     done: (done) => {
       driver.feed(done)
       if (done._tag === "Truncated" || done._tag === "SnapshotInstalled")

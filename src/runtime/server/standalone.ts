@@ -35,7 +35,6 @@ export const openStandalone = Effect.fnUntraced(function* ({
   const stats = serverStats(clocks)
   const database = yield* openFiles(settings, () => random.nextDoubleUnsafe(), stats, log, {
     alone: true,
-    requests: (): number => service.status.counters.received,
     done: (done) => transactions.done(done),
     failed: (error) => Deferred.doneUnsafe(defect, Effect.fail(error)),
   })

@@ -4,7 +4,7 @@ import { connect, createServer } from "node:net"
 import { tmpdir } from "node:os"
 import { join, relative } from "node:path"
 import { afterEach, beforeEach, describe, expect, it } from "vitest"
-import { lossyLog } from "../../../src/cli/server/log-output.ts"
+
 import { type Client, connect as connectClient, ConnectionLoss } from "../../../src/client/index.ts"
 import { freePorts } from "../../../properties/processes/real/ports.ts"
 import { executable, startCommand, type Zoocheck } from "./process.ts"
@@ -89,21 +89,6 @@ describe("a server in the foreground", () => {
     while (!(await connected()) && command.child.exitCode === null) await new Promise((resolve) => void setImmediate(resolve))
     command.child.kill("SIGTERM")
     expect([await command.ended, command.err()]).toEqual([0, ""])
-  })
-
-  it("counts the lines that could not be written to its log, and reports them in the next one", () => {
-    const written: string[] = []
-    let full = false
-    const log = lossyLog((text) => {
-      if (full) throw new Error("ENOSPC: no space left on device, write")
-      written.push(text)
-    })
-    log("one\n")
-    full = true
-    for (const text of ["two\n", "three\n"]) log(text)
-    full = false
-    for (const text of ["four\n", "five\n"]) log(text)
-    expect(written).toEqual(["one\n", "2 lines of this log are lost: ENOSPC: no space left on device, write\nfour\n", "five\n"])
   })
 
   it("frees its port when it is killed", async () => {

@@ -1,5 +1,5 @@
 /** Simulated servers in the state of those in test/golden/operations-samples, so that their answers can be compared. */
-import { mkdirSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from "node:fs"
+import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll } from "vitest"
@@ -14,6 +14,7 @@ import type { ServerConfig, StandaloneConfig } from "../../../src/runtime/config
 import { withClientAddress } from "../../../src/runtime/config/load.ts"
 import { configurationText } from "../../../src/runtime/config/membership.ts"
 import { parseZooCfg } from "../../../src/runtime/config/zoo-cfg.ts"
+import { fileWaits } from "../../../src/runtime/disk/file-waits.ts"
 import type { Connection } from "../../../src/runtime/quorum-port/connection.ts"
 import { server as protocolServer } from "../../../src/server/server.ts"
 import type { State } from "../../../src/server/state.ts"
@@ -157,9 +158,7 @@ export const standIn = (given: Given): StandIn => {
   const { id = 0, connections = [], service = {}, lines = [], elapsedMs = 2_970_000 } = given
   const mode = "mode" in given ? given.mode : "standalone"
   const dataDir = newFolder()
-  mkdirSync(join(dataDir, "version-2"))
-  writeFileSync(join(dataDir, "version-2", "snapshot.0"), "")
-  truncateSync(join(dataDir, "version-2", "snapshot.0"), 66_189)
+  const sizes = { data: 66_189, log: 66_189, newestSnapshot: { zxid: zero, writtenAtMs: wallMs } }
   const config = configOf(id, dataDir, lines)
   const tree = sampleTree(id === 0 ? 0 : 1)
   const state = config.own === null ? undefined : stateOf(config, mode)
@@ -171,6 +170,7 @@ export const standIn = (given: Given): StandIn => {
     replica: () => ({ tree, differing: { count: 0, first: undefined } }),
     ensemble: state === undefined ? null : { state: () => state, connections: { with: (peer) => (peer === 4 ? observer : undefined) } },
     stats: serverStats({ wallMs: () => wallMs, elapsedMs: () => elapsedMs }),
+    disk: { ...fileWaits(), measure: () => undefined, sizes: () => sizes },
     asked,
     service: {
       mode: () => mode,
@@ -197,7 +197,7 @@ const whole = (text: string | Iterable<string>): string => (typeof text === "str
 /** The complete answer to a four-letter word. */
 export const wordText = (word: string, status: ServerStatus, rest?: Uint8Array): string | undefined => {
   const answer = fourLetterWord(word, status, rest)
-  return answer === undefined ? undefined : whole(answer)
+  return answer === undefined ? undefined : whole(answer as string | Iterable<string>)
 }
 
 /** The complete answer of the AdminServer to a command, which can have parameters after `?`. */

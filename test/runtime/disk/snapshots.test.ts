@@ -1,6 +1,6 @@
 /** Snapshots that are written while transactions are applied contain exactly the state of one moment. */
-import { readdirSync, rmSync } from "node:fs"
-import promises, { type FileHandle, open } from "node:fs/promises"
+import fs, { readdirSync, rmSync } from "node:fs"
+import promises from "node:fs/promises"
 import { syncBuiltinESMExports } from "node:module"
 import { constants } from "node:os"
 import { join } from "node:path"
@@ -17,6 +17,25 @@ const serve = (database: Opened, from: number, to: number, bytes = 0): void => {
   for (let counter = from; counter <= to; counter += 1) {
     database.submit({ _tag: "Append", txn: txn(counter, bytes) })
     database.deliver(txn(counter, bytes), true)
+  }
+}
+
+/** Lets the first write of such bytes fail. */
+const failOnce = (isAffected: (bytes: Uint8Array) => boolean, error: object) => {
+  const original = fs.write
+  let failures = 0
+  const write = vi.spyOn(fs, "write").mockImplementation((...given: any[]) => {
+    if (failures > 0 || !isAffected(given[1])) return Reflect.apply(original, fs, given)
+    failures += 1
+    setImmediate(() => given.at(-1)(Object.assign(new Error(full), error)))
+  })
+  syncBuiltinESMExports()
+  return {
+    failures: () => failures,
+    restore: () => {
+      write.mockRestore()
+      syncBuiltinESMExports()
+    },
   }
 }
 
@@ -162,11 +181,8 @@ describe("a snapshot", () => {
     const folder = newFolder()
     const omitted = journal<string>()
     const database = await openIn(folder, { snapshotInterval: () => ({ txns: 3, bytes: Infinity }), snapshotOmitted: omitted.add })
-    const file = await open(folder)
-    const write = vi.spyOn(Object.getPrototypeOf(file) as FileHandle, "write")
-    await file.close()
+    const write = failOnce((bytes) => Buffer.from(bytes).includes("ZKSN"), error)
     try {
-      write.mockRejectedValueOnce(Object.assign(new Error(full), error))
       database.submit({ _tag: "WriteAcceptedEpoch", epoch: 1 })
       serve(database, 1, 3)
       await Promise.race([omitted.until((reasons) => reasons.length > 0), database.written()])
@@ -177,7 +193,7 @@ describe("a snapshot", () => {
       await database.written()
       expect([database.snapshots, database.failures]).toEqual([["snapshot.100000006"], []])
     } finally {
-      write.mockRestore()
+      write.restore()
     }
   })
 
@@ -206,19 +222,10 @@ describe("a snapshot", () => {
     const folder = newFolder()
     const omitted = journal<string>()
     const database = await openIn(folder, { snapshotInterval: () => ({ txns: 3, bytes: Infinity }), snapshotOmitted: omitted.add })
-    const file = await open(folder)
-    const prototype = Object.getPrototypeOf(file) as FileHandle
-    const original = Reflect.get(prototype, "write") as (...given: readonly unknown[]) => unknown
-    await file.close()
-    const write = vi.spyOn(prototype, "write")
-    let failures = 0
-    write.mockImplementation(function (this: FileHandle, bytes: Uint8Array, ...rest: number[]) {
-      // An entry of the log begins with a checksum and the length of its transaction.
-      const isEntry = bytes.length > largeBytes && new DataView(bytes.buffer, bytes.byteOffset).getInt32(8) > largeBytes
-      if (!isEntry || failures > 0) return Reflect.apply(original, this, [bytes, ...rest])
-      failures += 1
-      return Promise.reject(Object.assign(new Error(full), { code: "ENOSPC" }))
-    } as never)
+    // An entry of the log begins with a checksum and the length of its transaction.
+    const isEntry = (bytes: Uint8Array) =>
+      bytes.length > largeBytes && new DataView(bytes.buffer, bytes.byteOffset).getInt32(8) > largeBytes
+    const write = failOnce(isEntry, { code: "ENOSPC" })
     try {
       database.submit({ _tag: "WriteAcceptedEpoch", epoch: 1 })
       serve(database, 1, 3)
@@ -226,9 +233,9 @@ describe("a snapshot", () => {
       serve(database, 4, 4, largeBytes)
       await database.results.until((results) => lastLogged(results) === 4)
       await Promise.race([omitted.until((reasons) => reasons.length > 0), database.written()])
-      expect([failures, omitted.entries, database.snapshots, database.failures]).toEqual([1, [full], [], []])
+      expect([write.failures(), omitted.entries, database.snapshots, database.failures]).toEqual([1, [full], [], []])
     } finally {
-      write.mockRestore()
+      write.restore()
     }
     expect(filesIn(folder).filter((name) => name.startsWith("snapshot"))).toEqual(["snapshot.0"])
     await database.close()

@@ -1,11 +1,8 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs"
-import { tmpdir } from "node:os"
-import { join } from "node:path"
 import { describe, expect, it } from "vitest"
 import { majority } from "../../../src/base/ensemble.ts"
 import { zero } from "../../../src/base/zxid.ts"
 import { times } from "../../../src/election/election.ts"
-import { type LogLevel, logLine, logRejections, logTo, openLogFile, rejectionsText } from "../../../src/runtime/server/log.ts"
+import { type LogLevel, logLine, logRejections, logTo, rejectionsText } from "../../../src/runtime/server/log.ts"
 import { roleText } from "../../../src/server/step-text.ts"
 import { quorumPeer } from "../../../properties/subjects/election/world/quorum-peer.ts"
 
@@ -43,41 +40,6 @@ describe("a line of the log", () => {
     ])
     expect(Number(origins[1]?.[1]) - Number(origins[0]?.[1])).toBe(1)
     expect([written.some, written.none]).toEqual([[written.all[1]], []])
-  })
-})
-
-describe("a log file", () => {
-  it("is renamed at its maximum size, and the configured number of old files is kept", () => {
-    const folder = mkdtempSync(join(tmpdir(), "zoocheck-log-"))
-    try {
-      const path = join(folder, "logs/a.log")
-      const { write, close } = openLogFile(path, { bytesMax: 10, keptFiles: 2 })
-      for (const text of ["first\n", "2\n", "second\n", "third\n", "fourth\n", "a line that is longer\n"]) write(text)
-      close()
-      expect(readdirSync(join(folder, "logs")).toSorted()).toEqual(["a.log", "a.log.1", "a.log.2"])
-      const contents = ["", ".1", ".2"].map((ending) => readFileSync(`${path}${ending}`, "utf8"))
-      expect(contents).toEqual(["a line that is longer\n", "fourth\n", "third\n"])
-    } finally {
-      rmSync(folder, { recursive: true, force: true })
-    }
-  })
-
-  it("is created again at the next rotation after it or its folder was deleted, and older files stay", () => {
-    const folder = mkdtempSync(join(tmpdir(), "zoocheck-log-"))
-    try {
-      const path = join(folder, "a.log")
-      const { write, close } = openLogFile(path, { bytesMax: 10, keptFiles: 1 })
-      for (const text of ["first\n", "second\n"]) write(text)
-      rmSync(path)
-      write("third\n")
-      expect(["", ".1"].map((ending) => readFileSync(`${path}${ending}`, "utf8"))).toEqual(["third\n", "first\n"])
-      rmSync(folder, { recursive: true })
-      write("fourth\n")
-      expect(readFileSync(path, "utf8")).toBe("fourth\n")
-      close()
-    } finally {
-      rmSync(folder, { recursive: true, force: true })
-    }
   })
 })
 

@@ -10,10 +10,10 @@ afterEach(async () => {
   for (const close of open.splice(0).reverse()) await close()
 })
 
-/** Starts three servers with this `syncLimit`. It is longer than the default, so that a busy machine ends no role and no session. */
-const started = async (syncLimitSeconds: number): Promise<{ readonly ensemble: ProcessEnsemble; readonly leader: number }> => {
+/** Starts three servers with this tickTime. The limits are longer than the defaults, so that a busy machine ends no role and no session. */
+const started = async (tickTime: number): Promise<{ readonly ensemble: ProcessEnsemble; readonly leader: number }> => {
   const options = { participants: 3, observers: 0, clientGroups: 0, skipsFlushes: false }
-  const settings = { tickTime: 1000, initLimit: 30, syncLimit: syncLimitSeconds, maxSessionTimeout: 60_000 }
+  const settings = { tickTime, initLimit: 60, syncLimit: 60, minSessionTimeout: 60_000, maxSessionTimeout: 60_000 }
   const ensemble = await openEnsemble(options, { settings, recordsFlushes: false })
   open.push(() => ensemble.close(false))
   for (const { process } of ensemble.members) process.start()
@@ -45,7 +45,7 @@ const writeUntilLost = async (client: Client, name: string, acknowledged: Set<st
 
 describe("a leader that gets SIGTERM while clients of all servers write", () => {
   it("answers every write that it has accepted, and leaves followers with equal histories", async () => {
-    const { ensemble, leader } = await started(30)
+    const { ensemble, leader } = await started(10_000)
     const acknowledged = new Set<string>()
     const clients = await Promise.all([1, 2, 3].map((id) => clientOf(ensemble, id)))
     const writing = clients.map((client, index) => writeUntilLost(client, `client${index + 1}`, acknowledged))
@@ -66,8 +66,8 @@ describe("a leader that gets SIGTERM while clients of all servers write", () => 
 })
 
 describe("a leader that gets SIGTERM twice while a follower hangs", () => {
-  it("names the follower, and ends after syncLimit", async () => {
-    const { ensemble, leader } = await started(10)
+  it("names the follower, and does not wait for it", async () => {
+    const { ensemble, leader } = await started(1000)
     const client = await clientOf(ensemble, leader)
     const [hanging = 0] = [1, 2, 3].filter((id) => id !== leader)
     const { process: follower } = ensemble.members[hanging - 1] ?? {}
@@ -76,7 +76,7 @@ describe("a leader that gets SIGTERM twice while a follower hangs", () => {
     const { process: stopping } = ensemble.members[leader - 1] ?? {}
     expect(await Promise.all([stopping?.stop(), stopping?.stop()])).toEqual([0, 0])
     expect(ensemble.log.filter((line) => line.startsWith(`${leader}: `)).join("\n")).toMatch(
-      `accepts no more writes, and waits until server ${hanging} can continue without this leader`,
+      new RegExp(`stops, although the last transactions are missing on servers? [\\d, ]*${hanging}`),
     )
     follower?.resume()
   })
