@@ -103,12 +103,15 @@ type Rule = () => string
 /** Writes the expressions of one module, and collects the definitions that they use. */
 export class Writer {
   readonly #nearMiss: NearMiss | null
+  readonly #isEverywhere: boolean
   readonly #reusable: { readonly name: Name; readonly variables: readonly Name[] }[] = []
   /** The definitions of the root module, and those of the module that it extends. */
   readonly definitions: string[] = []
   readonly baseDefinitions: string[] = []
 
-  constructor(nearMiss: NearMiss | null) {
+  /** Without `isEverywhere`, only `miss` writes the near miss. The prover then accepts the rest of the module. */
+  constructor(nearMiss: NearMiss | null, isEverywhere = false) {
+    this.#isEverywhere = isEverywhere
     this.#nearMiss = nearMiss
   }
 
@@ -116,7 +119,7 @@ export class Writer {
   expression(type: Type, place: Place, plan: Plan): string {
     const choices = new Choices(plan)
     if (choices.isLeaf) return this.#leaf(type, place, choices)
-    const misses = this.#misses(type, place, choices)
+    const misses = this.#isEverywhere ? this.#misses(type, place, choices) : []
     const rules =
       misses.length > 0 && choices.below(4) === 1
         ? misses
@@ -124,6 +127,13 @@ export class Writer {
           ? this.#ofType(type, place, choices)
           : this.#ofAnyType(type, place, choices)
     return `(${choices.pick(rules)()})`
+  }
+
+  /** An expression of one of these types that is the near miss itself. Null if the near miss is no expression. */
+  miss(among: readonly Type[], place: Place, plan: Plan): string | null {
+    const choices = new Choices(plan)
+    const rules = among.flatMap((type) => this.#misses(type, place, choices))
+    return rules.length === 0 ? null : choices.pick(rules)()
   }
 
   #names(type: Type, place: Place): readonly Name[] {
@@ -290,7 +300,7 @@ export class Writer {
     const flags = functionOf("Server", truth)
     switch (this.#nearMiss) {
       case "subset-domain": {
-        const subset = (): string => choices.pick(["Voter", `Peers(${any(server)})`, "Main", any(setOf("Server"))])
+        const subset = (): string => choices.pick(["Voter", "Voter", "Voter", `Peers(${any(server)})`, "Main", any(setOf("Server"))])
         return [
           ...(type.kind === "function" && type.domain === "Server"
             ? [() => `[${name} \\in ${subset()} |-> ${any(type.range, inner)}]`]
@@ -304,7 +314,7 @@ export class Writer {
       }
       case "operator-argument":
         return only(server, () => {
-          const operator = choices.pick(["Via", "Via", `LAMBDA ${name}, unused : ${any(server, unprimed(inner))}`])
+          const operator = choices.pick(["Via", "Via", `LAMBDA ${name}, unused${name} : ${any(server, unprimed(inner))}`])
           return `${this.#define("(F(_, _), a, b)", "F(b, a)")}(${operator}, ${any(server)}, ${any(server)})`
         })
       case "comma":
@@ -325,9 +335,10 @@ export class Writer {
       case "same-name":
         return only(truth, () => {
           const [list, body] = declareAll(topLevel(place.variables), [server, server])
+          // The extended module cannot use the definitions of this writer.
+          const inBase = new Writer(null)
           const twin = `Twin${this.baseDefinitions.length}`
-          const definition = (): string =>
-            `${twin}(n0) == \\A n1 \\in Server : ${this.#leaf(truth, body, choices).replaceAll(/\bOp\d+\b/g, "Flag")}`
+          const definition = (): string => `${twin}(n0) == \\A n1 \\in Server : ${inBase.#leaf(truth, body, choices)}`
           this.baseDefinitions.push(`LOCAL ${definition()}\nHidden${twin}${list} == ${twin}(n0)`)
           this.definitions.push(definition())
           return `\\A ${name} \\in Server : Hidden${twin}(${name}, ${name}) ${choices.pick(["=>", "/\\", "<=>"])} ${twin}(${name})`

@@ -102,11 +102,8 @@ const otherTheorems = [
   "Inv /\\ TRUE => Claim",
 ]
 
-const behaviours = [
-  "Init /\\ [][Next]_vars",
-  "/\\ Init /\\ [][Next]_vars\n        /\\ \\A s \\in Server : WF_vars(Next)",
-  "[][Next]_vars /\\ Init",
-]
+/** Other layouts of `Spec`. */
+const behaviours = ["/\\ Init /\\ [][Next]_vars\n        /\\ \\A s \\in Server : WF_vars(Next)", "[][Next]_vars /\\ Init"]
 
 const instances = [
   "Named == INSTANCE Other WITH Leader <- Home[Leader]",
@@ -119,7 +116,7 @@ type Plans = Readonly<Record<"layout" | "assumption" | "init" | "next" | "fact" 
 const assumptionsOf = (nearMiss: NearMiss | null, choices: Choices): readonly string[] => [
   "Slot \\subseteq Nat /\\ 0 \\in Slot /\\ Quorum \\subseteq SUBSET Server",
   "Flag \\in BOOLEAN /\\ Main \\in Quorum /\\ Home \\in [Server -> Server]",
-  choices.pick(["Voter \\in SUBSET Server", "Voter \\subseteq Server"]),
+  choices.below(8) === 1 ? "Voter \\subseteq Server" : "Voter \\in SUBSET Server",
   "\\A a \\in Server : Rank(a) \\in Slot /\\ Peers(a) \\in SUBSET Server",
   nearMiss === "conditional-type" ? choices.pick(conditionalTypes) : "Leader \\in Server",
   choices.pick(
@@ -143,7 +140,7 @@ const specimenOf = (nearMiss: NearMiss | null, { layout, ...plan }: Plans): Spec
   const sorts = isSmall ? wanted : sortsOf(2, 2, choices)
   const values = valuesOf(nearMiss, sorts, choices)
 
-  const writer = new Writer(nearMiss)
+  const writer = new Writer(nearMiss, choices.below(3) === 1)
   const inState = (type: Type, each: Plan): string => writer.expression(type, topLevel(variables), each)
   const isAboutVerdict =
     nearMiss === "other-theorem" || nearMiss === "contradiction" || nearMiss === "same-name" || nearMiss === "same-letter"
@@ -152,11 +149,13 @@ const specimenOf = (nearMiss: NearMiss | null, { layout, ...plan }: Plans): Spec
     ...(choices.below(4) === 1 ? [writer.expression(truth, topLevel([]), plan.assumption)] : []),
   ]
   const typeOK = variables.map(({ text, type }) => `${text} \\in ${typeText(type)}`).join(" /\\ ")
-  const fact = choices.below(4) === 1 ? "TRUE" : inState(truth, plan.fact)
+  // A near miss in the invariant can refuse the whole module, but the solver sees only the invariant.
+  const missedFact = nearMiss === "same-name" ? writer.miss([truth], topLevel(variables), plan.fact) : null
+  const fact = missedFact ?? (choices.below(nearMiss === "other-theorem" ? 2 : 4) === 1 ? "TRUE" : inState(truth, plan.fact))
   const formulas = [
     `Fact == ${fact}`,
-    `Claim == ${choices.pick([inState(truth, plan.claim), "Fact"])}`,
-    `First == ${inState(choices.pick(types), plan.first)}`,
+    `Claim == ${choices.below(4) === 1 ? "Fact" : inState(truth, plan.claim)}`,
+    `First == ${writer.miss(types, topLevel(variables), plan.first) ?? inState(choices.pick(types), plan.first)}`,
     `Second == ${inState(choices.pick(types), plan.second)}`,
     `TypeOK == ${typeOK}`,
     "Inv == TypeOK /\\ Fact",
@@ -164,7 +163,7 @@ const specimenOf = (nearMiss: NearMiss | null, { layout, ...plan }: Plans): Spec
     `Init == ${choices.below(2) === 0 ? writer.assignments(variables, false, topLevel([]), plan.init) : "Inv"}`,
     `Next == ${writer.assignments(variables, true, topLevel(variables), plan.next)}`,
     `vars == <<${variables.map(({ text }) => text).join(", ")}>>`,
-    `Spec == ${choices.pick(behaviours)}`,
+    `Spec == ${choices.below(8) === 1 ? choices.pick(behaviours) : "Init /\\ [][Next]_vars"}`,
   ]
   const declared = [...values.keys()].map((text) => ({ text, params: constants.find((each) => each.text === text)?.params ?? [] }))
   const withParams = (text: string, params: readonly string[]): string => (params.length === 0 ? text : `${text}(${params.join(", ")})`)
@@ -214,7 +213,7 @@ CONSTANTS s1 = s1 s2 = s2 s3 = s3 none = none ${declared.map(({ text }) => `${te
   }
 }
 
-/** Random modules. Half of them have one of these near misses. */
+/** Random modules. Three quarters of them have one of these near misses. */
 export const specimens = (misses: readonly NearMiss[] = nearMisses): fc.Arbitrary<Specimen> => {
   const deep = plans(3)
   const parts = fc.record({
@@ -228,7 +227,7 @@ export const specimens = (misses: readonly NearMiss[] = nearMisses): fc.Arbitrar
     second: plans(4),
   })
   return fc
-    .tuple(fc.noBias(fc.option(fc.constantFrom(...misses), { freq: 2 })), parts)
+    .tuple(fc.noBias(fc.option(fc.constantFrom(...misses), { freq: 4 })), parts)
     .map(([nearMiss, each]) => specimenOf(nearMiss, each))
 }
 
