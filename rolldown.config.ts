@@ -98,7 +98,7 @@ export default defineConfig([
       "check-trace": "properties/traces/main.ts",
     },
     platform: "node",
-    // Keys in Java's own formats are rare, and what reads them is large. The solver is only installed in a clone.
+    // Keys in Java's own formats are rare, and what reads them is large. Users install the solver only if they prove.
     external: ["node-forge", "z3-solver"],
     resolve: { alias: { "web-tree-sitter": find("web-tree-sitter") } },
     transform: { target: "node20" },

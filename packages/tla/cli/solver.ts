@@ -9,7 +9,7 @@ export type RunningSolver = { readonly solve: Solver; readonly stop: () => Promi
 export class MissingSolver extends Error {
   override readonly name = "MissingSolver"
   constructor() {
-    super("the prover needs the package z3-solver: npm install --no-save z3-solver@5.2.0")
+    super("the prover needs the package z3-solver: npm install z3-solver@5.2.0")
   }
 }
 
