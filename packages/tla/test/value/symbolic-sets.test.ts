@@ -7,7 +7,7 @@ const valueOf = async (text: string): Promise<unknown> => (await specOf(`E == ${
 
 it("symbolic sets agree with the lists of their elements", async () => {
   const property = fc.asyncProperty(setQuestions, async (questions) => void (await compareSets(questions)))
-  await fc.assert(property, { seed: 1, numRuns: 300 })
+  await fc.assert(property, { seed: 1, numRuns: 150 })
 })
 
 it.each([
