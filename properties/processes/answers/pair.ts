@@ -1,5 +1,6 @@
 /** A standalone Apache ZooKeeper and an ensemble with zoocheck, which receive the same requests. */
 import { join } from "node:path"
+import { isDeepStrictEqual } from "node:util"
 import { startMixed } from "../../../bench/service/cluster.ts"
 import { apache, type Product, zoocheck } from "../../../bench/service/product.ts"
 import type { Step } from "../../../src/audit/answers/cases.ts"
@@ -79,6 +80,13 @@ const align = async (ports: readonly number[], distance: number): Promise<void> 
   }
 }
 
+/** True if the last step restores watches, and the run has set a list that may forbid reading. Before 3.9.6, Apache's servers do not check it. */
+const restoresRestrictedWatches = (steps: readonly Step[]): boolean => {
+  const all = steps.flatMap(({ requests }) => requests.flatMap((one): readonly object[] => (one._tag === "multi" ? one.operations : [one])))
+  const isRestricted = all.some((one) => "acl" in one && !isDeepStrictEqual(one.acl, openAcl))
+  return isRestricted && steps.at(-1)?.requests.some(({ _tag }) => _tag === "setWatches") === true
+}
+
 /** Starts all servers. `properties` are Java properties for zoocheck. @throws Error if Apache ZooKeeper is not installed, or if a server does not start */
 export const startPair = async (role: Role, properties: readonly string[] = []) => {
   const found = apache()
@@ -117,11 +125,15 @@ export const startPair = async (role: Role, properties: readonly string[] = []) 
       runs += 1
       const players = await Promise.all(askedPorts.map((own) => playerAt(at(own), `/r${runs}`)))
       let different: Difference | string | undefined
-      for (const step of asked(steps)) {
+      const sent = asked(steps)
+      for (const [index, step] of sent.entries()) {
         const [one = [], other = []] = await Promise.all(players.map(({ play }) => play(step)))
         const first = difference(one, other)
         if (first === undefined) continue
-        different = first.known ?? { step, apache: one, zoocheck: other, at: first.at }
+        const isWithheld =
+          one[first.at]?.isEvent === true && one.length > other.length && restoresRestrictedWatches(sent.slice(0, index + 1))
+        different = first.known ??
+          (isWithheld ? "setWatches without the permission to read" : undefined) ?? { step, apache: one, zoocheck: other, at: first.at }
         break
       }
       await Promise.all(players.map(({ end }) => end()))
