@@ -222,6 +222,10 @@ service/service.ts
 server/server.ts
 -step.outputs.push({ _tag: "DropFollower", follower, why })
 +void [follower, why]`,
+  NeverAbstains: mutant("a server that reaches only one other of five wins every election", { conditions: ["outages"] })`
+server/abstention.ts
+-=> 1.5 * initLimitMs
++=> 0 * initLimitMs`,
   StaysWithoutCommits: mutant("a leader that commits nothing stays as long as a quorum is connected", { conditions: ["outages"] })`
 server/stalls.ts
 -if (stalls.commits.ms > syncLimitMs) return

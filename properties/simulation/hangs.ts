@@ -107,6 +107,11 @@ export const hangFaults = (
       const isDeaf = options.random.chance(0.5)
       return victim && setDirections(options.ensemble, (from, to) => (isDeaf ? to : from) !== victim.id)
     }),
+    ofLinks("leader with one link", async (options) => {
+      const [leader, other] = [await victimIn(options, true), await victimIn(options, false)]
+      const passes = (...ends: readonly number[]): boolean => !ends.includes(leader?.id ?? 0) || ends.includes(other?.id ?? 0)
+      return leader && setDirections(options.ensemble, passes)
+    }),
     ofLinks("partial partition", ({ random, ensemble }) => {
       const isSymmetric = random.chance(0.5)
       const draws = new Map<string, boolean>()

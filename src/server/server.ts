@@ -31,6 +31,7 @@ import {
 } from "../zab/state.ts"
 import { isBeforeWindow } from "../zab/sync-decision.ts"
 import { createZab, type Zab } from "../zab/zab.ts"
+import * as Abstention from "./abstention.ts"
 import * as Membership from "./membership.ts"
 import * as Roles from "./roles.ts"
 import { rules as protocol, type Rules } from "./rules.ts"
@@ -89,6 +90,20 @@ const startElectionTimer = (step: Draft, usualMs: number): void => {
   add(step, Voting.electionTimerSet(step.state))
 }
 
+/** Begins or ends an abstention after a step of the election. At its end, the worse votes of the others make this server send its own again. */
+const reviewAbstention = (step: Draft, before: State["election"], { _tag }: ElectionInput): void => {
+  const { election, abstainsMs, end } = step.state
+  if (!Abstention.isOutOfReach(election)) return abstainsMs === 0 ? undefined : update(step, { abstainsMs: 0 })
+  if (_tag === "Received" && Abstention.wasElectedInVain(before, election, abstainsMs > 0))
+    update(step, { abstainsMs: Abstention.abstentionMs(end.settings.initLimitMs) })
+}
+
+/** Counts half a tick of an abstention. At its end, the server sends its vote at once. */
+const continueAbstention = (step: Draft): void => {
+  update(step, { abstainsMs: Math.max(0, step.state.abstainsMs - Roles.limitsOf(step.state.end.settings).tickMs / 2) })
+  if (step.state.abstainsMs === 0) step.outputs.push(electionTimer(0))
+}
+
 /** Takes a step of the election. `renamed` is the name of a step that begins a round. */
 const elect = (step: Draft, input: ElectionInput, renamed?: Action): void => {
   const before = step.state.election
@@ -96,13 +111,14 @@ const elect = (step: Draft, input: ElectionInput, renamed?: Action): void => {
   const action = renamed ?? own
   const isDecided = before.state === "LOOKING" && election.state !== "LOOKING"
   if (election !== before) update(step, { election })
+  if (election !== before) reviewAbstention(step, before, input)
   name(step, action)
   if (isDecided && step.state.isReadOnly) step.outputs.push({ _tag: "StopServing" })
   let isPutBack = false
   for (const output of outputs) {
     if (output._tag === "SetTimer") startElectionTimer(step, output.afterMs)
     else if (output._tag === "PutBack") isPutBack = true
-    else step.outputs.push({ _tag: "Election", output })
+    else if (output._tag !== "Send" || step.state.abstainsMs === 0) step.outputs.push({ _tag: "Election", output })
   }
   if (isDecided) takeRole(step, action === "Appoint")
   if (action !== "Ignore")
@@ -537,6 +553,7 @@ const take = (step: Draft, input: Input): void => {
       if (isFollowing(state.zab, input.other)) return leaveLeader(step, `lost its leader: ${input.why}`)
       return state.zab.role === "LEADING" && !input.isReplaced && !leaving ? learnerLost(step, input.other) : undefined
     case "HalfTick":
+      if (state.abstainsMs > 0) return continueAbstention(step)
       return leaving ? withdraw(step) : halfTick(step, input.unloggedBytes ?? 0)
     case "LeaderLost":
       return leaveLeader(step, input.why ?? "lost its leader")
@@ -588,6 +605,7 @@ export const initial = (settings: Settings, recovered: Recovered): State => ({
   isWithdrawn: false,
   end: Roles.firstRole(settings.role),
   peers: {},
+  abstainsMs: 0,
   isSuccessor: false,
   next: undefined,
   members: settings.members,

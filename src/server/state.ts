@@ -47,6 +47,8 @@ export type State = {
   readonly end: RoleEnd
   /** The other servers, as this server knows them. */
   readonly peers: Peers
+  /** The time for which this server sends no notification, unless it hears from a quorum, in ms; usually 0. See abstention.ts. */
+  readonly abstainsMs: number
   /** True if this server has its role without an election, because its leader has named the next one. */
   readonly isSuccessor: boolean
   /** The configuration for the next election, if it differs from the one that this server currently uses. */

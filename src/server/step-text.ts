@@ -45,6 +45,9 @@ const linesOf = (before: State | undefined, state: State, reason: string | undef
     ...(isNewMode || hasHeld ? [`the leader synchronizes this server by ${hasHeld ? "SNAP" : mode}`] : []),
     ...(before?.zab.phase !== phase && phase === "BROADCAST" ? [`epoch ${epoch} is established`] : []),
     ...(state.isWithdrawn && before?.isWithdrawn === false ? [`${reason}; neither serves nor votes until its disk has finished`] : []),
+    ...(state.abstainsMs > 0 && before?.abstainsMs === 0
+      ? ["hears too few voters to lead, and abstains; check the links to the others"]
+      : []),
     ...(before?.shutdown === state.shutdown ? noLines : shutdownLines(state)),
   ]
 }
@@ -57,6 +60,7 @@ export const isUsual = ({ before, state, moves }: Step): boolean =>
   before.zab.phase === state.zab.phase &&
   before.zab.mode === state.zab.mode &&
   before.isWithdrawn === state.isWithdrawn &&
+  before.abstainsMs === state.abstainsMs &&
   before.shutdown === state.shutdown
 
 /**
