@@ -1,193 +1,159 @@
 ------------------------- MODULE ReconfigurationCore -------------------------
 (***************************************************************************)
-(* Changes of the voters, for any number of servers, epochs, transactions  *)
-(* and changes. Module ReconfigurationProof proves their safety. The steps *)
-(* are those of module Reconfiguration in the form of module ZabCore:      *)
-(* messages are facts that never disappear.                                *)
+(* The core of Zab with voters that change, any number of times. Module    *)
+(* ReconfigurationProof proves its safety.                                 *)
 (*                                                                         *)
-(* Four rules make changes safe:                                           *)
-(*   - A server uses the last configuration in its history, committed or   *)
-(*     not (Begin, Commit).                                                *)
-(*   - A leader changes the voters only in an established epoch.           *)
-(*   - It does so only after the previous change is committed (Settled).   *)
+(* Each step is a step of module ZabCore, so a learner takes over a        *)
+(* history in several writes, and can stop after each one. Two quorums     *)
+(* need no longer share a server. Four rules replace that assumption:      *)
+(*   - A leader counts the quorums of the last configuration in its        *)
+(*     history, committed or not (Elects).                                 *)
+(*   - It changes the voters only in an established epoch (Propose).       *)
+(*   - It does so only after the previous change is committed              *)
+(*     (NoChangeAfter).                                                    *)
 (*   - Every quorum of the old voters shares a server with every quorum of *)
 (*     the new ones (Near).                                                *)
 (***************************************************************************)
-EXTENDS Naturals
+EXTENDS ZabCore
 
 CONSTANTS
-    Server, Epoch,
-    Quorum,             \* sets of servers
-    History,            \* sequences of transactions; each prefix stands for its last transaction
-    Empty,              \* the empty history
-    Past(_),            \* the prefixes of a history, with itself
-    AtMost(_, _),       \* LastZxid(g) <= LastZxid(h)
-    Elects(_, _),       \* Elects(q, h): q is a quorum of the last configuration in h
-    Near(_, _)          \* each quorum of one history's configuration shares a server with each of the other's
+    Config,             \* configurations: voters with their weights and groups
+    ConfigOf(_),        \* the last configuration in a history, or the initial one
+    IsQuorumOf(_, _),   \* IsQuorumOf(q, c): q is a quorum of configuration c
+    Near(_, _)          \* Near(b, c): configuration c may follow b
 
-ASSUME Types ==
-    /\ Epoch \subseteq Nat /\ 0 \in Epoch
-    /\ Quorum \subseteq SUBSET Server
-    /\ Empty \in History
-    /\ \A h \in History : Past(h) \in SUBSET History
-    /\ \A g, h \in History : AtMost(g, h) \in BOOLEAN
-    /\ \A q \in Quorum : \A h \in History : Elects(q, h) \in BOOLEAN
-    /\ \A g, h \in History : Near(g, h) \in BOOLEAN
+ASSUME ConfigTypes ==
+    /\ \A h \in History : ConfigOf(h) \in Config
+    /\ \A q \in Quorum : \A c \in Config : IsQuorumOf(q, c) \in BOOLEAN
+    /\ \A b, c \in Config : Near(b, c) \in BOOLEAN
 
-Prefix(g, h) == g \in Past(h)
+ASSUME NearQuorumsIntersect ==
+    /\ \A c \in Config : Near(c, c)
+    /\ \A b, c \in Config : Near(b, c) => Near(c, b)
+    /\ \A b, c \in Config : \A q, r \in Quorum :
+          (Near(b, c) /\ IsQuorumOf(q, b) /\ IsQuorumOf(r, c)) => \E s \in q : s \in r
 
-ASSUME Prefixes ==
-    /\ \A h \in History : Prefix(h, h) /\ Prefix(Empty, h)
-    /\ \A g, h \in History : Prefix(g, h) /\ Prefix(h, g) => g = h
-    /\ \A f, g, h \in History : Prefix(f, g) /\ Prefix(g, h) => Prefix(f, h)
-    /\ \A f, g, h \in History : Prefix(f, h) /\ Prefix(g, h) => Prefix(f, g) \/ Prefix(g, f)
+ASSUME EmptyIsFirst == EpochOf(Empty) = 0
 
-\* The zxids in a history increase.
-ASSUME Zxids == \A g, h \in History : Prefix(g, h) /\ AtMost(h, g) => g = h
-
-ASSUME NearMeans == \A g, h \in History :
-    Near(g, h) <=> \A q, r \in Quorum : (Elects(q, g) /\ Elects(r, h)) => \E s \in q : s \in r
-\* Two histories have the same last configuration.
-SameVoters(g, h) == \A q \in Quorum : Elects(q, g) <=> Elects(q, h)
-
-\* Two quorums of one configuration have a server in common.
-ASSUME Quorums == \A h \in History : Near(h, h) /\ \E q \in Quorum : Elects(q, h)
-
+(***************************************************************************)
+(* The variables of ZabCore, and these ghosts. No condition reads them.    *)
+(***************************************************************************)
 VARIABLES
-    \* As in module ZabCore.
-    acceptedEpoch, currentEpoch, history, promised, leaders, initial, log, acked, committed,
-    \* past[e]: the epochs from which the initial history of epoch e comes, each by way of the next one.
-    past,
-    \* taken[e][d]: the part of the log of epoch d that was taken over on the way to epoch e.
-    taken
+    \* electors[e]: the servers with whose promises the leader of epoch e began.
+    electors,
+    \* kept[e]: the histories of epoch e with which all later leaders have begun. It is empty if one
+    \* of them has begun with the history of an epoch before e.
+    kept,
+    \* lostBy[e][h]: the epoch whose beginning removed h from kept[e].
+    lostBy,
+    \* following[e]: the first established epoch after e.
+    following,
+    \* counted[e]: the configurations of which the leader of epoch e has counted a quorum.
+    counted,
+    \* settled[e]: the commit that allowed the last change in epoch e, or else the initial history.
+    settled,
+    \* passedBy[e][h]: the first value of settled[e] that h lacks.
+    passedBy
 
-vars == <<acceptedEpoch, currentEpoch, history, promised, leaders, initial, log, acked, committed, past, taken>>
+ghosts == <<electors, kept, lostBy, following, counted, settled, passedBy>>
 
-TypeOK ==
-    /\ acceptedEpoch \in [Server -> Epoch]
-    /\ currentEpoch \in [Server -> Epoch]
-    /\ history \in [Server -> History]
-    /\ promised \in [Epoch -> [Server -> SUBSET Server]]
-    /\ leaders \in [Epoch -> SUBSET Server]
-    /\ initial \in [Epoch -> History]
-    /\ log \in [Epoch -> History]
-    /\ acked \in [Server -> [Epoch -> SUBSET History]]
-    /\ committed \in [Epoch -> SUBSET History]
-    /\ past \in [Epoch -> SUBSET Epoch]
-    /\ taken \in [Epoch -> [Epoch -> History]]
+ChangingInit ==
+    /\ Init
+    /\ electors = [e \in Epoch |-> {}]
+    /\ kept = [e \in Epoch |-> History]
+    /\ lostBy = [e \in Epoch |-> [h \in History |-> 0]]
+    /\ following = [e \in Epoch |-> 0]
+    /\ counted = [e \in Epoch |-> {}]
+    /\ settled = [e \in Epoch |-> Empty]
+    /\ passedBy = [e \in Epoch |-> [h \in History |-> Empty]]
 
-\* Epoch 0 is the one before the first election.
-Adopted(e) == e = 0 \/ \E l \in Server : l \in leaders[e]
-Established(e) == initial[e] \in committed[e]
+Elects(q, h) == IsQuorumOf(q, ConfigOf(h))
 
-Init ==
-    /\ acceptedEpoch = [s \in Server |-> 0]
-    /\ currentEpoch = [s \in Server |-> 0]
-    /\ history = [s \in Server |-> Empty]
-    /\ promised = [e \in Epoch |-> [l \in Server |-> {}]]
-    /\ leaders = [e \in Epoch |-> {}]
-    /\ initial = [e \in Epoch |-> Empty]
-    /\ log = [e \in Epoch |-> Empty]
-    /\ acked = [s \in Server |-> [e \in Epoch |-> IF e = 0 THEN {Empty} ELSE {}]]
-    /\ committed = [e \in Epoch |-> IF e = 0 THEN {Empty} ELSE {}]
-    /\ past = [e \in Epoch |-> {}]
-    /\ taken = [e \in Epoch |-> [d \in Epoch |-> Empty]]
+\* The log of epoch e has no change of the voters after k.
+NoChangeAfter(k, e) == \A g \in Past(log[e]) : Prefix(k, g) => ConfigOf(g) = ConfigOf(log[e])
 -----------------------------------------------------------------------------
-\* A server becomes a candidate.
-Stand(l, e) ==
-    /\ e > acceptedEpoch[l]
-    /\ acceptedEpoch' = [acceptedEpoch EXCEPT ![l] = e]
-    /\ promised' = [promised EXCEPT ![e][l] = @ \cup {l}]
-    /\ UNCHANGED <<currentEpoch, history, leaders, initial, log, acked, committed, past, taken>>
-
-IsAhead(s, l) ==
-    \/ currentEpoch[s] > currentEpoch[l]
-    \/ currentEpoch[s] = currentEpoch[l] /\ ~AtMost(history[s], history[l])
-
-Promise(s, l, e) ==
-    /\ l \in promised[e][l] /\ acceptedEpoch[l] = e /\ currentEpoch[l] < e
-    /\ e > acceptedEpoch[s]
-    /\ ~IsAhead(s, l)
-    /\ acceptedEpoch' = [acceptedEpoch EXCEPT ![s] = e]
-    /\ promised' = [promised EXCEPT ![e][l] = @ \cup {s}]
-    /\ UNCHANGED <<currentEpoch, history, leaders, initial, log, acked, committed, past, taken>>
-
-\* A server has promised the epoch, and the candidate does not count it.
-Refuse(s, e) ==
-    /\ e > acceptedEpoch[s]
-    /\ acceptedEpoch' = [acceptedEpoch EXCEPT ![s] = e]
-    /\ UNCHANGED <<currentEpoch, history, promised, leaders, initial, log, acked, committed, past, taken>>
-
-\* A candidate has the promises of a quorum of the voters in its own history.
-Begin(l, e, q) ==
-    /\ acceptedEpoch[l] = e /\ currentEpoch[l] < e
+(***************************************************************************)
+(* The steps with further conditions.                                      *)
+(*                                                                         *)
+(* A candidate has neither the epoch nor a transaction of a rival.         *)
+(***************************************************************************)
+DoAdoptEpoch(l, e, q) ==
+    /\ currentEpoch[l] < e /\ EpochOf(history[l]) < e
     /\ Elects(q, history[l])
-    /\ \A s \in q : s \in promised[e][l]
-    /\ leaders' = [leaders EXCEPT ![e] = @ \cup {l}]
-    /\ initial' = [initial EXCEPT ![e] = history[l]]
-    /\ log' = [log EXCEPT ![e] = history[l]]
-    /\ currentEpoch' = [currentEpoch EXCEPT ![l] = e]
-    /\ acked' = [acked EXCEPT ![l][e] = @ \cup Past(history[l])]
-    /\ past' = [past EXCEPT ![e] = past[currentEpoch[l]] \cup {currentEpoch[l]}]
-    /\ taken' = [taken EXCEPT ![e] =
-                    [d \in Epoch |-> IF d = currentEpoch[l] THEN history[l] ELSE taken[currentEpoch[l]][d]]]
-    /\ UNCHANGED <<acceptedEpoch, history, promised, committed>>
+    /\ AdoptEpoch(l, e, q)
+    /\ electors' = [electors EXCEPT ![e] = promised[e][l]]
+    /\ kept' = [d \in Epoch |-> IF e <= d THEN kept[d]
+                                ELSE IF currentEpoch[l] < d THEN {}
+                                ELSE kept[d] \cap Past(history[l])]
+    /\ lostBy' = [d \in Epoch |-> [h \in History |-> IF h \in kept[d] THEN e ELSE lostBy[d][h]]]
+    /\ settled' = [settled EXCEPT ![e] = history[l]]
+    /\ UNCHANGED <<following, counted, passedBy>>
 
-\* A server takes over the leader's history, or writes and acknowledges its proposals.
-Follow(s, e) ==
-    /\ acceptedEpoch[s] = e
-    /\ \E l \in Server : l \in leaders[e]
-    /\ \E h \in Past(log[e]) :
-          /\ Prefix(initial[e], h)
-          /\ currentEpoch[s] = e => Prefix(history[s], h)
-          /\ history' = [history EXCEPT ![s] = h]
-          /\ acked' = [acked EXCEPT ![s][e] = @ \cup Past(h)]
-    /\ currentEpoch' = [currentEpoch EXCEPT ![s] = e]
-    /\ UNCHANGED <<acceptedEpoch, promised, leaders, initial, log, committed, past, taken>>
+DoEstablish(l, e, q) ==
+    /\ Elects(q, initial[e])
+    /\ Establish(l, e, q)
+    /\ following' = [d \in Epoch |-> IF d < e /\ (following[d] = 0 \/ e < following[d]) THEN e ELSE following[d]]
+    /\ counted' = [counted EXCEPT ![e] = @ \cup {ConfigOf(initial[e])}]
+    /\ UNCHANGED <<electors, kept, lostBy, settled, passedBy>>
 
-\* A quorum of the voters in the leader's log has acknowledged h. The first commit establishes the epoch.
-Commit(e, h, q) ==
-    /\ \E l \in Server : l \in leaders[e]
-    /\ Prefix(initial[e], h) /\ Prefix(h, log[e])
+\* The new voters count from the proposal on, also for the transactions before it.
+DoCommit(l, e, q) ==
     /\ Elects(q, log[e])
-    /\ \A s \in q : h \in acked[s][e]
-    /\ committed' = [committed EXCEPT ![e] = @ \cup Past(h)]
-    /\ UNCHANGED <<acceptedEpoch, currentEpoch, history, promised, leaders, initial, log, acked, past, taken>>
+    /\ Commit(l, e, q)
+    /\ counted' = [counted EXCEPT ![e] = @ \cup {ConfigOf(log[e])}]
+    /\ UNCHANGED <<electors, kept, lostBy, following, settled, passedBy>>
 
-\* h is the log with one more transaction.
-Extends(h, e) ==
-    /\ Prefix(log[e], h) /\ h # log[e]
-    /\ \A g \in Past(h) : g = h \/ Prefix(g, log[e])
+DoPropose(e, h) ==
+    /\ ConfigOf(h) = ConfigOf(log[e])
+    /\ Propose(e, h)
+    /\ UNCHANGED ghosts
 
-\* The last change is committed. So the epoch is established, because otherwise nothing is committed in it.
-Settled(e) ==
-    \E k \in committed[e] : \A g \in Past(log[e]) : Prefix(k, g) => SameVoters(g, log[e])
+\* The commit k contains the previous change.
+Reconfigure(e, h, k) ==
+    /\ k \in committed[e] /\ Prefix(initial[e], k)
+    /\ NoChangeAfter(k, e)
+    /\ Near(ConfigOf(log[e]), ConfigOf(h))
+    /\ Propose(e, h)
+    /\ settled' = [settled EXCEPT ![e] = IF Prefix(settled[e], k) THEN k ELSE settled[e]]
+    /\ passedBy' = [passedBy EXCEPT ![e] = [g \in History |-> IF Prefix(settled[e], g) THEN k ELSE passedBy[e][g]]]
+    /\ UNCHANGED <<electors, kept, lostBy, following, counted>>
 
-Write(e, h) ==
-    /\ \E l \in Server : l \in leaders[e]
-    /\ Established(e)
-    /\ Extends(h, e)
-    /\ SameVoters(log[e], h)
-    /\ log' = [log EXCEPT ![e] = h]
-    /\ UNCHANGED <<acceptedEpoch, currentEpoch, history, promised, leaders, initial, acked, committed, past, taken>>
+\* Only Apache's leaders take this step. The proof covers it in epochs without a change.
+DoResendCommits(f, e, q) ==
+    /\ NoChangeAfter(initial[e], e)
+    /\ Elects(q, log[e])
+    /\ ResendCommits(f, e, q)
+    /\ UNCHANGED ghosts
 
-Reconfigure(e, h) ==
-    /\ \E l \in Server : l \in leaders[e]
-    /\ Extends(h, e)
-    /\ Settled(e)
-    /\ Near(log[e], h)
-    /\ log' = [log EXCEPT ![e] = h]
-    /\ UNCHANGED <<acceptedEpoch, currentEpoch, history, promised, leaders, initial, acked, committed, past, taken>>
+(***************************************************************************)
+(* The other steps.                                                        *)
+(***************************************************************************)
+DoChooseEpoch(l, e)    == ChooseEpoch(l, e) /\ UNCHANGED ghosts
+DoAcceptEpoch(f, l, e) == AcceptEpoch(f, l, e) /\ UNCHANGED ghosts
+DoBeRefused(f, e)      == BeRefused(f, e) /\ UNCHANGED ghosts
+DoRejoin(f, e)         == Rejoin(f, e) /\ UNCHANGED ghosts
+DoTakeHistory(f, e)    == TakeHistory(f, e) /\ UNCHANGED ghosts
+DoTakeEpoch(f, e)      == TakeEpoch(f, e) /\ UNCHANGED ghosts
+DoLog(s, e)            == Log(s, e) /\ UNCHANGED ghosts
+DoDeliver(s, e)        == Deliver(s, e) /\ UNCHANGED ghosts
 
-Next ==
-    \/ \E l \in Server, e \in Epoch : Stand(l, e)
-    \/ \E s, l \in Server, e \in Epoch : Promise(s, l, e)
-    \/ \E s \in Server, e \in Epoch : Refuse(s, e)
-    \/ \E l \in Server, e \in Epoch, q \in Quorum : Begin(l, e, q)
-    \/ \E s \in Server, e \in Epoch : Follow(s, e)
-    \/ \E e \in Epoch, h \in History, q \in Quorum : Commit(e, h, q)
-    \/ \E e \in Epoch, h \in History : Write(e, h)
-    \/ \E e \in Epoch, h \in History : Reconfigure(e, h)
+ChangingNext ==
+    \/ \E l \in Server, e \in Epoch : DoChooseEpoch(l, e)
+    \/ \E f, l \in Server, e \in Epoch : DoAcceptEpoch(f, l, e)
+    \/ \E f \in Server, e \in Epoch : DoBeRefused(f, e)
+    \/ \E l \in Server, e \in Epoch, q \in Quorum : DoAdoptEpoch(l, e, q)
+    \/ \E f \in Server, e \in Epoch : DoRejoin(f, e)
+    \/ \E f \in Server, e \in Epoch, q \in Quorum : DoResendCommits(f, e, q)
+    \/ \E f \in Server, e \in Epoch : DoTakeHistory(f, e)
+    \/ \E f \in Server, e \in Epoch : DoTakeEpoch(f, e)
+    \/ \E l \in Server, e \in Epoch, q \in Quorum : DoEstablish(l, e, q)
+    \/ \E e \in Epoch, h \in History : DoPropose(e, h)
+    \/ \E e \in Epoch, h, k \in History : Reconfigure(e, h, k)
+    \/ \E s \in Server, e \in Epoch : DoLog(s, e)
+    \/ \E l \in Server, e \in Epoch, q \in Quorum : DoCommit(l, e, q)
+    \/ \E s \in Server, e \in Epoch : DoDeliver(s, e)
 
-Spec == Init /\ [][Next]_vars
+allVars == <<vars, ghosts>>
+
+ChangingSpec == ChangingInit /\ [][ChangingNext]_allVars
 =============================================================================

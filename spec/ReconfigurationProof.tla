@@ -1,250 +1,298 @@
 ------------------------ MODULE ReconfigurationProof ------------------------
 (***************************************************************************)
-(* The proof that changes of the voters are safe. It has the form of the   *)
-(* proof in module ZabCoreProof. The main idea is the chain of epochs from *)
-(* which a history comes: every established epoch is a part of the chain   *)
-(* of each later one. For each link, a quorum has left the earlier epoch   *)
-(* without more than was taken over from it.                               *)
+(* The proof that ReconfigurationCore is safe. It has the form of the      *)
+(* proof in module ZabCoreProof, and the same promises.                    *)
+(*                                                                         *)
+(* A leader commits only histories in kept[e], and no later leader or disk *)
+(* loses these. A history leaves kept[e] when a later leader begins without*)
+(* it. The quorum of that leader has then left epoch e without             *)
+(* acknowledging it. This quorum is near to those of epoch e, because both *)
+(* configurations are in one log, after its last commit. So the history    *)
+(* can no longer be committed.                                             *)
 (***************************************************************************)
-EXTENDS ReconfigurationCore
+EXTENDS ReconfigurationCore, ZabCoreProperties
+
+GhostTypes ==
+    /\ electors \in [Epoch -> SUBSET Server]
+    /\ kept \in [Epoch -> SUBSET History]
+    /\ lostBy \in [Epoch -> [History -> Epoch]]
+    /\ following \in [Epoch -> Epoch]
+    /\ counted \in [Epoch -> SUBSET Config]
+    /\ settled \in [Epoch -> History]
+    /\ passedBy \in [Epoch -> [History -> History]]
+
+Established(e) == initial[e] \in committed[e]
+
+\* No later leader has skipped epoch e, by beginning with the history of an earlier one.
+IsKept(e) == Empty \in kept[e]
+
+Joined(s, e) == Empty \in acked[s][e]
+
+AreNear(g, h) == Near(ConfigOf(g), ConfigOf(h))
 
 (***************************************************************************)
-(* Discovery: promises, disks and acknowledgements.                        *)
+(* Epochs and logs.                                                        *)
 (***************************************************************************)
-\* At most one server begins an epoch as its leader.
-OneLeaderPerEpoch == \A e \in Epoch : \A l, m \in leaders[e] : l = m
-
-PromisesKept ==
-    \A e \in Epoch : \A l, s \in Server : s \in promised[e][l] =>
-        e <= acceptedEpoch[s] /\ l \in promised[e][l] /\ e # 0
-OnePromise ==
-    \A e \in Epoch : \A l, m, s \in Server : (s \in promised[e][l] /\ s \in promised[e][m]) => l = m
-
+\* A log grows only in an established epoch. [BeforeEstablished]
 EpochsOK ==
-    /\ leaders[0] = {}
-    /\ initial[0] = Empty /\ log[0] = Empty /\ committed[0] = {Empty}
-    /\ \A s \in Server : currentEpoch[s] <= acceptedEpoch[s]
-    /\ \A e \in Epoch : \A l \in leaders[e] : e <= currentEpoch[l]
+    /\ \A e \in Epoch : \A l \in Server : l \in leaders[e] => 0 < e /\ e <= currentEpoch[l] /\ EpochOf(initial[e]) < e
+    /\ \A e \in Epoch : Established(e) \/ log[e] = initial[e]
+    /\ \A e \in Epoch : Adopted(e) \/ log[e] = Empty
+    /\ \A e \in Epoch : \A h \in History : h \in committed[e] => Prefix(h, log[e]) /\ Adopted(e) /\ Established(e)
 
-DisksAreLogs ==
-    \A s \in Server :
-        /\ Adopted(currentEpoch[s])
-        /\ Prefix(initial[currentEpoch[s]], history[s])
-        /\ Prefix(history[s], log[currentEpoch[s]])
+\* A server has acknowledged the initial history of its epoch.
+EpochsAcknowledged ==
+    /\ \A s \in Server : currentEpoch[s] = 0 \/ initial[currentEpoch[s]] \in acked[s][currentEpoch[s]]
+    /\ \A s \in Server : \A e \in Epoch : \A h \in History : h \in acked[s][e] => Joined(s, e)
 
-AcksSound ==
-    \A s \in Server : \A e \in Epoch : \A h \in History :
-        h \in acked[s][e] =>
-            /\ e <= currentEpoch[s] /\ Adopted(e) /\ Prefix(h, log[e])
-            /\ e = currentEpoch[s] => Prefix(h, history[s])
+\* Each transaction was proposed in an established epoch.
+LogsEstablished ==
+    \A e \in Epoch : \A h \in History :
+        (Prefix(h, log[e]) /\ h # Empty) => Established(EpochOf(h)) /\ Prefix(initial[EpochOf(h)], h)
 
-LogsOK ==
-    /\ \A e \in Epoch : Prefix(initial[e], log[e]) /\ (Established(e) \/ (log[e] = initial[e]))
-    /\ \A e \in Epoch : \A h \in committed[e] : Prefix(h, log[e]) /\ Adopted(e) /\ Established(e)
-
-\* The servers that let a leader begin have no later history.
-CandidatesComplete ==
-    \A e, d \in Epoch : \A l, s \in Server : \A h \in History :
-        (s \in promised[e][l] /\ acceptedEpoch[l] = e /\ currentEpoch[l] < e /\ d < e /\ h \in acked[s][d]) =>
-            d <= currentEpoch[l] /\ (d = currentEpoch[l] => Prefix(h, history[l]))
-
-(***************************************************************************)
-(* The way of histories through epochs.                                    *)
-(***************************************************************************)
-\* The epochs from which the initial history of an epoch comes.
-PastOK ==
-    /\ \A e \in Epoch : (Adopted(e) /\ e # 0) => 0 \in past[e]
-    /\ \A e, d \in Epoch : d \in past[e] =>
-          /\ Adopted(e) /\ d < e /\ Adopted(d)
-          /\ Prefix(initial[d], taken[e][d]) /\ Prefix(taken[e][d], log[d]) /\ Prefix(taken[e][d], initial[e])
-    /\ \A c, d, e \in Epoch : (c \in past[d] /\ d \in past[e]) => c \in past[e] /\ taken[e][c] = taken[d][c]
-
-\* The leader had the promises of a quorum of the voters in its initial history.
+\* Each quorum that is near to the initial history has a server that has elected the leader. [AnyConfiguration]
 Elected ==
-    \A e \in Epoch : (Adopted(e) /\ e # 0) =>
-        \E q \in Quorum : Elects(q, initial[e]) /\ \A l \in leaders[e] : \A s \in q : s \in promised[e][l]
-
-\* A quorum for the taken history has left epoch d, and has acknowledged nothing more.
-TakenOK ==
-    \A d, e \in Epoch : d \in past[e] =>
-        \E q \in Quorum : Elects(q, taken[e][d]) /\
-            \A s \in q : acceptedEpoch[s] > d /\ \A h \in acked[s][d] : Prefix(h, taken[e][d])
-
-\* Everything that is committed in an epoch was taken over from it.
-TakenComplete ==
-    \A d, e \in Epoch : \A h \in History : (d \in past[e] /\ h \in committed[d]) => Prefix(h, taken[e][d])
-
-EstablishedByQuorum ==
-    \A e \in Epoch : Established(e) =>
-        \E q \in Quorum : Elects(q, initial[e]) /\ \A s \in q : initial[e] \in acked[s][e]
+    /\ \A e \in Epoch : \A l, s \in Server : (l \in leaders[e] /\ s \in electors[e]) => s \in promised[e][l]
+    /\ \A e \in Epoch : \A l \in Server : \A c \in Config : \A q \in Quorum :
+          (l \in leaders[e] /\ Near(ConfigOf(initial[e]), c) /\ IsQuorumOf(q, c)) => \E s \in q : s \in electors[e]
 
 (***************************************************************************)
-(* Voters. At most one change in a log is not committed, so histories with *)
-(* all commits have quorums with common servers.                           *)
+(* A kept history ...                                                      *)
 (***************************************************************************)
-ChangesOK ==
-    \A e \in Epoch : \A g, h \in History :
-        (Prefix(initial[e], g) /\ Prefix(g, h) /\ Prefix(h, log[e]) /\ \A k \in committed[e] : Prefix(k, g)) =>
-            Near(g, h)
+\* ... is in the initial history of each later epoch,
+InitialComplete ==
+    \A d, e \in Epoch : \A h \in History : (h \in kept[d] /\ d < e /\ Adopted(e)) => Prefix(h, initial[e])
+\* ... on every disk with a later epoch,
+DisksComplete ==
+    \A s \in Server : \A e \in Epoch : \A h \in History :
+        (h \in kept[e] /\ e < currentEpoch[s]) => Prefix(h, history[s])
+\* ... on each disk that has acknowledged it,
+AcksComplete ==
+    \A s \in Server : \A e \in Epoch : \A h \in History :
+        (h \in kept[e] /\ h \in acked[s][e]) => Prefix(h, history[s])
+\* ... and on the disk of each candidate with a promise from such a server.
+CandidatesComplete ==
+    \A f, l \in Server : \A d, e \in Epoch : \A h \in History :
+        (f \in promised[e][l] /\ acceptedEpoch[l] = e /\ currentEpoch[l] < e /\ d < e /\ h \in acked[f][d]) =>
+            d <= currentEpoch[l] /\ (h \in kept[d] => Prefix(h, history[l]))
 
-\* The same for the whole log, because the solver finds it more easily.
-LogsNear ==
-    \A e \in Epoch : \A g \in History :
-        (Prefix(initial[e], g) /\ Prefix(g, log[e]) /\ \A k \in committed[e] : Prefix(k, g)) =>
-            Near(g, log[e])
+KeptClosed ==
+    /\ \A e \in Epoch : \A g, h \in History : (h \in kept[e] /\ Prefix(g, h)) => g \in kept[e]
+    /\ \A e \in Epoch : \A h \in History : h \in kept[e] => IsKept(e)
 
-\* Each quorum for a history without all commits has a server that knows more.
+\* Each later log comes from that of an epoch that was not skipped.
+LogsDescend ==
+    /\ \A d, e \in Epoch : (IsKept(d) /\ 0 < d /\ d < e /\ Adopted(e)) => Adopted(d)
+    /\ \A e \in Epoch : IsKept(e) => initial[e] \in kept[e]
+    /\ \A d, e \in Epoch : \A h \in History :
+          (IsKept(d) /\ d < e /\ Prefix(h, log[e]) /\ EpochOf(h) <= d) => Prefix(h, log[d])
+
+(***************************************************************************)
+(* Quorums.                                                                *)
+(***************************************************************************)
+\* A log has at most one change after a commit. [AnyChange, ChangesOverlap]
+ChangesNear ==
+    /\ \A e \in Epoch : Prefix(initial[e], settled[e]) /\ (settled[e] = initial[e] \/ settled[e] \in committed[e])
+    /\ \A e \in Epoch : \A g \in History : (Prefix(settled[e], g) /\ Prefix(g, log[e])) => AreNear(g, log[e])
+    /\ \A e \in Epoch : \A g, h \in History :
+          (Prefix(settled[e], g) /\ Prefix(g, log[e]) /\ Prefix(settled[e], h) /\ Prefix(h, log[e])) => AreNear(g, h)
+
+\* Each quorum for a history that lacks a commit has a server that has acknowledged this commit, [FormerVotersCommit]
 CommitsKnown ==
     \A e \in Epoch : \A g, k \in History : \A q \in Quorum :
-        (Prefix(initial[e], g) /\ Prefix(g, log[e]) /\ k \in committed[e] /\ ~Prefix(k, g) /\ Elects(q, g)) =>
-            \E s \in q : \E f \in acked[s][e] : ~Prefix(f, g)
+        (Prefix(settled[e], g) /\ Prefix(g, log[e]) /\ k \in committed[e] /\ ~Prefix(k, g) /\ Elects(q, g)) =>
+            \E s \in q : k \in acked[s][e]
+\* ... or an earlier one that the history lacks as well.
+EarlierCommitsKnown ==
+    \A e \in Epoch : \A g \in History : \A q \in Quorum :
+        (Prefix(initial[e], g) /\ Prefix(g, log[e]) /\ ~Prefix(settled[e], g) /\ Elects(q, g)) =>
+            /\ passedBy[e][g] \in committed[e] /\ ~Prefix(passedBy[e][g], g)
+            /\ \E s \in q : passedBy[e][g] \in acked[s][e]
 
-\* If epoch e has more than it has taken from epoch d, an epoch on the way began with that, and was established.
-FirstEstablished ==
-    \A d, e \in Epoch : (d \in past[e] /\ (Established(e) \/ initial[e] # taken[e][d])) =>
-        \E c \in Epoch : Established(c) /\ d \in past[c] /\ (c = e \/ c \in past[e]) /\ initial[c] = taken[e][d]
+\* The leader has counted a quorum of each configuration in its epoch, except for a last one that is not committed.
+ChangesCounted ==
+    \A e \in Epoch : \A h \in History :
+        (Established(e) /\ Prefix(initial[e], h) /\ Prefix(h, log[e])) =>
+            ConfigOf(h) \in counted[e] \/ (ConfigOf(h) = ConfigOf(log[e]) /\ h \notin committed[e])
 
-\* An epoch that is not in the past of a later one has common quorums with it, or with an established one between them.
-Meet ==
-    \A d, e \in Epoch : (Adopted(d) /\ Adopted(e) /\ d < e /\ d \notin past[e]) =>
-        \/ Near(initial[d], initial[e])
-        \/ \E c \in Epoch : d < c /\ c < e /\ Established(c) /\ Near(initial[d], initial[c])
+\* Each quorum that is near to such a configuration has a server that has joined the epoch.
+CountedJoined ==
+    \A e \in Epoch : \A b, c \in Config : \A q \in Quorum :
+        (b \in counted[e] /\ Near(b, c) /\ IsQuorumOf(q, c)) => \E s \in q : Joined(s, e)
 
-\* Epoch e can never be established, because a server of each quorum has left it too early.
-Dead(e) == \E r \in Quorum :
-    /\ \A s \in r : acceptedEpoch[s] > e /\ \A h \in History : h \notin acked[s][e]
-    /\ \A q \in Quorum : Elects(q, initial[e]) => \E s \in q : s \in r
+\* So has each quorum for a history of an established epoch.
+EpochsKnown ==
+    \A e \in Epoch : \A g \in History : \A q \in Quorum :
+        (Established(e) /\ Prefix(initial[e], g) /\ Prefix(g, log[e]) /\ Elects(q, g)) => \E s \in q : Joined(s, e)
 
-Abandoned == \A d, e \in Epoch : (Adopted(d) /\ Adopted(e) /\ d < e /\ d \notin past[e]) => Dead(d)
+FollowingIsFirst ==
+    /\ \A d \in Epoch : following[d] = 0 \/ (d < following[d] /\ Established(following[d]))
+    /\ \A d, e \in Epoch : (Established(e) /\ d < e) => following[d] # 0 /\ following[d] <= e
 
-\* The history of each later epoch comes from all established ones.
-EstablishedIsPast == \A d, e \in Epoch : (Established(d) /\ Adopted(d) /\ Adopted(e) /\ d < e) =>
-    d \in past[e]
+\* The electors of the leader that began without h have left the epoch, and have not acknowledged h.
+LostAreBlocked ==
+    /\ \A d \in Epoch : \A h \in History : h \notin kept[d] =>
+          /\ Adopted(lostBy[d][h]) /\ d < lostBy[d][h]
+          /\ EpochOf(initial[lostBy[d][h]]) <= d
+          /\ h = Empty => EpochOf(initial[lostBy[d][h]]) < d
+    /\ \A d \in Epoch : \A h \in History : \A s \in Server :
+          (h \in acked[s][d] /\ s \in electors[lostBy[d][h]]) => h \in kept[d]
+
+CommitsKept == \A e \in Epoch : \A h \in History : h \in committed[e] => h \in kept[e]
 
 Inv ==
     /\ TypeOK
-    /\ OneLeaderPerEpoch
+    /\ GhostTypes
     /\ PromisesKept
     /\ OnePromise
+    /\ OneLeaderPerEpoch
     /\ EpochsOK
+    /\ EpochsAcknowledged
+    /\ LogsGrow
+    /\ LogsOrdered
+    /\ LogsOfLeaders
+    /\ LogsEstablished
     /\ DisksAreLogs
     /\ AcksSound
-    /\ LogsOK
-    /\ CandidatesComplete
-    /\ PastOK
+    /\ AcksClosed
+    /\ CommitsClosed
     /\ Elected
-    /\ TakenOK
-    /\ TakenComplete
-    /\ EstablishedByQuorum
-    /\ ChangesOK
-    /\ LogsNear
+    /\ InitialComplete
+    /\ DisksComplete
+    /\ AcksComplete
+    /\ CandidatesComplete
+    /\ KeptClosed
+    /\ LogsDescend
+    /\ ChangesNear
     /\ CommitsKnown
-    /\ FirstEstablished
-    /\ Meet
-    /\ Abandoned
-    /\ EstablishedIsPast
+    /\ EarlierCommitsKnown
+    /\ ChangesCounted
+    /\ CountedJoined
+    /\ EpochsKnown
+    /\ FollowingIsFirst
+    /\ LostAreBlocked
+    /\ CommitsKept
+    /\ ShownAreCommitted
 
 (***************************************************************************)
-(* What clients rely on.                                                   *)
+(* Consequences of the invariant. The solver needs them one after the      *)
+(* other.                                                                  *)
 (***************************************************************************)
-\* A leader begins with every transaction that was committed in an earlier epoch, or ever will be.
-LeaderComplete ==
-    \A d, e \in Epoch : \A g \in committed[d] : (d < e /\ Adopted(e)) => Prefix(g, initial[e])
-\* Of two committed histories, one is the beginning of the other.
-PrefixAgreement ==
-    \A d, e \in Epoch : \A g \in committed[d] : \A h \in committed[e] : Prefix(g, h) \/ Prefix(h, g)
-Safety == OneLeaderPerEpoch /\ LeaderComplete /\ PrefixAgreement
+QuorumsOfOneConfig == \A c \in Config : \A q \in Quorum : IsQuorumOf(q, c) => Near(c, c)
 
-(***************************************************************************)
-(* Consequences of the invariant before the step Begin. The solver needs   *)
-(* them one after the other. Candidate l has the promises of quorum q.     *)
-(***************************************************************************)
-CanBegin(l, q) ==
-    /\ currentEpoch[l] < acceptedEpoch[l]
+ShownInLogs == \A s \in Server : \A h \in History : Prefix(h, shown[s]) => h = Empty \/ Prefix(h, log[EpochOf(h)])
+
+\* Each quorum for a history with all changes but the last shares a server with each quorum for the log.
+LogsMeet ==
+    \A e \in Epoch : \A g \in History : \A q, r \in Quorum :
+        (Prefix(settled[e], g) /\ Prefix(g, log[e]) /\ Elects(q, g) /\ Elects(r, log[e])) => \E s \in q : s \in r
+
+\* A disk that is not older than a kept history of its epoch has this history.
+DisksOrdered ==
+    \A s \in Server : \A h \in History :
+        (h \in kept[currentEpoch[s]] /\ Prefix(h, log[currentEpoch[s]]) /\ AtMost(h, history[s])) => Prefix(h, history[s])
+
+LeadersEstablished == \A e \in Epoch : Adopted(e) => initial[e] = Empty \/ Established(EpochOf(initial[e]))
+
+\* The first established epoch after d has begun without a transaction of an epoch after d.
+FollowingDescends == \A d \in Epoch : following[d] = 0 \/ EpochOf(initial[following[d]]) <= d
+
+InitialCounted == \A e \in Epoch : Established(e) => ConfigOf(initial[e]) \in counted[e]
+
+\* A later leader without a later transaction begins with a part of the log of an established epoch, and with its commits.
+LeadersDescend ==
+    \A d, e \in Epoch :
+        (Established(d) /\ Adopted(e) /\ d < e /\ EpochOf(initial[e]) <= d) =>
+            Prefix(settled[d], initial[e]) /\ Prefix(initial[e], log[d])
+
+\* So two leaders are near if the later one has no transaction of the earlier one, or of an epoch between them.
+LeadersNear ==
+    \A d, e \in Epoch : (Adopted(d) /\ Adopted(e) /\ d < e /\ EpochOf(initial[e]) < d) => AreNear(initial[d], initial[e])
+
+\* So each quorum has a server that prevents that a skipped epoch is established, ...
+SkippedAreNotJoined ==
+    \A e \in Epoch : \A q \in Quorum :
+        (Adopted(e) /\ ~IsKept(e) /\ Elects(q, initial[e])) => \E s \in q : s \in electors[lostBy[e][Empty]]
+\* ... and that a lost history is committed.
+LostAreNotAcked ==
+    \A e \in Epoch : \A h \in History : \A q \in Quorum :
+        (Established(e) /\ Prefix(h, log[e]) /\ h \notin kept[e] /\ Elects(q, log[e])) => \E s \in q : s \in electors[lostBy[e][h]]
+
+\* An epoch without a leader is skipped, or has lost nothing.
+LostAreAdopted ==
+    \A e \in Epoch : \A h \in History :
+        (IsKept(e) /\ h \notin kept[e]) => e < lostBy[e][h] /\ (e = 0 \/ Adopted(e))
+
+\* Candidate l has the promises of quorum q.
+CanAdopt(l, q) ==
+    /\ currentEpoch[l] < acceptedEpoch[l] /\ EpochOf(history[l]) < acceptedEpoch[l]
     /\ Elects(q, history[l])
     /\ \A s \in q : s \in promised[acceptedEpoch[l]][l]
 
-KnowsCommits == \A l \in Server : \A q \in Quorum : \A k \in History :
-    (CanBegin(l, q) /\ k \in committed[currentEpoch[l]]) => Prefix(k, history[l])
-TakenNearLog == \A d, e \in Epoch : d \in past[e] => Near(taken[e][d], log[d])
-HistoryNearTaken == \A l \in Server : \A q \in Quorum : \A f \in Epoch :
-    (CanBegin(l, q) /\ currentEpoch[l] \in past[f]) => Near(history[l], taken[f][currentEpoch[l]])
-NoRivalIsNear == \A l \in Server : \A q \in Quorum : \A m \in Server :
-    (CanBegin(l, q) /\ m \in leaders[acceptedEpoch[l]]) => ~Near(history[l], initial[acceptedEpoch[l]])
-NoEarlierIsNear == \A l \in Server : \A q \in Quorum : \A c \in Epoch :
-    (CanBegin(l, q) /\ Established(c) /\ currentEpoch[l] < c /\ c < acceptedEpoch[l]) =>
-        ~Near(history[l], initial[c])
-NearIsLater == \A l \in Server : \A q \in Quorum : \A c \in Epoch :
-    (CanBegin(l, q) /\ Established(c) /\ Adopted(c) /\ currentEpoch[l] < c /\ Near(history[l], initial[c])) =>
-        acceptedEpoch[l] < c
-DescendantIsLater == \A l \in Server : \A q \in Quorum : \A c \in Epoch :
-    (CanBegin(l, q) /\ Established(c) /\ Adopted(c) /\ currentEpoch[l] \in past[c]) => acceptedEpoch[l] < c
-StrangersHaveInitial == \A l \in Server : \A f \in Epoch :
-    (Adopted(f) /\ currentEpoch[l] < f /\ currentEpoch[l] \notin past[f]) =>
-        history[l] = initial[currentEpoch[l]]
-StrangerIsLater == \A l \in Server : \A q \in Quorum : \A c \in Epoch :
-    (CanBegin(l, q) /\ Established(c) /\ Adopted(c) /\ currentEpoch[l] < c /\ currentEpoch[l] \notin past[c]) =>
-        acceptedEpoch[l] < c
-EstablishedIsLater == \A l \in Server : \A q \in Quorum : \A c \in Epoch :
-    (CanBegin(l, q) /\ Established(c) /\ Adopted(c) /\ currentEpoch[l] < c) => acceptedEpoch[l] < c
-NearOrEstablished == \A l \in Server : \A q \in Quorum : \A f \in Epoch :
-    (CanBegin(l, q) /\ currentEpoch[l] < f /\ Adopted(f)) =>
-        \/ Near(history[l], initial[f])
-        \/ \E c \in Epoch : acceptedEpoch[l] < c /\ c < f /\ Established(c) /\ Near(history[l], initial[c])
-NobodyHasBegun == \A l \in Server : \A q \in Quorum : CanBegin(l, q) => ~Adopted(acceptedEpoch[l])
+\* A server that has stopped while it took over transactions of a later epoch gets no quorum.
+CandidateInItsEpoch == \A l \in Server : \A q \in Quorum : CanAdopt(l, q) => EpochOf(history[l]) <= currentEpoch[l]
 
-EarlierAreDead == \A l \in Server : \A q \in Quorum : \A d \in Epoch :
-    (CanBegin(l, q) /\ Adopted(d) /\ currentEpoch[l] < d /\ d < acceptedEpoch[l]) => Dead(d)
-\* A server of each quorum for h has promised an epoch after e.
-Left(e, h) == \E r \in Quorum :
-    /\ \A s \in r : acceptedEpoch[s] > e
-    /\ \A p \in Quorum : Elects(p, h) => \E s \in p : s \in r
-LeftForAdopted == \A e, f \in Epoch : \A h \in History :
-    (Adopted(f) /\ e < f /\ Near(h, initial[f])) => Left(e, h)
-LeftForEstablished == \A e, c \in Epoch : \A h \in History :
-    (Established(c) /\ e < c /\ Near(h, initial[c])) => Left(e, h)
-LeftIfNear == \A l \in Server : \A q \in Quorum : \A e, f \in Epoch :
-    (CanBegin(l, q) /\ Adopted(f) /\ e = acceptedEpoch[l] /\ e < f /\ Near(history[l], initial[f])) =>
-        Left(e, history[l])
-LeftIfEstablished == \A l \in Server : \A q \in Quorum : \A e, f, c \in Epoch :
-    (CanBegin(l, q) /\ Adopted(f) /\ e = acceptedEpoch[l] /\ e < c /\ c < f /\ Established(c) /\ Near(history[l], initial[c])) =>
-        Left(e, history[l])
-EstablishedUnlessNear == \A l \in Server : \A q \in Quorum : \A e, f \in Epoch :
-    (CanBegin(l, q) /\ Adopted(f) /\ e = acceptedEpoch[l] /\ e < f /\ ~Near(history[l], initial[f])) =>
-       \E c \in Epoch : e < c /\ c < f /\ Established(c) /\ Near(history[l], initial[c])
-LeftForLater == \A l \in Server : \A q \in Quorum : \A e, f \in Epoch :
-    (CanBegin(l, q) /\ Adopted(f) /\ e = acceptedEpoch[l] /\ e < f) => Left(e, history[l])
+CandidateHasCommits ==
+    \A l \in Server : \A q \in Quorum : \A d \in Epoch : \A h \in History :
+        (CanAdopt(l, q) /\ h \in committed[d] /\ d <= currentEpoch[l]) => Prefix(h, history[l])
 
-NothingIsAcked == \A l \in Server : \A q \in Quorum : \A e \in Epoch :
-    (CanBegin(l, q) /\ e = acceptedEpoch[l]) => \A s \in Server : \A h \in History : h \notin acked[s][e]
-StrangersAreDead == \A l \in Server : \A q \in Quorum : \A d, e \in Epoch :
-    (CanBegin(l, q) /\ e = acceptedEpoch[l] /\ Adopted(d) /\ d < e /\ d # currentEpoch[l] /\ d \notin past[currentEpoch[l]]) =>
-        Dead(d)
+CandidateDescends ==
+    \A l \in Server : \A q \in Quorum : \A d \in Epoch :
+        (CanAdopt(l, q) /\ Established(d) /\ EpochOf(history[l]) <= d /\ d <= currentEpoch[l]) =>
+            Prefix(settled[d], history[l]) /\ Prefix(history[l], log[d])
+
+CandidateEstablished ==
+    \A l \in Server : \A q \in Quorum : CanAdopt(l, q) => history[l] = Empty \/ Established(EpochOf(history[l]))
+
+CandidateNear ==
+    \A l \in Server : \A q \in Quorum : \A e \in Epoch :
+        (CanAdopt(l, q) /\ Adopted(e) /\ currentEpoch[l] < e /\ EpochOf(initial[e]) <= currentEpoch[l]) =>
+            AreNear(initial[e], history[l])
+
+\* So the first established epoch after its own has a server of the quorum, and is not before the new epoch.
+FirstIsNear ==
+    \A l \in Server : \A q \in Quorum :
+        CanAdopt(l, q) => following[currentEpoch[l]] = 0 \/ AreNear(initial[following[currentEpoch[l]]], history[l])
+
+FirstIsJoined ==
+    \A l \in Server : \A q \in Quorum :
+        CanAdopt(l, q) => following[currentEpoch[l]] = 0 \/ \E s \in q : Joined(s, following[currentEpoch[l]])
+
+FirstIsNotSkipped ==
+    \A l \in Server : \A q \in Quorum :
+        CanAdopt(l, q) => following[currentEpoch[l]] = 0 \/ acceptedEpoch[l] <= following[currentEpoch[l]]
+
+NoneIsSkipped ==
+    \A l \in Server : \A q \in Quorum : \A d \in Epoch :
+        (CanAdopt(l, q) /\ Established(d) /\ d < acceptedEpoch[l]) => d <= currentEpoch[l]
+
+NoRival == \A l \in Server : \A q \in Quorum : CanAdopt(l, q) => ~Adopted(acceptedEpoch[l])
 
 Lemmas ==
-    /\ KnowsCommits
-    /\ TakenNearLog
-    /\ HistoryNearTaken
-    /\ NoRivalIsNear
-    /\ NoEarlierIsNear
-    /\ NearIsLater
-    /\ DescendantIsLater
-    /\ StrangersHaveInitial
-    /\ StrangerIsLater
-    /\ EstablishedIsLater
-    /\ NearOrEstablished
-    /\ NobodyHasBegun
-    /\ EarlierAreDead
-    /\ LeftForAdopted
-    /\ LeftForEstablished
-    /\ LeftIfNear
-    /\ LeftIfEstablished
-    /\ EstablishedUnlessNear
-    /\ LeftForLater
-    /\ NothingIsAcked
-    /\ StrangersAreDead
+    /\ QuorumsOfOneConfig
+    /\ ShownInLogs
+    /\ LogsMeet
+    /\ DisksOrdered
+    /\ LeadersEstablished
+    /\ FollowingDescends
+    /\ InitialCounted
+    /\ LeadersDescend
+    /\ LeadersNear
+    /\ SkippedAreNotJoined
+    /\ LostAreNotAcked
+    /\ LostAreAdopted
+    /\ CandidateInItsEpoch
+    /\ CandidateHasCommits
+    /\ CandidateDescends
+    /\ CandidateEstablished
+    /\ CandidateNear
+    /\ FirstIsNear
+    /\ FirstIsJoined
+    /\ FirstIsNotSkipped
+    /\ NoneIsSkipped
+    /\ NoRival
 
-THEOREM Spec => []Inv
+THEOREM ChangingSpec => []Inv
 THEOREM Inv => Lemmas
 THEOREM Inv => Safety
 =============================================================================

@@ -157,9 +157,9 @@ export const coreMutants: Readonly<Record<string, CoreMutant>> = {
   ProposeEarly: {
     ...mutant("control: a leader proposes before its epoch is established")`
 ../spec/ZabCore.tla
--Propose(e) ==
+-Propose(e, h) ==
 -    /\\ initial[e] \\in committed[e]
-+Propose(e) ==
++Propose(e, h) ==
 +    /\\ Adopted(e)`,
     breaks: null,
     run: null,

@@ -1,10 +1,13 @@
 /**
- * Compares the steps of simulated servers with module ZabCore. Each server records its trace of Zab on a device that judges the lines at once. The
- * device has no faults and takes no time, so it does not change a run.
+ * Compares the steps of simulated servers with the modules ZabCore and ReconfigurationCore. Each server records its trace of Zab on a device that
+ * judges the lines at once. The device has no faults and takes no time, so it does not change a run.
  */
+import { majority } from "../../src/base/ensemble.ts"
 import type { ZabEvent, ZabTraceHeader } from "../../src/trace/event.ts"
+import { Configurations, moduleOf } from "../traces/zab/changes.ts"
 import { coreOfServer } from "../traces/zab/core.ts"
 import type { filesOf } from "./files.ts"
+import type { Shape } from "./shape.ts"
 import type { Machine, World } from "./world.ts"
 
 const traceDevice = "/dev/zab-trace"
@@ -14,37 +17,45 @@ const device = 999
 
 type Files = ReturnType<typeof filesOf>
 
-/** The first wrong step of each server, for the worlds whose steps are compared. */
-const problems = new WeakMap<World, Map<Machine, string>>()
+/** The comparison for one world. It ends at the first wrong step, because the facts after it may be false. */
+type Comparison = { readonly configurations: Configurations | undefined; wrong?: string }
 
-/** Recording and comparing takes a fifth of the time of a run, so it is done for one of this number of seeds. */
+const comparisons = new WeakMap<World, Comparison>()
+
+/** Recording and comparing takes a fifth of the time of a run, so with fixed members it is done for one of this number of seeds. */
 const sampling = 3
 
-/** Begins the comparison if this seed is a sample. Returns a function that describes the wrong steps. */
-export const compareWithCore = (world: World, seed: number): (() => readonly string[]) => {
-  const wrong = new Map<Machine, string>()
-  if (seed % sampling === 0) problems.set(world, wrong)
-  return () => [...wrong.values()]
+/** Begins the comparison if the members can change, or if this seed is a sample. Returns a function that describes the first wrong step. */
+export const compareWithCore = (
+  world: World,
+  seed: number,
+  { reconfigures, participants, membersAtFirst = participants }: Pick<Shape, "reconfigures" | "participants" | "membersAtFirst">,
+): (() => readonly string[]) => {
+  const initial = majority(Array.from({ length: membersAtFirst }, (_, at) => at + 1))
+  const comparison: Comparison = { configurations: reconfigures ? new Configurations(initial) : undefined }
+  if (reconfigures || seed % sampling === 0) comparisons.set(world, comparison)
+  return () => (comparison.wrong === undefined ? [] : [comparison.wrong])
 }
 
 /** The file for `--trace-zab`; null if the steps are not compared. */
-export const traceFileIn = (world: World): string | null => (problems.has(world) ? traceDevice : null)
+export const traceFileIn = (world: World): string | null => (comparisons.has(world) ? traceDevice : null)
 
 /** Adds the device to the files of a world. It always seems to be an empty file. */
 export const withTraceDevice = (world: World, files: Files): Omit<Files, "sync"> & { readonly sync: Readonly<Record<string, unknown>> } => {
   const { sync } = files
   const servers = new Map<Machine, ReturnType<typeof coreOfServer>>()
   const judge = (bytes: Buffer): number => {
-    const wrong = problems.get(world)!
+    const comparison = comparisons.get(world)!
     const { machine } = world.current()!
-    if (!servers.has(machine)) servers.set(machine, coreOfServer())
-    for (const line of wrong.has(machine) ? [] : bytes.toString("latin1").trimEnd().split("\n")) {
+    if (!servers.has(machine)) servers.set(machine, coreOfServer(comparison.configurations))
+    for (const line of bytes.toString("latin1").trimEnd().split("\n")) {
+      if (comparison.wrong !== undefined) break
       const event = JSON.parse(line) as ZabEvent | ZabTraceHeader
       if ("trace" in event) continue
       const rule = servers.get(machine)!(event)
       const time = `${(world.now() / 1000).toFixed(3)} s`
       if (rule !== undefined)
-        wrong.set(machine, `${rule}: ZabCore does not allow the step of server ${event.server} at ${time}: ${line.slice(0, 600)}`)
+        comparison.wrong = `${rule}: ${moduleOf(rule)} does not allow the step of server ${event.server} at ${time}: ${line.slice(0, 600)}`
     }
     return bytes.length
   }

@@ -2,6 +2,7 @@
 import { type Guarantee, guarantees } from "../../src/audit/live/judging/violation.ts"
 import { properties as ofRecipes } from "../subjects/recipes/judging.ts"
 import { type CoreRule, coreRules, isRule } from "../subjects/zab/checks/core.ts"
+import { type ChangeRule, changeRules, isChangeRule } from "../traces/zab/changes.ts"
 import { known } from "../options.ts"
 import type { Subject } from "./subject.ts"
 
@@ -51,9 +52,9 @@ export const ofService: { readonly [name in Guarantee]?: string } = Object.fromE
   Object.entries(guarantees).filter(([name]) => !implied.includes(name)),
 )
 
-export type PropertyName = keyof typeof general | keyof typeof ofRecipes | Guarantee | CoreRule
+export type PropertyName = keyof typeof general | keyof typeof ofRecipes | Guarantee | CoreRule | ChangeRule
 
-const names = [...Object.keys({ ...general, ...ofRecipes, ...guarantees }), ...coreRules] as readonly PropertyName[]
+const names = [...Object.keys({ ...general, ...ofRecipes, ...guarantees }), ...coreRules, ...changeRules] as readonly PropertyName[]
 
 /** The properties that only the clients of one campaign check. */
 const special: Partial<Record<Subject, object>> = { server: { ...ofRecipes, ...guarantees }, service: ofService }
@@ -85,7 +86,9 @@ const presentNames = (name: string): readonly string[] => (Object.hasOwn(aliases
 
 /** The names of the properties that a campaign checks. */
 export const propertyNamesOf = (subject: Subject): readonly PropertyName[] =>
-  names.filter((name) => isRule(name) || [general, special[subject] ?? {}].some((properties) => Object.hasOwn(properties, name)))
+  names.filter(
+    (name) => isRule(name) || isChangeRule(name) || [general, special[subject] ?? {}].some((properties) => Object.hasOwn(properties, name)),
+  )
 
 /** Checks that a campaign has a property with this present or former name. @throws UsageError if there is none */
 export const propertyNamed = (subject: Subject, name: string): GivenName => {

@@ -120,7 +120,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
   const world = worldOf({ seed, failed })
   ;({ current } = world)
   // ZabCore has no steps for a member that writes in standalone mode, or whose files an operator removes.
-  const wrongSteps = standalone === "shrunk" ? () => [] : compareWithCore(world, seed)
+  const wrongSteps = standalone === "shrunk" ? () => [] : compareWithCore(world, seed, shape)
   const tree = fileTree()
   const traffic = quorumTraffic({
     durability: durabilityOf(tree),

@@ -3,6 +3,7 @@ import { type Alternative, diagnose, type Diagnosis, type Difference } from "./d
 import { checkEmbedded } from "./embedded.ts"
 import { withNobody } from "../report/nobody-text.ts"
 import type { TraceFile } from "./reading.ts"
+import { moduleOf } from "./zab/changes.ts"
 
 /** The result for one file and one engine. `line` and `event` are those of the first event that the specification does not allow. */
 export type Verdict = {
@@ -15,7 +16,7 @@ export type Verdict = {
   readonly line: number | null
   readonly event: string | null
   readonly diagnosis: Diagnosis | null
-  /** The first event of a server that module ZabCore does not allow, with the rule that it breaks. */
+  /** The first event of a server that the proved modules do not allow, with the rule that it breaks. */
   readonly core: { readonly line: number; readonly rule: string } | null
   /** The reason if the file was not checked. */
   readonly reason: string | null
@@ -102,7 +103,7 @@ export const verdictText = (verdict: Verdict): readonly string[] => {
         `${file}:${line}: rejected, the specification does not allow this event after the ${counted(events ?? 0)} before it (${time})`,
         `  ${text}`,
         ...(diagnosis === null ? [] : diagnosisText(diagnosis, event)),
-        ...(core === null ? [] : [`  line ${core.line} breaks the rule ${core.rule} of the proved module ZabCore`]),
+        ...(core === null ? [] : [`  line ${core.line} breaks the rule ${core.rule} of the proved module ${moduleOf(core.rule)}`]),
       ].map(withNobody)
     }
   }

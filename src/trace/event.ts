@@ -174,6 +174,8 @@ export type ZabEvent =
       readonly learner?: number
       /** The number of transactions that were flushed together. */
       readonly txns?: number
+      /** The proposed transaction, if it changes the members. */
+      readonly change?: { readonly zxid: string; readonly members: readonly TracedMember[] }
       /** The recent commits of a leader that synchronizes a learner. */
       readonly window?: readonly string[]
       /** The synchronized learners that may apply the transactions of a DIFF late. */

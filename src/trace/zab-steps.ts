@@ -109,6 +109,12 @@ const causeOf = (input: Input): Pick<Extract<ZabEvent, { after: unknown }>, "fro
   }
 }
 
+/** The field for a proposal that changes the members. */
+const changeIn = ([first]: readonly Output[]): Pick<Extract<ZabEvent, { after: unknown }>, "change"> =>
+  first?._tag === "Proposed" && first.txn.members !== undefined
+    ? { change: { zxid: format(first.txn.zxid), members: tracedMembers(first.txn.members.ensemble) } }
+    : {}
+
 /** The action of the specification; undefined if the step changes nothing that it has. */
 const actionOf = (before: State, { _tag }: Input, { state, action }: StepResult): string | undefined => {
   // The log thread writes and flushes transactions together.
@@ -129,6 +135,7 @@ export const zabEvent = (before: State, input: Input, result: StepResult): ZabEv
     action,
     server: before.settings.self,
     ...causeOf(input),
+    ...changeIn(result.outputs),
     ...(synchronizes ? { window: Array.from(before.window, ({ zxid }) => format(zxid)), ...(late.length > 0 ? { late } : {}) } : {}),
     sent,
     after: tracedServer(result.state),

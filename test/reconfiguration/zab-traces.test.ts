@@ -1,4 +1,4 @@
-// Real servers record their steps of Zab while servers are killed, and the leader is removed. The specification and ZabCore must allow all steps.
+// Real servers record their steps of Zab while servers are killed, and the leader is removed. The specification and the proved modules must allow all steps.
 import { readFileSync } from "node:fs"
 import { afterAll, expect, it } from "vitest"
 import { checkEmbedded } from "../../properties/traces/embedded.ts"
@@ -75,6 +75,12 @@ it("records steps that the specification allows, also after a truncation, a snap
   expect(actionsIn(traces[leader - 1] ?? [])).toContain("Truncate")
   expect(actionsIn(traces[3] ?? [])).toContain("InstallSnapshot")
   expect(actionsIn(traces[removed - 1] ?? [])).toContain("Configure")
+
+  // The leader could not have made another server the only voter.
+  const proposals = traces[removed - 1] ?? []
+  const onlyVoter = JSON.stringify([{ id: rest[0], role: "participant" }])
+  const replaced = proposals.map((text) => text.replace(/("change":\{"zxid":"\w+","members":)\[.*?\]/, `$1${onlyVoter}`))
+  expect(wrongStepIn((await check(replaced)).trace.events())?.rule).toBe("ChangesKeepQuorums")
 
   // A changed line is rejected, with the steps that the specification allows.
   const changed = [...(traces[3] ?? [])]

@@ -1,4 +1,4 @@
-/** The steps of simulated server processes are compared with module ZabCore. */
+/** The steps of simulated server processes are compared with the modules ZabCore and ReconfigurationCore. */
 import { expect, it, onTestFinished } from "vitest"
 import { playerOf } from "../../properties/simulation/player.ts"
 
@@ -12,4 +12,18 @@ it("finds a server whose disk loses what it has flushed", async () => {
     found = wrong.find((line) => line.includes("ZabCore"))
   }
   expect(found).toMatch(/^(?:PromisesLaterEpoch|KeepsWhatCounts): ZabCore does not allow the step of server \d at .*"action":"Start"/)
+})
+
+it.each([
+  ["AnyChange", "ChangesKeepQuorums"],
+  ["ChangesOverlap", "ChangesAfterCommit"],
+  ["CommittedOnly", "CountsLastConfiguration"],
+] as const)("finds that the mutant %s breaks the rule %s while the members change", async (mutant, rule) => {
+  const player = playerOf(mutant, rule)
+  onTestFinished(() => player.close())
+  let found: string | undefined
+  // About every fifth run has such a step.
+  for (let seed = 1; seed <= 100 && found === undefined; seed++)
+    [found] = (await player.play({ seed, seconds: 0, leftOut: [], skipsSyncs: false, subject: "members" })).wrong
+  expect(found).toMatch(new RegExp(`^${rule}: ReconfigurationCore does not allow the step of server \\d at `))
 })

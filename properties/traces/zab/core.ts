@@ -2,13 +2,17 @@
  * Compares the recorded steps of one server with module ZabCore. Each action there belongs to one server, and its conditions are about the disk of
  * this server and about facts, which never become false. So one server can be compared alone: a received packet counts as a fact, and a sent packet
  * must be true. If all servers pass, their ensemble takes only steps of ZabCore. A history is known by its last zxid.
+ *
+ * The steps of a leader are also compared with the conditions that module ReconfigurationCore adds.
  */
 import { type Ensemble, ensembleOf, isQuorum } from "../../../src/base/ensemble.ts"
 import type { TracedMember, TracedZabPacket, TracedZabServer, ZabEvent } from "../../../src/trace/event.ts"
 import type { CoreRule } from "../../subjects/zab/checks/core.ts"
+import { areNear, type ChangeRule, type Configurations } from "./changes.ts"
 
 type Step = Extract<ZabEvent, { readonly after: unknown }>
-type Broken = CoreRule | undefined
+type Rule = CoreRule | ChangeRule
+type Broken = Rule | undefined
 
 const zxidIn = ({ zxid = "0" }: TracedZabPacket): bigint => BigInt(zxid)
 const epochOf = (zxid: bigint): number => Number(zxid >> 32n)
@@ -96,10 +100,16 @@ const learning = (disk: Disk): Role => {
   }
 }
 
-/** (Spec: ChooseEpoch, AdoptEpoch, Rejoin, Establish, Propose, Commit.) */
-const leading = (disk: Disk, hasQuorum: (has: (id: number) => boolean, hasSelf: boolean) => boolean): Role => {
+/**
+ * `present` returns the members with which the server counts quorums. They stand for the last configuration in its history while that is unknown.
+ * (Spec: ChooseEpoch, AdoptEpoch, Rejoin, Establish, Propose, Reconfigure, Commit.)
+ */
+const leading = (disk: Disk, self: number, present: () => Ensemble, configurations: Configurations | undefined): Role => {
   let epoch = 0
-  let mayAdopt = false
+  let againstAdoption: Broken = "AdoptsWithPromises"
+  /** The last configuration in the leader's log, and the last change that this leader has proposed. */
+  let voters = configurations?.of(disk.logged)
+  let changed = 0n
   let isEstablished = false
   const initial = disk.logged
   let committed = initial
@@ -110,6 +120,21 @@ const leading = (disk: Disk, hasQuorum: (has: (id: number) => boolean, hasSelf: 
   const [synchronized, counted] = [new Set<number>(), new Set<number>()]
   const acked = new Map<number, bigint>()
 
+  /** The broken rule if these servers are no quorum of the last configuration. */
+  const withoutQuorum = (rule: CoreRule, has: (id: number) => boolean, hasSelf: boolean): Broken => {
+    const isQuorumOf = (ensemble: Ensemble): boolean =>
+      isQuorum(ensemble, (at) => (ensemble.members[at]!.id === self ? hasSelf : has(ensemble.members[at]!.id)))
+    if (isQuorumOf(voters ?? present())) return undefined
+    return isQuorumOf(present()) ? "CountsLastConfiguration" : rule
+  }
+  const reconfigure = (zxid: bigint, after: Ensemble): Broken => {
+    if (!isEstablished || changed > committed) return "ChangesAfterCommit"
+    if (!areNear(voters ?? present(), after)) return "ChangesKeepQuorums"
+    voters = after
+    changed = zxid
+    configurations?.add(zxid, after)
+    return undefined
+  }
   /** The learner's history must become a beginning of the leader's log that contains the initial history. */
   const synchronize = (to: number, header: TracedZabPacket, packets: readonly TracedZabPacket[], { window }: Step): Broken => {
     counted.delete(to)
@@ -138,12 +163,14 @@ const leading = (disk: Disk, hasQuorum: (has: (id: number) => boolean, hasSelf: 
   }
   const commit = ({ phase, processed }: TracedZabServer): Broken => {
     if (phase !== "BROADCAST") return undefined
-    isEstablished ||= hasQuorum((id) => synchronized.has(id), disk.current === epoch)
+    const early = isEstablished ? undefined : withoutQuorum("CommitsWithQuorum", (id) => synchronized.has(id), disk.current === epoch)
+    if (early !== undefined) return early
+    isEstablished = true
     const zxid = BigInt(processed)
     const has = (id: number): boolean => counted.has(id) && (acked.get(id) ?? 0n) >= zxid
-    if (!isEstablished || (zxid > committed && !hasQuorum(has, disk.logged >= zxid))) return "CommitsWithQuorum"
-    committed = later(committed, zxid)
-    return undefined
+    if (zxid <= committed) return undefined
+    committed = zxid
+    return withoutQuorum("CommitsWithQuorum", has, disk.logged >= zxid)
   }
   return {
     hear: (from, packet) => {
@@ -162,12 +189,18 @@ const leading = (disk: Disk, hasQuorum: (has: (id: number) => boolean, hasSelf: 
         : epochOf(logged) === epoch
           ? undefined
           : "ProposesInItsEpoch",
-    adopt: (adopted) => (mayAdopt && adopted === epoch ? undefined : "AdoptsWithPromises"),
+    adopt: (adopted) => {
+      if (adopted !== epoch || epochOf(initial) >= epoch) return "AdoptsWithPromises"
+      if (configurations !== undefined && voters === undefined) return "WritesForItsLeader"
+      if (voters !== undefined) configurations?.add(BigInt(epoch) << 32n, voters)
+      return againstAdoption
+    },
     act: (step) => {
       // The members can change while the epoch is written.
-      mayAdopt ||= hasQuorum((id) => promised.has(id), epoch !== 0)
+      againstAdoption &&= withoutQuorum("AdoptsWithPromises", (id) => promised.has(id), epoch !== 0)
       const receivers = Object.entries(step.sent ?? {})
       const broken =
+        (step.change && reconfigure(BigInt(step.change.zxid), membersOf(step.change.members))) ??
         commit(step.after) ??
         firstBroken(receivers, ([to, packets]) =>
           firstBroken(packets, (packet) => (beginsSync(packet) ? synchronize(Number(to), packet, packets, step) : send(packet, step))),
@@ -190,8 +223,11 @@ const firstBroken = <T>(items: readonly T[], brokenBy: (item: T) => Broken): Bro
 const membersOf = (members: readonly (Pick<TracedMember, "id" | "role"> & Partial<TracedMember>)[]): Ensemble =>
   ensembleOf(members.map(({ id, role, weight = 1, group = 0 }) => ({ id, role, weight, group })))
 
-/** Follows the trace of one server, which begins with `Start`. The result for each event is the first rule that it breaks. */
-export const coreOfServer = (): ((event: ZabEvent) => Broken) => {
+/**
+ * Follows the trace of one server, which begins with `Start`. The result for each event is the first rule that it breaks. The servers of an ensemble
+ * can share `configurations`, if their events are compared in the order in which they happen.
+ */
+export const coreOfServer = (configurations?: Configurations): ((event: ZabEvent) => Broken) => {
   let ensemble: Ensemble | undefined
   const disk: Disk = { accepted: 0, current: 0, logged: 0n }
   let role = looking(disk)
@@ -221,10 +257,7 @@ export const coreOfServer = (): ((event: ZabEvent) => Broken) => {
     }
     const { action, server, from, packet, after } = event
     if (action === "Follow") role = learning(disk)
-    else if (action === "Lead")
-      role = leading(disk, (has, hasSelf) =>
-        isQuorum(ensemble!, (at) => (ensemble!.members[at]!.id === server ? hasSelf : has(ensemble!.members[at]!.id))),
-      )
+    else if (action === "Lead") role = leading(disk, server, () => ensemble!, configurations)
     if (from !== undefined && packet !== undefined) role.hear(from, packet)
     const broken = store(after, action) ?? role.act(event)
     if (after.role === "LOOKING") role = looking(disk)
@@ -241,7 +274,7 @@ const isComplete = (event: Partial<Step>): boolean =>
 /** The first of these valid lines that breaks a rule. Servers record all fields. The comparison ends at a line that lacks one. */
 export const wrongStepIn = (
   lines: Iterable<{ readonly line: number; readonly text: string }>,
-): { readonly line: number; readonly text: string; readonly rule: CoreRule; readonly events: number } | undefined => {
+): { readonly line: number; readonly text: string; readonly rule: Rule; readonly events: number } | undefined => {
   const brokenBy = coreOfServer()
   let events = 0
   for (const { line, text } of lines) {

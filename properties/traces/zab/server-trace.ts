@@ -70,8 +70,14 @@ const base = ["n", "at", "action", "server"]
 const fieldsOf: ReadonlyMap<string, ReadonlySet<string>> = new Map<string, ReadonlySet<string>>([
   ["Start", new Set([...base, "members", "disk"])],
   ["Configure", new Set([...base, "members"])],
-  ...[...causes].map(([action, keys]) => [action, new Set([...base, ...keys, "window", "late", "sent", "after"])] as const),
+  ...[...causes].map(
+    ([action, keys]) =>
+      [action, new Set([...base, ...keys, ...(action === "Propose" ? ["change"] : []), "window", "late", "sent", "after"])] as const,
+  ),
 ])
+
+/** Checks the change in a proposal. Only the comparison with the proved modules reads it. */
+const checkChange = Read.recordOf({ zxid, members: (_, value) => membersIn(value).servers }, { isComplete: true })
 
 const disk = Read.recordOf(
   { acceptedEpoch: ["accepted", epoch], currentEpoch: ["current", epoch], logged: zxid, base: zxid },
@@ -95,6 +101,7 @@ const eventReader = (servers: readonly number[], self: number): EventReader => {
     const { action, fields } = Read.actionIn(value, fieldsOf)
     if (fields["server"] !== self) Read.wrong("server", `the server ${self}, which has recorded the trace, is expected`, fields["server"])
     if (action === "Start") return { action, server: self, disk: disk("disk", fields["disk"]) }
+    if (fields["change"] !== undefined) checkChange("change", fields["change"])
     return { action, server: self, ...Read.convertedIn(fields, readings, causes.get(action)) }
   }
 }

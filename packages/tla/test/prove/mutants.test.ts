@@ -48,6 +48,7 @@ it.each(faults.filter(([, { run }]) => run === null))("%s is harmless", async (_
 
 it("spec/proof.md lists all mutants with the parts that they break", () => {
   const page = readFileSync(new URL("../../../../spec/proof.md", import.meta.url), "utf8")
-  const rows = [...page.matchAll(/^\| `(\w+)` \| .*? \| (.*?) \| (.*?) \|/gm)].map(([, name, fault, part]) => [name, fault, part])
+  const section = page.split("\n## ").find((text) => text.startsWith("Mutants")) ?? ""
+  const rows = [...section.matchAll(/^\| `(\w+)` \| .*? \| (.*?) \| (.*?) \|/gm)].map(([, name, fault, part]) => [name, fault, part])
   expect(rows).toEqual(faults.map(([name, { description, breaks }]) => [name, description, breaks === null ? "" : `\`${breaks[1]}\``]))
 })

@@ -41,7 +41,7 @@ const engineFor = async (text: string, theory: Theory, instance: Instance, const
     "====",
   ].join("\n")
   const config = [
-    "SPECIFICATION Spec",
+    `SPECIFICATION ${/THEOREM (\w+) => \[\]/.exec(text)?.[1] ?? ""}`,
     "CONSTANTS",
     ...["unused", ...[...models].filter((word) => !isDeclared(word))].map((word) => `${word} = ${word}`),
     ...elements.map(([constant]) => `${constant} = ${constant}`),
@@ -130,10 +130,14 @@ it.each([
     { Server: 2, Epoch: 2, Quorum: 2, History: 3 },
     "ChooseEpoch AcceptEpoch AdoptEpoch TakeEpoch Establish Propose Log Commit Deliver",
   ],
-  ["ReconfigurationProof", { Server: 2, Epoch: 2, Quorum: 2, History: 3 }, "Stand Promise Begin Follow Commit Reconfigure Follow Commit"],
+  [
+    "ReconfigurationProof",
+    { Server: 2, Epoch: 2, Quorum: 2, History: 3, Config: 2 },
+    "DoChooseEpoch DoAcceptEpoch DoAdoptEpoch DoTakeEpoch DoEstablish Reconfigure DoLog DoCommit",
+  ],
 ])("%s has the same formulas and steps in the logic and in TLA+", async (name, sizes, actions) => {
   const script = actions.split(" ")
-  const text = textOfModule(name).replace("\nSafety ==", `\n${name === "ZabCoreProof" ? assumption : ""}Safety ==`)
+  const text = textOfModule(name).replace("\nInv ==", `\n${name.endsWith("Proof") ? assumption : ""}Inv ==`)
   const theory = await theoryOf(text)
   const instance = new Instance(theory, new Map(Object.entries(sizes)))
   const constants = await interpret(instance, [], instance.constants, solver)

@@ -1,0 +1,185 @@
+/** The mutants of the proved rules for changes of the voters. Each one removes a rule of module ReconfigurationCore. */
+import { mutant, type SourceMutant } from "./edit.ts"
+
+type Servers = readonly number[]
+
+/** Each transaction has its epoch, and the voters that count from then on. */
+export type History = readonly (readonly [epoch: number, voters: Servers])[]
+
+/** An action with its first parameters. */
+export type Step = readonly [action: string, ...parameters: (number | { readonly quorum: Servers } | { readonly history: History })[]]
+
+/** A run with real sequences of transactions, and majorities as quorums. */
+export type ChangingRun = { readonly servers: number; readonly voters: Servers; readonly steps: readonly Step[] }
+
+export type ChangingMutant = SourceMutant & {
+  /** The changed step, and a conjunct of the invariant that it no longer preserves. */
+  readonly breaks: readonly [step: string, conjunct: string]
+  /** The property that is false after the run. */
+  readonly violates: "LeaderComplete" | "OneLeaderPerEpoch"
+  readonly run: ChangingRun
+}
+
+// In these parts of runs, the first server of a quorum is its leader.
+
+/** The leader gets the promises of the quorum, and adopts the epoch. */
+export const adopts = (epoch: number, quorum: Servers): readonly Step[] => [
+  ["DoChooseEpoch", quorum[0]!, epoch],
+  ...quorum.slice(1).map((server): Step => ["DoAcceptEpoch", server, quorum[0]!, epoch]),
+  ["DoAdoptEpoch", quorum[0]!, epoch, { quorum }],
+]
+
+/** The same, and the quorum establishes the epoch. It has the leader's history already. */
+export const establishes = (epoch: number, quorum: Servers): readonly Step[] => [
+  ...adopts(epoch, quorum),
+  ...quorum.slice(1).map((server): Step => ["DoTakeEpoch", server, epoch]),
+  ["DoEstablish", quorum[0]!, epoch, { quorum }],
+]
+
+/** The quorum logs proposals, and the leader commits. */
+export const commits = (epoch: number, quorum: Servers): readonly Step[] => [
+  ...quorum.slice(1).map((server): Step => ["DoLog", server, epoch]),
+  ["DoCommit", quorum[0]!, epoch, { quorum }],
+]
+
+/** The history in which one epoch has these voters, one after the other. */
+export const changes = (epoch: number, ...all: readonly Servers[]): { readonly history: History } => ({
+  history: all.map((voters) => [epoch, voters]),
+})
+
+export const changingMutants: Readonly<Record<string, ChangingMutant>> = {
+  AnyConfiguration: {
+    ...mutant("a candidate counts a quorum of any configuration")`
+../spec/ReconfigurationCore.tla
+-    /\\ Elects(q, history[l])
++    /\\ \\E h \\in History : Elects(q, h)`,
+    breaks: ["DoAdoptEpoch", "Elected"],
+    violates: "OneLeaderPerEpoch",
+    run: {
+      servers: 2,
+      voters: [1],
+      steps: [
+        ...establishes(1, [1]),
+        ["DoBeRefused", 2, 1],
+        ["DoTakeEpoch", 2, 1],
+        ["Reconfigure", 1, changes(1, [1, 2])],
+        ...commits(1, [1, 2]),
+        ["Reconfigure", 1, changes(1, [1, 2], [2])],
+        ["DoLog", 2, 1],
+        ...adopts(2, [2]),
+        ...adopts(2, [1]),
+      ],
+    },
+  },
+  AnyChange: {
+    ...mutant("quorums before and after a change share no server")`
+../spec/ReconfigurationCore.tla
+-    /\\ Near(ConfigOf(log[e]), ConfigOf(h))
++    /\\ TRUE`,
+    breaks: ["Reconfigure", "ChangesNear"],
+    violates: "LeaderComplete",
+    run: {
+      servers: 3,
+      voters: [1, 2, 3],
+      steps: [...establishes(1, [1, 2]), ["Reconfigure", 1, changes(1, [1])], ...commits(1, [1]), ...adopts(2, [2, 3])],
+    },
+  },
+  ChangesOverlap: {
+    ...mutant("a leader proposes a change before the previous one is committed")`
+../spec/ReconfigurationCore.tla
+-    /\\ NoChangeAfter(k, e)
++    /\\ TRUE`,
+    breaks: ["Reconfigure", "ChangesNear"],
+    violates: "LeaderComplete",
+    run: {
+      servers: 3,
+      voters: [1, 2, 3],
+      steps: [
+        ...establishes(1, [1, 2]),
+        ["Reconfigure", 1, changes(1, [1, 2])],
+        ["Reconfigure", 1, changes(1, [1, 2], [1])],
+        ...commits(1, [1]),
+        ...adopts(2, [2, 3]),
+      ],
+    },
+  },
+  BeforeEstablished: {
+    ...mutant("a leader changes the voters before its epoch is established, and establishes it with the new ones")`
+../spec/ReconfigurationCore.tla
+-    /\\ k \\in committed[e] /\\ Prefix(initial[e], k)
++    /\\ k \\in committed[e] \\/ k = initial[e]
+../spec/ReconfigurationCore.tla
+-    /\\ Elects(q, initial[e])
++    /\\ Elects(q, log[e])
+../spec/ZabCore.tla
+-Propose(e, h) ==
+-    /\\ initial[e] \\in committed[e]
++Propose(e, h) ==
++    /\\ Adopted(e)`,
+    breaks: ["Reconfigure", "EpochsOK"],
+    violates: "LeaderComplete",
+    run: {
+      servers: 4,
+      voters: [1, 2, 3, 4],
+      steps: [
+        ...adopts(1, [1, 2, 3]),
+        ["Reconfigure", 1, changes(1, [1, 3, 4])],
+        ["DoLog", 1, 1],
+        ...adopts(2, [2, 3, 4]),
+        ["Reconfigure", 2, changes(2, [2, 3, 4])],
+        ["DoTakeEpoch", 3, 2],
+        ["DoEstablish", 2, 2, { quorum: [2, 3] }],
+        ...commits(2, [2, 3]),
+        ...adopts(3, [1, 4]),
+      ],
+    },
+  },
+  FormerVotersCommit: {
+    ...mutant("a leader commits with a quorum of the voters with which its epoch began")`
+../spec/ReconfigurationCore.tla
+-    /\\ Elects(q, log[e])
+-    /\\ Commit(l, e, q)
++    /\\ Elects(q, initial[e])
++    /\\ Commit(l, e, q)`,
+    breaks: ["DoCommit", "CommitsKnown"],
+    violates: "LeaderComplete",
+    run: {
+      servers: 3,
+      voters: [1, 2, 3],
+      steps: [
+        ...establishes(1, [1, 2]),
+        ["DoBeRefused", 3, 1],
+        ["DoTakeEpoch", 3, 1],
+        ["Reconfigure", 1, changes(1, [1, 3])],
+        ...commits(1, [1, 2]),
+        ["Reconfigure", 1, changes(1, [1, 3], [3])],
+        ["DoLog", 3, 1],
+        ["DoPropose", 1, changes(1, [1, 3], [3], [3])],
+        ...commits(1, [1, 2]),
+        ...adopts(2, [3]),
+      ],
+    },
+  },
+  FollowerAdopts: {
+    ...mutant("a candidate stays one while it follows a rival in the same epoch")`
+../spec/ReconfigurationCore.tla
+-    /\\ currentEpoch[l] < e /\\ EpochOf(history[l]) < e
++    /\\ TRUE`,
+    breaks: ["DoAdoptEpoch", "OneLeaderPerEpoch"],
+    violates: "OneLeaderPerEpoch",
+    run: {
+      servers: 2,
+      voters: [1],
+      steps: [
+        ["DoChooseEpoch", 2, 1],
+        ...establishes(1, [1]),
+        ["DoTakeEpoch", 2, 1],
+        ["Reconfigure", 1, changes(1, [1, 2])],
+        ...commits(1, [1, 2]),
+        ["Reconfigure", 1, changes(1, [1, 2], [2])],
+        ["DoLog", 2, 1],
+        ["DoAdoptEpoch", 2, 1, { quorum: [2] }],
+      ],
+    },
+  },
+}
