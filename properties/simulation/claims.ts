@@ -112,8 +112,9 @@ export const claimsOf = (world: World, { tickMs, syncLimitMs, participants, hasL
     return undefined
   }
 
+  /** Records the first violation of each property. */
   const found = (what: string | undefined): void => {
-    if (what === undefined || wrong.length > 0) return
+    if (what === undefined || wrong.some((known) => known.split(":", 1)[0] === what.split(":", 1)[0])) return
     wrong.push(what)
     ensemble()?.note(what)
   }

@@ -85,6 +85,20 @@ export const hangFaults = (
     hangingDisk("hang of the leader, and a second fault", true),
     hangingDisk("hang of another, and a second fault", false),
     {
+      // A lost machine in a cloud often looks like this. Its clients must not keep their locks while the others expire their sessions.
+      name: "hang of a server that is then cut off",
+      start: async (options) => {
+        const { random, ensemble } = options
+        const victim = await victimIn(options, random.chance(0.7))
+        if (victim === undefined) return undefined
+        const over = hang(victim, options, 15 * tickTimeMs + durationMs(options), random.chance(0.7) ? /sync/ : /./, /./)
+        await sleep(random.between(0, 3 * tickTimeMs))
+        const end = setDirections(ensemble, (from, to) => from !== victim.id && to !== victim.id)
+        await over
+        return end
+      },
+    },
+    {
       name: "stop the leader beside a frozen follower",
       start: async (options) => {
         const { random } = options
