@@ -19,9 +19,9 @@ ENV ZOO_CONF_DIR=/conf \
     ZOO_ADMINSERVER_ENABLED=true \
     ZOOCFGDIR=/conf \
     PATH=$PATH:/zoocheck/bin
-# Existing health checks use nc, wget and curl, which the official image has.
+# Existing health checks and scripts use nc, wget, curl and gosu, which the official image has.
 RUN apt-get update \
- && apt-get install --yes --no-install-recommends curl=8.* netcat-openbsd=1.* tini=0.* wget=1.* \
+ && apt-get install --yes --no-install-recommends curl=8.* gosu=1.* netcat-openbsd=1.* tini=0.* wget=1.* \
  && rm -rf /var/lib/apt/lists/* \
  && groupmod --new-name zookeeper node \
  && usermod --login zookeeper node \
@@ -30,9 +30,14 @@ RUN apt-get update \
 COPY --from=build /usr/local/lib/node_modules/zoocheck /zoocheck
 COPY docker-entrypoint.sh /
 WORKDIR /zoocheck
-RUN ln -s /data/zoo.cfg .
+# Existing scripts call the commands by the folder of their release.
+RUN ln -s /data/zoo.cfg . \
+ && for patch in $(seq 0 20); do \
+      for name in "zookeeper-3.4.$patch" $(seq -f "apache-zookeeper-3.%g.$patch-bin" 5 9); do ln -s zoocheck "/$name"; done; \
+    done
 VOLUME ["/data", "/datalog", "/logs"]
 EXPOSE 2181 2888 3888 8080
-HEALTHCHECK --start-period=10m CMD ["zkServer.sh", "status"]
+# The check must not need a leader: Docker Swarm only tells the servers each other's addresses after it has passed.
+HEALTHCHECK --start-period=10m CMD ["zkServer.sh", "health"]
 ENTRYPOINT ["/docker-entrypoint.sh"]
 CMD ["zkServer.sh", "start-foreground"]

@@ -2,6 +2,47 @@
 # Writes zoo.cfg and myid from the variables of ZooKeeper's official image if these files are missing, and runs a command.
 set -ef
 
+official="ZOO_CONF_DIR ZOO_DATA_DIR ZOO_DATA_LOG_DIR ZOO_LOG_DIR ZOO_TICK_TIME ZOO_INIT_LIMIT ZOO_SYNC_LIMIT ZOO_AUTOPURGE_PURGEINTERVAL
+  ZOO_AUTOPURGE_SNAPRETAINCOUNT ZOO_MAX_CLIENT_CNXNS ZOO_STANDALONE_ENABLED ZOO_ADMINSERVER_ENABLED ZOO_4LW_COMMANDS_WHITELIST ZOO_CFG_EXTRA
+  ZOO_SERVERS ZOO_MY_ID ZOO_PORT ZOO_LOG4J_PROP"
+
+refuse() { echo "$1" >&2 && exit 2; }
+
+# Lists in compose files, and --env-file, keep the quotes around a value.
+for name in $official JVMFLAGS SERVER_JVMFLAGS; do
+  eval "value=\${$name-}"
+  case $value in \"*\" | \'*\') value=${value#?} && export "$name=${value%?}" ;; esac
+done
+# Kubernetes sets this variable for a service with the name zoo.
+case ${ZOO_PORT-} in *://*) unset ZOO_PORT ;; esac
+
+# The image lacks the folders of Bitnami's and Confluent's images, so they only exist if a volume is mounted there.
+config=$ZOO_CONF_DIR/zoo.cfg
+root=${ZOO_DATA_DIR%/data}
+# Arguments: the folders for snapshots and for logs.
+use_folders() {
+  if [ -f "$config" ] && ! grep -qxF -e "dataDir=$1" "$config"; then return; fi
+  if [ "$1" != "$ZOO_DATA_DIR" ] && [ -d "$ZOO_DATA_DIR/version-2" ]; then
+    [ -d "$1/version-2" ] || return 0
+    refuse "$ZOO_DATA_DIR and $1 both contain data; set ZOO_DATA_DIR=$1 and ZOO_DATA_LOG_DIR=$2, or remove that volume"
+  fi
+  export ZOO_DATA_DIR="$1"
+  [ "$ZOO_DATA_LOG_DIR" != "$root/datalog" ] || export ZOO_DATA_LOG_DIR="$2"
+}
+confluent=$root/var/lib/zookeeper
+if [ -d "$root/bitnami" ]; then
+  use_folders "$root/bitnami/zookeeper/data" "$root/bitnami/zookeeper/data"
+elif [ -d "$confluent/data" ] && [ ! -d "$confluent/log" ]; then
+  use_folders "$confluent/data" "$confluent/data"
+elif [ -d "$confluent/log" ] && [ ! -d "$confluent/data" ]; then
+  refuse "$confluent/log is a volume, but $confluent/data is not; mount both"
+elif [ -d "$confluent" ]; then
+  use_folders "$confluent/data" "$confluent/log"
+fi
+for file in "$root/opt/bitnami/zookeeper/conf/zoo.cfg" "$root/etc/kafka/zookeeper.properties"; do
+  [ ! -f "$file" ] || [ -f "$config" ] || refuse "$file: is not read; mount it as $config"
+done
+
 # The variables may name folders inside a volume. Commands other than the server do not need them.
 mkdir -p "$ZOO_DATA_DIR" "$ZOO_DATA_LOG_DIR" "$ZOO_LOG_DIR" 2>/dev/null || true
 
@@ -13,10 +54,25 @@ if [ "$(id -u)" = 0 ] && [ "${1-}" = zkServer.sh ]; then
   [ "$($as_owner id -u 2>/dev/null || echo 0)" = 0 ] || exec $as_owner "$0" "$@"
 fi
 
-config=$ZOO_CONF_DIR/zoo.cfg
+# Translates the variables of other images into those above, and into further lines. Bitnami writes ZOO_SERVERS without the keys.
+lines=
+others=$(env | grep -oE '^(ZOO(KEEPER)?_[^=]*|ALLOW_ANONYMOUS_LOGIN|KAFKA_OPTS|EXTRA_ARGS)=' | grep -vxF "$(printf '%s=\n' $official)" || true)
+case ${ZOO_SERVERS:-=} in *=*) ;; *) others=ZOO_SERVERS ;; esac
+if [ -n "$others" ]; then
+  translated=$(PATH=$PATH:$(dirname "$0")/bin zoocheck image-variables)
+  eval "$translated"
+fi
+
 if [ ! -f "$config" ]; then
   # zkServer.sh also finds the file in the working folder. In the image, that is a link to the data folder.
   [ -w "$ZOO_CONF_DIR" ] || config=zoo.cfg
+  servers=${ZOO_SERVERS:-server.1=localhost:2888:3888;${ZOO_PORT:-2181}}
+  # The image of ZooKeeper 3.4 has no ports for clients in its server.N lines.
+  port=
+  case $servers in
+    *\;*) case "$servers" in *[\;:]"${ZOO_PORT-}"*) ;; *) echo "ZOO_PORT: has no effect, because ZOO_SERVERS has other ports" >&2 ;; esac ;;
+    *) case "$lines $ZOO_CFG_EXTRA" in *[cC]lientPort=*) ;; *) port=clientPort=${ZOO_PORT:-2181} ;; esac ;;
+  esac
   # A line with the default would override the property in JVMFLAGS.
   words=$ZOO_4LW_COMMANDS_WHITELIST
   cat >"$config" <<END || { echo "$ZOO_DATA_DIR: let user $(id -u) write there" >&2 && exit 1; }
@@ -30,8 +86,9 @@ autopurge.purgeInterval=$ZOO_AUTOPURGE_PURGEINTERVAL
 maxClientCnxns=$ZOO_MAX_CLIENT_CNXNS
 standaloneEnabled=$ZOO_STANDALONE_ENABLED
 admin.enableServer=$ZOO_ADMINSERVER_ENABLED
-$(printf '%s\n' ${ZOO_SERVERS:-server.1=localhost:2888:3888;2181} ${words:+"4lw.commands.whitelist=$words"} $ZOO_CFG_EXTRA)
+$(printf '%s\n' $servers $port ${words:+"4lw.commands.whitelist=$words"} ${lines:+"$lines"} $ZOO_CFG_EXTRA)
 END
+  case $lines in *[pP]assword=*) chmod 600 "$config" ;; esac
 fi
 
 # Prints N of the first server.N line whose id and address match these patterns.

@@ -34,7 +34,7 @@ const linesMax = 60
 
 /** Log lines that seldom explain a violation. */
 const minor =
-  / INFO (?:clients are served|server \d+, |listening for|connected to server|(?:election|quorum) port: |wrote snapshot|stopped)/
+  / INFO (?:clients are served|binding to port|ZooKeeper audit|server \d+, |listening for|connected to server|(?:election|quorum) port: |wrote snapshot|stopped)/
 
 const commandFor = (subject: Subject) => ({
   usage: `npm run campaign -- ${subject} [options]`,

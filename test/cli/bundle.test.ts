@@ -1,7 +1,7 @@
 /** `bin/zoocheck` runs the bundle unless the sources are newer, and `bin/prepare` builds it. */
 import { spawn, spawnSync } from "node:child_process"
 import { once } from "node:events"
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, unlinkSync, utimesSync, writeFileSync } from "node:fs"
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, unlinkSync, utimesSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
 import { afterEach, beforeEach, describe, expect, it } from "vitest"
@@ -72,6 +72,23 @@ describe("bin/zoocheck", () => {
     started.kill()
     expect(await once(started, "exit")).toEqual([7, null])
   })
+
+  it("runs without a shell if Node.js starts it", () => {
+    for (const file of ["package.json", "run-with-sh.js"]) cpSync(join(dirname(executable), file), join(root, "bin", file))
+    const hook = join(root, "no-shell.cjs")
+    writeFileSync(hook, `const fs = require("fs"), { existsSync } = fs; fs.existsSync = (path) => path !== "/bin/sh" && existsSync(path)`)
+    const programs = { zoocheck: ["server", "x"], "tla-command": ["tla", "x"], explore: ["explore", "x"] }
+    const outputs = Object.entries(programs).map(([program, args]) => {
+      put(`dist/${program}.js`, 0)
+      writeFileSync(join(root, `dist/${program}.js`), `console.log("${program}", ...process.argv.slice(2))`)
+      // Without a PATH, the shell would not find Node.js.
+      return spawnSync(process.execPath, ["--require", hook, join(root, "bin/zoocheck"), ...args], {
+        encoding: "utf8",
+        env: { PATH: root },
+      }).stdout
+    })
+    expect(outputs).toEqual(["zoocheck server x\n", "tla-command x\n", "explore x\n"])
+  })
 })
 
 describe("bin/zoocheck with another Node.js", () => {
@@ -103,13 +120,17 @@ describe("bin/zoocheck with another Node.js", () => {
 
 describe("bin/prepare", () => {
   /** The output of the script `prepare` during an npm command. `npm run build` is replaced by a program that prints its arguments. */
-  const outputDuring = (command: string): string => {
-    cpSync(join(dirname(executable), "prepare"), join(root, "bin", "prepare"))
+  const outputDuring = (command: string, options?: readonly string[]): string => {
+    for (const file of ["package.json", "prepare"]) cpSync(join(dirname(executable), file), join(root, "bin", file))
     mkdirSync(join(root, "path"), { recursive: true })
     writeFileSync(join(root, "path", "npm"), '#!/bin/sh\necho "npm $*"\n', { mode: 0o755 })
     // With this variable, the script does not install Node.js.
-    const env = { PATH: `${join(root, "path")}:${process.env["PATH"]}`, npm_command: command, _PACOTE_NO_PREPARE_: "yes" }
-    const { stdout, stderr } = spawnSync(join(root, "bin", "prepare"), { encoding: "utf8", env })
+    const env = {
+      PATH: `${join(root, "path")}:${process.env["PATH"]}`,
+      npm_command: command,
+      _PACOTE_NO_PREPARE_: options === undefined ? "yes" : "",
+    }
+    const { stdout, stderr } = spawnSync(process.execPath, [...(options ?? []), join(root, "bin", "prepare")], { encoding: "utf8", env })
     return stdout.trim() + stderr
   }
   const putBuildFiles = (): void => {
@@ -132,6 +153,19 @@ describe("bin/prepare", () => {
     put(bundle, 1)
     put(source, 2)
     expect(outputDuring("exec")).toBe("")
+  })
+
+  it.each([
+    ["Alpine", 'Object.defineProperty(process, "platform", { value: "linux" }); process.report.getReport = () => ({ header: {} })'],
+    ["Windows", 'Object.defineProperty(process, "platform", { value: "win32" })'],
+  ])("downloads no Node.js that cannot run on %s", (_system, pretend) => {
+    put(source, 0)
+    put(bundle, 1)
+    writeFileSync(join(root, "system.cjs"), `${pretend}; Object.defineProperty(process.versions, "node", { value: "22.0.0" })`)
+    expect(outputDuring("ci", ["--require", join(root, "system.cjs")])).toMatch(
+      /^zoocheck: Node.js [\d.]+ cannot be installed here; the tests need/,
+    )
+    expect(existsSync(join(root, "node_modules/node"))).toBe(false)
   })
 
   it("does nothing in the published package", () => {

@@ -1,10 +1,15 @@
 /** Tests the variables and folders of the container image. */
-import { chmodSync, chownSync, copyFileSync, symlinkSync, writeFileSync } from "node:fs"
+import { execFileSync } from "node:child_process"
+import { once } from "node:events"
+import { chmodSync, chownSync, copyFileSync, existsSync, readFileSync, symlinkSync, writeFileSync } from "node:fs"
+import { type AddressInfo, createServer } from "node:net"
+import { networkInterfaces } from "node:os"
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
 import { freePorts } from "../../properties/processes/real/ports.ts"
 import { fourLetters } from "../apache/four-letter-words.ts"
 import { startCommand } from "../cli/server/process.ts"
+import { untilServing } from "../runtime/server/accepted-connections.ts"
 import { type Container, containerWith, entrypoint, root } from "./entrypoint.ts"
 
 const configurationOf = ({ run, folder }: Container): Promise<string> => run("cat", join(folder, "conf/zoo.cfg"))
@@ -38,9 +43,19 @@ describe("zoo.cfg", () => {
     ["ZOO_ADMINSERVER_ENABLED", "false", "admin.enableServer=false"],
     ["ZOO_4LW_COMMANDS_WHITELIST", "*", "4lw.commands.whitelist=*"],
     ["ZOO_SERVERS", "server.1=[::1]:2888:3888;2181 server.2=b:2888:3888;2181", "server.1=[::1]:2888:3888;2181\nserver.2=b:2888:3888;2181"],
+    ["ZOO_SERVERS", '"server.1=a:2888:3888;2181"', "server.1=a:2888:3888;2181"],
+    ["ZOO_TICK_TIME", "'3000'", "tickTime=3000"],
+    ["ZOO_SERVERS", "server.1=a:2888:3888 server.2=b:2888:3888", "server.2=b:2888:3888\nclientPort=2181"],
+    ["ZOO_PORT", "2182", "server.1=localhost:2888:3888;2182"],
+    ["ZOO_PORT", "tcp://10.0.0.1:2182", "server.1=localhost:2888:3888;2181"],
     ["ZOO_CFG_EXTRA", "snapCount=10\n  ssl.keyStore.password=a\\nb*", "snapCount=10\nssl.keyStore.password=a\\nb*"],
   ])("has the value of %s", async (name, value, lines) => {
     expect(`\n${await configurationOf(containerWith({ [name]: value }))}`).toContain(`\n${lines}\n`)
+  })
+
+  it("gets no port without TLS if ZOO_CFG_EXTRA has one with TLS", async () => {
+    const container = containerWith({ ZOO_SERVERS: "server.1=a:2888:3888", ZOO_CFG_EXTRA: "secureClientPort=2281" })
+    expect(await configurationOf(container)).not.toContain("2181")
   })
 
   it("is not changed if it exists", async () => {
@@ -90,6 +105,8 @@ describe("myid", () => {
 })
 
 describe("the server", () => {
+  const [, healthCheck = ""] = /^HEALTHCHECK .* CMD (.*)$/m.exec(readFileSync(join(root, "Dockerfile"), "utf8")) ?? []
+  const healthOf = ({ start }: Container) => start(...(JSON.parse(healthCheck) as readonly string[])).ended
   const statusOf = async ({ start }: Container): Promise<{ readonly code: unknown; readonly out: string }> => {
     const { ended, out } = start("zkServer.sh", "status")
     return { code: await ended, out: out() }
@@ -106,20 +123,51 @@ describe("the server", () => {
     await server.untilOutput(`the AdminServer answers at http://0.0.0.0:${admin}/commands-of-test`)
     expect(await statusOf(container)).toEqual({ code: 0, out: expect.stringContaining("Mode: standalone") })
     expect(await fourLetters(client ?? 0, "ruok")).toBe("imok")
+    // Tests with Testcontainers wait for these words.
+    for (const words of [`binding to port 0.0.0.0/0.0.0.0:${client}`, "ZooKeeper audit is disabled", "Started AdminServer"])
+      expect(server.out()).toContain(words)
     server.child.kill("SIGTERM")
     expect(await server.ended).toBe(0)
+    expect(await healthOf(container)).toBe(1)
     expect(await statusOf(container)).toEqual({ code: 1, out: expect.stringContaining("It is probably not running") })
   })
 
-  it("fails the health check while it has no quorum", async () => {
+  it("is healthy without a quorum, as Docker Swarm requires, but has no status", async () => {
     const [client, election, quorum, ...others] = await freePorts(5)
     const container = containerWith({
       ZOO_SERVERS: `server.1=127.0.0.1:${quorum}:${election};127.0.0.1:${client} server.2=127.0.0.1:${others.join(":")}`,
       ZOO_ADMINSERVER_ENABLED: "false",
     })
-    await container.start("zkServer.sh", "start-foreground").untilOutput("LOOKING")
-    expect((await statusOf(container)).code).toBe(1)
+    await container.start("zkServer.sh", "start-foreground").untilOutput("clients are served")
+    expect([await healthOf(container), (await statusOf(container)).code]).toEqual([0, 1])
   })
+
+  it.each([
+    ["Disk stalls: write of /data/log has not returned for 3 s", 0],
+    ["Disk hangs: write of /data/log has not returned for 11 s", 1],
+  ])("that reports %j has the health %i", async (line, code) => {
+    await using server = createServer((socket) => socket.once("data", () => socket.end(`Mode: follower\n${line}\n`))).listen(0, "127.0.0.1")
+    await once(server, "listening")
+    expect(await healthOf(containerWith({ ZOO_PORT: String((server.address() as AddressInfo).port) }))).toBe(code)
+  })
+
+  it.runIf(Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => address === "::1")))(
+    "with the address 0.0.0.0 accepts other servers by IPv6",
+    async () => {
+      const [client, ...ports] = await freePorts(5)
+      const line = (id: number, host: string): string => `server.${id}=${host}:${ports[2 * id - 2]}:${ports[2 * id - 1]}`
+      const servers = [1, 2].map((own) =>
+        containerWith({
+          ZOO_SERVERS: [1, 2].map((id) => line(id, id === own ? "0.0.0.0" : "[::1]")).join(" "),
+          ZOO_CFG_EXTRA: `clientPort=${client} clientPortAddress=${own === 1 ? "127.0.0.1" : "::1"}`,
+          ZOO_ADMINSERVER_ENABLED: "false",
+        }).start("zkServer.sh", "start-foreground"),
+      )
+      expect(await untilServing(client ?? 0, () => servers.find(({ child }) => child.exitCode !== null)?.err() ?? null)).toContain(
+        "Mode: follower",
+      )
+    },
+  )
 
   it("answers the health check if it only accepts TLS", async () => {
     const [port] = await freePorts(1)
@@ -152,3 +200,14 @@ it.runIf(process.getuid?.() === 0)(
     }
   },
 )
+
+it("Git checks out the scripts without carriage returns, also on Windows", (context) => {
+  if (!existsSync(join(root, ".git"))) context.skip("this is no clone")
+  for (const file of ["docker-entrypoint.sh", "bin/zoocheck", "bin/zkEnv.sh", "examples/findings/servers.sh"]) {
+    const checkedOut = execFileSync("git", ["-c", "core.autocrlf=true", "cat-file", "--filters", `HEAD:${file}`], {
+      cwd: root,
+      encoding: "utf8",
+    })
+    expect(checkedOut).toMatch(/^#[^\r]*$/)
+  }
+})

@@ -70,6 +70,8 @@ describe.runIf(succeeds(program, "--version") && hasBaseImage())("the container 
     await write()
     const owners = containers.map((id) => run("run", id, "stat", "--format=%u", "/data/version-2"))
     expect(owners).toEqual(["1000", "1000", "12345"])
+    const byRelease = ["gosu", "zookeeper", "/apache-zookeeper-3.9.3-bin/bin/zkServer.sh", "health"]
+    expect(run("run", containers[0] ?? "", ...byRelease)).toBe("imok")
   })
 
   it.runIf(engine !== undefined)(

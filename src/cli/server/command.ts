@@ -59,6 +59,11 @@ const controls: readonly { readonly name: string; readonly description: string; 
     run: (file, context) => Effect.promise(() => printStatus(file, context)),
   },
   {
+    name: "health",
+    description: "Succeeds while the server runs and its disk does not hang, also without a leader",
+    run: (file, context) => Effect.promise(() => printHealth(file, context)),
+  },
+  {
     name: "print-cmd",
     description: "Prints the command line that the subcommand start runs",
     run: (file, { out, environment }) =>
@@ -118,14 +123,18 @@ const tlsOptionsOf = async (settings: TlsSettings, environment: Environment): Pr
   return { ...(key === undefined || cert === undefined ? none : { key, cert }), rejectUnauthorized: false }
 }
 
+/** Sends `srvr`, the only word that a server always allows. The answer is empty if the server cannot be reached. */
+const askServer = ({ address, tls }: ClientAddress, environment: Environment): Promise<string> =>
+  (tls === null ? Promise.resolve(null) : tlsOptionsOf(tls, environment))
+    .then((options) => askWord("srvr", reachableAddress(address), statusTimeoutMs, options))
+    .catch(() => "")
+
 /** Asks a server for its mode, and prints it. */
 const queryStatus = async ({ address, tls }: ClientAddress, { out, err, environment }: CommandContext): Promise<number> => {
   const isSecure = tls !== null
   const name = address.host === "0.0.0.0" || address.host === "::" ? "localhost" : address.host
   out(`Client port found: ${address.port}. Client address: ${name}. Client SSL: ${isSecure}.\n`)
-  const answer = await (isSecure ? tlsOptionsOf(tls, environment) : Promise.resolve(null))
-    .then((options) => askWord("srvr", reachableAddress(address), statusTimeoutMs, options))
-    .catch(() => "")
+  const answer = await askServer({ address, tls }, environment)
   const lines = answer.match(/^(?:Zxid|Mode|Disk \w+): .*$/gm) ?? []
   if (lines.some((line) => line.startsWith("Mode"))) {
     out(`${lines.join("\n")}\n`)
@@ -153,4 +162,20 @@ export const printStatus = async (file: string, context: CommandContext): Promis
   for (const line of found) context.err(`${line}\n`)
   context.out("Unable to find either secure or unsecure client port in any configs. Terminating.\n")
   return failed
+}
+
+/** Prints `imok` if the server would answer `ruok` like this. That word is disabled by default, so the command reads the same from `srvr`. */
+const printHealth = async (file: string, { out, err, environment }: CommandContext): Promise<number> => {
+  const found = await findClientAddress(file, environment)
+  const fail = (...lines: readonly string[]): number => {
+    for (const line of lines) err(`${line}\n`)
+    return failed
+  }
+  if (!("address" in found)) return fail(...found, `${file}: names no port for clients`)
+  const answer = await askServer(found, environment)
+  if (answer === "") return fail(`no server answers at port ${found.address.port}`)
+  const [hang] = /^Disk hangs: .*/m.exec(answer) ?? []
+  if (hang !== undefined) return fail(hang)
+  out("imok\n")
+  return 0
 }

@@ -1,6 +1,6 @@
 /** Runs a server as a child process, through `bin/zoocheck`, which selects the fastest way to start. */
 import { type ChildProcess, spawn, type StdioOptions } from "node:child_process"
-import { closeSync, fstatSync, openSync, readSync } from "node:fs"
+import { closeSync, existsSync, fstatSync, openSync, readSync } from "node:fs"
 import { delimiter, dirname } from "node:path"
 import { fileURLToPath } from "node:url"
 import type { Environment } from "../../runtime/config/java-properties.ts"
@@ -32,7 +32,9 @@ type SpawnOptions = TraceFiles & {
 export const spawnServer = (file: string, { env = process.env, trace, traceZab, ...rest }: SpawnOptions): ChildProcess => {
   const [program, ...args] = foregroundCommand(file, { trace, traceZab })
   const path = [dirname(process.execPath), ...(env["PATH"] === undefined ? [] : [env["PATH"]])].join(delimiter)
-  return spawn(program, args, { ...rest, env: { ...env, PATH: path } })
+  const options = { ...rest, env: { ...env, PATH: path } }
+  // Without a shell, Node.js runs the script; see bin/run-with-sh.js.
+  return existsSync("/bin/sh") ? spawn(program, args, options) : spawn(process.execPath, [program, ...args], options)
 }
 
 // Reads the output file of a server that has ended, and finds the reason in it.

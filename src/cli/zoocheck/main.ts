@@ -18,6 +18,11 @@ const run = async (args: readonly string[]): Promise<void> => {
     process.exitCode = await runApacheTool(rest)
     return
   }
+  if (command === "image-variables") {
+    const { printImageVariables } = await import("../image/main.ts")
+    process.exitCode = printImageVariables(process.env)
+    return
+  }
   const { fastStartOptions, runServer } = await import("../server/fast-start.ts")
   const options = fastStartOptions(args)
   if (options === undefined) {

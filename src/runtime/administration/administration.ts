@@ -148,9 +148,11 @@ const openAdminServer = Effect.fnUntraced(function* (
     ...(backups === null ? {} : { post: { bytesMax: backupBytesMax, refusal: (url, request) => backups.refusal(nameIn(url), request) } }),
   }).pipe(
     Effect.tap((address) =>
-      Effect.sync(() =>
-        log("INFO", `the AdminServer answers at http${secure === undefined ? "" : "s"}://${formatAddress(address)}${path}`, "AdminServer"),
-      ),
+      Effect.sync(() => {
+        // Tests with Testcontainers wait for ZooKeeper's words.
+        log("INFO", `Started AdminServer on address ${address.host}, port ${address.port} and command URL ${path}`, "AdminServer")
+        log("INFO", `the AdminServer answers at http${secure === undefined ? "" : "s"}://${formatAddress(address)}${path}`, "AdminServer")
+      }),
     ),
     Effect.catch((error) => {
       if (!startsWithoutAdminServer(status, port)) return Effect.fail(error)

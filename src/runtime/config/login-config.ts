@@ -37,6 +37,22 @@ type Module = { readonly name: string; readonly line: number; readonly options: 
 /** The file has a syntax error, or uses a Java property that is not set. */
 class Unreadable extends Error {}
 
+/** The line of the first `#` that is not in a value; undefined if there is none. */
+const hashLine = (text: string): number | undefined => {
+  let isValue = false
+  for (const { 1: quoted, 2: word, 3: sign, index } of text.matchAll(token)) {
+    if (word?.startsWith("#") === true && !isValue) return text.slice(0, index).split("\n").length
+    if ((quoted ?? word ?? sign) !== undefined) isValue = sign === "="
+  }
+  return undefined
+}
+
+/** Describes the error. A comment with `#` is read as words, so the error only shows later, and somewhere else. */
+const problemOf = ({ message }: Unreadable, text: string, right: string): Parsed<never> => {
+  const line = hashLine(text)
+  return line === undefined ? wrong(message, right) : wrong(`line ${line} has #, which begins no comment in this file`, "write // instead")
+}
+
 const tokensOf = (text: string): readonly Token[] => {
   const tokens: Token[] = []
   let line = 1
@@ -110,7 +126,7 @@ const kerberosIn = (modules: readonly Module[]): Module | undefined => modules.f
 const kerberosProblem = ({ name, line }: Module): string => `line ${line} has ${name}, but Kerberos is not supported`
 
 /**
- * Reads the users and passwords from all modules of a section. Returns null if the section is missing, because the file may be for clients.
+ * Reads the users and passwords from all modules of a section. Returns null if the section is missing. That needs no warning if the file is for clients or for other servers.
  */
 export const readLogins = (
   text: string,
@@ -119,19 +135,25 @@ export const readLogins = (
 ): Parsed<ReadonlyMap<string, string> | null> => {
   try {
     const modules = modulesOf(text, section, properties)
-    if (modules === undefined) return value(null)
+    if (modules === undefined)
+      return /\b(?:Client|Quorum\w+)\s*\{/.test(text)
+        ? value(null)
+        : withWarning(null, `has no section ${section}, so nobody can log in; ${rightServer(section)}`)
     const users = new Map(
       modules.flatMap(({ options }) =>
         [...options].flatMap(([key, given]) => (key.startsWith("user_") ? [[key.slice("user_".length), given] as const] : [])),
       ),
     )
     const kerberosModule = kerberosIn(modules)
-    if (kerberosModule === undefined) return value(users)
+    if (kerberosModule === undefined)
+      return users.size > 0
+        ? value(users)
+        : withWarning(users, `its section ${section} has no users, so nobody can log in; ${rightServer(section)}`)
     if (users.size > 0)
       return withWarning(users, `${kerberosModule.name} has no effect; clients authenticate with the passwords in the same section`)
     return wrong(kerberosProblem(kerberosModule), rightServer(section))
   } catch (error) {
-    if (error instanceof Unreadable) return wrong(error.message, rightServer(section))
+    if (error instanceof Unreadable) return problemOf(error, text, rightServer(section))
     throw error
   }
 }
@@ -158,7 +180,7 @@ export const readClientLogin = (text: string, section: string, properties: Prope
     if (kerberosModule !== undefined) return fatal(kerberosProblem(kerberosModule), rightClient(section))
     return wrong(`its section ${section} has no username and password`, rightClient(section))
   } catch (error) {
-    if (error instanceof Unreadable) return wrong(error.message, rightClient(section))
+    if (error instanceof Unreadable) return problemOf(error, text, rightClient(section))
     throw error
   }
 }

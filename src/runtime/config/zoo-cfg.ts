@@ -231,7 +231,14 @@ export const parseZooCfg = (
   // A standalone server does not use the quorum settings, so mistakes in them are only warnings.
   const quorum = readQuorumSettings(standalone ? reading.unused() : reading, common.tickTimeMs, propertyOf)
 
-  if (membership !== undefined && kind?._tag === "Refused") {
+  if (dynamicFile !== "" && membership?.servers.length === 0 && !problems.some((problem) => problem.file === dynamicFile)) {
+    const { plain, secure } = common.service.clientPort
+    const what = "lists no server, but dynamicConfigFile names it"
+    const right = "copy the file from another server, or write a line like server.1=zoo1.example.org:2888:3888;2181 for each server"
+    // ZooKeeper starts in this case, too.
+    if (standalone && (plain ?? secure) !== null) warnings.push(`${dynamicFile}: ${what}, so this server runs standalone; ${right}`)
+    else problems.push({ file: dynamicFile, line: null, key: null, wrong: what, right })
+  } else if (membership !== undefined && kind?._tag === "Refused") {
     const [first] = membership.servers
     const source =
       first === undefined ? { file, line: null, key: "server.N" } : { file: listed.file, line: first.line, key: `server.${first.id}` }

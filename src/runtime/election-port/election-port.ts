@@ -7,7 +7,7 @@ import type * as Scope from "effect/Scope"
 import { assert } from "../../base/assert.ts"
 import type { ServerId } from "../../base/ensemble.ts"
 import type { Notification } from "../../election/notification.ts"
-import { type Address, formatAddress } from "../../wire/address.ts"
+import { type Address, formatAddress, isWildcard } from "../../wire/address.ts"
 import { bindFailure } from "../bind-failure.ts"
 import type { PeerSecurity } from "../peer-security/peer-security.ts"
 import { type TimeSlices, timeSlicesOf } from "../time-slices.ts"
@@ -149,7 +149,7 @@ const listenerOf = ({ self, own, settings, retrying, bound, accepted, acceptFail
     }
     candidate.once("error", failed)
     candidate.on("connection", accepted)
-    candidate.listen(settings.listenOnAllAddresses ? { port: own.port } : own, () => {
+    candidate.listen(settings.listenOnAllAddresses || isWildcard(own.host) ? { port: own.port } : own, () => {
       candidate.off("error", failed)
       candidate.on("error", acceptFailed)
       bound((candidate.address() as AddressInfo).port)

@@ -9,7 +9,7 @@ import * as Schedule from "effect/Schedule"
 import type * as Scope from "effect/Scope"
 import { assert } from "../../base/assert.ts"
 import type { ServerId } from "../../base/ensemble.ts"
-import { type Address, formatAddress } from "../../wire/address.ts"
+import { type Address, formatAddress, isWildcard } from "../../wire/address.ts"
 import { bindFailure } from "../bind-failure.ts"
 import { type ChannelCounters, type Connection, type ConnectionEvent, newChannelCounters } from "./connection.ts"
 import { connectToLeader } from "./leader-connection.ts"
@@ -71,7 +71,7 @@ const listen = ({
     server.once("error", failed)
     server.on("connection", accepted)
     // Without a host, Node listens on all IPv4 addresses. If the system supports IPv6, Node also listens on all IPv6 addresses.
-    server.listen(settings.listenOnAllAddresses ? { port: own.port } : own, () => {
+    server.listen(settings.listenOnAllAddresses || isWildcard(own.host) ? { port: own.port } : own, () => {
       server.off("error", failed)
       // Ignores errors when the system cannot accept a connection, for example because too many files are open. The learner connects again.
       server.on("error", () => undefined)

@@ -80,6 +80,10 @@ export const openEndpoints = Effect.fnUntraced(function* ({
     serving: { accept: service.accept, fourLetterWord: (word, _, rest) => fourLetterWord(word, status, rest) },
   })
   counters = port.counters
+  // Tests with Testcontainers wait for ZooKeeper's words.
+  for (const address of [port.plain, port.secure])
+    if (address !== null) log("INFO", `binding to port ${address.host}/${formatAddress(address)}`, "Clients")
+  log("INFO", `ZooKeeper audit is ${given.config.settings.log.audit === null ? "disabled" : "enabled"}.`, "Clients")
   const unified = settings.clientPort.tlsOnPlainPort ? " with and without TLS" : ""
   if (port.plain !== null) log("INFO", `clients are served${unified} at ${formatAddress(port.plain)}`, "Clients")
   if (port.secure !== null) log("INFO", `clients are served with TLS at ${formatAddress(port.secure)}`, "Clients")

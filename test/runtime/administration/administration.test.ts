@@ -77,7 +77,10 @@ describe("the AdminServer", () => {
 
   it("uses the configured path", async () => {
     const opened = await open({ http: { ...http, path: "/zk/admin/" } })
-    expect(opened.log).toEqual([`INFO the AdminServer answers at http://127.0.0.1:${opened.admin?.port}/zk/admin/`])
+    expect(opened.log).toEqual([
+      `INFO Started AdminServer on address 127.0.0.1, port ${opened.admin?.port} and command URL /zk/admin/`,
+      `INFO the AdminServer answers at http://127.0.0.1:${opened.admin?.port}/zk/admin/`,
+    ])
     expect((await fetch(`${base(opened)}/zk/admin/ruok`)).status).toBe(200)
     expect((await fetch(`${base(opened)}/commands/ruok`)).status).toBe(404)
   })
