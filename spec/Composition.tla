@@ -7,8 +7,8 @@
 (* The Zab part of a server that is down, or waits until its leader        *)
 (* accepts the connection, has the role LOOKING, as in Synchronization.    *)
 (*                                                                         *)
-(* A role ends only with the process, so a server takes part in one round  *)
-(* after each start. Module CompositionRounds specifies the other rounds.  *)
+(* This module has the actions. Module CompositionRounds adds the end of   *)
+(* roles, and combines them.                                               *)
 (*                                                                         *)
 (* While a server is down, `log` has only what a power loss leaves, and    *)
 (* `todo` the entries that the process has written, but not flushed.       *)
@@ -105,10 +105,10 @@ TakesRole(d, what, round) ==
 (***************************************************************************)
 (* The effects of a notification from s on d, which looks for a leader;    *)
 (* see HearProposal, HearOldProposal and HearDecision in module Looking.   *)
+(* `rest`: the wires without this notification.                            *)
 (***************************************************************************)
-TakesProposal(d, s) ==
-    LET note   == wire[s][d]
-        newer  == note.round > clock[d]
+TakesProposal(d, s, note, rest) ==
+    LET newer  == note.round > clock[d]
         round  == IF newer THEN note.round ELSE clock[d]
         before == IF newer THEN OwnVote(d) ELSE vote[d]
         better == V!Better(V!VoteIn(note), before)
@@ -121,21 +121,20 @@ TakesProposal(d, s) ==
         /\ vote' = [vote EXCEPT ![d] = what]
         /\ received' = [received EXCEPT ![d] = table]
         /\ waiting' = [waiting EXCEPT ![d] = IsQuorum({t \in Server : table[t] # V!Unheard /\ V!SameVote(table[t], mine)})]
-        /\ wire' = IF newer \/ better THEN WithSent(WithTaken(s, d), d, Voter \ {d}, mine) ELSE WithTaken(s, d)
+        /\ wire' = IF newer \/ better THEN WithSent(rest, d, Voter \ {d}, mine) ELSE rest
         /\ UNCHANGED <<vars, state, outside>>
 
-TakesOldProposal(d, s) ==
-    /\ wire[s][d].state = "LOOKING"
-    /\ wire[s][d].round < clock[d]
+TakesOldProposal(d, s, note, rest) ==
+    /\ note.state = "LOOKING"
+    /\ note.round < clock[d]
     /\ waiting' = [waiting EXCEPT ![d] = FALSE]
-    /\ wire' = WithSent(WithTaken(s, d), d, {s}, Standing(d))
+    /\ wire' = WithSent(rest, d, {s}, Standing(d))
     /\ UNCHANGED <<vars, state, clock, vote, received, outside>>
 
 CheckLeader(d, table, note) == IF note.leader = d THEN clock[d] = note.round ELSE table[note.leader].state = "LEADING"
 
-TakesDecision(d, s) ==
-    LET note   == wire[s][d]
-        inside == IF note.round = clock[d] THEN [received[d] EXCEPT ![s] = note] ELSE received[d]
+TakesDecision(d, s, note, rest) ==
+    LET inside == IF note.round = clock[d] THEN [received[d] EXCEPT ![s] = note] ELSE received[d]
         all    == [outside[d] EXCEPT ![s] = note]
         joins  == \/ /\ note.round = clock[d]
                      /\ IsQuorum({t \in Server : inside[t] # V!Unheard /\ V!SameVoteInRound(inside[t], note)})
@@ -143,7 +142,7 @@ TakesDecision(d, s) ==
                   \/ /\ IsQuorum({t \in Server : all[t] # V!Unheard /\ V!SameVote(all[t], note)})
                      /\ CheckLeader(d, all, note)
     IN  /\ note.state \in V!Decided
-        /\ wire' = WithTaken(s, d)
+        /\ wire' = rest
         /\ IF joins
            THEN TakesRole(d, V!VoteIn(note), note.round)
            ELSE /\ received' = [received EXCEPT ![d] = inside]
@@ -151,40 +150,41 @@ TakesDecision(d, s) ==
                 /\ waiting' = [waiting EXCEPT ![d] = FALSE]
                 /\ UNCHANGED <<vars, state, clock, vote>>
 
-Hears(d, s) == TakesProposal(d, s) \/ TakesOldProposal(d, s) \/ TakesDecision(d, s)
+Hears(d, s, note, rest) == TakesProposal(d, s, note, rest) \/ TakesOldProposal(d, s, note, rest) \/ TakesDecision(d, s, note, rest)
 
 Arrived(d, s) == wire[s][d] # V!Unheard /\ state[d] # "DOWN" /\ {s, d} \notin cut
-Arrives(d, s) == Arrived(d, s) /\ s \in Voter /\ state[d] = "LOOKING"
-IsBetter(d, s) == V!Better(V!VoteIn(wire[s][d]), vote[d])
+Counts(d, s) == s \in Voter /\ state[d] = "LOOKING"
+IsBetter(d, note) == V!Better(V!VoteIn(note), vote[d])
 
-HearVote(d, s) == Arrives(d, s) /\ ~waiting[d] /\ Hears(d, s)
+HearVote(d, s, note, rest) == Counts(d, s) /\ ~waiting[d] /\ Hears(d, s, note, rest)
 
 \* A better vote ends the wait, and is handled at once.
-Reconsider(d, s) == Arrives(d, s) /\ waiting[d] /\ IsBetter(d, s) /\ Hears(d, s)
+Reconsider(d, s, note, rest) == Counts(d, s) /\ waiting[d] /\ IsBetter(d, note) /\ Hears(d, s, note, rest)
 
 \* The answer of d to a proposal, or nothing.
-Answers(d, s, answers) ==
-    /\ wire' = IF answers THEN WithSent(WithTaken(s, d), d, {s}, Standing(d)) ELSE WithTaken(s, d)
+Answers(d, s, rest, answers) ==
+    /\ wire' = IF answers THEN WithSent(rest, d, {s}, Standing(d)) ELSE rest
     /\ UNCHANGED <<vars, state, clock, vote, received, outside, waiting>>
 
-Discard(d, s) ==
-    /\ Arrives(d, s) /\ waiting[d] /\ ~IsBetter(d, s)
-    /\ Answers(d, s, wire[s][d].state = "LOOKING" /\ wire[s][d].round < clock[d])
+Discard(d, s, note, rest) ==
+    /\ Counts(d, s) /\ waiting[d] /\ ~IsBetter(d, note)
+    /\ Answers(d, s, rest, note.state = "LOOKING" /\ note.round < clock[d])
 
-AnswerAsDecided(d, s) ==
-    /\ Arrived(d, s) /\ s \in Voter /\ state[d] # "LOOKING"
-    /\ Answers(d, s, wire[s][d].state = "LOOKING")
+AnswerAsDecided(d, s, note, rest) ==
+    /\ s \in Voter /\ state[d] # "LOOKING"
+    /\ Answers(d, s, rest, note.state = "LOOKING")
 
-AnswerObserver(d, s) ==
-    /\ Arrived(d, s) /\ s \notin Voter
-    /\ Answers(d, s, wire[s][d].state = "LOOKING" /\ (state[d] = "LOOKING" => wire[s][d].round <= clock[d]))
+AnswerObserver(d, s, note, rest) ==
+    /\ s \notin Voter
+    /\ Answers(d, s, rest, note.state = "LOOKING" /\ (state[d] = "LOOKING" => note.round <= clock[d]))
 
 (***************************************************************************)
-(* Timers are longer than the delays of notifications.                     *)
+(* The timer of the election ends. It is longer than the delays of         *)
+(* notifications, unless `atOnce` is true.                                 *)
 (***************************************************************************)
-Finalize(d) ==
+Finalize(d, atOnce) ==
     /\ waiting[d]
-    /\ HasHeardAll(d)
+    /\ IF atOnce THEN TRUE ELSE HasHeardAll(d)
     /\ TakesRole(d, vote[d], clock[d])
     /\ UNCHANGED wire
 
@@ -258,13 +258,4 @@ Separate(s, d) ==
     /\ UNCHANGED <<state, clock, vote, received, outside, waiting>>
 
 Reunite(s, d) == Heal(s, d) /\ UNCHANGED electionVars
------------------------------------------------------------------------------
-ServersNext ==
-    \/ \E s \in Server : Start(s) \/ Finalize(s) \/ Resend(s) \/ LearnerReads(s) \/ Writes(s) \/ Broadcasts(s) \/ Stop(s) \/ LosePower(s)
-    \/ \E d, s \in Server : HearVote(d, s) \/ Reconsider(d, s) \/ Discard(d, s) \/ AnswerAsDecided(d, s) \/ AnswerObserver(d, s)
-    \/ \E s, l \in Server : Connect(s, l)
-    \/ \E l, s \in Server : LeaderReads(l, s) \/ Forgets(l, s)
-    \/ \E s, d \in Server : Separate(s, d) \/ Reunite(s, d)
-
-ServersSpec == ServersInit /\ [][ServersNext]_serverVars
 =============================================================================

@@ -3,94 +3,73 @@
 (* Complete servers whose roles end: a learner loses its leader, or a      *)
 (* leader its quorum, and the server looks for a leader again.             *)
 (*                                                                         *)
-(* A role ends only when the disk is idle, so that the next vote matches   *)
-(* the disk. Until then the server reads no packets. The last disk task    *)
-(* and the end of the role are one step (src/server/server.ts, leave).     *)
+(* When its role ends, a server stops serving clients and reading packets. *)
+(* It leaves the role only when its disk is idle, so that its next vote    *)
+(* matches the disk.                                                       *)
+(*                                                                         *)
+(* One input of src/server/server.ts causes one action, and then all       *)
+(* UrgentSteps that this action makes possible.                            *)
 (*                                                                         *)
 (* "notifications" in Eager: notifications take no time. They arrive       *)
 (* before all other steps, at one server after the other.                  *)
 (*                                                                         *)
-(* Omissions: a TRUNC that the disk cannot make, and the end of a role of  *)
-(* a server that is a quorum by itself.                                    *)
+(* spec/README.md lists the omissions.                                     *)
 (***************************************************************************)
-EXTENDS Composition
+EXTENDS CompositionPeers
 
-CONSTANT MaxRound       \* the highest round that a server begins after a role
+CONSTANTS
+    MaxRound,       \* the highest round in which steps happen
+    Conditions      \* further events of a model
 
-VARIABLE leaving        \* the role of s ends as soon as its disk is idle
+\* "endsEarly": servers notice that others are gone, and do not wait for a better vote if none can come.
+\* "readOnly": servers without a leader serve read-only clients.
+ASSUME Conditions \subseteq {"endsEarly", "readOnly"}
 
-roundsVars == <<serverVars, leaving>>
+VARIABLES
+    leaving,        \* the role of s has ended, and s leaves it as soon as its disk is idle
+    serving         \* the clients that s serves: "all", "readers" in read-only mode, or "nobody"
 
-RoundsInit == ServersInit /\ leaving = [s \in Server |-> FALSE]
+roundsVars == <<serverVars, peerVars, leaving, serving>>
+
+RoundsInit ==
+    /\ ServersInit
+    /\ PeersInit
+    /\ leaving = [s \in Server |-> FALSE]
+    /\ serving = [s \in Server |-> "nobody"]
 
 HasRounds(s) == clock[s] < MaxRound
 
-LooksAnew(s) == BeginsRound(s, clock[s] + 1) /\ leaving' = [leaving EXCEPT ![s] = FALSE]
-
-EndsRole(s) == SoftRestart(s) /\ LooksAnew(s)
-WillLeave(s) == leaving' = [leaving EXCEPT ![s] = TRUE]
-
 (***************************************************************************)
-(* The last disk task before the end of a role: the packets that the       *)
-(* server still sends, and the history that is on the disk afterwards.     *)
+(* Clients. The disk of a server can hang while the others elect a leader, *)
+(* which expires the sessions of its clients. So the service must not wait *)
+(* for the disk.                                                           *)
 (***************************************************************************)
-IsLastTask(s) ==
-    IF AllFlushed(s) THEN Len(todo[s]) = 1 /\ ~(SplitFlush /\ Asked(s, "append")) ELSE todo[s] = <<>>
+ServingAfterRole(s) == "nobody"
 
-LastTask(s) == IF todo[s] = <<>> THEN [task |-> "flush"] ELSE todo[s][1]
+ServingAfter(s) ==
+    CASE state'[s] # state[s] -> "nobody"
+      [] state'[s] = state[s] /\ leaving'[s] /\ ~leaving[s] -> ServingAfterRole(s)
+      [] OTHER -> IF phase'[s] = "BROADCAST" /\ phase[s] # "BROADCAST" /\ ~leaving[s] THEN "all" ELSE serving[s]
 
-\* The transactions that the last task makes durable, and those that a leader then commits.
-LastLogged(s) ==
-    CASE todo[s] = <<>> -> From(log[s], flushed[s] + 1)
-      [] Asked(s, "append") -> <<todo[s][1].txn>>
-      [] OTHER -> <<>>
+\* A server without a role serves nobody, except in read-only mode. A server that only waits for its disk has no role.
+ServesOnlyInRole ==
+    \A s \in Server :
+        /\ serving[s] = "all" => state[s] \notin {"DOWN", "LOOKING"} /\ phase[s] = "BROADCAST" /\ ~leaving[s]
+        /\ serving[s] = "readers" => state[s] = "LOOKING"
 
-LastCommits(s) ==
-    IF LastLogged(s) = <<>> \/ role[s] # "LEADING" \/ phase[s] # "BROADCAST" THEN <<>>
-    ELSE First(pending[s], Committable(s, told[s], LastZxid(LastLogged(s))))
+\* The last part of an action. All other variables have their next values.
+SetsLeaving(s, leaves) ==
+    /\ leaving' = [leaving EXCEPT ![s] = leaves]
+    /\ serving' = [t \in Server |-> ServingAfter(t)]
 
-LastPackets(s) ==
-    LET task == LastTask(s).task
-        leads == role[s] = "LEADING"
-    IN  CASE task = "accept" /\ leads -> [x \in Server |-> IF at[s][x] = "INFO" THEN <<LeaderInfo(epoch[s])>> ELSE <<>>]
-          [] task = "accept" /\ ~leads -> To(leader[s], <<AckEpoch(current[s], FALSE, processed[s])>>)
-          [] task = "current" /\ leads ->
-                [x \in Server |-> IF at[s][x] \in {"ACKEPOCH", "REJOINED"} THEN SyncPackets(s, x, told[s][x]) ELSE <<>>]
-          [] task = "current" /\ ~leads -> To(leader[s], <<Ack(Marker(epoch[s]))>>)
-          [] task \in {"append", "flush"} /\ leads -> CommitPackets(s, LastCommits(s))
-          [] task \in {"append", "flush"} /\ phase[s] = "BROADCAST" /\ s \in Voter -> To(leader[s], AcksOf(LastLogged(s)))
-          [] OTHER -> Silent
+Continues(s) == KeepsPeers /\ SetsLeaving(s, leaving[s])
+EndsRole(s) == KeepsPeers /\ SetsLeaving(s, TRUE)
 
-FinishesAndEnds(s) ==
-    LET task   == LastTask(s)
-        base   == IF task.task = "install" THEN task.history ELSE snap[s]
-        log_   == CASE task.task = "append" -> Append(log[s], task.txn)
-                    [] task.task = "truncate" -> UpTo(log[s], task.zxid)
-                    [] task.task = "install" -> <<>>
-                    [] OTHER -> log[s]
-        sent   == After(s, Nobody, LastPackets(s))
-        known  == CommittedHistory(s) \o LastCommits(s)
-    IN  /\ accepted' = [accepted EXCEPT ![s] = IF task.task = "accept" THEN task.epoch ELSE @]
-        /\ current' = [current EXCEPT ![s] = IF task.task = "current" THEN task.epoch ELSE @]
-        /\ snap' = [snap EXCEPT ![s] = base]
-        /\ log' = [log EXCEPT ![s] = log_]
-        /\ flushed' = [flushed EXCEPT ![s] = Len(log_)]
-        /\ todo' = [todo EXCEPT ![s] = <<>>]
-        /\ SetsMemory(s, MemoryFrom(base, log_))
-        /\ role' = [role EXCEPT ![s] = "LOOKING"]
-        /\ phase' = [phase EXCEPT ![s] = "NONE"]
-        /\ leader' = [leader EXCEPT ![s] = Nobody]
-        /\ epoch' = [epoch EXCEPT ![s] = 0]
-        /\ mode' = [mode EXCEPT ![s] = "NONE"]
-        /\ pending' = [pending EXCEPT ![s] = <<>>]
-        /\ commitQueue' = [commitQueue EXCEPT ![s] = <<>>]
-        /\ at' = [at EXCEPT ![s] = Nowhere]
-        /\ told' = [told EXCEPT ![s] = Nothing]
-        /\ channel' = [p \in Server |-> [sent[p] EXCEPT ![s] = <<>>]]
-        /\ committed' = IF LastCommits(s) # <<>> /\ IsPrefix(committed, known) THEN known ELSE committed
-        /\ barred' = [barred EXCEPT ![s] = IF task.task = "install" THEN 0 ELSE @]
-        /\ UNCHANGED <<cut, faults, initial>>
-        /\ LooksAnew(s)
+ServesReaders(s) ==
+    /\ "readOnly" \in Conditions
+    /\ state[s] = "LOOKING"
+    /\ serving' = [serving EXCEPT ![s] = "readers"]
+    /\ UNCHANGED <<serverVars, peerVars, leaving>>
 
 (***************************************************************************)
 (* The reasons to leave. A learner that waits for its connection gives up  *)
@@ -115,84 +94,120 @@ MustLeave(s) ==
     \/ state[s] \in {"FOLLOWING", "OBSERVING"} /\ LostItsLeader(s)
     \/ state[s] = "LEADING" /\ phase[s] # "BROADCAST" /\ LacksQuorum(s)
 
-\* A server can also leave because a timeout was too short.
+\* A role can also end because a timeout was too short.
 Leave(s) ==
     /\ state[s] \notin {"DOWN", "LOOKING"}
     /\ ~leaving[s] /\ HasRounds(s)
     /\ IF MustLeave(s) THEN UNCHANGED faults ELSE Spurious
-    /\ IF LogThreadIsDone(s) THEN EndsRole(s)
-       ELSE /\ WillLeave(s)
-            /\ UNCHANGED <<diskVars, roleVars, treeVars, pending, commitQueue, todo, learnerVars, channel, cut, ghostVars, electionVars>>
+    /\ UNCHANGED <<diskVars, roleVars, treeVars, pending, commitQueue, todo, learnerVars, channel, cut, ghostVars, electionVars>>
+    /\ EndsRole(s)
 
-\* An established leader leaves when it loses the learner s, and too few others remain.
+\* An established leader resigns when it loses the learner s, and too few others remain.
 \* During the synchronization it stays, because s may return; see MustLeave.
-LosesQuorum(l, s) ==
-    /\ phase[l] = "BROADCAST" /\ HasRounds(l)
-    /\ ~IsQuorum({l} \cup {x \in Server \ {s} : at[l][x] # "NONE"})
+LosesQuorum(l, s) == phase[l] = "BROADCAST" /\ ~IsQuorum({l} \cup {x \in Server \ {s} : at[l][x] # "NONE"})
 
-Parts(l, s, Step) ==
-    IF ~LosesQuorum(l, s) THEN Step /\ UNCHANGED <<electionVars, leaving>>
-    ELSE IF LogThreadIsDone(l) THEN EndsRole(l) /\ UNCHANGED faults
-    ELSE Step /\ WillLeave(l) /\ UNCHANGED electionVars
+Parts(l, s) == IF LosesQuorum(l, s) THEN EndsRole(l) ELSE Continues(l)
 
 Refusal(l, s) == role[l] = "LEADING" /\ at[l][s] = "INFO" /\ Incoming(s, l, "ACKEPOCH") /\ Refuses(l, channel[s][l][1])
 
+\* A learner that has promised a later epoch can only follow the next leader, so an established leader may resign
+\* for it. The code does so only if it knows that the learner's history is not newer than its own.
+ResignsFor(l, s) ==
+    /\ role[l] = "LEADING" /\ phase[l] = "BROADCAST" /\ Incoming(s, l, "FOLLOWERINFO")
+    /\ channel[s][l][1].epoch > epoch[l]
+    /\ channel' = After(l, s, Silent)
+    /\ UNCHANGED <<diskVars, roleVars, treeVars, pending, commitQueue, todo, learnerVars, cut, faults, ghostVars, electionVars>>
+    /\ EndsRole(l)
+
 RoundsLeaderReads(l, s) ==
     /\ ~leaving[l]
-    /\ IF Refusal(l, s) THEN Parts(l, s, RefuseLearner(l, s)) ELSE LeaderReads(l, s) /\ UNCHANGED leaving
+    /\ LeaderReads(l, s)
+    /\ IF Refusal(l, s) THEN Parts(l, s) ELSE Continues(l)
 
-RoundsForgets(l, s) == ~leaving[l] /\ Serves(l, s) /\ ~Open(l, s) /\ Parts(l, s, LoseLearner(l, s))
+RoundsResignsFor(l, s) == ~leaving[l] /\ ResignsFor(l, s)
+RoundsForgets(l, s) == ~leaving[l] /\ Forgets(l, s) /\ Parts(l, s)
 
 \* A learner closes the connection to a leader with an earlier epoch than it has promised.
 IsOutdated(s) == Next_(s, "LEADERINFO") /\ phase[s] = "DISCOVERY" /\ epoch[s] = 0 /\ Packet(s).epoch < accepted[s]
 
 RoundsLearnerReads(s) ==
     /\ ~leaving[s]
-    /\ IF ~IsOutdated(s) THEN LearnerReads(s) /\ UNCHANGED leaving
-       ELSE IF HasRounds(s) THEN EndsRole(s) /\ UNCHANGED faults
-       ELSE /\ channel' = Take(s, <<>>)
-            /\ UNCHANGED <<diskVars, roleVars, treeVars, pending, commitQueue, todo, learnerVars, cut, faults, ghostVars, electionVars, leaving>>
-
-RoundsWrites(s) ==
-    IF leaving[s] /\ IsLastTask(s) THEN FinishesAndEnds(s) ELSE Writes(s) /\ UNCHANGED leaving
+    /\ IF IsOutdated(s) THEN UNCHANGED serverVars /\ EndsRole(s) ELSE LearnerReads(s) /\ Continues(s)
 
 (***************************************************************************)
-(* The other actions do not end roles. A server that is about to leave     *)
+(* Notifications. After each one, a new leader resigns if it is abandoned. *)
+(***************************************************************************)
+Considers(d) == SetsLeaving(d, leaving[d] \/ IsAbandoned(d)')
+
+Reads(d, s) == Arrived(d, s) /\ ~MustWait(d, s, wire[s][d])
+HasRead(d, s) == Stores(d, s, FALSE) /\ Considers(d)
+
+RoundsHearVote(d, s) == Reads(d, s) /\ HearVote(d, s, wire[s][d], WithTaken(s, d)) /\ HasRead(d, s)
+RoundsReconsider(d, s) == Reads(d, s) /\ Reconsider(d, s, wire[s][d], WithTaken(s, d)) /\ HasRead(d, s)
+RoundsDiscard(d, s) == Reads(d, s) /\ Discard(d, s, wire[s][d], WithTaken(s, d)) /\ HasRead(d, s)
+RoundsAnswerAsDecided(d, s) == Reads(d, s) /\ AnswerAsDecided(d, s, wire[s][d], WithTaken(s, d)) /\ HasRead(d, s)
+RoundsAnswerObserver(d, s) == Reads(d, s) /\ AnswerObserver(d, s, wire[s][d], WithTaken(s, d)) /\ HasRead(d, s)
+RoundsHoldsVote(d, s) == HoldsVote(d, s) /\ UNCHANGED <<leaving, serving>>
+
+(***************************************************************************)
+(* The other actions do not end roles. A server whose role has ended       *)
 (* neither accepts learners nor proposes transactions.                     *)
 (***************************************************************************)
-RoundsStart(s) == Start(s) /\ UNCHANGED leaving
-RoundsFinalize(s) == Finalize(s) /\ UNCHANGED leaving
-RoundsResend(s) == Resend(s) /\ UNCHANGED leaving
-RoundsHearVote(d, s) == HearVote(d, s) /\ UNCHANGED leaving
-RoundsReconsider(d, s) == Reconsider(d, s) /\ UNCHANGED leaving
-RoundsDiscard(d, s) == Discard(d, s) /\ UNCHANGED leaving
-RoundsAnswerAsDecided(d, s) == AnswerAsDecided(d, s) /\ UNCHANGED leaving
-RoundsAnswerObserver(d, s) == AnswerObserver(d, s) /\ UNCHANGED leaving
-RoundsConnect(s, l) == ~leaving[l] /\ Connect(s, l) /\ UNCHANGED leaving
-RoundsBroadcasts(l) == ~leaving[l] /\ Broadcasts(l) /\ UNCHANGED leaving
-RoundsStop(s) == Stop(s) /\ leaving' = [leaving EXCEPT ![s] = FALSE]
-RoundsLosePower(s) == LosePower(s) /\ leaving' = [leaving EXCEPT ![s] = FALSE]
-RoundsSeparate(s, d) == Separate(s, d) /\ UNCHANGED leaving
-RoundsReunite(s, d) == Reunite(s, d) /\ UNCHANGED leaving
+EndsEarly == "endsEarly" \in Conditions
+
+RoundsStart(s) == Start(s) /\ Continues(s)
+RoundsFinalize(s) == Finalize(s, EndsEarly /\ HasAllVotes(s)) /\ Continues(s)
+RoundsResend(s) == Resend(s) /\ Continues(s)
+RoundsLosesPeer(d, s) == EndsEarly /\ LosesPeer(d, s) /\ UNCHANGED <<leaving, serving>>
+RoundsConnect(s, l) == ~leaving[l] /\ Connect(s, l) /\ Joins(s, l) /\ UNCHANGED <<leaving, serving>>
+RoundsWrites(s) == Writes(s) /\ Continues(s)
+RoundsBroadcasts(l) == ~leaving[l] /\ Broadcasts(l) /\ Continues(l)
+RoundsStop(s) == Stop(s) /\ ForgetsPeers(s) /\ SetsLeaving(s, FALSE)
+RoundsLosePower(s) == LosePower(s) /\ ForgetsPeers(s) /\ SetsLeaving(s, FALSE)
+RoundsSeparate(s, d) == Separate(s, d) /\ Continues(s)
+RoundsReunite(s, d) == Reunite(s, d) /\ Continues(s)
+
+(***************************************************************************)
+(* Steps that a server takes before its next input: it handles the votes   *)
+(* that need not wait any longer, and leaves a role that has ended.        *)
+(***************************************************************************)
+RoundsReleasesVote(d, s) == ReleasesVote(d, s) /\ Considers(d)
+
+MayLookAnew(s) == leaving[s] /\ LogThreadIsDone(s)
+
+LooksAnew(s) ==
+    /\ MayLookAnew(s) /\ Releasable(s) = {}
+    /\ SoftRestart(s) /\ UNCHANGED faults
+    /\ BeginsRound(s, clock[s] + 1)
+    /\ KeepsPeers
+    /\ SetsLeaving(s, FALSE)
+
+IsUrgent == \E s \in Server : MayLookAnew(s) \/ Releasable(s) # {}
 -----------------------------------------------------------------------------
+UrgentSteps == (\E d, s \in Server : RoundsReleasesVote(d, s)) \/ (\E s \in Server : LooksAnew(s))
+
 Notified(d, s) ==
-    \/ RoundsHearVote(d, s) \/ RoundsReconsider(d, s) \/ RoundsDiscard(d, s)
+    \/ RoundsHearVote(d, s) \/ RoundsReconsider(d, s) \/ RoundsDiscard(d, s) \/ RoundsHoldsVote(d, s)
     \/ RoundsAnswerAsDecided(d, s) \/ RoundsAnswerObserver(d, s)
 
 OtherSteps ==
-    \/ \E s \in Server : RoundsStart(s) \/ RoundsFinalize(s) \/ RoundsResend(s)
+    \/ \E s \in Server : RoundsStart(s) \/ RoundsFinalize(s) \/ RoundsResend(s) \/ ServesReaders(s)
     \/ \E s, l \in Server : RoundsConnect(s, l)
-    \/ \E l, s \in Server : RoundsLeaderReads(l, s) \/ RoundsForgets(l, s)
+    \/ \E l, s \in Server : RoundsLeaderReads(l, s) \/ RoundsResignsFor(l, s) \/ RoundsForgets(l, s)
     \/ \E s \in Server : RoundsLearnerReads(s) \/ RoundsWrites(s) \/ RoundsBroadcasts(s) \/ Leave(s)
     \/ \E s \in Server : RoundsStop(s) \/ RoundsLosePower(s)
-    \/ \E s, d \in Server : RoundsSeparate(s, d) \/ RoundsReunite(s, d)
+    \/ \E s, d \in Server : RoundsSeparate(s, d) \/ RoundsReunite(s, d) \/ RoundsLosesPeer(s, d)
 
 Prompt == "notifications" \in Eager
 IsNext(d, s) == \A e, t \in Server : Arrived(e, t) => d < e \/ (d = e /\ s <= t)
 
+\* A server can end its role by its own decision in the last round, too. No step follows the beginning of its next one.
+TakesInputs == ~IsUrgent /\ \A s \in Server : clock[s] <= MaxRound
+
 RoundsNext ==
-    \/ \E d, s \in Server : (Prompt => IsNext(d, s)) /\ Notified(d, s)
-    \/ (Prompt => \A d, s \in Server : ~Arrived(d, s)) /\ OtherSteps
+    \/ UrgentSteps
+    \/ TakesInputs /\ \E d, s \in Server : Arrived(d, s) /\ (Prompt => IsNext(d, s)) /\ Notified(d, s)
+    \/ TakesInputs /\ (Prompt => \A d, s \in Server : ~Arrived(d, s)) /\ OtherSteps
 
 RoundsSpec == RoundsInit /\ [][RoundsNext]_roundsVars
 -----------------------------------------------------------------------------
@@ -205,6 +220,13 @@ ServingInit ==
     LET l       == CHOOSE v \in Voter : IsQuorum(1..v) /\ ~IsQuorum(1..(v - 1))
         e       == InitialEpoch + 1
         history == InitialHistory
+        voteFor(whom, ofEpoch) == [leader |-> whom, zxid |-> LastZxid(history), epoch |-> ofEpoch]
+        \* The last notification of s at d. Later servers have proposed themselves, and the first ones have answered.
+        said(d, s) ==
+            IF s = d THEN V!Unheard
+            ELSE IF s > l THEN V!Notification("LOOKING", IF s \in Voter THEN voteFor(s, InitialEpoch) ELSE NoVote, 1)
+            ELSE IF d > l THEN V!Notification(IF s = l THEN "LEADING" ELSE "FOLLOWING", voteFor(l, e), 1)
+            ELSE V!Notification("LOOKING", voteFor(l, InitialEpoch), 1)
     IN  /\ accepted = [s \in Server |-> e]
         /\ current = [s \in Server |-> e]
         /\ snap = Silent
@@ -231,12 +253,15 @@ ServingInit ==
         /\ committed = history
         /\ state = [s \in Server |-> IF s = l THEN "LEADING" ELSE IF s \in Voter THEN "FOLLOWING" ELSE "OBSERVING"]
         /\ clock = [s \in Server |-> 1]
-        /\ vote = [s \in Server |-> [leader |-> l, zxid |-> LastZxid(history), epoch |-> e]]
+        /\ vote = [s \in Server |-> voteFor(l, e)]
         /\ received = [s \in Server |-> NobodyHeard]
         /\ outside = [s \in Server |-> NobodyHeard]
         /\ waiting = [s \in Server |-> FALSE]
         /\ wire = [s \in Server |-> NobodyHeard]
+        /\ last = [d \in Server |-> [s \in Server |-> said(d, s)]]
+        /\ held = NoPeers /\ gone = NoPeers /\ joined = NoPeers
         /\ leaving = [s \in Server |-> FALSE]
+        /\ serving = [s \in Server |-> "all"]
 
 ServingSpec == ServingInit /\ [][RoundsNext]_roundsVars
 =============================================================================

@@ -10,8 +10,11 @@
 (***************************************************************************)
 EXTENDS Following
 
+\* A model can replace this by a later epoch, which a failed leader has left.
+InitialPromise(s) == InitialEpoch
+
 Init ==
-    /\ accepted = [s \in Server |-> InitialEpoch]
+    /\ accepted = [s \in Server |-> InitialPromise(s)]
     /\ current = [s \in Server |-> InitialEpoch]
     /\ snap = Silent
     /\ log = [s \in Server |-> InitialLog(s)]

@@ -50,6 +50,8 @@ const isCheck = (module: string): boolean => /^(?:packages|src\/(?:audit|page|cl
 /** Functions that prepare a simulation or read its result. No server needs them. */
 const instruments = new Set([
   "src/base/random.ts: Random",
+  // Only for stored runs of earlier versions.
+  "src/protocol/adapter.ts: createServer",
   "src/base/ensemble.ts: majority",
   "src/server/state.ts: actions",
   "src/storage/log-scan.ts: scanLog",

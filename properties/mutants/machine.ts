@@ -9,7 +9,6 @@
  * - RejoinersCount, SnapKeepsLogTail and EpochBeforeHistory need a rare succession of leaders. The campaign `zab` reaches it sooner, because it lets any
  *   server lead whose history is the newest in some quorum.
  */
-import type { Input as ZabInput } from "../../src/zab/state.ts"
 import { rules as electionWorld, type Rules as ElectionWorldRules } from "../subjects/election/world/quorum-peer.ts"
 import type { Rules } from "../subjects/server/world.ts"
 import * as Zab from "../subjects/zab/world/world.ts"
@@ -34,17 +33,26 @@ const withElection = (rules: Rules, { election, raisedEpoch, processedWhenElecte
   }),
 })
 
+/**
+ * Some mutants have a task that only flushes the log. A server has no input for its result, so the result passes through the server as this
+ * input.
+ */
+const flushed = { _tag: "Logged", zxids: [] } as const
+
 /** Gives the faults of simulated servers of Zab to complete servers. */
 const withZab = (rules: Rules, { zab, disk, around }: Zab.Rules): Rules => ({
   ...rules,
   disk,
-  aroundZab: around,
+  around: ({ start, step }) => ({ start, step: (state, input) => step(state, (input._tag as string) === "Flushed" ? flushed : input) }),
+  aroundZab: (machine) => {
+    const step = around(machine)
+    return (state, input) => step(state, input === flushed ? { _tag: "Flushed" } : input)
+  },
   server: {
     ...rules.server,
     zab,
     mayLeave: disk.drains ? rules.server.mayLeave : () => true,
-    // Some mutants have a task that only flushes the log.
-    finishedTaskCount: (input) => ((input._tag as string) === "Flushed" ? 1 : rules.server.finishedTaskCount(input satisfies ZabInput)),
+    finishedTaskCount: (input) => (input === flushed ? 1 : rules.server.finishedTaskCount(input)),
   },
 })
 

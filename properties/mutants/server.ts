@@ -3,7 +3,7 @@
  */
 import { isMarker, type Zxid } from "../../src/base/zxid.ts"
 import type { Packet } from "../../src/zab/packet.ts"
-import type { Output, Server as StateMachine, State, StepResult } from "../../src/server/state.ts"
+import type { Input, Output, Server as StateMachine, State, StepResult } from "../../src/server/state.ts"
 import type { Rules as ServerRules } from "../../src/server/rules.ts"
 import type { BoundName } from "../subjects/server/bounds.ts"
 import type { Rules } from "../subjects/server/world.ts"
@@ -26,6 +26,8 @@ const withOutputs = (changed: (output: Output) => readonly Output[]) => (): Part
   const wrong = (result: StepResult): StepResult => ({ ...result, outputs: result.outputs.flatMap(changed) })
   return { around: ({ start, step }) => ({ start: (...given) => wrong(start(...given)), step: (...given) => wrong(step(...given)) }) }
 }
+
+const losesLeader = ({ zab }: State, input: Input): boolean => input._tag === "ConnectionLost" && zab.role === "FOLLOWING"
 
 /** A state with the zxids that learners have reported on earlier connections, by id. */
 type WithReports = State & { readonly reported?: Readonly<Record<number, Zxid>> }
@@ -68,7 +70,7 @@ const serverMutants = {
   ForgetsTasks: mutant(
     "a server that loses its leader forgets the disk tasks that are not finished",
     ["KnowsItsDisk", "write-leave", 3],
-    stepping((step, state, input) => step(input._tag === "LeaderLost" ? { ...state, unfinishedTasks: 0 } : state, input)),
+    stepping((step, state, input) => step(losesLeader(state, input) ? { ...state, unfinishedTasks: 0 } : state, input)),
   ),
   CountsFlushesOnce: mutant(
     "a flush of several transactions counts as one finished task, so the server waits for its disk forever",
@@ -133,9 +135,26 @@ const serverMutants = {
     "a leader that has lost its quorum continues to lead",
     ["ServesAtRest", "isolated", 23],
     stepping((step, state, input) => {
-      const { settings } = state.end
-      const result = step({ ...state, end: { ...state.end, settings: { ...settings, lastRound: 0 } } }, input)
-      return { ...result, state: { ...result.state, end: { ...result.state.end, settings } } }
+      if (state.zab.role !== "LEADING" || state.leaving || input._tag === "Propose") return step(state, input)
+      const result = step(state, input)
+      if (!result.outputs.some(({ _tag }) => _tag === "RoleEnds")) return result
+      // With one more disk task, the leader only announces that it leaves.
+      const { state: after, outputs, ...others } = step({ ...state, unfinishedTasks: state.unfinishedTasks + 1 }, input)
+      return {
+        ...others,
+        state: { ...after, leaving: false, unfinishedTasks: after.unfinishedTasks - 1 },
+        outputs: outputs.filter(({ _tag }) => _tag !== "RoleEnds" && _tag !== "StopServing"),
+      }
+    }),
+  ),
+  ServesUntilDiskIsIdle: mutant(
+    "a server whose role has ended serves clients until its disk has finished all tasks",
+    ["ServesOnlyInRole", "write-leave", 2],
+    stepping((step, state, input) => {
+      const result = step(state, input)
+      const stops = state.leaving && !result.state.leaving && state.zab.phase === "BROADCAST"
+      const outputs = result.state.leaving ? result.outputs.filter(({ _tag }) => _tag !== "StopServing") : result.outputs
+      return { ...result, outputs: stops ? [{ _tag: "StopServing" }, ...outputs] : outputs }
     }),
   ),
   PausesForever: mutant(
@@ -152,15 +171,15 @@ const serverMutants = {
   ),
   NoInitLimit: mutant(
     "a new leader sets no timer, and waits for its quorum for ever",
-    ["ServesAtRest", "start-crash", 7],
+    ["ServesAtRest", "start-crash", 14],
     withOutputs((output) => (output._tag === "SetTimer" && output.timer === "role" ? [] : [output])),
   ),
   SnapshotOutlivesLeader: mutant(
     "a learner that loses its leader before NEWLEADER keeps the received snapshot for the next leader",
-    ["ServesAtRest", "apache-snapshot", 20],
+    ["HasElectedRole", "apache-snapshot", 13],
     stepping((step, state, input) => {
       const result = step(state, input)
-      return input._tag === "LeaderLost" ? { ...result, state: { ...result.state, held: state.held } } : result
+      return result.outputs.some(({ _tag }) => _tag === "Disconnect") ? { ...result, state: { ...result.state, held: state.held } } : result
     }),
   ),
   FuzzySnapshotInstalled: mutant(

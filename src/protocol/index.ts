@@ -3,7 +3,7 @@
  * explorations can test. All functions are pure. examples/README.md explains how to run them.
  */
 import type { ConfigurationReader } from "../server/membership.ts"
-import type { Server } from "../server/state.ts"
+import type { Server } from "./adapter.ts"
 
 export { type Ensemble, ensembleOf, isQuorum, isVoter, majority, type Member, nobody, type ServerId } from "../base/ensemble.ts"
 export { compare as compareZxids, type Zxid } from "../base/zxid.ts"
@@ -35,17 +35,11 @@ export type { LeaderPacket, LearnerPacket, Packet, Txn } from "../zab/packet.ts"
 export type { Rules as ZabRules } from "../zab/rules.ts"
 export { createZab, type Zab } from "../zab/zab.ts"
 
-export { pauses as rolePauses, type RoleSettings } from "../server/roles.ts"
+export { pauses as rolePauses } from "../server/roles.ts"
 export { type Rules, rules } from "../server/rules.ts"
-export { createServer } from "../server/server.ts"
-export type {
-  Action as ServerAction,
-  Input as ServerInput,
-  Server,
-  Settings as ServerSettings,
-  State as ServerState,
-  StepResult as ServerStep,
-} from "../server/state.ts"
+export type { Action as ServerAction, State as ServerState, StepResult as ServerStep } from "../server/state.ts"
+export { createServer } from "./adapter.ts"
+export type { Input as ServerInput, RoleSettings, Server, Settings as ServerSettings } from "./adapter.ts"
 
 export { partNames } from "./subject.ts"
 export type {

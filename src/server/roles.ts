@@ -35,10 +35,6 @@ export type RoleSettings = {
   readonly readOnlyAfterMs: number | null
   /** True if the server looks for standalone members before its first role; see `Founding`. */
   readonly asksStandalone: boolean
-  /** False if the server does not remember notifications to shorten elections (voting.ts), like the specification. (default: true) */
-  readonly remembersVotes?: boolean
-  /** A leader of this election round does not resign. Only searches of all reachable states need this limit. (Spec: MaxRound.) */
-  readonly lastRound?: number
 }
 
 /** The limits of a role, with their defaults. */

@@ -56,7 +56,7 @@ import * as Voting from "./voting.ts"
 type Parts = { readonly rules: Rules; readonly election: ReturnType<typeof createElection>; readonly zab: Zab }
 
 /** A step while it is taken. `state` is replaced, and never changed in place. */
-type Draft = { readonly parts: Parts; state: State; readonly outputs: Output[]; action: Action; moves: ElectionMove[] | undefined }
+export type Draft = { readonly parts: Parts; state: State; readonly outputs: Output[]; action: Action; moves: ElectionMove[] | undefined }
 
 const update = (step: Draft, changed: Partial<State>): void => {
   step.state = { ...step.state, ...changed }
@@ -73,8 +73,7 @@ const name = (step: Draft, action: Action): void => {
 }
 
 /** True for a server whose notifications and connections are remembered. Strangers can connect with any number of ids. */
-const isRemembered = (state: State, id: ServerId): boolean =>
-  state.end.settings.remembersVotes !== false && (state.next ?? state.zab.settings).ensemble.positions.has(id)
+const isRemembered = (state: State, id: ServerId): boolean => (state.next ?? state.zab.settings).ensemble.positions.has(id)
 
 const remember = (step: Draft, id: ServerId, change: Partial<Voting.Peer>): void => {
   if (isRemembered(step.state, id)) update(step, { peers: Voting.withPeer(step.state.peers, id, change) })
@@ -139,13 +138,17 @@ const releaseVotes = (step: Draft): void => {
   for (const [from, notification] of Voting.waitingVotes(step.state.peers)) notified(step, from, notification)
 }
 
+/** Handles the configuration in a notification. */
+const hearConfiguration = (step: Draft, from: ServerId, notification: Notification): void => {
+  const { members, reader, election } = step.state
+  if (members === undefined || election.state !== "LOOKING" || notification.configuration === members.last.text) return
+  const configuration = reader?.inText(notification.configuration)
+  if (configuration !== undefined) changeMembers(step, { _tag: "NotificationReceived", from, state: notification.state, configuration })
+}
+
 /** Handles a notification: first the configuration in it, and then the vote. */
 const notified = (step: Draft, from: ServerId, notification: Notification): void => {
-  const { members, reader, election } = step.state
-  if (members !== undefined && election.state === "LOOKING" && notification.configuration !== members.last.text) {
-    const configuration = reader?.inText(notification.configuration)
-    if (configuration !== undefined) changeMembers(step, { _tag: "NotificationReceived", from, state: notification.state, configuration })
-  }
+  hearConfiguration(step, from, notification)
   const { state } = step
   if (isRemembered(state, from)) {
     update(step, { peers: Voting.withNotification(state.peers, from, notification) })
@@ -158,9 +161,9 @@ const notified = (step: Draft, from: ServerId, notification: Notification): void
   // An answer would name a leader, and other servers would wait for it until initLimit.
   if (state.isWithdrawn) return
   elect(step, { _tag: "Received", from, notification })
-  const { zab, isSuccessor, peers, end } = step.state
+  const { zab, isSuccessor, peers } = step.state
   // The followers of a successor still look for a leader, and follow it then without another notification.
-  const awaitsVoters = zab.role === "LEADING" && zab.phase === "DISCOVERY" && !isSuccessor && end.settings.remembersVotes !== false
+  const awaitsVoters = zab.role === "LEADING" && zab.phase === "DISCOVERY" && !isSuccessor
   if (awaitsVoters && Voting.isAbandoned(peers, step.state.election)) resign(step, "lost its quorum: other voters look for a leader again")
 }
 
@@ -179,13 +182,12 @@ const standaloneFound = (step: Draft, zxids: Voting.Founding["newer"]): void => 
 
 /** Starts the role that the election has decided. */
 const takeRole = (step: Draft, isAppointed: boolean): void => {
-  const { election, zab, peers, end } = step.state
+  const { election, zab, peers } = step.state
   assert(zab.role === "LOOKING" && !step.state.leaving, "a server takes a role only after it has left the last one")
   const { leader } = election.vote
   const leads = election.state === "LEADING"
   assert(leads === (leader === election.settings.self), "a server leads exactly if it has voted for itself")
-  const isSuccessor = isAppointed && end.settings.remembersVotes !== false
-  update(step, { peers: Voting.withoutLearners(peers), isSuccessor, isReadOnly: false })
+  update(step, { peers: Voting.withoutLearners(peers), isSuccessor: isAppointed, isReadOnly: false })
   step.outputs.push(leads ? { _tag: "AcceptLearners" } : { _tag: "Connect", leader })
   runZab(step, leads ? { _tag: "Lead" } : { _tag: "Follow", leader })
   changeMembers(step, { _tag: "LeaderFound" })
@@ -235,8 +237,8 @@ const withdraw = (step: Draft): void => {
 
 /** Ends the role of a leader. */
 const resign = (step: Draft, why: string): void => {
-  const { zab, leaving, election, end } = step.state
-  if (zab.role !== "LEADING" || leaving || election.clock >= (end.settings.lastRound ?? Number.POSITIVE_INFINITY)) return
+  const { zab, leaving } = step.state
+  if (zab.role !== "LEADING" || leaving) return
   endRole(step, why)
   leaveWhenDiskIsIdle(step)
 }
@@ -384,8 +386,8 @@ const learnerLost = (step: Draft, learner: ServerId): void => {
 
 /** True if the leader resigns, because a learner has promised a later epoch. */
 const resignsFor = (step: Draft, learner: ServerId, acceptedEpoch: number): boolean => {
-  const { zab, peers, next, members, end } = step.state
-  if (acceptedEpoch <= zab.epoch || end.settings.remembersVotes === false) return false
+  const { zab, peers, next, members } = step.state
+  if (acceptedEpoch <= zab.epoch) return false
   const { ensemble } = next ?? zab.settings
   const isNeeded = Voting.needsElection(
     peers,
@@ -547,18 +549,12 @@ const take = (step: Draft, input: Input): void => {
     }
     case "LearnerConnected":
       return leaving ? undefined : learnerConnected(step, input.learner, input.role)
-    case "LearnerLost":
-      return leaving ? undefined : learnerLost(step, input.learner)
     case "ConnectionLost":
       if (isFollowing(state.zab, input.other)) return leaveLeader(step, `lost its leader: ${input.why}`)
       return state.zab.role === "LEADING" && !input.isReplaced && !leaving ? learnerLost(step, input.other) : undefined
     case "HalfTick":
       if (state.abstainsMs > 0) return continueAbstention(step)
       return leaving ? withdraw(step) : halfTick(step, input.unloggedBytes ?? 0)
-    case "LeaderLost":
-      return leaveLeader(step, input.why ?? "lost its leader")
-    case "QuorumLost":
-      return resign(step, input.why ?? "lost its quorum")
     case "Notified":
       return notified(step, input.notification.from, input.notification.notification)
     case "TimerEnded":
@@ -577,12 +573,6 @@ const take = (step: Draft, input: Input): void => {
       return standaloneFound(step, input.zxids)
     case "LogReplaced":
       return changeMembers(step, input)
-    case "Configured":
-      return configure(step, input.configuration)
-    case "Committed":
-      return committed(step, input.configuration)
-    case "SuccessorNamed":
-      return state.zab.role === "LOOKING" ? undefined : nameSuccessor(step, input.leader)
     case "TimePassed":
       return timePassed(step, input.timer)
     case "StopRequested":
@@ -590,9 +580,6 @@ const take = (step: Draft, input: Input): void => {
       if (!isSynchronizing(state)) return awaitFollowers(step)
       update(step, { shutdown: "synchronizing" })
       return void step.outputs.push(setTimer("shutdown", Roles.limitsOf(state.end.settings).shutdownMs))
-    default:
-      // A Zab with other rules can have further disk tasks, and gets their results.
-      return void runZab(step, input satisfies never)
   }
 }
 
@@ -618,8 +605,11 @@ export const initial = (settings: Settings, recovered: Recovered): State => ({
   stalls: Stalls.noStalls,
 })
 
-/** Creates the state machine for a set of rules. `zab` is the part between two elections. */
-export const createServer = (rules: Rules, zab: Zab = createZab(rules.zab)): Server => {
+/** The parts of a step, for the adapter of `zoocheck/protocol`. */
+export const steps = { take, update, hearConfiguration, elect, resign, leaveLeader, nameSuccessor, runZab, configure, committed }
+
+/** Creates a state machine in which `handle` takes each input. */
+export const machineOf = <Given>(rules: Rules, zab: Zab, handle: (step: Draft, input: Given) => void): Server<Given> => {
   const parts: Parts = { rules, election: createElection(rules.election), zab }
   const draftOf = (state: State): Draft => ({ parts, state, outputs: [], action: "Ignore", moves: undefined })
   const resultOf = ({ state, outputs, action, moves }: Draft): StepResult => ({ state, outputs, action, moves })
@@ -632,12 +622,15 @@ export const createServer = (rules: Rules, zab: Zab = createZab(rules.zab)): Ser
     },
     step: (state, input) => {
       const step = draftOf(state)
-      take(step, input)
+      handle(step, input)
       if (step.state.shutdown !== "none") continueShutdown(step)
       return resultOf(step)
     },
   }
 }
+
+/** Creates the state machine for a set of rules. `zab` is the part between two elections. */
+export const createServer = (rules: Rules, zab: Zab = createZab(rules.zab)): Server => machineOf(rules, zab, take)
 
 /** The state machine of the protocol. */
 export const server: Server = createServer(protocol)

@@ -92,20 +92,11 @@ export const setTimer = (timer: TimerName, afterMs: number, randomMs = 0): SetTi
 /** The output that starts the timer of the election. */
 export const electionTimer = (afterMs: number): Output => ({ _tag: "Election", output: { _tag: "SetTimer", afterMs } })
 
-/**
- * Inputs of a server. A process never feeds `LeaderLost`, `QuorumLost`, `SuccessorNamed`, `Configured` and `Committed`: the server draws these
- * conclusions itself. Simulations use them as short cuts.
- */
+/** Inputs of a server. Processes feed all of them, except `Appointed`, with which the observer of the audit follows a known leader. */
 export type Input =
   | Extract<ElectionInput, { _tag: "TimerEnded" } | { _tag: "Appointed" }>
   /** A notification has arrived at the election port. */
   | { readonly _tag: "Notified"; readonly notification: Extract<ElectionInput, { _tag: "Received" }> }
-  /** This learner has lost its leader: the leader is unreachable, has refused this server, or has resigned. `why` is for the log. */
-  | { readonly _tag: "LeaderLost"; readonly why?: string }
-  /** This leader must resign, usually because it has no quorum of connected followers. `why` is for the log. */
-  | { readonly _tag: "QuorumLost"; readonly why?: string }
-  /** This leader, or the leader of this learner, has named the server that leads next. */
-  | { readonly _tag: "SuccessorNamed"; readonly leader: ServerId }
   /** The process must stop. It can end when the server answers with `ReadyToStop`. */
   | { readonly _tag: "StopRequested" }
   /** A timer of the output `SetTimer` has ended. */
@@ -133,10 +124,6 @@ export type Input =
   | { readonly _tag: "PeerConnected" | "PeerDisconnected" | "PeerUnreachable"; readonly peer: ServerId }
   /** The log was truncated or replaced by a snapshot. `configuration` is the last one in the new log; undefined if there is none. */
   | { readonly _tag: "LogReplaced"; readonly configuration: VersionedConfiguration | undefined }
-  /** The configuration that this server must use has changed; see `effectiveConfiguration`. */
-  | { readonly _tag: "Configured"; readonly configuration: Configuration }
-  /** This configuration is committed. */
-  | { readonly _tag: "Committed"; readonly configuration: Pick<VersionedConfiguration, "ensemble" | "version"> }
   /**
    * A learner has connected to this leader in `role`. The configuration may list the learner in another role, or not at all. If `role` is
    * missing, the learner has the role that the configuration lists.
@@ -149,6 +136,7 @@ export type Input =
       | { _tag: "LeaveLeader" }
       | { _tag: "LeaveOffice" }
       | { _tag: "LearnerConnected" }
+      | { _tag: "LearnerLost" }
       | { _tag: "WindowExtended" }
     >
 
@@ -222,9 +210,9 @@ export type StepResult = Change & { readonly action: Action; readonly moves?: re
 export type Step = StepResult & { readonly before: State | undefined; readonly input: Input | undefined }
 
 /** The state machine of a server. */
-export type Server = {
+export type Server<Given = Input> = {
   /** Takes the first step of a server that has read its disk: the server begins to look for a leader. */
   readonly start: (settings: Settings, recovered: Recovered) => StepResult
   /** Applies one input to a server's state. */
-  readonly step: (state: State, input: Input) => StepResult
+  readonly step: (state: State, input: Given) => StepResult
 }

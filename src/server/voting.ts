@@ -11,8 +11,7 @@
  * - A new leader waits for a quorum of followers until initLimit is over, although the other voters look for a leader again. They follow this
  *   server only if a quorum says that it leads. (Apache's leaders wait less with leader.maxTimeToWaitForEpoch.)
  *
- * The protocol stays the same, because the specification allows a timer to end at any time, and leaders can lose their quorum at any time.
- * (Spec: Finalize, Resend; Leave in module CompositionRounds.)
+ * (Spec: HasAllVotes, MustWait and IsAbandoned in module CompositionPeers.)
  */
 import { type Ensemble, isQuorum, isVoter, nobody, type ServerId } from "../base/ensemble.ts"
 import * as Zxid from "../base/zxid.ts"

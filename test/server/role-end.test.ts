@@ -2,13 +2,15 @@
 import { describe, expect, it } from "vitest"
 import { majority } from "../../src/base/ensemble.ts"
 import { zero } from "../../src/base/zxid.ts"
-import { server as protocolServer } from "../../src/server/server.ts"
+import { createServer, type Input } from "../../src/protocol/adapter.ts"
+import { rules } from "../../src/server/rules.ts"
 import type { RoleSettings } from "../../src/server/roles.ts"
-import type { Input, Output, State } from "../../src/server/state.ts"
+import type { Output, State } from "../../src/server/state.ts"
 import { says, settingsOf, voteFor } from "../election/conversation.ts"
-import { roleSettings } from "./role-settings.ts"
+import { lost, roleSettings } from "./role-settings.ts"
 
-const { start, step } = protocolServer
+// The short cuts of the adapter replace the transactions of reconfigurations.
+const { start, step } = createServer(rules)
 
 /** Server 2 with a clock that the test advances. Servers 1 and 3 send it the votes that let it follow server 3. */
 const server = (given: Partial<RoleSettings> = {}, ensemble = majority([1, 2, 3])) => {
@@ -57,15 +59,15 @@ const server = (given: Partial<RoleSettings> = {}, ensemble = majority([1, 2, 3]
   const pauseAfter = (lastsMs: number): number => {
     follow()
     wait(lastsMs)
-    feed({ _tag: "LeaderLost" })
-    const lost = now
+    feed(lost(3))
+    const lostAt = now
     while (state.zab.role !== "LOOKING") {
       // Later losses of the same leader change nothing.
-      feed({ _tag: "LeaderLost" })
+      feed(lost(3))
       wait(1)
-      expect(now).toBeLessThan(lost + 10_000)
+      expect(now).toBeLessThan(lostAt + 10_000)
     }
-    return now - lost
+    return now - lostAt
   }
   return { feed, follow, pauseAfter, state: () => state }
 }
@@ -92,7 +94,7 @@ describe("a learner whose leader names a successor", () => {
     const { feed, follow, state } = server()
     follow()
     feed({ _tag: "SuccessorNamed", leader: 1 })
-    feed({ _tag: "LeaderLost" })
+    feed(lost(3))
     expect(state().zab).toMatchObject({ role: "FOLLOWING", leader: 1 })
   })
 
@@ -101,7 +103,7 @@ describe("a learner whose leader names a successor", () => {
     for (let times = 0; times < 3; times++) pauseAfter(3)
     follow()
     feed({ _tag: "SuccessorNamed", leader: 3 })
-    feed({ _tag: "LeaderLost" })
+    feed(lost(3))
     expect(state()).toMatchObject({ zab: { role: "FOLLOWING", leader: 3 }, end: { successor: undefined } })
   })
 })

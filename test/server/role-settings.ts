@@ -1,4 +1,8 @@
 import { pauses, type RoleSettings } from "../../src/server/roles.ts"
+import type { Input } from "../../src/server/state.ts"
+
+/** The end of the connection to a leader or a learner. */
+export const lost = (other: number): Input => ({ _tag: "ConnectionLost", other, why: "closed", isReplaced: false })
 
 /** Time limits that do not end during a test. */
 export const roleSettings: RoleSettings = {

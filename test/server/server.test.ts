@@ -6,15 +6,17 @@ import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { majority } from "../../src/base/ensemble.ts"
 import type { Zxid } from "../../src/base/zxid.ts"
-import { server as protocolServer } from "../../src/server/server.ts"
-import type { Input, Output, Settings, State, StepResult } from "../../src/server/state.ts"
+import { createServer, type Input } from "../../src/protocol/adapter.ts"
+import { rules } from "../../src/server/rules.ts"
+import type { Output, Settings, State, StepResult } from "../../src/server/state.ts"
 import { peerStateOf } from "../../src/trace/peer-state.ts"
 import type { Packet, Txn } from "../../src/zab/packet.ts"
 import type { DiskResult, DiskTask } from "../../src/zab/disk-task.ts"
 import { says, settingsOf, three, voteFor } from "../election/conversation.ts"
-import { roleSettings } from "./role-settings.ts"
+import { lost, roleSettings } from "./role-settings.ts"
 
-const { start, step } = protocolServer
+// The short cuts of the adapter replace the transactions of reconfigurations.
+const { start, step } = createServer(rules)
 
 const common = { ensemble: three, configuration: "version=0" }
 const settings = (self: number): Settings => ({
@@ -93,7 +95,7 @@ describe("a server", () => {
 
 describe("the end of a role", () => {
   it("happens at once without outstanding disk tasks", () => {
-    const { state, outputs, action } = step(following(), { _tag: "LeaderLost" })
+    const { state, outputs, action } = step(following(), lost(3))
     expect(action).toBe("LeaveLeader")
     expect(state).toMatchObject({ leaving: false, election: { state: "LOOKING" }, zab: { role: "LOOKING" } })
     expect(tags(outputs)).toEqual(["RoleEnds", "Disconnect", "Send", "Send", "SetTimer"])
@@ -102,7 +104,7 @@ describe("the end of a role", () => {
   it("waits for outstanding disk tasks, after which the vote agrees with the disk", () => {
     const promising = step(following(), leaderInfo)
     expect(tags(promising.outputs)).toEqual(["WriteAcceptedEpoch"])
-    const leaving = step(promising.state, { _tag: "LeaderLost" })
+    const leaving = step(promising.state, lost(3))
     expect([leaving.action, tags(leaving.outputs), leaving.state.leaving, leaving.state.zab.role]).toEqual([
       "Ignore",
       ["RoleEnds"],
@@ -115,14 +117,14 @@ describe("the end of a role", () => {
   })
 
   it("ignores the quorum port while it waits, but not the election port", () => {
-    const leaving = take(following(), leaderInfo, { _tag: "LeaderLost" })
+    const leaving = take(following(), leaderInfo, lost(3))
     const deaf: readonly Input[] = [
       received(3, { _tag: "DIFF", zxid: at(1, 7) }),
       leaderInfo,
       { _tag: "LearnerConnected", learner: 1 },
-      { _tag: "LearnerLost", learner: 1 },
+      lost(1),
       { _tag: "Propose", payload: "x" },
-      { _tag: "LeaderLost" },
+      lost(3),
       { _tag: "QuorumLost" },
     ]
     for (const input of deaf) expect(step(leaving, input)).toEqual({ state: leaving, outputs: [], action: "Ignore" })
@@ -134,8 +136,8 @@ describe("the end of a role", () => {
   it("is not caused by events of another role", () => {
     for (const [state, input] of [
       [following(), { _tag: "QuorumLost" }],
-      [leading(), { _tag: "LeaderLost" }],
-      [start(settings(1), recovered).state, { _tag: "LeaderLost" }],
+      [leading(), lost(3)],
+      [start(settings(1), recovered).state, lost(3)],
     ] as const)
       expect(step(state, input)).toEqual({ state, outputs: [], action: "Ignore" })
   })
@@ -152,21 +154,20 @@ const conversation: readonly Input[] = [
 ]
 
 describe("a leader that loses its only follower", () => {
-  const lost: Input = { _tag: "LearnerLost", learner: 2 }
   const halfTick: Input = { _tag: "HalfTick" }
   const resigns = (...inputs: readonly Input[]): boolean => tags(takeAll(leading(), inputs).outputs).includes("RoleEnds")
 
   it("resigns at once in an established epoch", () => {
     expect(resigns(...conversation)).toBe(false)
-    expect(resigns(...conversation, lost)).toBe(true)
+    expect(resigns(...conversation, lost(2))).toBe(true)
   })
 
   it("resigns during the synchronization only if two regular checks find no quorum", () => {
     const synchronizing = conversation.slice(0, -1)
-    expect(resigns(...synchronizing, halfTick, halfTick, lost, halfTick)).toBe(false)
-    expect(resigns(...synchronizing, lost, halfTick, halfTick)).toBe(true)
+    expect(resigns(...synchronizing, halfTick, halfTick, lost(2), halfTick)).toBe(false)
+    expect(resigns(...synchronizing, lost(2), halfTick, halfTick)).toBe(true)
     const [returns] = conversation as readonly [Input, ...Input[]]
-    expect(resigns(...synchronizing, lost, halfTick, returns, halfTick, lost, halfTick)).toBe(false)
+    expect(resigns(...synchronizing, lost(2), halfTick, returns, halfTick, lost(2), halfTick)).toBe(false)
   })
 })
 
@@ -273,7 +274,7 @@ describe("a leader with any sequence of events", () => {
             feed(next)
           } else if (event === "propose") feed({ _tag: "Propose", payload: "x" })
           else if (event === "ack") feed(received(2, { _tag: "ACK", zxid: state.zab.pending.at(-1)?.zxid ?? at(3, 0) }))
-          else if (event === "lost") feed({ _tag: "LearnerLost", learner: 2 })
+          else if (event === "lost") feed(lost(2))
           else if (event === "gone") feed({ _tag: "QuorumLost" })
         }
       }),
@@ -300,7 +301,7 @@ describe("a changed configuration", () => {
     expect(follower.zab.settings.ensemble).toBe(three)
     const asked = step(follower, notified(1, says("LOOKING", voteFor(1), 1)))
     expect(asked.outputs).toMatchObject([{ output: { to: 1, notification: { configuration: four.text } } }])
-    const looking = step(follower, { _tag: "LeaderLost" })
+    const looking = step(follower, lost(3))
     expect(electors(looking.outputs)).toEqual([1, 3, 4])
     expect(looking.state.next).toBeUndefined()
   })

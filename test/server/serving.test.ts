@@ -4,7 +4,7 @@ import { zero } from "../../src/base/zxid.ts"
 import { server as protocolServer } from "../../src/server/server.ts"
 import type { Input, Output, State, StepResult } from "../../src/server/state.ts"
 import { says, settingsOf, voteFor } from "../election/conversation.ts"
-import { roleSettings } from "./role-settings.ts"
+import { lost, roleSettings } from "./role-settings.ts"
 
 const { start, step } = protocolServer
 
@@ -53,9 +53,20 @@ const timePassed: Input = { _tag: "TimePassed", timer: "readOnly" }
 it("serves clients from the moment in which the epoch is established, and stops when it loses its leader", () => {
   const follower = take(started(null).state, following(1))
   expect(served(follower.outputs)).toEqual([{ _tag: "Serve", mode: "follower", epoch: 1 }, { _tag: "Established" }])
-  const lost = take(follower.state, [{ _tag: "LeaderLost" }])
-  expect(served(lost.outputs)).toEqual([{ _tag: "StopServing" }])
-  expect(lost.outputs).toContainEqual({ _tag: "Disconnect", wasEstablished: true })
+  const left = take(follower.state, [lost(3)])
+  expect(served(left.outputs)).toEqual([{ _tag: "StopServing" }])
+  expect(left.outputs).toContainEqual({ _tag: "Disconnect", wasEstablished: true })
+})
+
+it("does not begin to serve during the pause after its role has ended", () => {
+  const again = take(started(null).state, [...following(1), lost(3), ...following(2).slice(0, 2)]).state
+  const synchronized = take(again, [
+    { _tag: "Received", from: 3, packet: { _tag: "LEADERINFO", epoch: 1, protocolVersion: 0x1_0000 } },
+    ...following(2).slice(4, -1),
+  ])
+  const { state, outputs } = take(synchronized.state, [lost(3), ...following(2).slice(-1)])
+  expect([state.end.isPausing, state.zab.phase]).toEqual([true, "BROADCAST"])
+  expect(outputs.map(({ _tag }) => _tag)).not.toContain("Serve")
 })
 
 it("serves read-only clients only while it has no leader", () => {
@@ -66,5 +77,5 @@ it("serves read-only clients only while it has no leader", () => {
   const follower = take(readOnly.state, following(1))
   expect(served(follower.outputs).map(({ _tag }) => _tag)).toEqual(["StopServing", "Serve", "Established"])
   expect(take(follower.state, [timePassed]).outputs).toEqual([])
-  expect(served(take(follower.state, [{ _tag: "LeaderLost" }]).outputs)).toEqual([{ _tag: "StopServing" }, readOnlyTimer])
+  expect(served(take(follower.state, [lost(3)]).outputs)).toEqual([{ _tag: "StopServing" }, readOnlyTimer])
 })

@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest"
 import { proposalOf } from "../../src/server/server.ts"
 import type { Input } from "../../src/server/state.ts"
 import { ack, at, halfTicks, joins, leading, logged, looking, propose, type Run, run, shutdownMs, tags, vote } from "./leading.ts"
+import { lost } from "./role-settings.ts"
 
 const stop: Input = { _tag: "StopRequested" }
 const timeOver: Input = { _tag: "TimePassed", timer: "shutdown" }
@@ -37,7 +38,7 @@ describe("a server that must stop", () => {
     const waiting = run(both.state, stop)
     expect(tags(waiting)).toEqual(["SetTimer"])
     expect(tags(run(waiting.state, ack(3, at(3, 1))))).toEqual(["ReadyToStop"])
-    expect(isReady(run(waiting.state, { _tag: "LearnerLost", learner: 3 }))).toBe(true)
+    expect(isReady(run(waiting.state, lost(3)))).toBe(true)
   })
 
   it("waits for a follower that is being synchronized, which then needs no further acknowledgement", () => {
@@ -80,8 +81,8 @@ describe("a server that must stop", () => {
 
   it("does not wait once it has lost its role", () => {
     const waiting = run(leading, propose, logged(at(3, 1)), stop)
-    const lost = run(waiting.state, { _tag: "LearnerLost", learner: 2 })
-    expect(lost.state.zab.role).toBe("LOOKING")
-    expect(isReady(lost)).toBe(true)
+    const left = run(waiting.state, lost(2))
+    expect(left.state.zab.role).toBe("LOOKING")
+    expect(isReady(left)).toBe(true)
   })
 })

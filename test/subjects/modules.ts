@@ -13,8 +13,8 @@ import * as ElectionWorld from "../../properties/subjects/election/world/world.t
 import type { Zxid } from "../../src/base/zxid.ts"
 import * as Election from "../../src/election/election.ts"
 import type { Answer, ElectionPart, FollowerPart, PartName, ServerPart, VisibleServer, ZabPart } from "../../src/protocol/subject.ts"
-import { createServer } from "../../src/server/server.ts"
-import type { Output, State as ServerState, StepResult } from "../../src/server/state.ts"
+import { createServer, type Input as ServerInput } from "../../src/protocol/adapter.ts"
+import type { Input, Output, State as ServerState, StepResult } from "../../src/server/state.ts"
 import { initial, type State } from "../../src/zab/state.ts"
 import { createZab } from "../../src/zab/zab.ts"
 
@@ -58,6 +58,14 @@ export const strictFollowerPart = (): FollowerPart<State & { readonly hasRefused
 export const serverPart = (mutant?: ServerMutantName, hides = false): ServerPart => {
   const { around, server } = mutant === undefined ? ServerWorld.protocol : serverMutantNamed(mutant).decorate(ServerWorld.protocol)
   const machine = around(createServer(server))
+  // Mutants see the end of a connection as a process reports it.
+  const step = (state: ServerState, input: ServerInput): StepResult =>
+    machine.step(
+      state,
+      input._tag === "LeaderLost"
+        ? { _tag: "ConnectionLost", other: state.zab.leader, why: "closed", isReplaced: false }
+        : (input as Input),
+    )
   const answer = ({ state, outputs }: Pick<StepResult, "state" | "outputs">): Answer<VisibleServer, Output> => {
     const { state: role, clock, vote } = state.election
     const hidden: VisibleServer & { readonly complete: ServerState } = { election: { state: role, clock, vote }, complete: state }
@@ -65,7 +73,7 @@ export const serverPart = (mutant?: ServerMutantName, hides = false): ServerPart
   }
   return {
     start: (settings, recovered) => answer(machine.start(settings, recovered)),
-    step: (state, input) => answer(machine.step("complete" in state ? (state.complete as ServerState) : (state as ServerState), input)),
+    step: (state, input) => answer(step("complete" in state ? (state.complete as ServerState) : (state as ServerState), input)),
     supportsObservers: true,
   }
 }

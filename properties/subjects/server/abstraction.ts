@@ -1,9 +1,10 @@
 /**
- * The abstraction function of complete servers: maps a state to a state of module Composition, as plain data. The ids of the servers must
+ * The abstraction function of complete servers: maps a state to a state of module CompositionRounds, as plain data. The ids of the servers must
  * be 1, 2, …
  */
 import type { PlainData } from "../../../packages/tla/src/index.ts"
 import { noVote } from "../../../src/election/vote.ts"
+import type { Peer } from "../../../src/server/voting.ts"
 import { plainNotification, plainVote, unheard } from "../election/abstraction/state.ts"
 import { abstraction as zabAbstraction } from "../zab/world/abstraction.ts"
 import { partOf, type Position, type Server, type World } from "./world.ts"
@@ -21,6 +22,8 @@ export const abstraction = (world: World): Readonly<Record<string, PlainData>> =
         return note === undefined ? unheard : plainNotification(note)
       }),
     )
+  const peers = (value: (other: Peer | undefined, server: Server) => PlainData): PlainData =>
+    local((server) => positions.map((at) => value(server.peer?.peers[at + 1], server)))
   return {
     ...zabAbstraction(asZabWorld(world)),
     state: local(({ peer }) => peer?.election.state ?? "DOWN"),
@@ -35,5 +38,11 @@ export const abstraction = (world: World): Readonly<Record<string, PlainData>> =
         return note === undefined ? unheard : plainNotification(note)
       }),
     ),
+    last: peers((other) => (other?.last === undefined ? unheard : plainNotification(other.last))),
+    held: peers((other) => other?.isWaiting === true),
+    gone: peers((other) => other?.connection === "gone"),
+    joined: peers((other, { peer }) => other?.isLearner === true && peer?.zab.phase === "DISCOVERY"),
+    leaving: local(({ peer }) => peer?.leaving ?? false),
+    serving: local(({ serving }) => (serving === undefined ? "nobody" : serving === "read-only" ? "readers" : "all")),
   }
 }

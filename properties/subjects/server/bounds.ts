@@ -4,10 +4,10 @@ import type { Txn } from "../../../src/zab/packet.ts"
 import { membersOf, type Shape } from "../../campaign/ensembles.ts"
 import { counterLimit } from "../election/abstraction/state.ts"
 import { type Faults, noFaults } from "../zab/world/world.ts"
-import type { Setting } from "./world.ts"
+import type { Conditions, Setting } from "./world.ts"
 
 /** A bound: the constants of a run. It does not contain the rules of the servers. */
-export type Bound = {
+export type Bound = Partial<Conditions> & {
   readonly voters: number
   readonly observers: number
   /** The weights of the voters. All are equal by default. */
@@ -19,21 +19,21 @@ export type Bound = {
   readonly history: readonly number[]
   /** The logs of servers with another history, by server id. */
   readonly logs?: Readonly<Record<number, readonly number[]>>
+  /** The accepted epochs of servers that have promised a later epoch than 1, by server id. */
+  readonly promised?: Readonly<Record<number, number>>
   readonly windowSize: number
   readonly maxEpoch: number
   readonly maxRound: number
   readonly budget: Faults
   readonly splitFlush: boolean
-  /** True if servers remember notifications, to shorten elections. */
-  readonly remembers?: boolean
-  /** True if leaders synchronize learners as Apache's do, and some disks cannot truncate their logs. */
-  readonly apacheLeaders?: boolean
   /** Only for random runs: true if a learner often leaves and returns while the disks of the others are slow. */
   readonly returns?: boolean
-  /** True if reconfigurations remove leaders. */
+  /** The counter of the transaction with which each leader hands over to a successor. */
+  readonly handOverAt?: number | undefined
+  /** Stored runs of earlier versions have this field. They are repeated with the short cuts of `zoocheck/protocol`, as they were found. */
+  readonly remembers?: boolean
+  /** Only for such runs and for subjects: true if leaders are told that a reconfiguration has removed them. */
   readonly removesLeaders?: boolean
-  /** True if learners pause when they lose a leader again and again. */
-  readonly pauses?: boolean
   /** The highest counter of a zxid. A leader that needs a higher one resigns. */
   readonly lastCounter?: number
   /** True if all servers already follow a leader when the exploration begins. If false, it begins with the start of the servers. */
@@ -80,7 +80,7 @@ export const bounds = {
   "snap-crash": { ...again, windowSize: 0, budget: { ...noFaults, crash: 1, txns: 1 } },
   "two-crashes": { ...again, maxRound: 3, budget: { ...noFaults, crash: 2 } },
   "write-power": { ...again, splitFlush: true, budget: { ...noFaults, power: 1, txns: 1 } },
-  "pair-rounds-delays": { ...plain, voters: 2, maxRound: 2, delays: true, budget: { ...noFaults, crash: 1, txns: 1 } },
+  "pair-rounds-delays": { ...plain, voters: 2, maxRound: 2, delays: true, endsEarly: true, budget: { ...noFaults, crash: 1, txns: 1 } },
   "pair-losses-delays": {
     ...plain,
     voters: 2,
@@ -103,11 +103,18 @@ export const bounds = {
   "pair-crash-delays": { ...plain, voters: 2, delays: true, budget: { ...noFaults, crash: 1, txns: 1 } },
   // Two servers leave their roles, and a learner that loses its leader again pauses before the next election.
   pauses: { ...again, maxRound: 3, pauses: true, budget: { ...noFaults, leave: 2 } },
-  // Servers remember notifications, and so end an election early, let a vote wait, or stop leading in vain.
-  "early-end-crash": { ...again, remembers: true, budget: { ...noFaults, crash: 1 } },
-  "early-end": { ...plain, maxRound: 2, remembers: true, delays: true },
-  // A reconfiguration removes the leader, which names its successor. The others follow the successor without an election.
-  "removed-leader": { ...again, removesLeaders: true, budget: { ...noFaults, leave: 1, txns: 1 } },
+  // An election ends at once if all other voters agree or are gone.
+  "early-end-crash": { ...again, endsEarly: true, budget: { ...noFaults, crash: 1 } },
+  "early-start-delays": { ...plain, endsEarly: true, delays: true },
+  // Two servers can be elected in the first round. One of them resigns early, and joins the other.
+  "early-end": { ...plain, maxRound: 2, delays: true },
+  // A server has promised a later epoch than the others know. If they establish an epoch without it, their leader resigns.
+  promised: { ...plain, maxRound: 2, promised: { 1: 3 } },
+  // A server whose role has ended waits long for its disk.
+  "write-hang": { ...again, hangs: true, budget: { ...noFaults, leave: 1, txns: 1 } },
+  "pair-read-only": { ...again, voters: 2, readOnly: true, budget: { ...noFaults, leave: 1, txns: 1 } },
+  // A reconfiguration ends the role of the leader, which names its successor. The others follow the successor without an election.
+  "removed-leader": { ...again, handOverAt: 1, budget: { ...noFaults, txns: 2 } },
   // A server leaves its role because a timeout was too short.
   "write-leave": { ...again, budget: { ...noFaults, leave: 1, txns: 1 } },
   // Apache's leaders send a fuzzy snapshot, which a learner can lose in the middle; INFORM before NEWLEADER; and a TRUNC that the disk cannot do.
@@ -130,8 +137,8 @@ const txnOf = (number: number): Txn => ({
   payload: 1,
 })
 
-/** The constants of a bound. */
-export const settingOf = (bound: Bound): Setting => {
+/** The constants of a bound, for the state machine of src or for a subject. */
+export const settingOf = (bound: Bound, isForSubject = false): Setting => {
   const ensemble = ensembleOf(membersOf({ weighting: "even", ...bound }))
   return {
     ensemble,
@@ -142,11 +149,16 @@ export const settingOf = (bound: Bound): Setting => {
     maxRound: bound.maxRound,
     budget: bound.budget,
     splitFlush: bound.splitFlush,
-    remembers: bound.remembers ?? false,
+    endsEarly: bound.endsEarly ?? false,
+    hangs: bound.hangs ?? false,
+    readOnly: bound.readOnly ?? false,
+    handOverAt: bound.handOverAt,
+    hasShortCuts: isForSubject || bound.remembers !== undefined,
     apacheLeaders: bound.apacheLeaders ?? false,
     removesLeaders: bound.removesLeaders ?? false,
     pauses: bound.pauses ?? false,
     lastCounter: bound.lastCounter,
+    promised: ensemble.members.map(({ id }) => bound.promised?.[id] ?? 1),
     logs: ensemble.members.map(({ id }) => (bound.logs?.[id] ?? bound.history).map(txnOf)),
   }
 }

@@ -32,6 +32,10 @@ export const eventText = (world: World, { _tag, server, other }: Event): string 
       return `${id(other)} → ${id(server)}`
     case "LoseLearner":
       return `${id(server)} loses ${id(other)}`
+    case "LosePeer":
+      return `${id(server)} cannot reach ${id(other)}`
+    case "TimerEnds":
+      return other === 1 ? `${id(server)}, for the read-only mode` : id(server)
     case "Cut":
     case "Heal":
       return `${id(server)} – ${id(other)}`
@@ -46,7 +50,7 @@ export const eventText = (world: World, { _tag, server, other }: Event): string 
 }
 
 /** The role, the disk and the tree of a server in one line. */
-export const serverText = ({ peer, disk, tree }: Server): string => {
+export const serverText = ({ peer, disk, tree, serving }: Server): string => {
   const { election, zab } = peer ?? {}
   const role =
     election === undefined || zab === undefined
@@ -55,7 +59,7 @@ export const serverText = ({ peer, disk, tree }: Server): string => {
         ? `looks in round ${election.clock}`
         : `${election.state} ${zab.phase} ${zab.epoch}${peer?.leaving === true ? ", leaving" : ""}`
   const snap = disk.snap.length === 0 ? "" : `snapshot ${historyText(disk.snap)}, `
-  return `${role}; accepted ${disk.accepted}, current ${disk.current}; ${snap}log ${historyText(disk.log) || "empty"}; tree ${historyText(tree) || "empty"}`
+  return `${role}${serving === undefined ? "" : `, serves as ${serving}`}; accepted ${disk.accepted}, current ${disk.current}; ${snap}log ${historyText(disk.log) || "empty"}; tree ${historyText(tree) || "empty"}`
 }
 
 const stateLines = (world: World): readonly string[] =>

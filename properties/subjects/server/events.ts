@@ -2,7 +2,7 @@
 import { isQuorum } from "../../../src/base/ensemble.ts"
 import { pairBit } from "../zab/world/world.ts"
 import { type Reader, whole } from "../../explorer/cached.ts"
-import { type Position, type Rest, type Server, type Stage, timerBits } from "./world.ts"
+import { atOnceBit, type Position, type Rest, type Server, type Stage, timerBits } from "./world.ts"
 
 /** The kinds of events. In the comments, `server` and `other` are the fields of the event. */
 export const tags = [
@@ -10,20 +10,23 @@ export const tags = [
   "Deliver",
   /** `server` receives the notification of `other`. */
   "Notify",
-  /** The timer of the election ends, or that of the role: the pause of a learner that has lost its leader is over, or its role is stable. */
+  /**
+   * The timer of the election ends, or that of the role: the pause of a learner that has lost its leader is over, or its role is stable. If
+   * `other` is 1, the timer of the read-only mode ends.
+   */
   "TimerEnds",
   /** The leader `server` accepts the connection of the learner `other`. */
   "Connect",
   /** The leader `server` notices that the connection of the learner `other` has ended. */
   "LoseLearner",
   /**
-   * The learner `server` leaves its leader: it has lost the leader, or, if `other` is 1, its timeout was too short, or, if `other` is 2, the
-   * leader has named a successor.
+   * The connection of the learner `server` ends: it has lost the leader, or, if `other` is 1, its timeout was too short. If `other` is 2, the
+   * learner is told the successor of its leader (`removesLeaders`).
    */
   "LeaderLost",
   /**
-   * The leader `server` resigns: it has no quorum within initLimit, or, if `other` is 1, its timeout was too short. If `other` is 2, a
-   * reconfiguration removes the leader, which resigns later.
+   * The leader `server` resigns: it has no quorum within initLimit, or, if `other` is 1, its timeouts were too short. If `other` is 2, the
+   * leader is told that a reconfiguration has removed it (`removesLeaders`).
    */
   "QuorumLost",
   /** The log thread executes its next task. */
@@ -36,8 +39,13 @@ export const tags = [
   "PowerLoss",
   "Cut",
   "Heal",
-  /** Half a tick passes, and the leader `server` checks its quorum. */
+  /**
+   * Half a tick passes: the leader `server` checks its quorum, or a server that waits for its disk withdraws. For a server that abstains, all
+   * half ticks of its abstention pass.
+   */
   "HalfTick",
+  /** `server` notices that its connection to the election port of `other` has ended, and cannot open it again. */
+  "LosePeer",
 ] as const
 
 export type Tag = (typeof tags)[number]
@@ -54,25 +62,29 @@ export const isFault = ({ _tag, other }: Event): boolean =>
   ((_tag === "LeaderLost" || _tag === "QuorumLost") && other === 1) ||
   (_tag === "QuorumLost" && other === 2)
 
-/** Encodes an event: four bits for the tag, three for `server`, and the rest for `other`. */
-export const codeOf = ({ _tag, server, other }: Event): number => tags.indexOf(_tag) | (server << 4) | (other << 7)
+/** Encodes an event: five bits for the tag, three for `server`, and the rest for `other`. */
+export const codeOf = ({ _tag, server, other }: Event): number => tags.indexOf(_tag) | (server << 5) | (other << 8)
 
 /** Decodes an event. @throws RangeError for an invalid number */
 export const eventOf = (code: number): Event => {
-  const tag = tags[code & 15]
+  const tag = tags[code & 31]
   if (tag === undefined) throw new RangeError(`no event has the number ${code}`)
-  return { _tag: tag, server: (code >> 4) & 7, other: code >> 7 }
+  return { _tag: tag, server: (code >> 5) & 7, other: code >> 8 }
 }
 
 const positionIn = ({ peer }: Server, id: number): Position => peer?.zab.settings.ensemble.positions.get(id) ?? -1
 
 /** The learners that a leader serves, as bits. */
 const servedBy = ({ peer }: Server): number =>
-  peer?.zab.role === "LEADING" ? peer.zab.learners.reduce((bits, learner, at) => (learner === undefined ? bits : bits | (1 << at)), 0) : 0
+  peer?.zab.role === "LEADING" && !peer.isWithdrawn
+    ? peer.zab.learners.reduce((bits, learner, at) => (learner === undefined ? bits : bits | (1 << at)), 0)
+    : 0
 
 /** The leader to which a learner is connected, or -1. */
 export const connectedTo = (server: Server): Position =>
-  server.peer?.zab.role === "FOLLOWING" && server.unsent === undefined ? positionIn(server, server.peer.zab.leader) : -1
+  server.peer?.zab.role === "FOLLOWING" && server.unsent === undefined && !server.peer.isWithdrawn
+    ? positionIn(server, server.peer.zab.leader)
+    : -1
 
 /** The leader to which a learner wants to connect, or -1. */
 const connectingTo = (server: Server): Position => (server.unsent === undefined ? -1 : positionIn(server, server.peer?.zab.leader ?? 0))
@@ -113,6 +125,9 @@ const situationOf = ({ peer, disk, todo, timers }: Server) => {
     waits: peer?.election.waiting,
     phase: peer?.zab.phase,
     isLeaving: peer?.leaving,
+    isWithdrawn: peer?.isWithdrawn,
+    abstains: (peer?.abstainsMs ?? 0) > 0,
+    hasReadOnlyTimer: (timers & timerBits.readOnly) !== 0,
     hasTimer: (timers & timerBits.role) !== 0,
     isPausing: peer?.end.isPausing,
     hasPause: (peer?.end.pauseMs ?? 0) > 0,
@@ -138,10 +153,12 @@ const hasHeardAll = (reader: Reader, stage: Stage, to: Position): boolean =>
 
 const waits = ({ peer }: Server): boolean => peer?.election.waiting === true
 
-/** True if a timer of the election can end. Timers are longer than all delays of notifications. */
+const endsAtOnce = ({ timers }: Server): boolean => (timers & atOnceBit) !== 0
+
+/** True if a timer of the election can end. Timers are longer than all delays of notifications, except those of 0 ms. */
 const timerMayEnd = (reader: Reader, stage: Stage, at: Position): boolean =>
   reader.read(stage.layout.server(at), waits)
-    ? hasHeardAll(reader, stage, at)
+    ? reader.read(stage.layout.server(at), endsAtOnce) || hasHeardAll(reader, stage, at)
     : positionsOf(stage).every(
         (other) =>
           !reader.read(stage.layout.server(other), waits) &&
@@ -155,7 +172,9 @@ const hasLostLeader = (reader: Reader, stage: Stage, at: Position): boolean => {
   if (leader >= 0) return !isOpen(reader, stage, leader, at)
   const next = reader.read(layout.server(at), connectingTo)
   return (
-    isCut(reader, stage, next, at) || !(reader.read(layout.server(next), accepts) || reader.read(layout.server(next), electing) === next)
+    next < 0 ||
+    isCut(reader, stage, next, at) ||
+    !(reader.read(layout.server(next), accepts) || reader.read(layout.server(next), electing) === next)
   )
 }
 
@@ -201,8 +220,10 @@ const ownEvents = (reader: Reader, stage: Stage, server: Position): readonly Eve
   if (!own.isUp) add("Start")
   if (own.hasTask) add("Disk")
   if (own.isUp && own.unflushed > 0) add("Flush")
-  if (own.role === "FOLLOWING" && own.hasTimer && own.hasPause && !own.isLeaving && (!own.isPausing || hasRounds(stage, own.clock)))
-    add("TimerEnds")
+  const hasRoleTimer = stage.pauses && own.role === "FOLLOWING" && own.hasTimer && own.hasPause && !own.isLeaving
+  if (hasRoleTimer && (!own.isPausing || hasRounds(stage, own.clock))) add("TimerEnds")
+  if (own.hasReadOnlyTimer) add("TimerEnds", 1)
+  if (own.abstains || (stage.hangs && own.isLeaving === true && !own.isWithdrawn)) add("HalfTick")
   if (stage.removesLeaders && hasRounds(stage, own.clock) && !own.isLeaving) {
     const leader = reader.read(layout.server(server), connectedTo)
     if (own.isHandingOver === true) {
@@ -236,6 +257,18 @@ const notifications = (reader: Reader, stage: Stage, server: Position, other: Po
     ? [{ _tag: "Notify", server, other }]
     : none
 
+/** The servers to whose election ports a server is connected, as bits. */
+const openPeers = (server: Server): number =>
+  Object.entries(server.peer?.peers ?? {}).reduce(
+    (bits, [id, { connection }]) => (connection === "open" ? bits | (1 << positionIn(server, Number(id))) : bits),
+    0,
+  )
+
+/** True if `server` cannot reach `other`, and has read all that `other` has sent. */
+const isGone = (reader: Reader, stage: Stage, server: Position, other: Position): boolean =>
+  isCut(reader, stage, server, other) ||
+  !(reader.read(stage.layout.server(other), isUp) || reader.read(stage.layout.wire(other, server), isSet))
+
 /** The events of `server` that concern `other`, except notifications, and Cut and Heal of the connection between the two. */
 const sharedEvents = (reader: Reader, stage: Stage, server: Position, other: Position): readonly Event[] => {
   const { layout, budget } = stage
@@ -251,6 +284,7 @@ const sharedEvents = (reader: Reader, stage: Stage, server: Position, other: Pos
     add("Deliver")
   if (reader.read(its, connectingTo) === server && !isCut(reader, stage, server, other) && reader.read(own, accepts)) add("Connect")
   if (serves && !reader.read(own, isLeaving) && !isOpen(reader, stage, server, other)) add("LoseLearner")
+  if (stage.endsEarly && (reader.read(own, openPeers) & (1 << other)) !== 0 && isGone(reader, stage, server, other)) add("LosePeer")
   if (server > other) return events
   if (!isCut(reader, stage, server, other)) {
     if (budget.cut > 0 && reader.read(layout.rest, whole).faults.cut < budget.cut) add("Cut")
@@ -261,16 +295,39 @@ const sharedEvents = (reader: Reader, stage: Stage, server: Position, other: Pos
 /** A function that lists some of the possible events. */
 export type Listing = (reader: Reader) => readonly Event[]
 
+export const clockOf = ({ peer }: Server): number => peer?.election.clock ?? 0
+
+/** True if a server has begun a round beyond the bound. Such a state is checked, and has no events. */
+export const isBeyondBound = (reader: Reader, stage: Stage): boolean =>
+  positionsOf(stage).some((at) => reader.read(stage.layout.server(at), clockOf) > stage.maxRound)
+
+/** The `maxRound` of runs without a bound. */
+export const anyRound = 2 ** 20
+
+const withinBound = (stage: Stage, lists: readonly Listing[]): readonly Listing[] =>
+  stage.maxRound >= anyRound
+    ? lists
+    : lists.map((list) => (reader) => {
+        const events = list(reader)
+        return events.length > 0 && isBeyondBound(reader, stage) ? none : events
+      })
+
 /** For each ordered pair of servers, the function that lists the notification between them. */
 export const notificationListings = (stage: Stage): readonly Listing[] =>
-  positionsOf(stage).flatMap((server) =>
-    othersOf(stage, server).map((other) => (reader: Reader) => notifications(reader, stage, server, other)),
+  withinBound(
+    stage,
+    positionsOf(stage).flatMap((server) =>
+      othersOf(stage, server).map((other) => (reader: Reader) => notifications(reader, stage, server, other)),
+    ),
   )
 
 /** Functions that together list all other possible events. Each one reads only a few parts of the state. */
 export const listings = (stage: Stage): readonly Listing[] =>
-  positionsOf(stage).flatMap((server) => [
-    (reader: Reader) => timerEvents(reader, stage, server),
-    (reader: Reader) => ownEvents(reader, stage, server),
-    ...othersOf(stage, server).map((other) => (reader: Reader) => sharedEvents(reader, stage, server, other)),
-  ])
+  withinBound(
+    stage,
+    positionsOf(stage).flatMap((server) => [
+      (reader: Reader) => timerEvents(reader, stage, server),
+      (reader: Reader) => ownEvents(reader, stage, server),
+      ...othersOf(stage, server).map((other) => (reader: Reader) => sharedEvents(reader, stage, server, other)),
+    ]),
+  )

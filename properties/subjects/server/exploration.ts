@@ -33,7 +33,7 @@ export const beginningOf = ({ bound, mutant, subject }: Task): World =>
 export const beginningIn = (constants: Bound, mutant: string | undefined, subject?: string): World => {
   const correct = subject === undefined ? protocol : { ...protocol, subject: serverIn(subject).machine }
   const rules = mutant === undefined ? correct : decorated(correct, mutant)
-  const world = first(stageOf(settingOf(constants), rules))
+  const world = first(stageOf(settingOf(constants, subject !== undefined), rules))
   if (!constants.begun) return constants.delays ? world : settled(world)
   const packing = new Packing(world.stage)
   // Notifications take no time here, even if the bound delays them later. Delays could use up election rounds before the exploration

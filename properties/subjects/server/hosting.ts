@@ -4,6 +4,7 @@
  */
 import { zero } from "../../../src/base/zxid.ts"
 import type { State as ElectionState } from "../../../src/election/election.ts"
+import type { Input as SubjectInput } from "../../../src/protocol/adapter.ts"
 import type { ServerOutput, VisibleServer } from "../../../src/protocol/subject.ts"
 import { rules as serverRules } from "../../../src/server/rules.ts"
 import { initial } from "../../../src/server/server.ts"
@@ -30,15 +31,21 @@ const zabInputs: ReadonlySet<string> = new Set<ZabInput["_tag"]>([
   "Propose",
 ])
 
+/** The input that a subject gets in this role. The end of a connection arrives as its consequence. */
+export const subjectInputOf = (input: Input, { role }: Pick<ZabState, "role">): SubjectInput => {
+  if (input._tag !== "ConnectionLost") return input
+  return role === "LEADING" ? { _tag: "LearnerLost", learner: input.other } : { _tag: "LeaderLost" }
+}
+
 /** True if a leader resigns instead of answering a learner that has promised a later epoch. */
-const isRefusedPromise = (input: Input | undefined, outputs: readonly ServerOutput[]): boolean => {
+const isRefusedPromise = (input: SubjectInput | undefined, outputs: readonly ServerOutput[]): boolean => {
   if (input?._tag !== "Received" || !("acceptedEpoch" in input.packet)) return false
   const resigns = outputs.some((output) => output._tag === "Continue" && output.input._tag === "QuorumLost")
   return outputs[0]?._tag === "RoleEnds" || (resigns && !outputs.some(({ _tag }) => _tag === "Zab"))
 }
 
 /** The input that Zab sees, if the input concerns Zab. The output `ReadLog` postpones it. */
-export const zabInputOf = (input: Input | undefined, outputs: readonly Output[]): ZabInput | undefined => {
+export const zabInputOf = (input: SubjectInput | undefined, outputs: readonly Output[]): ZabInput | undefined => {
   if (outputs.some(({ _tag }) => _tag === "ReadLog") || isRefusedPromise(input, outputs)) return undefined
   if (input?._tag === "LogRead") return { _tag: "Received", from: input.learner, packet: input.packet }
   return input !== undefined && zabInputs.has(input._tag) ? (input as ZabInput) : undefined
@@ -61,7 +68,7 @@ export const roleInputOf = (output: Output, { role }: Pick<ZabState, "role">): Z
 /** The observed state of Zab, and the name of the step. */
 const zabAfter = (
   before: ZabState,
-  given: Input | undefined,
+  given: SubjectInput | undefined,
   outputs: readonly Output[],
 ): Pick<StepResult, "action"> & { zab: ZabState } => {
   const ofZab = outputs.flatMap((output): readonly ZabOutput[] => (output._tag === "Zab" ? [output.output] : []))
@@ -92,28 +99,29 @@ const electionOf = (before: ElectionState, own: VisibleServer["election"]): Elec
 }
 
 /** True if a leader refuses to propose a transaction, because its epoch has no zxid left. */
-const isExhausted = (input: Input | undefined, outputs: readonly Output[]): boolean =>
+const isExhausted = (input: SubjectInput | undefined, outputs: readonly Output[]): boolean =>
   input?._tag === "Propose" && !outputs.some((output) => output._tag === "Zab" && output.output._tag === "Proposed")
 
 /** True if a server that must leave its role still waits for its disk. */
-const isLeaving = ({ leaving, zab }: State, input: Input | undefined, outputs: readonly Output[]): boolean =>
+const isLeaving = ({ leaving, zab }: State, input: SubjectInput | undefined, outputs: readonly Output[]): boolean =>
   !outputs.some(({ _tag }) => _tag === "Disconnect") &&
   (leaving ||
     outputs.some(({ _tag }) => _tag === "RoleEnds") ||
     (zab.role !== "LOOKING" && (input?._tag === "LeaderLost" || input?._tag === "QuorumLost" || isExhausted(input, outputs))))
 
-/** Connects the part `server` of an implementation to the simulated ensemble. */
-const machineOf = (part: CheckedPart): StateMachine => {
+/** Connects the part `server` of an implementation to the simulated ensemble. Unless `pauses` is true, its learners never pause. */
+const machineOf = (part: CheckedPart, pauses: boolean): StateMachine => {
   const known = new WeakMap<Settings["zab"], PartSettings & Settings>()
 
   /** All settings, with those that every part has. They are the same object for each call. */
   const settingsOf = ({ election, zab, role }: Settings): PartSettings & Settings => {
     let all = known.get(zab)
-    if (all === undefined) known.set(zab, (all = { election, zab, role, ensemble: zab.ensemble, self: zab.self }))
+    if (all === undefined)
+      known.set(zab, (all = { election, zab, role: pauses ? role : { ...role, firstPauseMs: 0 }, ensemble: zab.ensemble, self: zab.self }))
     return all
   }
 
-  const after = (before: State, own: VisibleServer, input: Input | undefined, outputs: readonly Output[]): StepResult => {
+  const after = (before: State, own: VisibleServer, input: SubjectInput | undefined, outputs: readonly Output[]): StepResult => {
     const tasks = outputs.filter((output) => output._tag === "Zab" && output.output._tag === "Do").length
     const done = input === undefined ? 0 : serverRules.finishedTaskCount(input as ZabInput)
     const { election, zab: shownZab, ...others } = own
@@ -135,7 +143,8 @@ const machineOf = (part: CheckedPart): StateMachine => {
       const { state: own, outputs } = part.start<VisibleServer, Output>(settingsOf(settings), recovered)
       return after(initial(settings, recovered), own, undefined, outputs)
     },
-    step: (state, input) => {
+    step: (state, given) => {
+      const input = subjectInputOf(given, state.zab)
       const settings = settingsOf({ election: state.election.settings, zab: state.zab.settings, role: state.end.settings })
       const { state: own, outputs } = part.step<VisibleServer, Output>(settings, (state as Hosted).own, input)
       return after(state, own, input, outputs)
@@ -165,20 +174,26 @@ export const serverIn = (file: string): ServerSubject => {
   let subject = known.get(open)
   if (subject === undefined) {
     const part = partOf(file, "server")
-    const machine = machineOf(part)
     const [settings] = stageOf(settingOf(boundNamed("start")), protocol).settings
     const recovered = { acceptedEpoch: 0, currentEpoch: 0, lastZxid: zero, base: zero, window: [] }
-    const { own } = machine.start(settings as Settings, recovered).state as Hosted
+    const { own } = machineOf(part, false).start(settings as Settings, recovered).state as Hosted
     // The world ends pauses and hand-overs, for which it needs this field.
     const showsEnds = own.end !== undefined && own.end !== null
+    const machine = machineOf(part, showsEnds)
     const { supportsObservers } = part.declared
     const supported = (constants: Bound): Bound => ({
       ...constants,
       observers: supportsObservers ? constants.observers : 0,
-      // The inputs of these leaders are not part of the interface.
+      // The inputs of these conditions are not part of the interface.
       apacheLeaders: false,
+      endsEarly: false,
+      hangs: false,
+      readOnly: false,
+      handOverAt: undefined,
       pauses: showsEnds && constants.pauses === true,
-      removesLeaders: showsEnds && constants.removesLeaders === true,
+      removesLeaders: showsEnds && (constants.removesLeaders === true || constants.handOverAt !== undefined),
+      // The removal of a leader counts as a role that ends without a reason.
+      budget: constants.handOverAt === undefined ? constants.budget : { ...constants.budget, leave: Math.max(constants.budget.leave, 1) },
     })
     const unchecked = own.zab === undefined || own.zab === null ? ["KnowsItsDisk", "the recent commits in NoGaps"] : []
     known.set(open, (subject = { file, machine, supported, unchecked }))

@@ -7,7 +7,7 @@ import { lastZxidOf } from "../../../src/zab/state.ts"
 import { Cached, type Reader } from "../../explorer/cached.ts"
 import type { RowChecks } from "../../explorer/subject.ts"
 import { durableOf } from "../zab/world/world.ts"
-import { connectedTo, hasRounds, isOpen, mustLeave } from "./events.ts"
+import { clockOf, connectedTo, hasRounds, isBeyondBound, isOpen, mustLeave } from "./events.ts"
 import type { Packing } from "./packing.ts"
 import type { Position, Server, Stage } from "./world.ts"
 
@@ -18,10 +18,11 @@ const votesWithItsDisk = ({ peer, disk }: Server): boolean => {
   return Zxid.equal(zxid, lastZxidOf(durableOf(disk))) && peerEpoch === disk.current
 }
 
-/** Zab has the role and the leader that the election has decided. */
+/** Zab has the role and the leader that the election has decided. A server without a role holds back no snapshot of a leader. */
 const hasElectedRole = ({ peer }: Server): boolean => {
   if (peer === undefined) return true
-  const { election, zab } = peer
+  const { election, zab, held } = peer
+  if (zab.role === "LOOKING" && held !== undefined) return false
   if (election.state === "LOOKING" || election.state === "LEADING") return zab.role === election.state
   return zab.role === "FOLLOWING" && zab.leader === election.vote.leader
 }
@@ -44,16 +45,25 @@ const answersWithItsEpoch = ({ peer }: Server): boolean => {
   return vote.peerEpoch === peer.zab.epoch && vote.leader === (peer.zab.role === "LEADING" ? settings.self : peer.zab.leader)
 }
 
+/**
+ * A server without a role serves nobody, except in read-only mode. A role is over as soon as the server has decided to leave it, even if it
+ * still pauses or waits for its disk. (Spec: ServesOnlyInRole in module CompositionRounds.)
+ */
+const servesOnlyInRole = ({ peer, serving }: Server): boolean => {
+  if (peer === undefined || serving === undefined) return true
+  return serving === "read-only" ? peer.zab.role === "LOOKING" : peer.zab.phase === "BROADCAST" && !peer.leaving && !peer.end.isPausing
+}
+
 /** Properties of single servers, by name. */
 export const ofServers = {
   VotesWithItsDisk: votesWithItsDisk,
   HasElectedRole: hasElectedRole,
   KnowsItsDisk: knowsItsDisk,
   AnswersWithItsEpoch: answersWithItsEpoch,
+  ServesOnlyInRole: servesOnlyInRole,
   AssertionsHold: ({ failed }: Server): boolean => failed === undefined,
 } as const
 
-const clockOf = ({ peer }: Server): number => peer?.election.clock ?? 0
 const leads = ({ peer }: Server): boolean => peer?.zab.role === "LEADING"
 const isServing = ({ peer, todo }: Server): boolean => peer?.zab.phase === "BROADCAST" && peer.zab.pending.length === 0 && todo.length === 0
 const acceptedEpochOf = ({ disk }: Server): number => disk.accepted
@@ -70,6 +80,7 @@ export const servesAtRest = (reader: Reader, stage: Stage): boolean => {
     reader.read(layout.server(at), isServing) &&
     (at === leader || (reader.read(layout.server(at), connectedTo) === leader && isOpen(reader, stage, leader, at)))
   if (leader >= 0 && all.every(serves)) return true
+  if (isBeyondBound(reader, stage)) return true
   return all.some(
     (at) =>
       (!hasRounds(stage, reader.read(layout.server(at), clockOf)) && mustLeave(reader, stage, at)) ||

@@ -1,17 +1,44 @@
 /** Encodes states of complete servers as rows of numbers. */
+import type { State } from "../../../src/server/state.ts"
+import type { Peer } from "../../../src/server/voting.ts"
 import { type Place, Store } from "../../explorer/cached.ts"
 import { contentOf, Parts } from "../../explorer/parts.ts"
 import { partsOfElection } from "../election/explorer/packing.ts"
 import { partsOfZab } from "../zab/explorer/packing.ts"
-import type { Server, Stage, World } from "./world.ts"
+import { type Server, type Stage, timerBits, type World } from "./world.ts"
 
-/** A server as text, without the values on which no step of an exploration depends: the interval of votes, a value for the shutdown, and the timers of a role that ends. */
-const textOf = (server: Server): string => {
+/** The values of another server on which steps depend. The others only change the length of a timer, or cause attempts to connect. */
+const knownOf = ({ last, isWaiting, isLearner, history, connection }: Peer, { zab }: State): readonly unknown[] => [
+  last,
+  isWaiting,
+  isLearner && zab.phase === "DISCOVERY",
+  history,
+  connection,
+]
+
+/**
+ * A server as text, without the values on which no step of an exploration depends: the lengths of timers, the timers of a role that has ended
+ * or of pauses that take no time, and the values for a shutdown, for stalls, for standalone members and for other members.
+ */
+const textOf = (server: Server, { pauses }: Stage): string => {
   const { peer } = server
+  if (peer === undefined) return contentOf(server)
+  const hasRoleTimer = !peer.leaving && (pauses || peer.zab.role !== "FOLLOWING")
   return contentOf({
     ...server,
-    timers: peer?.leaving === true ? 0 : server.timers,
-    peer: peer && { ...peer, synchronizedLast: [], election: { ...peer.election, notificationIntervalMs: 0 } },
+    timers: hasRoleTimer ? server.timers : server.timers & ~timerBits.role,
+    peer: {
+      ...peer,
+      election: { ...peer.election, notificationIntervalMs: 0 },
+      end: { ...peer.end, settings: 0, pauseMs: pauses && peer.end.pauseMs > 0 },
+      peers: Object.entries(peer.peers).map(([id, other]) => [id, knownOf(other, peer)]),
+      synchronizedLast: 0,
+      stalls: 0,
+      founding: 0,
+      members: 0,
+      reader: 0,
+      next: 0,
+    },
   })
 }
 
@@ -19,7 +46,7 @@ const textOf = (server: Server): string => {
 export class Packing {
   readonly stage: Stage
   readonly store: Store
-  readonly servers = new Parts<Server>(textOf)
+  readonly servers = new Parts<Server>((server) => textOf(server, this.stage))
   /** The parts that the simulation of Zab also has, such as channels, faults, and values that only properties need. */
   readonly zab = partsOfZab()
 

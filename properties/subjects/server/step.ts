@@ -1,10 +1,12 @@
 /** The effects of events on complete servers. The executor of src/server carries out their outputs. */
 import { InvariantViolation } from "../../../src/base/assert.ts"
 import type * as Zxid from "../../../src/base/zxid.ts"
-import { withRoles } from "../../../src/base/ensemble.ts"
+import { isQuorum, withRoles } from "../../../src/base/ensemble.ts"
 import type { Notification } from "../../../src/election/notification.ts"
+import type { Input as SubjectInput } from "../../../src/protocol/adapter.ts"
 import type { ServerOutput } from "../../../src/protocol/subject.ts"
 import { execute, type Host, type Timer, timerEnd } from "../../../src/server/executor.ts"
+import type { ServingMode } from "../../../src/server/roles.ts"
 import type { Input, Output, State, StepResult } from "../../../src/server/state.ts"
 import type { DiskTask } from "../../../src/zab/disk-task.ts"
 import { successorAmong } from "../../../src/zab/leader.ts"
@@ -17,8 +19,11 @@ import type { Output as ZabOutput } from "../zab/world/machine.ts"
 import { changesGhosts, ghostsAfter } from "../zab/world/step.ts"
 import { type Faults, historyOf, pairBit, recoveredFrom } from "../zab/world/world.ts"
 import { apachePackets, withCompleteTree } from "./apache-leader.ts"
-import { type Event, hasRounds, isCut, isLooking, isOpen, isUp } from "./events.ts"
-import { down, type Ghosts, type Position, type Server, silent, type Stage, timerBits } from "./world.ts"
+import { type Event, isCut, isLooking, isOpen, isUp } from "./events.ts"
+import { asReceived, asSpecified } from "./hand-over.ts"
+import { atOnceBit, down, type Ghosts, type Position, roleSettings, type Server, silent, type Stage, timerBits } from "./world.ts"
+
+const connectionLost = (other: number): Input => ({ _tag: "ConnectionLost", other, why: "closed", isReplaced: false })
 
 /** One event of a server: the inputs that it causes, and all their outputs. There are no clients. */
 class Turn implements Host {
@@ -64,6 +69,18 @@ class Turn implements Host {
   feed(input: Input): void {
     this.#inputs.push(input)
     this.#run()
+    if (!this.#stage.pauses) this.#endPause()
+  }
+
+  /** Passes an input that only the servers of `hasShortCuts` accept. */
+  tell(input: SubjectInput): void {
+    this.feed(input as Input)
+  }
+
+  /** Ends the pause of a learner that has lost its leader. */
+  #endPause(): void {
+    const { peer, timers } = this.server
+    if (peer?.end.isPausing === true && !peer.leaving && (timers & timerBits.role) !== 0) this.endTimer("role")
   }
 
   #run(): void {
@@ -104,7 +121,7 @@ class Turn implements Host {
   /** Carries out an output that only other implementations and mutants have. Returns false for all others. */
   #isForeign(output: ServerOutput): boolean {
     if (output._tag === "Continue") {
-      if (output.input._tag !== "QuorumLost" || hasRounds(this.#stage, this.server.peer?.election.clock)) this.#inputs.unshift(output.input)
+      this.#inputs.unshift(output.input as Input)
       return true
     }
     const asked = output._tag === "Zab" ? (output.output as ZabOutput) : undefined
@@ -138,7 +155,8 @@ class Turn implements Host {
     const to = this.#positionOf(id)
     const [leader, learner] = this.#before?.zab.role === "LEADING" ? [this.#at, to] : [to, this.#at]
     if (unsent !== undefined) this.server = { ...this.server, unsent: [...unsent, packet] }
-    else if (isOpen(this.#draft, this.#stage, leader, learner)) this.#draft.append(this.#stage.layout.channel(this.#at, to), [packet])
+    else if (isOpen(this.#draft, this.#stage, leader, learner))
+      this.#draft.append(this.#stage.layout.channel(this.#at, to), [asSpecified(packet)])
   }
 
   sendSnapshot(to: number, zxid: Zxid.Zxid): void {
@@ -151,11 +169,23 @@ class Turn implements Host {
     const { peer } = this.server
     if (peer?.zab.role === "LEADING") {
       this.#draft.write(layout.channel(this.#positionOf(id), this.#at), silent)
-      this.#inputs.push({ _tag: "LearnerLost", learner: id })
-    } else if (hasRounds(this.#stage, peer?.election.clock)) {
+      this.#inputs.push(connectionLost(id))
+    } else {
       // A learner's connection lasts as long as its role here. So the pause of a learner that already wants to leave ends now.
-      this.#inputs.push(peer?.end.isPausing === true ? timerEnd("role") : { _tag: "LeaderLost" })
+      this.#inputs.push(peer?.end.isPausing === true ? timerEnd("role") : connectionLost(id))
     }
+  }
+
+  dropFollower(id: number): void {
+    this.close(id)
+  }
+
+  serve(serving: ServingMode): void {
+    this.server = { ...this.server, serving }
+  }
+
+  stopServing(): void {
+    this.server = { ...this.server, serving: undefined }
   }
 
   askStandalone(): void {
@@ -176,12 +206,17 @@ class Turn implements Host {
   }
 
   /** There is no clock, so a timer that is set can end at any time. */
-  setTimer(timer: Timer): void {
-    this.#setTimers(this.server.timers | (timerBits[timer] ?? 0))
+  setTimer(timer: Timer, afterMs: number): void {
+    const isAtOnce = timer === "election" && afterMs === 0 && this.#stage.endsEarly
+    this.#setTimers(this.#timersWithout(timer) | (timerBits[timer] ?? 0) | (isAtOnce ? atOnceBit : 0))
   }
 
   stopTimer(timer: Timer): void {
-    this.#setTimers(this.server.timers & ~(timerBits[timer] ?? 0))
+    this.#setTimers(this.#timersWithout(timer))
+  }
+
+  #timersWithout(timer: Timer): number {
+    return this.server.timers & ~(timerBits[timer] ?? 0) & ~(timer === "election" ? atOnceBit : 0)
   }
 
   endTimer(timer: Timer): void {
@@ -240,7 +275,31 @@ const flush = (turn: Turn): void => {
   turn.feed({ _tag: "Logged", zxids: zxidsOf(was.log.slice(was.flushed)) })
 }
 
-/** Lets a leader name its successor and resign later, or lets a learner leave such a leader. */
+/** The half ticks after which a leader finds that its disk has made no progress for syncLimit. */
+const stallTicks = (2 * roleSettings.syncLimitMs) / roleSettings.tickMs + 2
+
+/**
+ * Lets the timeouts of a leader end too early. Before its epoch is established, that is initLimit. Afterwards, it is syncLimit: for a disk with
+ * many unfinished bytes, or else for the connections to its learners. A leader with an idle disk that is a quorum by itself stays.
+ */
+const timeOut = (turn: Turn, { hasShortCuts, ensemble }: Stage): void => {
+  const { peer } = turn.server
+  if (hasShortCuts) return turn.tell({ _tag: "QuorumLost" })
+  if (peer?.zab.phase !== "BROADCAST") return turn.endTimer("role")
+  const { self } = peer.zab.settings
+  if (peer.unfinishedTasks === 0 && isQuorum(ensemble, (at) => ensemble.members[at]?.id === self)) return
+  const inputs: readonly Input[] =
+    peer.unfinishedTasks > 0
+      ? Array.from({ length: stallTicks }, () => ({ _tag: "HalfTick", unloggedBytes: Number.MAX_SAFE_INTEGER }))
+      : ensemble.members.flatMap(({ id }, at) => (peer.zab.learners[at] === undefined ? [] : [connectionLost(id)]))
+  for (const input of inputs) {
+    if (turn.server.peer?.zab.phase !== "BROADCAST" || turn.server.peer.leaving) return
+    turn.action = undefined
+    turn.feed(input)
+  }
+}
+
+/** Tells a leader its successor and that it is removed, or lets a learner leave such a leader. */
 const handOver = (turn: Turn, { ensemble, layout }: Stage, draft: Draft): void => {
   const zab = turn.server.peer?.zab
   if (zab === undefined) return
@@ -248,12 +307,12 @@ const handOver = (turn: Turn, { ensemble, layout }: Stage, draft: Draft): void =
   if (zab.role === "LEADING") {
     const after = withRoles(ensemble, new Map([[self, "observer"]]))
     const leader = successorAmong(after, zab)
-    if (leader !== undefined) turn.feed({ _tag: "SuccessorNamed", leader })
-    return turn.feed({ _tag: "Committed", configuration: { ensemble: after, version: 1n } })
+    if (leader !== undefined) turn.tell({ _tag: "SuccessorNamed", leader })
+    return turn.tell({ _tag: "Committed", configuration: { ensemble: after, version: 1n } })
   }
   const leader = draft.read(layout.server(ensemble.positions.get(zab.leader) ?? -1), successorOf)
-  if (leader !== undefined) turn.feed({ _tag: "SuccessorNamed", leader })
-  turn.feed({ _tag: "LeaderLost" })
+  if (leader !== undefined) turn.tell({ _tag: "SuccessorNamed", leader })
+  turn.feed(connectionLost(zab.leader))
 }
 
 const successorOf = ({ peer }: Server): number | undefined => peer?.end.successor
@@ -268,7 +327,7 @@ const deliver = (turn: Turn, stage: Stage, draft: Draft, at: Position, from: Pos
   if (replaced === undefined) {
     const packet = draft.read(channel, firstOf)
     draft.removeFirst(channel)
-    return packet === undefined ? undefined : turn.feed({ _tag: "Received", from: id, packet })
+    return packet === undefined ? undefined : turn.feed({ _tag: "Received", from: id, packet: asReceived(packet) })
   }
   const isLast = arrived + 1 === replaced.inputs.length
   turn.server = { ...turn.server, arrived: isLast ? 0 : arrived + 1 }
@@ -317,16 +376,24 @@ export const applyEvent = (stage: Stage, { _tag, server: at, other }: Event, dra
     case "Notify": {
       const notification = draft.read(layout.wire(other, at), whole)
       draft.write(layout.wire(other, at), undefined)
-      if (stage.remembers) turn.feed({ _tag: "PeerConnected", peer: id })
-      if (notification !== undefined) turn.feed({ _tag: "Notified", notification: { _tag: "Received", from: id, notification } })
+      if (turn.server.peer?.peers[id]?.connection !== "open") turn.feed({ _tag: "PeerConnected", peer: id })
+      // A process decodes a new object each time. The server takes the same object for a vote that has waited.
+      if (notification !== undefined)
+        turn.feed({ _tag: "Notified", notification: { _tag: "Received", from: id, notification: { ...notification } } })
       break
     }
     case "TimerEnds":
-      turn.endTimer(draft.read(layout.server(at), isLooking) ? "election" : "role")
+      turn.endTimer(other === 1 ? "readOnly" : draft.read(layout.server(at), isLooking) ? "election" : "role")
       break
-    case "HalfTick":
-      turn.feed({ _tag })
+    case "LosePeer":
+      turn.feed({ _tag: "PeerDisconnected", peer: id })
+      turn.feed({ _tag: "PeerUnreachable", peer: id })
       break
+    case "HalfTick": {
+      const ticks = Math.ceil((2 * (turn.server.peer?.abstainsMs ?? 0)) / roleSettings.tickMs)
+      for (let left = Math.max(ticks, 1); left > 0; left--) turn.feed({ _tag })
+      break
+    }
     case "Deliver":
       deliver(turn, stage, draft, at, other)
       break
@@ -340,7 +407,7 @@ export const applyEvent = (stage: Stage, { _tag, server: at, other }: Event, dra
     }
     case "LoseLearner":
       draft.write(layout.channel(other, at), silent)
-      turn.feed({ _tag: "LearnerLost", learner: id })
+      turn.feed(connectionLost(id))
       break
     case "LeaderLost":
     case "QuorumLost":
@@ -349,9 +416,10 @@ export const applyEvent = (stage: Stage, { _tag, server: at, other }: Event, dra
         handOver(turn, stage, draft)
         break
       }
+      if (_tag === "LeaderLost") turn.feed(connectionLost(turn.server.peer?.zab.leader ?? 0))
       // The timer of a new leader ends if there is no quorum.
-      if (_tag === "QuorumLost" && other === 0) turn.endTimer("role")
-      else turn.feed({ _tag })
+      else if (other === 0) turn.endTimer("role")
+      else timeOut(turn, stage)
       if (other === 1) counted(draft, stage, "leave")
       break
     case "Disk":

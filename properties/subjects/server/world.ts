@@ -5,6 +5,8 @@
  */
 import type { Settings as ServerSettings, Server as StateMachine, State } from "../../../src/server/state.ts"
 import type { Timer } from "../../../src/server/executor.ts"
+import { createServer as createAdapted } from "../../../src/protocol/adapter.ts"
+import { pauses, type RoleSettings, type ServingMode } from "../../../src/server/roles.ts"
 import { createServer } from "../../../src/server/server.ts"
 import { type Rules as ServerRules, rules as serverRules } from "../../../src/server/rules.ts"
 import { times } from "../../../src/election/election.ts"
@@ -14,6 +16,7 @@ import { createZab, type Zab as ZabMachine } from "../../../src/zab/zab.ts"
 import type { Place } from "../../explorer/cached.ts"
 import type { Machine, Task } from "../zab/world/machine.ts"
 import * as Zab from "../zab/world/world.ts"
+import { handOverSettings } from "./hand-over.ts"
 
 export type Position = Zab.Position
 
@@ -29,12 +32,21 @@ export type Server = Pick<Zab.Server, "disk" | "tree"> & {
   readonly timers: number
   /** The number of inputs that a learner has received of those that Apache's leader would send for the oldest packets; see apache-leader.ts. */
   readonly arrived: number
+  /** The mode in which the server serves clients, by its outputs; undefined if it serves nobody. */
+  readonly serving: ServingMode | undefined
   /** The assertion of the state machine that has failed. */
   readonly failed?: string
 }
 
-/** The bits of the timers that can end here. The others are about clients and about servers that cannot be reached. */
-export const timerBits: Readonly<Partial<Record<Timer, number>>> & { election: number; role: number } = { election: 1, role: 2 }
+/** The bits of the timers that can end here. The others are about a shutdown, members, and servers that cannot be reached. */
+export const timerBits: Readonly<Partial<Record<Timer, number>> & Record<"election" | "role" | "readOnly", number>> = {
+  election: 1,
+  role: 2,
+  readOnly: 4,
+}
+
+/** The further bit of an election's timer of 0 ms. */
+export const atOnceBit = 8
 
 /** A server that is down. */
 export const down = (disk: Server["disk"]): Server => ({
@@ -45,6 +57,7 @@ export const down = (disk: Server["disk"]): Server => ({
   unsent: undefined,
   timers: 0,
   arrived: 0,
+  serving: undefined,
 })
 
 /** The disconnected pairs of servers, as bits, and the number of faults. */
@@ -76,23 +89,38 @@ export const protocol: Rules = {
   aroundZab: (machine) => machine,
 }
 
-/** The constants of a run, without the rules. */
-export type Setting = Omit<Zab.Setting, "rules" | "anyLeader" | "commitThread"> & {
-  /** The highest election round that a server begins. */
-  readonly maxRound: number
-  /** True if servers remember notifications, to shorten elections; see src/server/voting.ts. */
-  readonly remembers: boolean
+/** The events that only some runs have. Each one is possible in every process, and multiplies the number of states. */
+export type Conditions = {
+  /** True if servers notice that the election port of another one is gone, and a timer of 0 ms can end before a notification arrives. */
+  readonly endsEarly: boolean
+  /** True if other events can happen during the pause of a learner that loses its leader again and again. Otherwise, it takes no time. */
+  readonly pauses: boolean
+  /** True if a disk can take longer than a half tick after the end of a role, so that its server withdraws. */
+  readonly hangs: boolean
+  /** True if servers without a leader serve read-only clients. */
+  readonly readOnly: boolean
   /** True if leaders synchronize learners as Apache's do, and some disks cannot truncate their logs. */
   readonly apacheLeaders: boolean
-  /** True if reconfigurations remove leaders. The removed leader stays a voter, because the other servers may still need it. */
-  readonly removesLeaders: boolean
-  /** True if learners pause when they lose a leader again and again. */
-  readonly pauses: boolean
-  /** The highest counter of a zxid; undefined for the limit of real servers. */
-  readonly lastCounter: number | undefined
-  /** The logs at the start, by position. */
-  readonly logs: readonly Zab.Disk["log"][]
 }
+
+/** The constants of a run, without the rules. */
+export type Setting = Omit<Zab.Setting, "rules" | "anyLeader" | "commitThread"> &
+  Conditions & {
+    /** The highest election round in which events happen. A run ends when a server begins the next one by its own decision. */
+    readonly maxRound: number
+    /** The counter of the transaction with which each leader hands over to a successor; see hand-over.ts. */
+    readonly handOverAt: number | undefined
+    /** True for subjects, and for stored runs of earlier versions. Their leaders are told to resign, with the input `QuorumLost`. */
+    readonly hasShortCuts: boolean
+    /** True if leaders are also told that a reconfiguration has removed them. Such a leader stays a voter. Needs `hasShortCuts`. */
+    readonly removesLeaders: boolean
+    /** The highest counter of a zxid; undefined for the limit of real servers. */
+    readonly lastCounter: number | undefined
+    /** The accepted epochs at the start, by position. */
+    readonly promised: readonly number[]
+    /** The logs at the start, by position. */
+    readonly logs: readonly Zab.Disk["log"][]
+  }
 
 /** The places of the parts in a state. `width` is the number of places. */
 export type Layout = {
@@ -131,10 +159,23 @@ const layoutOf = (count: number): Layout => {
   }
 }
 
+/** The limits of a process with `tickTime=2000`, `initLimit=10`, `syncLimit=5` and `zookeeper.observer.election.DelayMs=0`. */
+export const roleSettings = {
+  ...pauses,
+  initLimitMs: 20_000,
+  tickMs: 2000,
+  syncLimitMs: 10_000,
+  shutdownMs: 10_000,
+  observerDelayMs: 0,
+  readOnlyAfterMs: null,
+  asksStandalone: true,
+} as const satisfies RoleSettings
+
 /** Derives the stage from the constants. */
 export const stageOf = (setting: Setting, rules: Rules): Stage => {
   const { ensemble } = setting
-  const server = rules.around(createServer(rules.server, rules.aroundZab(createZab(rules.server.zab) as Machine) as ZabMachine))
+  const create = setting.hasShortCuts ? createAdapted : createServer
+  const server = rules.around(create(rules.server, rules.aroundZab(createZab(rules.server.zab) as Machine) as ZabMachine))
   const zab = Zab.stageOf({
     ...setting,
     // The property Integrity accepts only transactions that were proposed, or that existed at the start.
@@ -150,18 +191,8 @@ export const stageOf = (setting: Setting, rules: Rules): Stage => {
     settings: zab.settings.map((own) => ({
       election: { ensemble, self: own.self, configuration: "", ...times },
       zab: { ...own, lastCounter: setting.lastCounter ?? own.lastCounter },
-      // All positive times are equal, because a timer can end at any time.
-      role: {
-        initLimitMs: 1,
-        firstPauseMs: Number(setting.pauses),
-        longestPauseMs: 1,
-        settledMs: 1,
-        observerDelayMs: 0,
-        readOnlyAfterMs: null,
-        asksStandalone: false,
-        remembersVotes: setting.remembers,
-        lastRound: setting.maxRound,
-      },
+      role: setting.readOnly ? { ...roleSettings, readOnlyAfterMs: roleSettings.tickMs } : roleSettings,
+      ...(setting.handOverAt === undefined ? {} : handOverSettings(ensemble, own.self, setting.handOverAt)),
     })),
     layout: layoutOf(zab.count),
     flushesAtStart: rules.flushesAtStart,
@@ -185,7 +216,7 @@ export const first = (stage: Stage): World => {
   const put = <P>(place: Place<P>, part: P): void => void (parts[place] = part)
   for (let at = 0; at < count; at++) {
     const log = stage.logs[at] ?? initialHistory
-    put(layout.server(at), down({ accepted: epoch, current: epoch, snap: [], log, flushed: log.length }))
+    put(layout.server(at), down({ accepted: stage.promised[at] ?? epoch, current: epoch, snap: [], log, flushed: log.length }))
     for (let to = 0; to < count; to++) if (to !== at) put(layout.channel(at, to), silent)
   }
   put(layout.rest, { cut: 0, faults: Zab.noFaults })

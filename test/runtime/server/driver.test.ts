@@ -103,8 +103,8 @@ describe("the driver", () => {
     })
     driver.start()
     driver.feed({ _tag: "TimerEnded" })
-    driver.feed({ _tag: "LeaderLost" })
-    expect(happened.slice(2)).toEqual(["TimerEnded", "timer stops", "received 2", "LeaderLost"])
+    driver.feed({ _tag: "HalfTick" })
+    expect(happened.slice(2)).toEqual(["TimerEnded", "timer stops", "received 2", "HalfTick"])
   })
 
   it("keeps inputs that arrive before the start", () => {
@@ -143,11 +143,11 @@ describe("the driver", () => {
   it("reports an exception of the reducer, and takes no further step", () => {
     const wrong = new Error("impossible step")
     const { driver, happened, defects } = driven((input) => {
-      if (input._tag === "LeaderLost") throw wrong
+      if (input._tag === "HalfTick") throw wrong
       return []
     })
     driver.start()
-    driver.feed({ _tag: "LeaderLost" })
+    driver.feed({ _tag: "HalfTick" })
     driver.feed(received(1))
     expect(defects).toEqual([wrong])
     expect(happened).toEqual(["start", "timer 200"])

@@ -103,9 +103,9 @@ const lastEnding = (server: ZabServer): string =>
 
 const endings = (server: ZabServer): number => server.events.filter(({ _tag }) => _tag === "Rejected" || _tag === "Disconnected").length
 
-/** Ends the role of the server, and waits for its disk tasks. */
+/** Ends the role of a server without learners, and waits for its disk tasks. */
 const leave = async (server: ZabServer): Promise<void> => {
-  server.feed({ _tag: "QuorumLost" })
+  server.feed({ _tag: "TimePassed", timer: "role" })
   await server.until(isLooking)
 }
 

@@ -4,12 +4,12 @@ import { expect, it } from "vitest"
 import { majority } from "../../../src/base/ensemble.ts"
 import { zero } from "../../../src/base/zxid.ts"
 import { times } from "../../../src/election/election.ts"
+import { createServer, type Input } from "../../../src/protocol/adapter.ts"
 import { tracingOf } from "../../../src/runtime/server/tracing.ts"
-import { server as protocolServer } from "../../../src/server/server.ts"
-import type { Input } from "../../../src/server/state.ts"
+import { rules } from "../../../src/server/rules.ts"
 import { roleSettings } from "../../server/role-settings.ts"
 
-const { start, step } = protocolServer
+const { start, step } = createServer(rules)
 
 const common = { ensemble: majority([1, 2, 3]), self: 1, configuration: "" }
 const first = start(
@@ -55,8 +55,8 @@ it.each(interruptions)("a trace ends when the input $_tag interrupts an election
   const { record, result } = traced(() => [1, 2, 3])
   record({ ...first, before: undefined, input: undefined })
   const interrupted = step(first.state, input)
-  record({ ...interrupted, before: first.state, input })
-  const next: Input = { _tag: "LeaderLost" }
+  record({ ...interrupted, before: first.state, input: { _tag: "HalfTick" } })
+  const next = { _tag: "ConnectionLost", other: 2, why: "closed", isReplaced: false } as const
   record({ ...step(interrupted.state, next), before: interrupted.state, input: next })
   expect(result()).toEqual([1, ["the trace ends here, because this server has skipped or restarted an election"]])
 })

@@ -10,7 +10,7 @@ import { emptyTally, findings, playServers } from "./runs.ts"
  * In the run 415528248, a leader has used all zxids of its epoch, and ignores packets until its disk is idle. In the run 415528272, a leader
  * resigns because a learner has promised a later epoch. In the run 50086, a learner refuses a TRUNC.
  */
-const seeds = [1, 2, 415528248, 415528272, 50086]
+const seeds = [1, 2, 4, 415528248, 415528272, 50086]
 
 /** Plays runs, and returns the first violation and the counts. */
 const played = async (subject: string | undefined, validate: number) => {

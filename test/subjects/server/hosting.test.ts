@@ -1,19 +1,27 @@
 // The state machine of src/server runs as a subject in the simulated ensemble.
 import { describe, expect, it } from "vitest"
 import { openSubject } from "../../../properties/host/subject.ts"
+import { settingOf } from "../../../properties/subjects/server/bounds.ts"
+import { codeOf } from "../../../properties/subjects/server/events.ts"
+import { beginningIn } from "../../../properties/subjects/server/exploration.ts"
+import { after, possible } from "../../../properties/subjects/server/running.ts"
+import { first, protocol, stageOf } from "../../../properties/subjects/server/world.ts"
 import { moduleWith } from "../modules.ts"
 import { serverRun } from "./runs.ts"
 
 const seeds = Array.from({ length: 40 }, (_, at) => at + 1)
 
 describe("a correct complete server", () => {
-  it("that shows its state causes the same runs as the server of src", async () => {
+  it("that shows its state has the same possible events as the server of src, in every state of its runs", async () => {
     const { file } = await openSubject(moduleWith("server", "serverPart()"))
     for (const seed of seeds) {
-      const [own, hosted] = await Promise.all([undefined, file].map((subject) => serverRun(seed, { subject })))
-      expect([seed, hosted?.violated]).toEqual([seed, undefined])
-      // Subjects meet no leaders of Apache's.
-      if (own?.constants.apacheLeaders !== true) expect(hosted?.events).toEqual(own?.events)
+      const { constants, events, violated } = await serverRun(seed, { subject: file })
+      expect([seed, violated]).toEqual([seed, undefined])
+      let [own, hosted] = [first(stageOf(settingOf(constants, true), protocol)), beginningIn(constants, undefined, file)]
+      for (const event of events) {
+        ;[own, hosted] = [after(own, event).world, after(hosted, event).world]
+        expect(possible(hosted).map(codeOf).join(), `seed ${seed}`).toBe(possible(own).map(codeOf).join())
+      }
     }
   })
 

@@ -43,8 +43,8 @@ const seeds = [...Array.from({ length: 60 }, (_, at) => at + 1), 50086]
 it("has the same events in the traces of random runs", async () => {
   for (const seed of seeds) {
     const run = await serverRun(seed)
-    // Inputs and outputs do not show the packets that a learner holds back.
-    if (run.constants.apacheLeaders === true) continue
+    // Inputs and outputs do not show the packets that a learner holds back, nor that a server that has withdrawn still has its role.
+    if (run.constants.apacheLeaders === true || run.constants.hangs === true) continue
     const traces = tracesOf(first(stageOf(settingOf(run.constants), protocol)), run.events)
     const observed = traces.map(
       ({ server, trace }) => [server, Array.from(trace.events(), ({ text }) => JSON.parse(text) as object)] as const,

@@ -20,5 +20,6 @@ serve again after the last fault. Compares the steps of Zab in some runs with th
   }),
   read: (args) => walkOptionsIn(readOptions(args, options)),
   program: new URL("worker.ts", import.meta.url),
-  missingIn: ({ events }) => tags.filter((tag) => events[tag] === 0),
+  // Subjects never notice that another server is gone.
+  missingIn: ({ events }, { subject }) => tags.filter((tag) => events[tag] === 0 && (subject === undefined || tag !== "LosePeer")),
 })

@@ -17,7 +17,8 @@ import type { TraceFile } from "../../../traces/reading.ts"
 import { openServerTrace } from "../../../traces/zab/server-trace.ts"
 import { observed } from "../../zab/hosting/observed.ts"
 import type { Event } from "../events.ts"
-import { roleInputOf, zabInputOf } from "../hosting.ts"
+import { asSpecified } from "../hand-over.ts"
+import { roleInputOf, subjectInputOf, zabInputOf } from "../hosting.ts"
 import { after } from "../running.ts"
 import type { World } from "../world.ts"
 
@@ -49,10 +50,12 @@ class Recorder {
 
   /** Records the steps of Zab that belong to a step of the server. Each output that begins or ends a role also begins a step. */
   take(step: number, given: Input | undefined, outputs: readonly Output[]): void {
-    let input = zabInputOf(given, outputs)
+    const specified = given?._tag === "Received" ? { ...given, packet: asSpecified(given.packet) } : given
+    let input = zabInputOf(specified && subjectInputOf(specified, this.#zab), outputs)
     let ofZab: ZabOutput[] = []
     for (const output of outputs) {
-      if (output._tag === "Zab") ofZab.push(output.output)
+      if (output._tag === "Zab")
+        ofZab.push(output.output._tag === "Send" ? { ...output.output, packet: asSpecified(output.output.packet) } : output.output)
       if (roleInputOf(output, this.#zab) === undefined) continue
       this.#takeOne(step, input, ofZab)
       input = roleInputOf(output, this.#zab)
@@ -116,8 +119,8 @@ export const compare = async (
   events: readonly Event[],
   only?: number,
 ): Promise<{ readonly steps: number; readonly rejected?: Rejection<Event> & { readonly server: number } }> => {
-  // Inputs and outputs do not show the packets that a learner has held back.
-  if (beginning.stage.apacheLeaders) return { steps: 0 }
+  // Inputs and outputs do not show the packets that a learner has held back, nor that a server that has withdrawn still has its role.
+  if (beginning.stage.apacheLeaders || beginning.stage.hangs) return { steps: 0 }
   let allowed = 0
   let first: (ServerTrace & { readonly last: number; readonly rejected: string }) | undefined
   for (const one of tracesOf(beginning, events)) {

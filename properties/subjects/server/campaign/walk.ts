@@ -13,7 +13,7 @@ import type { World as ZabWorld } from "../../zab/world/world.ts"
 import { unbounded } from "../../zab/world/world.ts"
 import type { Bound } from "../bounds.ts"
 import { runOf, serverText } from "../command.ts"
-import { codeOf, type Event, isFault, type Tag, tags } from "../events.ts"
+import { anyRound, codeOf, type Event, isFault, type Tag, tags } from "../events.ts"
 import { beginningIn } from "../exploration.ts"
 import { serverIn, uncheckedText } from "../hosting.ts"
 import { ofServers, serverProperties, servesAtRest } from "../invariants.ts"
@@ -53,13 +53,14 @@ const otherConstants = (random: Random): Omit<Bound, "voters" | "history" | "wei
   observers: pick(random, [0, 0, 0, 1]),
   windowSize: pick(random, [0, 1, 2, 5]),
   maxEpoch: 2 ** 20,
-  maxRound: 2 ** 20,
+  maxRound: anyRound,
   budget: unbounded,
   lastCounter: 15,
   splitFlush: random.chance(0.5),
-  // Server processes run this state machine.
-  remembers: true,
-  removesLeaders: random.chance(0.25),
+  handOverAt: pick(random, [undefined, undefined, undefined, 2]),
+  endsEarly: random.chance(0.5),
+  hangs: random.chance(0.25),
+  readOnly: random.chance(0.25),
   pauses: random.chance(0.5),
   begun: false,
   delays: true,
@@ -67,7 +68,7 @@ const otherConstants = (random: Random): Omit<Bound, "voters" | "history" | "wei
 
 /** The special conditions of a run. They take no random numbers, so that the other runs do not depend on them. */
 const specialOf = (seed: number): Partial<Bound> => {
-  if (seed % 4 === 3) return { apacheLeaders: true }
+  if (seed % 4 === 3) return { apacheLeaders: true, handOverAt: undefined }
   return seed % 8 === 5 ? { returns: true, splitFlush: true } : {}
 }
 
@@ -89,6 +90,7 @@ const usual: Readonly<Record<Tag, number>> = {
   Cut: 0.01,
   Heal: 0.1,
   HalfTick: 0.1,
+  LosePeer: 0.3,
 }
 
 const factors = [0.1, 0.3, 1, 1, 3] as const

@@ -19,27 +19,29 @@ const limits = { maxStates: 1_000_000, timeoutSeconds: Number.POSITIVE_INFINITY 
 
 describe("complete servers", () => {
   it.each<[BoundName, number]>([
-    ["start", 590],
-    ["crash", 947],
-    ["write-cut", 1449],
-    ["isolated", 2384],
-    ["pair-power", 273],
-    ["observer", 3474],
+    ["start", 2033],
+    ["crash", 3868],
+    ["write-cut", 1749],
+    ["isolated", 12_523],
+    ["pair-power", 286],
+    ["pair-read-only", 436],
+    ["observer", 11_159],
     ["two-txns", 2947],
-    ["last-zxid", 4378],
-    ["early-end-crash", 3868],
-    ["apache-snapshot", 211],
-    ["apache-observer", 219],
-    ["apache-truncation", 1799],
+    ["last-zxid", 10_045],
+    ["early-end-crash", 3952],
+    ["promised", 5180],
+    ["write-hang", 22_743],
+    ["removed-leader", 20_688],
+    ["apache-snapshot", 199],
+    ["apache-observer", 771],
+    ["apache-truncation", 1921],
     ...deep<[BoundName, number]>(
-      ["start-lagging", 659],
-      ["write-leave", 8173],
-      ["write-crash", 20_729],
-      ["write-power", 28_668],
-      ["start-crash", 53_993],
-      ["pauses", 162_331],
-      ["removed-leader", 13_657],
-      ["early-end", 1_184_994],
+      ["start-lagging", 3700],
+      ["write-leave", 19_457],
+      ["write-crash", 86_146],
+      ["write-power", 118_984],
+      ["early-start-delays", 168_736],
+      ["pauses", 483_027],
     ),
   ])("hold all properties within the bound %s", async (bound, states) => {
     const { outcome, distinct } = await explore({ bound, mutant: undefined, properties: undefined }, limits, silence)
@@ -48,7 +50,7 @@ describe("complete servers", () => {
 
   it("are explored by two threads as by one", async () => {
     // The levels of this bound are large enough that the threads exchange states.
-    const task = { bound: "crash-delays", mutant: undefined, properties: [] } as const
+    const task = { bound: "early-start-delays", mutant: undefined, properties: [] } as const
     const alone = await explore(task, limits, silence)
     const together = await explore(task, limits, silence, 2)
     expect(together).toEqual(alone)

@@ -1,10 +1,12 @@
 /**
- * Within a bound, complete servers take exactly the steps of modules Composition and CompositionRounds: both have the same initial state, the same states, and the
- * same steps between them, with the same action names and parameters.
+ * Within a bound, complete servers with the settings and inputs of a process take the steps of module CompositionRounds: both have the same
+ * initial state, the same states, and the same steps between them, with the same action names and parameters. A step of the code is an action,
+ * together with the urgent steps that follow it in the specification.
  */
 import { readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
+import type { ServerMutantName } from "../../../../properties/mutants/server.ts"
 import { abstraction } from "../../../../properties/subjects/server/abstraction.ts"
 import { type BoundName, boundNamed } from "../../../../properties/subjects/server/bounds.ts"
 import type { Event } from "../../../../properties/subjects/server/events.ts"
@@ -23,11 +25,17 @@ const stepName = ({ _tag, server, other }: Event, action: string, isLeader: bool
   const [own, its] = [server + 1, other + 1]
   switch (_tag) {
     case "Notify":
-      return `${action.startsWith("Hear") ? "HearVote" : action}(${own}, ${its})`
+      // A vote that waits causes no action of the election.
+      return `${action.startsWith("Hear") ? "HearVote" : action === "Notify" ? "HoldsVote" : action}(${own}, ${its})`
+    case "LosePeer":
+      return `LosesPeer(${own}, ${its})`
+    case "TimerEnds":
+      return `${other === 1 ? "ServesReaders" : action}(${own})`
     case "Connect":
       return `Connect(${its}, ${own})`
     case "Deliver":
-      return isLeader ? `LeaderReads(${own}, ${its})` : `LearnerReads(${own})`
+      if (!isLeader) return `LearnerReads(${own})`
+      return `${action === "LeaveOffice" || action === "Deliver" ? "ResignsFor" : "LeaderReads"}(${own}, ${its})`
     case "LoseLearner":
       return `Forgets(${own}, ${its})`
     case "Disk":
@@ -53,47 +61,48 @@ const stepName = ({ _tag, server, other }: Event, action: string, isLeader: bool
 }
 
 /** States by their values in the specification, and steps as `from action(parameters) to`. Steps that change nothing are omitted. */
-type Graph = { readonly states: ReadonlySet<string>; readonly edges: ReadonlySet<string> }
+type Graph = { readonly first: string; readonly states: ReadonlySet<string>; readonly edges: ReadonlySet<string> }
 
-const specGraph = (oracle: Oracle): Graph => {
+const isUrgent = ({ action }: { readonly action: string }): boolean => action === "RoundsReleasesVote" || action === "LooksAnew"
+
+/** The graph of the specification between the states without an urgent step, and the number of all its states. */
+const specGraph = (oracle: Oracle): Graph & { readonly distinct: number } => {
   const { states, edges } = oracle.graph(1_000_000)
   const keys = states.map((state) => oracle.key(state).join(" "))
-  const steps = edges.filter(({ from, to }) => from !== to)
+  const urgent = new Map(edges.filter(isUrgent).map(({ from, to }) => [from, to]))
+  // An urgent step must be the only step of its state, because otherwise the others would be lost here.
+  expect(edges.filter(({ from, to }) => urgent.has(from) && urgent.get(from) !== to)).toEqual([])
+  const endOf = (state: number): number => (urgent.has(state) ? endOf(urgent.get(state) ?? -1) : state)
+  const steps = edges.filter((edge) => !isUrgent(edge) && edge.from !== endOf(edge.to))
   return {
-    states: new Set(keys),
+    first: keys[0] ?? "",
+    distinct: states.length,
+    states: new Set(keys.filter((_, state) => !urgent.has(state))),
     edges: new Set(
       steps.map(
         ({ from, to, action, parameters }) =>
-          `${keys[from]} ${action.replace(/^Rounds/, "")}(${parameters.map(({ value }) => value).join(", ")}) ${keys[to]}`,
+          `${keys[from]} ${action.replace(/^Rounds/, "")}(${parameters.map(({ value }) => value).join(", ")}) ${keys[endOf(to)]}`,
       ),
     ),
   }
 }
 
-/** The variable that module CompositionRounds adds. */
-const leavingIn = (world: World): readonly boolean[] =>
-  world.stage.ensemble.members.map((_, at) => partOf(world, world.stage.layout.server(at)).peer?.leaving ?? false)
-
-const codeGraph = (bound: BoundName, oracle: Oracle, hasRounds: boolean): Graph => {
+const codeGraph = (bound: BoundName, oracle: Oracle, mutant?: ServerMutantName): Graph => {
   const { delays } = boundNamed(bound)
-  const first = beginningOf({ bound, mutant: undefined, properties: [] })
+  const first = beginningOf({ bound, mutant, properties: [] })
   const packing = new Packing(first.stage)
   const known = new Map<string, string>()
-  const open = [first]
-  const keyOf = (world: typeof first): string => {
+  const open: World[] = []
+  const keyOf = (world: World): string => {
     const row = packing.pack(world).join()
     let key = known.get(row)
     if (key === undefined) {
-      known.set(
-        row,
-        (key = oracle.key(oracle.state({ ...abstraction(world), ...(hasRounds ? { leaving: leavingIn(world) } : {}) })).join(" ")),
-      )
+      known.set(row, (key = oracle.key(oracle.state(abstraction(world))).join(" ")))
       open.push(world)
     }
     return key
   }
-  open.pop()
-  keyOf(first)
+  const firstKey = keyOf(first)
   const edges = new Set<string>()
   for (let world = open.pop(); world !== undefined; world = open.pop()) {
     const from = keyOf(world)
@@ -106,42 +115,66 @@ const codeGraph = (bound: BoundName, oracle: Oracle, hasRounds: boolean): Graph 
       if (to !== from) edges.add(`${from} ${stepName(event, step.action, isLeader)} ${to}`)
     }
   }
-  return { states: new Set(known.values()), edges }
+  return { first: firstKey, states: new Set(known.values()), edges }
 }
 
 type Model = { readonly model: string; readonly expected: { readonly distinct: number } }
 
-describe("the state graph of complete servers", () => {
-  it.each<[BoundName, string, "Composition" | "CompositionRounds"]>([
-    ["pair-crash-delays", "servers-crash", "Composition"],
-    ["pair-rounds-delays", "servers-rounds", "CompositionRounds"],
-    ["pair-power", "servers-power", "CompositionRounds"],
-    ["two-txns", "servers-two-txns", "CompositionRounds"],
-    ["observer", "servers-observer", "CompositionRounds"],
-    ["isolated", "servers-isolated", "CompositionRounds"],
-    ...deep<[BoundName, string, "Composition" | "CompositionRounds"]>(
-      ["start-delays", "servers", "Composition"],
-      ["pair-losses-delays", "servers-losses", "CompositionRounds"],
-      ["write-leave", "servers-leave", "CompositionRounds"],
-      ["old-leader", "servers-old-leader", "CompositionRounds"],
+/** The graphs of a bound and of its model. The model must be the one that the manifest has checked. */
+const graphsOf = async (bound: BoundName, model: string, mutant?: ServerMutantName): Promise<{ code: Graph; spec: Graph }> => {
+  const { oracle } = await loadFiles({
+    module: `${folder}models/MCCompositionRounds.tla`,
+    config: `${folder}models/${model}.cfg`,
+    searchPath: [folder],
+  })
+  const spec = specGraph(oracle)
+  const { models } = JSON.parse(readFileSync(`${folder}manifest.json`, "utf8")) as { readonly models: readonly Model[] }
+  expect.soft(spec.distinct).toBe(models.find((one) => one.model === model)?.expected.distinct)
+  return { code: codeGraph(bound, oracle, mutant), spec }
+}
+
+/** Some states and steps of a graph that the other one lacks. */
+const onlyIn = (one: Graph, other: Graph): readonly string[] => [
+  ...(one.first === other.first ? [] : ["the first state"]),
+  ...missing(one.states, other.states),
+  ...missing(one.edges, other.edges),
+]
+
+const actionsIn = ({ edges }: Graph): ReadonlySet<string | undefined> => new Set([...edges].map((edge) => /(\w+)\(/.exec(edge)?.[1]))
+
+// The largest graphs of the deep suite take several minutes of processor time.
+describe("the state graph of complete servers", { timeout: 3_600_000 }, () => {
+  it.each<[BoundName, string, string]>([
+    ["pair-crash-delays", "servers-crash", "Stop"],
+    ["pair-rounds-delays", "servers-rounds", "LosesPeer"],
+    ["pair-power", "servers-power", "LosePower"],
+    ["pair-read-only", "servers-read-only", "ServesReaders"],
+    ["two-txns", "servers-two-txns", "Broadcasts"],
+    ["early-end-crash", "servers-early-end", "HoldsVote"],
+    ["observer", "servers-observer", "AnswerObserver"],
+    ["isolated", "servers-isolated", "Reunite"],
+    ...deep<[BoundName, string, string]>(
+      ["start-delays", "servers", "HoldsVote"],
+      ["pair-losses-delays", "servers-losses", "LosePower"],
+      ["write-leave", "servers-leave", "Leave"],
+      ["old-leader", "servers-old-leader", "Separate"],
     ),
-  ])("is equal to that of the specification with the bound %s", async (bound, model, composition) => {
-    const { oracle } = await loadFiles({
-      module: `${folder}models/MC${composition}.tla`,
-      config: `${folder}models/${model}.cfg`,
-      searchPath: [folder],
-    })
-    const spec = specGraph(oracle)
-    const code = codeGraph(bound, oracle, composition === "CompositionRounds")
-    expect({ onlyInSpec: missing(spec.states, code.states), onlyInCode: missing(code.states, spec.states) }).toEqual({
-      onlyInSpec: [],
-      onlyInCode: [],
-    })
-    expect({ onlyInSpec: missing(spec.edges, code.edges), onlyInCode: missing(code.edges, spec.edges) }).toEqual({
-      onlyInSpec: [],
-      onlyInCode: [],
-    })
-    const { models } = JSON.parse(readFileSync(`${folder}manifest.json`, "utf8")) as { readonly models: readonly Model[] }
-    expect(code.states.size).toBe(models.find((one) => one.model === model)?.expected.distinct)
+  ])("with the bound %s is equal to that of the model %s, and has the action %s", async (bound, model, action) => {
+    const { code, spec } = await graphsOf(bound, model)
+    expect({ onlyInSpec: onlyIn(spec, code), onlyInCode: onlyIn(code, spec) }).toEqual({ onlyInSpec: [], onlyInCode: [] })
+    expect(actionsIn(code)).toContain(action)
+  })
+
+  // The specification lets a leader choose between ResignsFor and LeaderReads. The code decides by the history that the learner has reported.
+  it("with the bound promised is a part of that of the model servers-promised", async () => {
+    const { code, spec } = await graphsOf("promised", "servers-promised")
+    expect(onlyIn(code, spec)).toEqual([])
+    expect(actionsIn(code)).toContain("ResignsFor")
+    expect(onlyIn(spec, code)).not.toEqual([])
+  })
+
+  it("has steps that the specification lacks if servers serve until their disks are idle", async () => {
+    const { code, spec } = await graphsOf("pair-read-only", "servers-read-only", "ServesUntilDiskIsIdle")
+    expect(onlyIn(code, spec)).not.toEqual([])
   })
 })

@@ -34,7 +34,7 @@ describe("a thread that receives states", () => {
   it("finds the same states as the thread that has given them", async () => {
     // The first thread knows no state with a waiting notification when it receives states in which a connection can come back.
     const task = { bound: "write-cut", mutant: undefined, properties: undefined } as const
-    expect(await divided(task, 1, 9)).toEqual({ distinct: 1449, violated: [] })
+    expect(await divided(task, 1, 9)).toEqual({ distinct: 1749, violated: [] })
   })
 
   it("finds the same violation, after the same number of states", async () => {

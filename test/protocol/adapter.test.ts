@@ -1,0 +1,88 @@
+/** The inputs and settings that only `zoocheck/protocol` has. test/server has the tests of `SuccessorNamed`, `Configured` and `Committed`. */
+import { describe, expect, it } from "vitest"
+import {
+  createServer,
+  createZab,
+  ensembleOf,
+  type RoleSettings,
+  rules,
+  type ServerInput,
+  type ServerState,
+} from "../../src/protocol/index.ts"
+import { server as ofProcess } from "../../src/server/server.ts"
+import { says, voteFor } from "../election/conversation.ts"
+import { at, leading, looking, received, run, vote } from "../server/leading.ts"
+import { lost } from "../server/role-settings.ts"
+
+const { step } = createServer(rules)
+
+const withSettings = (state: ServerState, role: Partial<RoleSettings>): ServerState => ({
+  ...state,
+  end: { ...state.end, settings: { ...state.end.settings, ...role } },
+})
+
+const take = (first: ServerState, ...inputs: readonly ServerInput[]): ServerState =>
+  inputs.reduce((state, input) => step(state, input).state, first)
+
+const looks = (from: number): ServerInput => ({
+  _tag: "Notified",
+  notification: { _tag: "Received", from, notification: says("LOOKING", voteFor(from), 2) },
+})
+
+describe("the short cuts", () => {
+  it("LearnerLost and LeaderLost have the effect of ConnectionLost", () => {
+    expect(step(leading, { _tag: "LearnerLost", learner: 2 })).toEqual(ofProcess.step(leading, lost(2)))
+    const following = run(looking, vote(2, 3), vote(3, 3)).state
+    expect(step(following, { _tag: "LeaderLost", why: "lost its leader: closed" })).toEqual(ofProcess.step(following, lost(3)))
+    expect(take(following, { _tag: "LeaderLost" }).zab.role).toBe("LOOKING")
+    expect(take(following, { _tag: "LearnerLost", learner: 3 })).toBe(following)
+  })
+
+  it("QuorumLost lets a leader resign that still has its quorum", () => {
+    const { state, outputs } = step(leading, { _tag: "QuorumLost", why: "told so" })
+    expect([state.zab.role, ...outputs.slice(0, 2)]).toEqual(["LOOKING", { _tag: "RoleEnds", why: "told so" }, { _tag: "StopServing" }])
+  })
+
+  it("Flushed reaches a Zab with this input", () => {
+    const seen: string[] = []
+    const zab = createZab(rules.zab)
+    const other = createServer(rules, (state, input) => {
+      seen.push(input._tag)
+      return zab(state, { _tag: "Logged", zxids: [] })
+    })
+    other.step(leading, { _tag: "Flushed" } as never)
+    expect(seen).toEqual(["Flushed"])
+  })
+})
+
+describe("a leader in its lastRound", () => {
+  it("loses its last follower, and stays", () => {
+    const { state, outputs } = step(withSettings(leading, { lastRound: 1 }), lost(2))
+    expect([state.zab.role, state.leaving, state.zab.learners.some(Boolean), outputs]).toEqual(["LEADING", false, false, []])
+    expect(take(state, { _tag: "QuorumLost" }, { _tag: "HalfTick" })).toMatchObject({ leaving: false, zab: { role: "LEADING" } })
+  })
+
+  it("resigns in an earlier round", () => {
+    expect(take(withSettings(leading, { lastRound: 2 }), lost(2)).zab.role).toBe("LOOKING")
+  })
+})
+
+describe("a server with remembersVotes", () => {
+  it.each([
+    [true, "LOOKING"],
+    [false, "LEADING"],
+  ])("%s is %s when its voters look for another leader", (remembersVotes, role) => {
+    const state = take(withSettings(looking, { remembersVotes }), vote(2, 1), vote(3, 1), looks(2), looks(3))
+    expect([state.zab.role, Object.keys(state.peers).length > 0]).toEqual([role, remembersVotes])
+  })
+
+  it.each([
+    [true, "LOOKING"],
+    [false, "LEADING"],
+  ])("%s is %s when an observer has promised a later epoch", (remembersVotes, role) => {
+    const members = leading.zab.settings.ensemble.members.map((one) => (one.id === 3 ? { ...one, role: "observer" as const } : one))
+    const zab = { ...leading.zab, settings: { ...leading.zab.settings, ensemble: ensembleOf(members) } }
+    const info = received(3, { _tag: "OBSERVERINFO", acceptedEpoch: 4, serverId: 3, protocolVersion: 0x1_0000, configVersion: at(0, 0) })
+    expect(take(withSettings({ ...leading, zab }, { remembersVotes }), { _tag: "LearnerConnected", learner: 3 }, info).zab.role).toBe(role)
+  })
+})
