@@ -41,7 +41,9 @@ describe("complete servers", () => {
       ["write-crash", 86_146],
       ["write-power", 118_984],
       ["early-start-delays", 168_736],
+      ["start-crash", 244_526],
       ["pauses", 483_027],
+      ["early-end", 846_049],
     ),
   ])("hold all properties within the bound %s", async (bound, states) => {
     const { outcome, distinct } = await explore({ bound, mutant: undefined, properties: undefined }, limits, silence)
