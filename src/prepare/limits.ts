@@ -95,8 +95,14 @@ export const exceedsHeapLimits = (draft: Draft, path: string, acl: ParsedAcl, re
  * `path` itself, or of its closest ancestor that has a quota. Counts outstanding changes too, so that many simultaneous requests cannot
  * exceed the limits.
  */
-export const exceedsQuota = ({ settings, tree, outstanding, quotaErrors }: Draft, path: string, count: number, bytes: number): boolean => {
-  if (!settings.enforceQuota || tree.quotas.size === 0) return false
+export const exceedsQuota = (
+  { settings, tree, outstanding, quotaErrors, session }: Draft,
+  path: string,
+  count: number,
+  bytes: number,
+): boolean => {
+  // Session 0 restores a backup, which can exceed a quota that was set or lowered after its nodes were written.
+  if (!settings.enforceQuota || tree.quotas.size === 0 || session === 0n) return false
   const [over] = quotasAbove(tree, path)
   if (over === undefined) return false
   const limits = hardLimitsOf(tree, over)

@@ -13,9 +13,23 @@ import { dataView, type Tree } from "../tree/tree.ts"
 import { unique } from "./access.ts"
 import { isBuiltIn, parentPath } from "./path.ts"
 
-/** The limits of one transaction. */
-const operationsMax = 1000
-const bytesMax = 2 ** 18
+/** The limits of one transaction. `txnBytesMax` is that of the servers. */
+export type RestoringLimits = { readonly txnBytesMax: number; readonly operationsMax?: number }
+
+/** Transactions with several operations stay below this length, so that they do not delay others. */
+const batchBytesMax = 2 ** 18
+
+/** An upper bound for the bytes of a change in a transaction. A character takes at most three. */
+const bytesOf = (change: Exclude<RestoringRequest, { readonly _tag: "multi" }> | Operation): number => {
+  const acl = ("acl" in change ? change.acl : null) ?? []
+  const characters = acl.reduce((sum, { scheme, id }) => sum + scheme.length + id.length, change.path.length)
+  return 100 + 3 * characters + 12 * acl.length + ("data" in change ? (change.data?.length ?? 0) : 0)
+}
+
+/** The list of a node that exists only for a moment, or gets its own list next. */
+const closedAcl = [{ perms: 0, scheme: "world", id: "anyone" }]
+
+type Change = Parameters<typeof bytesOf>[0]
 
 /** True for the usage of a quota, which every server computes for itself. */
 const isUsage = (path: string): boolean => path.startsWith("/zookeeper/quota/") && path.endsWith("/zookeeper_stats")
@@ -57,7 +71,7 @@ const removedPaths = (current: Tree, backup: Tree): ReadonlySet<string> => {
   return removed
 }
 
-const creation = (backup: Tree, row: number, path: string): Operation => {
+const creation = (backup: Tree, row: number, path: string): Extract<Operation, { readonly flags: number }> => {
   const [_tag, flags, ttl] =
     {
       [kind.container]: ["createContainer", 4, -1n] as const,
@@ -68,13 +82,19 @@ const creation = (backup: Tree, row: number, path: string): Operation => {
 }
 
 /** The changes of one node. `present` is its row in the current tree, or none. */
-function* changesOf(current: Tree, present: number, backup: Tree, row: number, path: string): Generator<Operation | RestoringRequest> {
+function* changesOf(current: Tree, present: number, backup: Tree, row: number, path: string, txnBytesMax: number): Generator<Change> {
   const newVersion = backup.table.rows[row + Row.version] as number
-  if (present === Row.none) yield creation(backup, row, path)
-  if (present === Row.none ? newVersion !== 0 : !isSameData(current, present, backup, row))
-    yield { _tag: "setData", path, data: dataView(backup, row), version: -1, newVersion }
-  if (present !== Row.none && !isSameList(aclAt(current, present), aclAt(backup, row)))
-    yield { _tag: "setACL", path, acl: aclAt(backup, row), version: -1 }
+  const setData = { _tag: "setData", path, data: dataView(backup, row), version: -1, newVersion } as const
+  const setAcl = { _tag: "setACL", path, acl: aclAt(backup, row), version: -1 } as const
+  if (present !== Row.none) {
+    if (!isSameData(current, present, backup, row)) yield setData
+    if (!isSameList(aclAt(current, present), setAcl.acl)) yield setAcl
+    return
+  }
+  const whole = creation(backup, row, path)
+  // Clients can write the path, the list and the data with a request each, so that they do not fit into one transaction together.
+  if (bytesOf(whole) > txnBytesMax) yield* [{ ...whole, data: null, acl: closedAcl }, setAcl, setData]
+  else yield* newVersion === 0 ? [whole] : [whole, setData]
 }
 
 /** The restored nodes that can stay away if the servers have removed them, because no node below them has to be restored. */
@@ -89,7 +109,7 @@ const dispensablePaths = (backup: Tree, restored: ReadonlySet<string>): Readonly
   return dispensable
 }
 
-function* changes(current: Tree, backup: Tree, restored: Set<string>): Generator<Operation | RestoringRequest> {
+function* changes(current: Tree, backup: Tree, restored: Set<string>, txnBytesMax: number): Generator<Change> {
   const removed = removedPaths(current, backup)
   for (const path of removed) restored.delete(path)
   const dispensable = dispensablePaths(backup, restored)
@@ -102,7 +122,7 @@ function* changes(current: Tree, backup: Tree, restored: Set<string>): Generator
     if (path === "/zookeeper/config" || kindAt(backup, row) === kind.ephemeral) continue
     const present = removed.has(path) ? Row.none : findText(current, path)
     if (present === Row.none ? dispensable.has(path) : isUsage(path)) continue
-    const needed = [...changesOf(current, present, backup, row, path)]
+    const needed = [...changesOf(current, present, backup, row, path, txnBytesMax)]
     if (needed.length === 0 && (kindAt(backup, row) === kind.container || kindAt(backup, row) === kind.timed)) restored.add(path)
     yield* needed
     if (present === Row.none) raised.add(parentPath(path) ?? "/")
@@ -113,12 +133,13 @@ function* changes(current: Tree, backup: Tree, restored: Set<string>): Generator
     if (raised.has(path) || kindAt(backup, row) === kind.ephemeral || `${path}/`.startsWith("/zookeeper/")) continue
     if (present === Row.none && dispensable.has(path)) continue
     if (cversionAt(backup, row) <= (present === Row.none ? 0 : cversionAt(current, present))) continue
-    const counter = child(path, counterName)
+    let counter = child(path, counterName)
+    while (findText(backup, counter) !== Row.none) counter += "-"
     yield {
       _tag: "create",
       path: counter,
       data: null,
-      acl: aclAt(backup, row),
+      acl: closedAcl,
       flags: 0,
       ttl: -1n,
       parentCVersionMin: cversionAt(backup, row),
@@ -127,7 +148,7 @@ function* changes(current: Tree, backup: Tree, restored: Set<string>): Generator
   }
 }
 
-const isPartOfMulti = (change: Operation | RestoringRequest): change is Operation => change._tag in opCode && change._tag !== "setACL"
+const isPartOfMulti = (change: Change): change is Operation => change._tag in opCode && change._tag !== "setACL"
 
 /**
  * The requests that restore the nodes of a backup. Ephemeral nodes of the backup are not restored. While clients change nodes, some requests can
@@ -138,9 +159,11 @@ export function* restoringRequests(
   current: Tree,
   backup: Tree,
   restored = new Set<string>(),
+  { txnBytesMax, operationsMax = 1000 }: RestoringLimits = { txnBytesMax: 2 * 0xf_ffff },
 ): Generator<RestoringRequest, void, undefined> {
   let operations: Operation[] = []
   let bytes = 0
+  const bytesMax = Math.min(batchBytesMax, txnBytesMax)
   const exists = (path: string): boolean => findText(current, path) !== Row.none
   function* send(): Generator<RestoringRequest> {
     const [only] = operations
@@ -151,8 +174,8 @@ export function* restoringRequests(
     operations = []
     bytes = 0
   }
-  for (const change of changes(current, backup, restored)) {
-    const length = 100 + ("data" in change ? (change.data?.length ?? 0) : 0)
+  for (const change of changes(current, backup, restored, txnBytesMax)) {
+    const length = bytesOf(change)
     const isPart = isPartOfMulti(change)
     if (operations.length > 0 && (!isPart || operations.length >= operationsMax || bytes + length > bytesMax)) yield* send()
     if (isPart) {

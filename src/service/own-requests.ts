@@ -60,7 +60,7 @@ export const orderForLearner = (context: ServiceContext, learner: number, cxid: 
 export const endOwn = (context: ServiceContext, session: bigint, cxid: number, { type, err }: Body): void => {
   if (session !== noSession || context.ordered?.cxid !== cxid) return
   // Former versions refuse the unknown request in this way.
-  finish(context, type === txnType.error && err === errorCode.marshallingError ? "unsupported" : "decided")
+  finish(context, !ordersTransactions(context) && type === txnType.error && err === errorCode.marshallingError ? "unsupported" : "decided")
 }
 
 /** Ends all that waits for the leader, because the role ends. */

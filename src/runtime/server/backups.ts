@@ -2,7 +2,7 @@
 import { gunzipSync } from "node:zlib"
 import * as Zxid from "../../base/zxid.ts"
 import { restoringRequests } from "../../prepare/restoring.ts"
-import type { RestoringRequest } from "../../request/restoring.ts"
+import { type RestoringRequest, writeRestoring } from "../../request/restoring.ts"
 import type { OrderOutcome } from "../../service/service-context.ts"
 import type { Service } from "../../service/service.ts"
 import { treeReplica } from "../../storage/replica.ts"
@@ -52,7 +52,19 @@ export const treeIn = (file: Uint8Array): Tree => {
 /** The attempts to restore a backup while clients change nodes. */
 const roundsMax = 5
 
+/** A transaction is longer than its request by this number of bytes, because of its header and its digest. */
+const txnOverheadBytes = 36
+
+/** The node of a request, shortened for a message. */
+const nodeOf = (request: RestoringRequest): string => {
+  const path = (request._tag === "multi" ? request.operations[0] : request)?.path ?? "/"
+  return path.length > 200 ? `${path.slice(0, 200)}…` : path
+}
+
 const refusals = {
+  different:
+    "still differs from the backup. Either clients change it, or the servers refuse it because of their memory, its time to live " +
+    "(extendedTypesEnabled) or a scheme in its access control list; correct that, and repeat the command",
   ended: "this server has lost its leader, or no longer leads, and has restored only a part; repeat the command",
   unsupported: "the leader cannot restore backups for this server; send the backup to the leader, and all servers get it",
 } as const
@@ -61,24 +73,32 @@ const refusals = {
 export const backupsOf = (
   database: Pick<Database, "state" | "snapshot" | "takeSnapshot">,
   service: Pick<Service, "order" | "sync">,
+  txnBytesMax: number,
 ): Backups => {
   const tree = (): Tree => database.state().tree
   let isRestoring = false
 
   const ordered = async (request: RestoringRequest): Promise<void> => {
+    // A leader would disconnect a learner that sends such a request.
+    if (writeRestoring(request).length + txnOverheadBytes > txnBytesMax)
+      throw new BackupRefused(
+        `only a part is restored, because the node ${nodeOf(request)} is too large; raise jute.maxbuffer on all servers, and repeat the command`,
+      )
     const outcome = await new Promise<OrderOutcome>((resolve) => service.order(request, resolve))
     if (outcome !== "decided") throw new BackupRefused(refusals[outcome])
   }
 
-  /** Sends the requests that are still necessary. Returns their number. */
-  const restoreRound = async (backup: Tree, restored: Set<string>): Promise<number> => {
+  /** Sends the requests that are still necessary. Returns the first one. */
+  const restoreRound = async (backup: Tree, restored: Set<string>, round: number): Promise<RestoringRequest | undefined> => {
     if (!(await new Promise<boolean>((resolve) => service.sync(resolve)))) throw new BackupRefused(refusals.ended)
-    let count = 0
-    for (const request of restoringRequests(tree(), backup, restored)) {
+    // A refused node makes its whole transaction fail. After a round of single operations, only such nodes are left.
+    const limits = round < roundsMax - 1 ? { txnBytesMax } : { txnBytesMax, operationsMax: 1 }
+    let first: RestoringRequest | undefined
+    for (const request of restoringRequests(tree(), backup, restored, limits)) {
       await ordered(request)
-      count += 1
+      first ??= request
     }
-    return count
+    return first
   }
 
   return {
@@ -108,10 +128,11 @@ export const backupsOf = (
       isRestoring = true
       try {
         const [backup, restored] = [treeIn(file), new Set<string>()]
-        for (let round = 0; round < roundsMax; round += 1) if ((await restoreRound(backup, restored)) === 0) return lastZxid(tree())
-        throw new BackupRefused(
-          "clients change nodes at the same time, or some nodes are not allowed here; stop the clients, and repeat the command",
-        )
+        for (let round = 1; ; round += 1) {
+          const first = await restoreRound(backup, restored, round)
+          if (first === undefined) return lastZxid(tree())
+          if (round === roundsMax) throw new BackupRefused(`the node ${nodeOf(first)} ${refusals.different}`)
+        }
       } finally {
         isRestoring = false
       }

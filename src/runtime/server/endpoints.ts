@@ -88,7 +88,7 @@ export const openEndpoints = Effect.fnUntraced(function* ({
   if (port.plain !== null) log("INFO", `clients are served${unified} at ${formatAddress(port.plain)}`, "Clients")
   if (port.secure !== null) log("INFO", `clients are served with TLS at ${formatAddress(port.secure)}`, "Clients")
   const backups = backupCommandsOf({
-    backups: backupsOf(database, service),
+    backups: backupsOf(database, service, 2 * settings.clientPort.frameBytesMax),
     settings: settings.administration.http?.backups ?? { snapshot: false, restore: false, intervalMs: 0 },
     tree: () => database.state().tree,
     isServing: () => isServing(status),

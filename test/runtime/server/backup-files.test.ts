@@ -18,7 +18,7 @@ it.each([
 it.each([0, 1, 2])("a backup that ends after %i parts no longer keeps old states of nodes", async (count) => {
   const database = await openIn(newFolder())
   database.deliver(txn(1), true)
-  const { file } = backupsOf(database, {} as never).read()
+  const { file } = backupsOf(database, {} as never, 0).read()
   expect(database.state().tree.frozen.size).toBe(1)
   for (let part = 0; part < count; part += 1) expect(file.next().done).toBe(false)
   file.return()

@@ -17,7 +17,7 @@ const partBytes = 1000
 
 /** The functions for backups of a server with this tree. */
 const backupsWith = (tree: Tree, service: Parameters<typeof backupsOf>[1]): Backups =>
-  backupsOf({ state: () => ({ tree }) as never, snapshot: () => freeze(tree, partBytes), takeSnapshot: () => undefined }, service)
+  backupsOf({ state: () => ({ tree }) as never, snapshot: () => freeze(tree, partBytes), takeSnapshot: () => undefined }, service, 2 ** 21)
 
 const treeAfter = (choices: Parameters<typeof historyOf>[0]): Tree => {
   const tree = emptyTree()
@@ -79,7 +79,7 @@ it("a backup is restored through each server, or refused if others interfere", a
   })
   // Few runs have a refusal, so only a fixed seed is sure to have both.
   await fc.assert(property, { numRuns: 30, seed: 1 })
-  const refusal = expect.stringMatching(/repeat the command$/)
-  expect([...results].toSorted()).toEqual([refusal, "restored", refusal])
+  const kinds = [...results].map((result) => /^restored$|still differs|has lost its leader/.exec(result)?.[0] ?? result)
+  expect(new Set(kinds)).toEqual(new Set(["restored", "still differs", "has lost its leader"]))
   await fc.assert(property, { numRuns: runs(200) })
 })
