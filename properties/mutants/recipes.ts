@@ -35,21 +35,39 @@ client/protocol/watches.ts
 +      if (requests.length >= 0) return done()`,
   ClaimsIgnored: mutant("take removes elements on which other clients work")`
 client/recipes/queue-elements.ts
--      { _tag: "create", path: claim, ephemeral: true },
+-      { _tag: "create", path: claim, ephemeral: true } as const,
 -      deletionOf(claim),
 +
 client/recipes/queue-elements.ts
 -claims.size === 0 || !claims.has(claimOf(name))
 +claims.size >= 0`,
-  QueueNotPinned: mutant(
-    "the servers can delete the node of a queue after take has read an element, and another element can get its name",
+  QueueNotKept: mutant(
+    "the creator of a queue can delete it after another client has read an element, and the next element gets its name",
     inRaces,
   )`
+client/recipes/parents.ts
+-return isTemporary(stat) ? keepParent(client, path).then(work) : work()
++return work()`,
+  ChangedParentRemoved: mutant("a client deletes an empty parent that it has created, although it has data", inRaces)`
+client/recipes/parents.ts
+-  if (stat?.czxid === own.czxid && isTemporary(stat)) {
++  if (stat?.czxid === own.czxid) {
+client/recipes/parents.ts
+-await client.delete(path, { version: 1 })
++await client.delete(path)`,
+  ContainerNotKept: mutant("ensurePath and counters do not keep the container of a lock", inRaces)`
+client/recipes/parents.ts
+-isDeepStrictEqual(found.acl, containerAcl)
++isDeepStrictEqual(found.acl, [])`,
+  ParentStays: mutant("a client looks only once if a parent that it has created is empty", inRaces)`
+client/recipes/parents.ts
+-    if (stat.numChildren > 0 || own.uses > 0) return
++    if (stat.numChildren > 0 || own.uses > 0) return void parents.get(client)?.delete(path)`,
+  LostClaimFinishes: mutant("the parts that finish a task also fit the claim of the next worker", inRaces)`
 client/recipes/queue-elements.ts
--await unlessAborted(options.signal, pin.provide())
--    const { data } = await retryOnLoss(() => client.getData(element,
-+"/"
-+    const { data } = await retryOnLoss(() => client.getData(element,`,
+-        hasParts = true
+-        return parts
++        return parts.slice(0, 2)`,
   OnlyFirstWatches: mutant(
     "only the first client that waits for an element watches the queue, and the others do not notice when it leaves",
   )`
@@ -89,11 +107,6 @@ client/recipes/cache.ts
 client/recipes/cache.ts
 -const listed = await readable(() => client.getChildren(path))
 +const listed = await unless(NoAuth, retryOnLoss(() => client.getChildren(path)))`,
-  PinStays: mutant("a pin stays if the last work that needs it ends after its release")`
-client/recipes/queue-elements.ts
--      works -= 1
--      removeUnused()
-+      works -= 1`,
   LineEndSleeps: mutant("a client behind the watching ones in the line of a queue never looks again", {
     conditions: ["recipes", "amounts"],
   })`

@@ -6,7 +6,7 @@ import type { CreateOp, Operation } from "../request/request.ts"
 import { type Acl, openAcl } from "../tree/acl.ts"
 import { type Ask, type Options, toServerNode } from "./ask.ts"
 import { type Client, type ParentOptions, type PartResult, statOf, type VersionOptions } from "./client.ts"
-import { BadArguments, NodeExists, NoNode, NotEmpty, Unimplemented } from "./error.ts"
+import { BadArguments, NoNode, NotEmpty, Unimplemented } from "./error.ts"
 import { refusalOf } from "./failure.ts"
 import { childOf, fromServer, parentOf } from "./protocol/path.ts"
 import type { Read, WatchableOptions } from "./read.ts"
@@ -208,25 +208,20 @@ const succeeds = async (request: Promise<unknown>, expected: abstract new (...of
   }
 }
 
-/** Creates a node without data, and its missing parents. Existing nodes stay as they are. (kazoo: ensure_path.) */
-export const ensurePath = async (
-  client: Pick<Client, "create">,
-  path: string,
-  { signal, ...others }: Pick<CreateOptions, "acl"> & Options = {},
-): Promise<void> => {
-  await succeeds(client.create(path, "", { ...others, signal, parents: true }), NodeExists)
-}
-
 /** Deletes a node and everything below it, including nodes that other clients create there during the deletion. */
 export const deleteTree = async (client: Pick<Client, "getChildren" | "delete">, path: string, options: VersionOptions): Promise<void> => {
   const { signal } = options
-  while (!(await succeeds(client.delete(path, options), NotEmpty))) {
-    const { children } = await client.getChildren(path, { signal })
-    for (let from = 0; from < children.length; from += batchMax) {
-      const batch = children.slice(from, from + batchMax)
-      await Promise.all(batch.map((name) => succeeds(deleteTree(client, childOf(path, name), { signal }), NoNode)))
-    }
+  const deleteAll = async (): Promise<void> => {
+    do {
+      const { children } = await client.getChildren(path, { signal })
+      for (let from = 0; from < children.length; from += batchMax) {
+        const batch = children.slice(from, from + batchMax)
+        await Promise.all(batch.map((name) => succeeds(deleteTree(client, childOf(path, name), { signal }), NoNode)))
+      }
+    } while (!(await succeeds(client.delete(path, options), NotEmpty)))
   }
+  // A container, or the parent of a recipe, can disappear by itself as soon as it is empty.
+  if (!(await succeeds(client.delete(path, options), NotEmpty))) await succeeds(deleteAll(), NoNode)
 }
 
 // Builds the client's operations from these parts.

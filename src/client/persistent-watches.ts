@@ -40,9 +40,9 @@ type PersistentWatches = {
   readonly watch: (path: string, watcher: Watcher, options: WatchOptions) => Promise<Watch>
   /**
    * True if there is a persistent watch at the path. A one-shot watch must not be registered then: on the server, it would replace the persistent
-   * one. The path includes the chroot.
+   * one. A recursive watch does not cover a watch of `children`. The path includes the chroot.
    */
-  readonly covers: (path: string) => boolean
+  readonly covers: (path: string, children?: boolean) => boolean
   /** Registers the watches at a path with the chroot again. For one-shot watches, the server then reports the changes since the last reply. */
   readonly restore: (path: string) => void
   /** Removes the watches at a path, ends their listeners, and returns the removed kinds. @throws NoWatcher if there are none */
@@ -82,6 +82,8 @@ export const persistentWatchesOf = (
     return persistent > 0 ? "persistent" : undefined
   }
 
+  const hasBoth = (path: string): boolean => modeAt(path) === "recursive" && counts.get(path)?.persistent !== 0
+
   const count = (path: string, mode: PersistentKind, change: 1 | -1): void => {
     const atPath = counts.get(path) ?? { persistent: 0, recursive: 0 }
     atPath[mode] += change
@@ -99,7 +101,9 @@ export const persistentWatchesOf = (
   }
 
   const restore = (at: string): void => {
-    if (hasListener(watches, at)) setWatches(at, counts.has(at) ? setRequested(at)?.mode : undefined)
+    if (!hasListener(watches, at)) return
+    const mode = counts.has(at) ? setRequested(at)?.mode : undefined
+    setWatches(at, hasBoth(at) ? ["persistent", "recursive"] : mode === undefined ? [] : [mode])
   }
 
   /** Corrects the registration if watches have failed or were removed after the last request had included them. */
@@ -123,14 +127,16 @@ export const persistentWatchesOf = (
       // A failed request has registered nothing, and a correction would fail in the same way.
       if (!isAccepted && requested.get(at) === own) setRequested(at)
       correct(path)
-      if (own === undefined || !isAccepted) restore(at)
+      if (own === undefined || !isAccepted || hasBoth(at)) restore(at)
     }
+    // Only one request can add both modes. Between two requests, an older server would have no recursive registration.
+    if (hasBoth(at)) setWatches(at, ["persistent", "recursive"])
     if (own === undefined) await ask({ _tag: "removeWatches", path, type: watcherTypes.any }, { onOutcome })
     else await ask({ _tag: "addWatch", path, mode: modes[own.mode] }, { onOutcome })
   }
 
   return {
-    covers: (at) => counts.has(at),
+    covers: (at, children = false) => (children ? modeAt(at) === "persistent" : counts.has(at)),
     restore,
     remove: async (path, which, { local = false, signal }) => {
       const removed = which === "any" ? (["children", "data", "persistent"] as const) : [which]

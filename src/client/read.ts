@@ -29,9 +29,9 @@ type ReadDependencies = {
   readonly watches: Watches
   /**
    * True if the client has a persistent watch at this path. A read then registers no one-shot watch at the server, because that could
-   * replace the persistent watch. The path includes the chroot.
+   * replace the persistent watch. A recursive watch does not cover a watch of `children`. The path includes the chroot.
    */
-  readonly covers: (path: string) => boolean
+  readonly covers: (path: string, children?: boolean) => boolean
   /** True while a server has registrations of this client's watches. */
   readonly isConnected: () => boolean
   /** Registers the client's watches at a path again. The path includes the chroot. */
@@ -80,7 +80,7 @@ export const readOf = (ask: Ask, { watches, covers, isConnected, restore, toServ
       identity: watch === true ? undefined : watch,
     }
     let kind: WatchKind | undefined
-    const isCovered = covers(toServer(path))
+    const isCovered = covers(toServer(path), _tag === "getChildren2")
     const onOutcome = (outcome: Outcome, isAborted: boolean): void => {
       const registered = watch === undefined ? undefined : kindAfter(_tag, outcome)
       if (registered === undefined) return

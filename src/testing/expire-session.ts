@@ -6,7 +6,7 @@ import { SessionExpired } from "../client/error.ts"
 import { formatAddress } from "../wire/address.ts"
 
 /**
- * Lets the session of a client expire. The servers delete its ephemeral nodes. Resolves when the client's state has become "expired". Works with all
+ * Lets the session of a client expire. Resolves when the client's state has become "expired", and its server no longer has these nodes. Works with all
  * servers, not only those of `ensemble`. If they require TLS or a login, pass the same options as to `connect`.
  * @throws a ClientError if the client has no session, or is not connected
  */
@@ -19,9 +19,12 @@ export const expireSession = async (client: Pick<Client, "onState" | "session">,
   })
   try {
     // A second client takes the session over and closes it. For the first client, this looks like an expired session.
-    const other = await connect(server === undefined ? "" : formatAddress(server), { ...options, session: { id, password } })
-    await other.close()
+    const at = server === undefined ? "" : formatAddress(server)
+    await (await connect(at, { ...options, session: { id, password } })).close()
     await expired
+    // Servers refuse a session before its end is committed. The beginning of another session is committed after it.
+    const { session: _, ...anew } = options
+    await (await connect(at, anew)).close()
   } finally {
     forget()
   }

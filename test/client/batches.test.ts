@@ -141,7 +141,7 @@ describe("parallel changes", () => {
     const stop = new AbortController()
     const multi: Client["multi"] = (...transaction) => {
       const sent = client.multi(...transaction)
-      stop.abort("enough")
+      if (transaction[0][0]?.path === "/visits") stop.abort("enough")
       return sent
     }
     const visits = counter({ ...client, multi }, "/visits")

@@ -1,12 +1,13 @@
-/** Recipes use containers, so that a lock for each user leaves no nodes. The servers can delete a container between any two steps of a recipe. */
+/** Recipes remove the nodes that they have created, but never with anything that an application has stored there. */
 import { describe, expect, it } from "vitest"
 import type { Ask } from "../../src/client/ask.ts"
 import type { Client } from "../../src/client/client.ts"
-import { Unimplemented } from "../../src/client/error.ts"
+import { NoNode, Unimplemented } from "../../src/client/error.ts"
 import { createParentsOf, createRequest, type TransactionPart } from "../../src/client/operations.ts"
 import {
   barrier,
   contendersOf,
+  counter,
   discovery,
   group,
   lead,
@@ -18,11 +19,11 @@ import {
   tryLock,
   writeLock,
 } from "../../src/client/recipes/index.ts"
-import { provideContainer } from "../../src/client/recipes/retry.ts"
+import { ensurePath, provideContainer } from "../../src/client/recipes/parents.ts"
 import { connected, sessionTimeoutMs, type World, worldOf } from "./world.ts"
 
-/** Longer than the servers need to delete a container, its parent, and the parent of that. */
-const removalMs = 3000
+/** Longer than the deletion of a container, of its parent, and of the parent of that. */
+const removalMs = 5000
 
 /** Uses a recipe below a node, and ends the use. */
 const uses: Readonly<Record<string, (client: Client, path: string) => Promise<unknown>>> = {
@@ -54,10 +55,82 @@ describe("the nodes of a recipe", () => {
     const world = worldOf(1)
     const [client, other] = [await connected(world), await connected(world)]
     await world.until(use(client, "/users/17/own"))
+    await world.until(world.pause(removalMs))
     // Ends the session, and with it the client's receipts.
     await world.until(client.close())
     await world.until(world.pause(removalMs))
     expect((await world.until(other.getChildren("/"))).children).toEqual(["zookeeper"])
+  })
+
+  it.each(["lock", "semaphore", "lead"])("disappear after the end of their client: %s", async (name) => {
+    const world = worldOf(1)
+    const [client, other] = [await connected(world), await connected(world)]
+    await world.until(uses[name]!(client, "/users/17"))
+    await world.until(client.close())
+    await world.until(world.pause(removalMs))
+    expect((await world.until(other.getChildren("/users"))).children).toEqual([])
+  })
+
+  const changes: Readonly<Record<string, (client: Client, path: string) => Promise<unknown>>> = {
+    setData: (client, path) => client.setData(path, "balance=100"),
+    setACL: (client, path) => client.setACL(path, [{ perms: 31, scheme: "ip", id: "127.0.0.1" }]),
+    counter: (client, path) => counter(client, path).add(1),
+    ensurePath,
+  }
+
+  it.each(Object.keys(uses).flatMap((use) => (use.startsWith("poll") ? [] : Object.keys(changes).map((change) => [use, change]))))(
+    "above %s stay after %s",
+    async (use, change) => {
+      const world = worldOf(1)
+      const [client, other] = [await connected(world), await connected(world)]
+      await world.until(Promise.all([lock(client, "/accounts/42/first"), uses[use]!(client, "/accounts/42/own")])).then(async ([lease]) => {
+        await world.until(changes[change]!(other, "/accounts/42"))
+        await world.until(lease.release())
+      })
+      await world.until(world.pause(removalMs))
+      expect((await world.until(other.getChildren("/accounts/42"))).children).toEqual([])
+    },
+  )
+
+  it.each(["setData", "ensurePath"])("stay after %s between the last look at them and their deletion", async (change) => {
+    const world = worldOf(1)
+    const [client, other] = [await connected(world), await connected(world)]
+    const remove: Client["delete"] = async (path, options) => {
+      if (path === "/workers") await changes[change]!(other, path)
+      return client.delete(path, options)
+    }
+    await world.until(uses["group"]!({ ...client, delete: remove }, "/workers"))
+    await world.until(world.pause(removalMs))
+    expect(await world.until(other.exists("/workers"))).toMatchObject({ version: 2 })
+  })
+
+  it.each(
+    ["lock", "semaphore", "lead", "queue", "group"].flatMap((use) => [
+      [use, "ensurePath"],
+      [use, "counter"],
+    ]),
+  )("of %s stay after %s, and the recipe still works", async (use, change) => {
+    const world = worldOf(1)
+    const [client, other] = [await connected(world), await connected(world)]
+    const using = uses[use]!(client, "/own")
+    while ((await world.until(other.exists("/own"))) === null);
+    await world.until(Promise.all([using, changes[change]!(other, "/own")]))
+    await world.until(world.pause(removalMs))
+    expect(await world.until(counter(other, "/own").value())).toBe(change === "counter" ? 1n : 0n)
+    expect(await world.until(other.exists("/own"))).not.toBeNull()
+    await world.until(uses[use]!(other, "/own"))
+  })
+
+  it("are the only ones that ensurePath changes", async () => {
+    const world = worldOf(1)
+    const client = await connected(world)
+    await world.until(client.create("/own"))
+    for (const data of [undefined, ""]) {
+      if (data !== undefined) await world.until(client.setData("/own", data))
+      const before = await world.until(client.exists("/own"))
+      await world.until(ensurePath(client, "/own"))
+      expect(await world.until(client.exists("/own"))).toEqual(before)
+    }
   })
 
   it("stay where the application has created them", async () => {
@@ -90,9 +163,9 @@ describe("a server without containers", () => {
       return isRefused ? refuse() : client.ask(request, options)
     }) as Ask
     await world.until(createParentsOf(ask, "")(createRequest("/a/b/c", "", { ephemeral: true }), { containers: true }))
-    const create: Client["create"] = async (path, data, options) =>
-      options?.container === true ? refuse() : client.create(path, data, options)
-    await world.until(provideContainer({ create }, "/c/d"))
+    const multi: Client["multi"] = async (parts, options) =>
+      parts.some((part) => "container" in part) ? refuse() : client.multi(parts, options)
+    await world.until(provideContainer({ ...client, multi } as Client, "/c/d"))
     for (const path of ["/a/b", "/c/d"]) expect(await world.until(client.exists(path))).toMatchObject({ ephemeralOwner: 0n })
   })
 })
@@ -153,8 +226,68 @@ describe("an element of a queue", () => {
     await expect(world.until(taking)).rejects.toThrow("aborted")
     for (const data of ["two", "three"]) await world.until(queue(other, path).put(data))
     expect(await drain(world, other)).toEqual(["one", "two", "three"])
-    await world.until(world.pause(removalMs))
-    expect(await world.until(other.exists(path))).toBeNull()
+  })
+
+  it("gets its place back after an aborted take of the client that has created the queue", async () => {
+    const world = worldOf(1)
+    const client = await connected(world)
+    const stop = new AbortController()
+    const multi: Client["multi"] = async (parts, options) => {
+      const results = await client.multi(parts, options)
+      if (taken(parts)) await world.pause(removalMs).then(() => stop.abort(new Error("aborted")))
+      return results
+    }
+    const tasks = queue({ ...client, multi }, path)
+    await world.until(tasks.put("one"))
+    await expect(world.until(tasks.take(stop))).rejects.toThrow("aborted")
+    expect(await drain(world, client)).toEqual(["one"])
+  })
+
+  it("is not mistaken for a later one in a container of release 3339f771", async () => {
+    const world = worldOf(1)
+    const [client, other] = [await connected(world), await connected(world)]
+    await world.until(other.create(path, "", { parents: true, container: true }))
+    await world.until(queue(other, path).put("one"))
+    let overtaken: Promise<void> | undefined
+    const overtake = async (): Promise<void> => {
+      await queue(other, path).take()
+      await world.pause(removalMs)
+      expect(await other.exists(path)).toBeNull()
+      await queue(other, path).put("two")
+    }
+    const multi: Client["multi"] = async (parts, options) => {
+      if (taken(parts)) await (overtaken ??= overtake())
+      return client.multi(parts, options)
+    }
+    expect(String(await world.until(queue({ ...client, multi }, path).take()))).toBe("two")
+  })
+
+  it.each(["its session ends", "somebody deletes its claim"])(
+    "stays with the next worker if a worker sends its parts after %s",
+    async (end) => {
+      const world = worldOf(1)
+      const [client, other] = [await connected(world, { renewSession: true }), await connected(world)]
+      await world.until(queue(other, path).put("one"))
+      const parts = (await world.until(queue(client, path).lease())).doneParts()
+      if (end === "its session ends") world.disturb(client, 2 * sessionTimeoutMs, false)
+      else await world.until(other.delete(`${path}/claim-element-500-0000000000`))
+      const task = await world.until(queue(other, path).lease())
+      await world.until(world.pause(3 * sessionTimeoutMs))
+      await expect(world.until(client.multi(parts))).rejects.toThrow(NoNode)
+      await world.until(task.done())
+      expect((await world.until(other.getChildren(path))).children).toEqual([])
+    },
+  )
+
+  it("costs one transaction to take", async () => {
+    const world = worldOf(1)
+    const [client, other] = [await connected(world), await connected(world)]
+    await world.until(Promise.all(Array.from({ length: 20 }, () => queue(other, path).put("x"))))
+    await world.until(queue(client, path).take())
+    const zxid = async (): Promise<bigint> => (await world.until(client.setData("/", ""))).mzxid
+    const before = await zxid()
+    for (let count = 0; count < 10; count += 1) await world.until(queue(client, path).take())
+    expect((await zxid()) - before).toBe(11n)
   })
 
   it("is not mistaken for a later one by a delayed lease that renames it for clients of release 9f1394c", async () => {

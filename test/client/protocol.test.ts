@@ -6,6 +6,7 @@ import { parseConnectString } from "../../src/client/protocol/connect-string.ts"
 import { hostProviderOf } from "../../src/client/protocol/host-provider.ts"
 import { fifoOf } from "../../src/client/protocol/fifo.ts"
 import { childOf, fromServer, nameOf, parentOf, pathProblem, toServer } from "../../src/client/protocol/path.ts"
+import { afterLoss } from "../../src/client/protocol/requests.ts"
 import { inQueueOrder } from "../../src/client/recipes/wait-queue.ts"
 import { isPath } from "../../src/prepare/path.ts"
 
@@ -190,4 +191,16 @@ it("a credential without a reply waits for a connection from the time at which t
   credentials.sendAll()
   credentials.disconnect(90)
   expect(credentials.waitingSinceMs()).toBe(50)
+})
+
+it("a lost connection costs a constant number of steps for each unanswered addWatch", () => {
+  let reads = 0
+  const sent = Array.from({ length: 1000 }, (_, index) => ({
+    get request() {
+      reads += 1
+      return { _tag: "addWatch", path: `/n${index}`, mode: 0 }
+    },
+  }))
+  expect(afterLoss(sent as never).again).toHaveLength(1000)
+  expect(reads).toBeLessThan(10_000)
 })

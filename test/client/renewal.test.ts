@@ -1,7 +1,7 @@
 /** Clients with `renewSession` after an expired session. */
 import { describe, expect, it } from "vitest"
 import { SessionClosed, SessionExpired } from "../../src/client/error.ts"
-import { lock, retry } from "../../src/client/recipes/index.ts"
+import { barrier, enter, lock, retry } from "../../src/client/recipes/index.ts"
 import { connected, lasting, sessionTimeoutMs, worldOf } from "./world.ts"
 
 const outage = 3 * sessionTimeoutMs
@@ -102,5 +102,24 @@ describe("a client that renews its session", () => {
     await world.until(second.release())
     const third = await world.until(waiting)
     expect(third.lost.aborted).toBe(false)
+  })
+})
+
+describe.each(["before", "during"])("with an outage that begins %s the call, and outlasts the session", (when) => {
+  it("a client continues to wait at a barrier and at a double barrier", async () => {
+    const world = worldOf(1)
+    const [client, other] = [await lasting(world), await lasting(world)]
+    const interrupt = (): void => world.disturb(client, 3 * sessionTimeoutMs, false)
+    await world.until(barrier(other, "/gate").raise())
+    if (when === "before") interrupt()
+    let passed = 0
+    const waiting = Promise.all(
+      [barrier(client, "/gate").pass(), enter(client, "/round", 2)].map((one) => one.finally(() => (passed += 1))),
+    )
+    await world.until(world.pause(500))
+    interrupt()
+    await world.until(world.pause(5 * sessionTimeoutMs))
+    expect(passed).toBe(0)
+    await world.until(Promise.all([barrier(other, "/gate").lower(), enter(other, "/round", 2), waiting]))
   })
 })

@@ -343,3 +343,29 @@ describe("a watch", () => {
     expect(await isRegistered("/")).toBe(false)
   })
 })
+
+describe("a watch of children beside a recursive watch", () => {
+  it.each([
+    ["one-shot", "after"],
+    ["one-shot", "before"],
+    ["persistent", "after"],
+    ["persistent", "before"],
+  ])("reports each child once, also one that the client may not read: %s, set %s it", async (kind, order) => {
+    const world = worldOf(1)
+    const [reader, writer] = [await connected(world), await connected(world)]
+    await world.until(writer.create("/p"))
+    const events: string[] = []
+    const note = ({ type }: { readonly type: string }): void => void events.push(type)
+    const calls = [
+      (): Promise<unknown> => reader.watch("/p", () => undefined, { recursive: true }),
+      (): Promise<unknown> => (kind === "persistent" ? reader.watch("/p", note) : reader.getChildren("/p", { watch: note })),
+    ]
+    for (const step of order === "after" ? calls : calls.toReversed()) await world.until(step())
+    await world.until(writer.create("/p/private", "", { acl: [{ perms: 31, scheme: "ip", id: "192.0.2.1" }] }))
+    await world.until(reader.sync())
+    expect(events).toEqual(["childrenChanged"])
+    await world.until(writer.create("/p/public"))
+    await world.until(reader.sync())
+    expect(events).toHaveLength(kind === "persistent" ? 2 : 1)
+  })
+})

@@ -10,7 +10,7 @@ import { authenticationOf } from "../../src/runtime/authentication/authenticatio
 import { defaultServiceSettings } from "../../src/runtime/config/service-settings.ts"
 import { findText } from "../../src/tree/reading.ts"
 import { cversion } from "../../src/tree/row.ts"
-import { alone, type Talk } from "../service/alone.ts"
+import { alone, settings, type Talk } from "../service/alone.ts"
 
 const tickTimeMs = 500
 /** The default session timeout. */
@@ -92,6 +92,7 @@ export const worldOf = (seed: number, { requiresLogin = false } = {}): World => 
       tickTimeMs,
       minSessionTimeoutMs: 2 * tickTimeMs,
       maxSessionTimeoutMs: 60_000,
+      prepare: { ...settings.prepare, enforceQuota: true },
       requiredSchemes: requiresLogin ? ["sasl"] : [],
       // Recipes must cope with containers that disappear between two steps.
       containers: { checkIntervalMs: tickTimeMs, perMinuteMax: 1_000_000, neverUsedMs: tickTimeMs },

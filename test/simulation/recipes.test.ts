@@ -95,7 +95,11 @@ describe("the judges of recipes", () => {
     for (const data of [{}, parcel, { ...order, ...counted }, { ...order, ...parcel, ...counted }])
       expect(of(data)).toEqual([expect.stringMatching(/^PartsStayTogether: /)])
     expect(of({ ...order, [paths.users]: "" })).toEqual(["NothingRemains: /recipes/users still exists"])
-    expect(of({ ...order, [`${paths.queue}/pin-1`]: "" })).toEqual(["NothingRemains: /recipes/queue/pin-1 still exists"])
+    expect(of({ ...order, [`${paths.queue}/proof-1`]: "" })).toEqual(["NothingRemains: /recipes/queue/proof-1 still exists"])
+  })
+
+  it("find changed parents that are gone", () => {
+    expect(problemsOf(results({ stored: ["/a", "/b"] }), nodes({ "/a": "" }))).toEqual(["ChangedParentsStay: /b is gone"])
   })
 
   it("find elements that were lost or removed twice", () => {

@@ -119,6 +119,21 @@ describe("expireSession", () => {
     }
   })
 
+  it("resolves only after the nodes of the session are gone, also if the commit takes long", async () => {
+    await using servers = await ensemble(3, { config: { tickTime: 2000, syncLimit: 60 } })
+    const leader = await servers.leader()
+    const at = servers.servers.find(({ id }) => id === leader)?.connectString ?? ""
+    const followers = servers.servers.filter(({ id }) => id !== leader)
+    await using other = await connect(at)
+    await using client = await connect(at)
+    await client.create("/own", "", { ephemeral: true })
+    for (const { id } of followers) await servers.pause(id)
+    const left = expireSession(client).then(() => other.exists("/own"))
+    await Promise.race([left, pause(4000)])
+    for (const { id } of followers) servers.resume(id)
+    expect(await left).toBeNull()
+  })
+
   it("rejects for a client without a session", async () => {
     await using server = await standalone()
     const client = await connect(server.connectString)

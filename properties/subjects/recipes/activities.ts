@@ -1,4 +1,5 @@
 /** The work of simulated clients with the recipes of `src/client`. Every activity ends by itself, so that a run can wait for all of them. */
+import { deferred } from "../../../src/base/deferred.ts"
 import {
   barrier,
   campaign,
@@ -14,6 +15,7 @@ import {
   tryLock,
   writeLock,
 } from "../../../src/client/recipes/index.ts"
+import { ConnectionLoss, SessionExpired } from "../../../src/client/error.ts"
 import { paths } from "./judging.ts"
 import { type Activities, type Activity, insist, isLegal, isUnclear, pause, tried, type Worker } from "./worker.ts"
 
@@ -91,17 +93,29 @@ const workOnShards: Activity = async (worker) => {
   }
 }
 
+/** The clients renew their sessions, so a wait at a barrier must outlast each outage. */
+const outlasting = <A>(waiting: Promise<A>): Promise<A> =>
+  waiting.catch((error: unknown) => {
+    throw error instanceof ConnectionLoss || error instanceof SessionExpired ? new Error(`the wait has ended: ${error.message}`) : error
+  })
+
 /** Passes a double barrier twice at the same time. */
 const passTogether: Activity = async (worker) => {
   const path = `/recipes/rounds/${worker.data()}`
   const stop = new AbortController()
   const pass = async (): Promise<void> => {
     await pause(worker)
-    const round = await enter(worker.client, path, 2, stop)
-    await round.leave()
+    const round = await outlasting(enter(worker.client, path, 2, stop))
+    await outlasting(round.leave())
   }
-  // If one call fails, the other one would wait for ever.
-  await Promise.all([pass(), pass()]).finally(() => stop.abort())
+  const passes = [pass(), pass()]
+  const outage = deferred<void>()
+  const removeListener = worker.client.onState((state) => (state === "doubtful" || state === "expired" ? outage.resolve() : undefined))
+  // After an outage, a call can have missed its round, and wait for the next one. It would also wait for ever if the other call fails.
+  await Promise.race([Promise.all(passes), outage.promise.then(() => Promise.race(passes))]).finally(() => {
+    removeListener()
+    stop.abort()
+  })
 }
 
 const add: Activity = async ({ client, name, random, results }) => {
@@ -227,6 +241,6 @@ export const activities: Activities = [
   ["elements of the queue", exchange],
   ["an element for a short time", takeInTime],
   ["closing the barrier", closeBarrier],
-  ["the open barrier", ({ client }) => barrier(client, "/recipes/barrier").pass()],
+  ["the open barrier", ({ client }) => outlasting(barrier(client, "/recipes/barrier").pass())],
   ["a change", change],
 ]

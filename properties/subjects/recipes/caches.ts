@@ -6,7 +6,6 @@ import { NoNode, NotEmpty } from "../../../src/client/error.ts"
 import { type Cache, type CacheChange, childrenCache, discovery, group, treeCache, valueCache } from "../../../src/client/recipes/index.ts"
 import { pick } from "../../campaign/ensembles.ts"
 import { cachedPath, change } from "./activities.ts"
-import { paths } from "./judging.ts"
 import { type Activities, type Activity, insist, newsOf, pause, tried, type Worker } from "./worker.ts"
 
 /** The kinds of caches, with the number of levels below the root that they copy. */
@@ -147,7 +146,7 @@ const deleteInOtherTree: Activity = async (worker) => {
 /** Registers an instance, and waits until all ways to read it show it. Meanwhile, other clients remove their instances. */
 const discover: Activity = async (worker) => {
   const { client, data } = worker
-  const services = discovery(client, `${paths.users}/services`)
+  const services = discovery(client, "/recipes/services")
   const id = data()
   const registration = await services.register({ name: "web", id, address: "old" })
   const provider = await insist(() => services.provider("web"))
@@ -156,7 +155,7 @@ const discover: Activity = async (worker) => {
     const [names, instances, members] = await Promise.all([
       services.names(),
       services.instances("web"),
-      group(client, `${paths.users}/services/web`).members(),
+      group(client, "/recipes/services/web").members(),
     ])
     const lists = [instances, provider.instances]
     return names.includes("web") && members.has(id) && lists.every((list) => list.some((one) => one.id === id && one.address === "new"))

@@ -12,7 +12,8 @@ export const properties = {
   CallsKeepResults: "calls that share a transaction are made once and in order, unless they fail or are aborted before they are sent",
   PartsStayTogether: "the parts of recipes in one transaction take effect together",
   WatchesEndAlone: "an ended watch reports nothing and leaves the server, and the other watches of the node continue",
-  NothingRemains: "clients delete the nodes of calls that have ended, and the servers delete the parents that recipes have created",
+  NothingRemains: "clients delete the nodes of calls that have ended, and the empty parents that recipes have created disappear",
+  ChangedParentsStay: "a node that a recipe has created stays after a change of its data, or after ensurePath",
   MembersStay: "after the faults, the node of each member of a group exists",
   RecipesSucceed: "recipes only fail if the session has ended or there was no connection",
   RecipesFinish: "after the faults, every recipe returns",
@@ -69,6 +70,8 @@ export type Results = {
   readonly elements: Elements
   readonly bursts: Burst[]
   readonly orders: string[]
+  /** The nodes of recipes that clients have changed, so that they must stay. */
+  readonly stored: string[]
 }
 
 export const noResults = (): Results => ({
@@ -78,6 +81,7 @@ export const noResults = (): Results => ({
   elements: { put: new Map(), removed: [], unclear: [] },
   bursts: [],
   orders: [],
+  stored: [],
 })
 
 /** The nodes that the judges read in the last tree. */
@@ -88,8 +92,10 @@ export const paths = {
   orders: "/recipes/orders",
   parcels: "/recipes/parcels",
   packed: "/recipes/packed",
-  /** All nodes below this one are ephemeral, or parents that recipes have created. */
+  /** All nodes below this one are ephemeral, or containers. */
   users: "/recipes/users",
+  /** The parent of locks for single users. */
+  locks: "/recipes/locks",
 } as const
 
 /** A digit of a counter. Position 0 is the last one. */
@@ -185,12 +191,14 @@ const partProblems = (orders: readonly string[], nodes: Nodes): readonly string[
 
 /** Finds broken promises. `nodes` are the last nodes of the servers. */
 export const problemsOf = (
-  { uses, additions, elements, bursts, orders }: Results,
+  { uses, additions, elements, bursts, orders, stored }: Results,
   { nodes }: Pick<LastTree, "nodes">,
 ): readonly string[] => {
-  // All calls have ended, but the sessions still exist. So clients must have deleted their pins, claims and places in lines themselves.
+  // All calls have ended, but the sessions still exist. So clients must have deleted their claims and places in lines themselves.
   const remaining = [...nodes.keys()]
-    .filter((path) => `${path}/`.startsWith(`${paths.users}/`) || /\/(?:pin-|claim-|_c_)/.test(path))
+    .filter(
+      (path) => `${path}/`.startsWith(`${paths.users}/`) || path.startsWith(`${paths.locks}/`) || /\/(?:proof-|claim-|_c_)/.test(path),
+    )
     .toSorted()
   return [
     ...usesProblems(uses),
@@ -198,6 +206,7 @@ export const problemsOf = (
     ...elementProblems(elements, new Set(dataBelow(nodes, paths.queue).filter((data) => elements.put.has(data)))),
     ...bursts.flatMap((burst) => burstProblems(burst, nodes)),
     ...partProblems(orders, nodes),
+    ...stored.filter((path) => !nodes.has(path)).map((path) => wrong("ChangedParentsStay", `${path} is gone`)),
     ...remaining.slice(-1).map((path) => wrong("NothingRemains", `${path} still exists`)),
   ]
 }

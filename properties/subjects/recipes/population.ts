@@ -18,6 +18,7 @@ import { activities, usedPath } from "./activities.ts"
 import { cacheActivities, type CheckCache, createCache } from "./caches.ts"
 import { holderActivities } from "./holders.ts"
 import { noResults, problemsOf } from "./judging.ts"
+import { parentActivities } from "./parents.ts"
 import { requestBytesMax, transactionActivities } from "./transactions.ts"
 import { watchActivities } from "./watches.ts"
 import { isLegal, type Worker } from "./worker.ts"
@@ -84,7 +85,7 @@ export const recipePopulation = ({
   const hasLongPauses = conditions.includes("pauses")
   const possible = [
     ...(conditions.includes("recipes") ? activities : []),
-    ...(hasRaces ? [...transactionActivities, ...cacheActivities, ...watchActivities] : []),
+    ...(hasRaces ? [...transactionActivities, ...parentActivities, ...cacheActivities, ...watchActivities] : []),
     ...(hasLongPauses ? holderActivities : []),
   ]
   const results = noResults()

@@ -6,9 +6,9 @@ import { setTimeout as sleep } from "node:timers/promises"
 import type { Change } from "../../../src/audit/live/clients/history.ts"
 import type { Client } from "../../../src/client/client.ts"
 import { BadArguments, BadVersion, NodeExists, NoNode } from "../../../src/client/error.ts"
-import { counter, lock, queue } from "../../../src/client/recipes/index.ts"
+import { counter, lock, queue, type Task } from "../../../src/client/recipes/index.ts"
 import { unless } from "../../../src/client/recipes/retry.ts"
-import { ensurePath } from "../../../src/client/operations.ts"
+import { ensurePath } from "../../../src/client/recipes/parents.ts"
 import { errorCode } from "../../../src/request/error-code.ts"
 import { pick } from "../../campaign/ensembles.ts"
 import { digitOf, paths, type SharedCall } from "./judging.ts"
@@ -199,7 +199,7 @@ const takeTogether: Activity = async (worker) => {
   }
 }
 
-/** The longest delay of a transaction in `takeLate`, in ms. Servers often delete an empty container within it. */
+/** The longest delay of a transaction in `takeLate`, in ms. An empty queue is often deleted within it. */
 const lateMaxMs = 3000
 
 /** Delays the transaction of a `poll`, as a pause would. Meanwhile, another call empties the queue, and puts the next element after a while. */
@@ -215,7 +215,7 @@ const takeLate: Activity = async ({ client, name, data, random, violated }) => {
   }
   const multi: Client["multi"] = async (...transaction) => {
     // The delayed call must not take an error of the other one for its own.
-    await (overtaken ??= overtake()).catch(() => undefined)
+    if (transaction[0][0]?.path.includes("/element-")) await (overtaken ??= overtake()).catch(() => undefined)
     return client.multi(...transaction)
   }
   await tasks.put("first")
@@ -223,6 +223,24 @@ const takeLate: Activity = async ({ client, name, data, random, violated }) => {
   await overtaken
   if ([late, ...got].filter((one) => String(one) === "first").length > 1)
     violated("ElementsGoOnce", `${name} has got the first element of ${path} twice`)
+}
+
+/** Sends the parts that finish a task after its claim is gone, and another call has leased the element. */
+const finishLate: Activity = async ({ client, name, data, violated }) => {
+  const path = `/recipes/takes/${data()}`
+  const tasks = queue(client, path)
+  await tasks.put("task")
+  const first = await tasks.lease()
+  let second: Task | undefined
+  try {
+    const parts = first.doneParts()
+    await insist(() => unless(NoNode, client.delete(`${path}/claim-element-500-0000000000`)))
+    second = await tasks.lease()
+    if ((await unless(NoNode, client.multi(parts))) !== undefined)
+      violated("ElementsGoOnce", `${name} has finished the task in ${path} with a lost claim`)
+  } finally {
+    await Promise.all([first.release(), second?.release()])
+  }
 }
 
 /** Puts an order, and turns an order into a counted parcel with one transaction. */
@@ -249,7 +267,8 @@ const pack: Activity = async (worker) => {
 const useContainers: Activity = async (worker) => {
   const { client, data, random } = worker
   const folder = `${paths.users}/${random.between(0, 3)}/${random.between(0, 3)}`
-  if (random.chance(0.5)) return (await sometimesAborted(worker, 0.5, (signal) => lock(client, `${folder}/lock`, { signal })))?.release()
+  if (random.chance(0.5))
+    return (await sometimesAborted(worker, 0.5, (signal) => lock(client, `${paths.locks}/${random.between(0, 9)}`, { signal })))?.release()
   const path = `${folder}/${data()}`
   try {
     await client.create(path, "", { ephemeral: true, parents: true, containers: true })
@@ -263,6 +282,7 @@ export const transactionActivities: Activities = [
   ["puts of which some are aborted", putTogether],
   ["the elements that aborted takes have left", takeTogether],
   ["an element that another call takes first", takeLate],
+  ["a task whose claim is lost", finishLate],
   ["a transaction with parts of recipes", pack],
   ["a node in containers", useContainers],
 ]

@@ -76,23 +76,23 @@ export const isRepeatable = ({ _tag }: Request): boolean => {
 /** True if later reads can return the effect of a request. */
 const isChange = (request: Request): boolean => !isRepeatable(request) && request._tag !== "removeWatches"
 
-/** True for a repeatable request, except for a persistent watch that a later request removes. The removal fails, so the watch would remain. */
-const isStillWanted = ({ request }: Exchange, index: number, all: readonly Exchange[]): boolean =>
-  isRepeatable(request) &&
-  !(
-    request._tag === "addWatch" &&
-    all.some(({ request: later }, at) => at > index && later._tag === "removeWatches" && later.path === request.path)
+/** Divides requests into those to send again, which begin at the index `from`, and the others. */
+const divide = (all: readonly Exchange[], from: number): { readonly again: readonly Exchange[]; readonly lost: readonly Exchange[] } => {
+  const lastRemoval = new Map(
+    all.flatMap(({ request }, index) => (request._tag === "removeWatches" ? [[request.path, index] as const] : [])),
   )
+  // A later removal of a persistent watch fails, so a repeated watch would remain.
+  const isAgain = ({ request }: Exchange, index: number): boolean =>
+    index >= from && isRepeatable(request) && !(request._tag === "addWatch" && (lastRemoval.get(request.path) ?? -1) > index)
+  return { again: all.filter(isAgain), lost: all.filter((one, index) => !isAgain(one, index)) }
+}
 
 /**
  * After a lost connection, divides the requests that have no reply: reads are sent again, and the others fail. Reads that were sent
  * before a change also fail: if repeated, they could return that change, although the client sent them earlier.
  */
-export const afterLoss = (sent: readonly Exchange[]): { readonly again: readonly Exchange[]; readonly lost: readonly Exchange[] } => {
-  const lastChange = sent.findLastIndex(({ request }) => isChange(request))
-  const isAgain = (exchange: Exchange, index: number): boolean => index > lastChange && isStillWanted(exchange, index, sent)
-  return { again: sent.filter(isAgain), lost: sent.filter((one, index) => !isAgain(one, index)) }
-}
+export const afterLoss = (sent: readonly Exchange[]): ReturnType<typeof divide> =>
+  divide(sent, sent.findLastIndex(({ request }) => isChange(request)) + 1)
 
 // Encodes the frames that a client sends: length, header and request. All frames use the same buffer.
 
@@ -254,10 +254,9 @@ export const requestsOf = (
       }
     },
     expire: () => {
-      const all = unsent.takeAll()
-      unsent.putFirst(all.filter(isStillWanted))
-      const changes = all.filter((exchange, index) => !isStillWanted(exchange, index, all))
-      return settleAll(changes, { _tag: "over", ending: "expired", sent: false })
+      const { again, lost } = divide(unsent.takeAll(), 0)
+      unsent.putFirst(again)
+      return settleAll(lost, { _tag: "over", ending: "expired", sent: false })
     },
     end: (ending) => {
       const settleSent = settleAll(sent.takeAll(), { _tag: "over", ending, sent: true })

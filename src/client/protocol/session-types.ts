@@ -101,10 +101,10 @@ export type Session = {
   /** Authenticates the client at the present server and at all later ones. */
   readonly authenticate: (scheme: string, auth: Uint8Array, settle: (outcome: Outcome) => void) => void
   /**
-   * Registers the client's watches of a path again, after another request has removed or replaced their registration. `mode` covers the
-   * persistent watches there, including those whose request has no reply yet: without it, a one-shot watch could replace their registration.
+   * Registers the client's watches of a path again, after another request has removed or replaced their registration. `modes` cover the
+   * persistent watches there, including those whose request has no reply yet: without them, a one-shot watch could replace their registration.
    */
-  readonly setWatches: (path: string, mode?: PersistentKind) => void
+  readonly setWatches: (path: string, modes: readonly PersistentKind[]) => void
   /**
    * Closes the session after all earlier requests. `withinMs` limits the wait for a connection and for the server's reply. Without
    * `withinMs`, the session waits as long as the connected server keeps replying, and ends at once if there is no connection.

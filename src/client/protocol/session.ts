@@ -426,8 +426,8 @@ export const sessionOf = (settings: SessionSettings, watches: Watches, dependenc
       closeByMs = dependencies.elapsedMs() + (withinMs ?? closeSilenceMs)
       scheduleWake()
     },
-    setWatches: (path, mode) => {
-      if (phase === "open") registrations.register(watchesAt(watches, path, mode), replies.reportedZxid(), () => undefined)
+    setWatches: (path, modes) => {
+      if (phase === "open") registrations.register(watchesAt(watches, path, modes), replies.reportedZxid(), () => undefined)
     },
     facts: () => {
       checkClock()

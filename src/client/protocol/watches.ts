@@ -5,7 +5,8 @@
  * Servers before 3.9 keep only one data watch and one child watch for each connection and path, and a new watch replaces the old one. So a
  * read at a path with a persistent watch registers no one-shot watch at the server. Instead, the events of the persistent watch also
  * trigger the client's one-shot watches at this path. For recursive watches, the server sends events for created and deleted nodes, but no
- * childrenChanged. From these events, the client derives childrenChanged for its other watches at the parent.
+ * childrenChanged. From these events, the client derives childrenChanged for its other watches at the parent. Newer servers send no event of a
+ * child that the client may not read. But they keep several registrations, so watches of children are also registered beside a recursive one.
  */
 import type { Zxid } from "../../base/zxid.ts"
 import { eventType } from "../../request/reply.ts"
@@ -205,9 +206,9 @@ export const setWatchesOf = (watches: Pick<Watches, "paths">, relativeZxid: Zxid
 /** True if a watch of any kind is at the path. Watches whose request has no reply yet do not count. */
 export const hasListener = (watches: Watches, path: string): boolean => kinds.some((kind) => watches.has(kind, path))
 
-/** The one-shot watches of one path, and a persistent watch of the kind `mode`. */
-export const watchesAt = (watches: Watches, path: string, mode: PersistentKind | undefined): Pick<Watches, "paths"> => ({
-  paths: (kind) => ((isPersistent(kind) ? kind === mode : watches.has(kind, path)) ? [path] : []),
+/** The one-shot watches of one path, and persistent watches of the kinds `modes`. */
+export const watchesAt = (watches: Watches, path: string, modes: readonly PersistentKind[]): Pick<Watches, "paths"> => ({
+  paths: (kind) => ((isPersistent(kind) ? modes.some((mode) => mode === kind) : watches.has(kind, path)) ? [path] : []),
 })
 
 // Registers the client's watches at a server, and keeps the zxid from which on changes may be unreported.

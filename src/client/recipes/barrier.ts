@@ -3,9 +3,10 @@ import type { Options } from "../ask.ts"
 import type { Client } from "../client.ts"
 import { unlessAborted } from "../clock.ts"
 import { BadArguments, BadVersion, NodeExists, NoNode } from "../error.ts"
-import { childOf, nameOf } from "../protocol/path.ts"
+import { childOf, nameOf, parentOf } from "../protocol/path.ts"
+import { below } from "./parents.ts"
 import { endWatch, named, type Reads, type RecipeClient, type Watching } from "./recipe-client.ts"
-import { inContainers, retryOnLoss, unless, untilCurrent, untilDeleted, untilWritten } from "./retry.ts"
+import { retryOnLoss, throughOutages, unless, untilCurrent, untilDeleted, untilWritten } from "./retry.ts"
 import { inQueueOrder, join, leave } from "./wait-queue.ts"
 
 // A barrier: a node that blocks clients as long as it exists. (Curator: DistributedBarrier.)
@@ -27,8 +28,8 @@ export const barrier = (
 ): Barrier => ({
   raise: (options = {}) =>
     named("raise", path, async () => {
-      const created = retryOnLoss(() => client.create(path, "", { ...inContainers, signal: options.signal }))
-      await unless(NodeExists, created)
+      const create = (): Promise<unknown> => retryOnLoss(() => client.create(path, "", { signal: options.signal }))
+      await unlessAborted(options.signal, unless(NodeExists, below(client, parentOf(path), create)))
     }),
   lower: ({ signal } = {}) =>
     named("lower", path, async () => {
@@ -47,11 +48,13 @@ export const barrier = (
       await unless(NoNode, deleted)
     }),
   pass: (options = {}) =>
-    named("pass", path, async () => {
-      // The client's server may not have the node yet, although the barrier was raised before the call.
-      await untilCurrent(client, path, options)
-      await untilDeleted(client, path, options)
-    }),
+    named("pass", path, () =>
+      throughOutages(client, async () => {
+        // The client's server may not have the node yet, although the barrier was raised before the call.
+        await untilCurrent(client, path, options)
+        await untilDeleted(client, path, options)
+      }),
+    ),
 })
 
 // A double barrier: clients begin a computation together and end it together. The last client to arrive writes a list of all
@@ -133,7 +136,8 @@ const enterRound = async (client: BarrierClient, path: string, count: number, { 
   try {
     const contender = await unlessAborted(signal, joined)
     const own = nameOf(contender.path)
-    const round = await retryOnLoss(() => untilListed(client, path, count, own, signal))
+    // The client keeps its node after an outage, because the others may already have begun a round with it.
+    const round = await throughOutages(client, () => retryOnLoss(() => untilListed(client, path, count, own, signal)))
     if (round === undefined) return await enterRound(client, path, count, { signal })
     return {
       leave: (leaving = {}) =>
@@ -141,7 +145,8 @@ const enterRound = async (client: BarrierClient, path: string, count: number, { 
           await leave(client, contender, leaving)
           // Each client begins with the node after its own, so that not all clients watch the same node.
           const at = round.indexOf(own)
-          for (const name of [...round.slice(at + 1), ...round.slice(0, at)]) await untilDeleted(client, childOf(path, name), leaving)
+          for (const name of [...round.slice(at + 1), ...round.slice(0, at)])
+            await throughOutages(client, () => untilDeleted(client, childOf(path, name), leaving))
         }),
     }
   } catch (error) {
@@ -154,5 +159,5 @@ const enterRound = async (client: BarrierClient, path: string, count: number, { 
 export const enter = async (client: BarrierClient, path: string, count: number, options: Options = {}): Promise<Round> => {
   if (!Number.isInteger(count) || count < 1)
     throw new BadArguments({ operation: "enter", path, detail: `the count must be a positive integer: ${count}` })
-  return named("enter", path, () => enterRound(client, path, count, options))
+  return named("enter", path, () => throughOutages(client, () => enterRound(client, path, count, options)))
 }

@@ -6,6 +6,7 @@ import type { Options } from "../ask.ts"
 import { withJson } from "../client.ts"
 import { BadArguments, BadVersion, NoNode } from "../error.ts"
 import type { TransactionPart } from "../operations.ts"
+import { keepNode } from "./parents.ts"
 import { provideNode, retryOnLoss, unless } from "./retry.ts"
 import { inBatch, type MakeChanges, type TransactionClient, transactOnce } from "./transactions.ts"
 
@@ -33,7 +34,7 @@ type Change = (before: bigint) => bigint
 
 /** Creates a counter that uses the node at `path`. */
 export const counter = (client: TransactionClient, path: string): Counter => {
-  const read = async (options: Options = {}): Promise<{ readonly value: bigint; readonly version: number }> => {
+  const read = async (options: Options = {}): Promise<{ readonly value: bigint; readonly version: number; readonly isEmpty: boolean }> => {
     const { data, stat } = await client.getData(path, options)
     const text = data.toString() || "0"
     if (!digits.test(text))
@@ -42,12 +43,18 @@ export const counter = (client: TransactionClient, path: string): Counter => {
         path,
         detail: `the data is not an integer: ${JSON.stringify(text.slice(0, 40))}`,
       })
-    return { value: BigInt(text), version: stat.version }
+    return { value: BigInt(text), version: stat.version, isEmpty: data.length === 0 }
+  }
+  /** Reads the counter before a change. A lock can have created its node, and the servers would delete that with the value. */
+  const readToChange: typeof read = async (options) => {
+    const found = await read(options)
+    if (found.isEmpty) await keepNode(client, path, options)
+    return found
   }
   const makeAll: MakeChanges<Change, CounterChange> = async ({ changes, outdated, signal }) => {
     while (true) {
       try {
-        const { value, version } = await retryOnLoss(() => read({ signal }))
+        const { value, version } = await retryOnLoss(() => readToChange({ signal }))
         let made: readonly CounterChange[] = []
         // Calls can be aborted while the client creates its receipt, so each attempt computes the value again.
         const parts = (): readonly TransactionPart[] => {
@@ -76,7 +83,7 @@ export const counter = (client: TransactionClient, path: string): Counter => {
       return change((before) => before + added, options)
     },
     addPart: async (addend, options) => {
-      const found = await unless(NoNode, read(options))
+      const found = await unless(NoNode, readToChange(options))
       const data = String((found?.value ?? 0n) + BigInt(addend))
       return found === undefined ? { _tag: "create", path, data } : { _tag: "setData", path, data, version: found.version }
     },

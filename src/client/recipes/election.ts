@@ -9,7 +9,7 @@ import { NoNode, SessionClosed } from "../error.ts"
 import { eventQueue } from "../events.ts"
 import { childOf } from "../protocol/path.ts"
 import { endWatch, named, type Reads, type RecipeClient } from "./recipe-client.ts"
-import { contenderKinds, contenderNames, inQueueOrder, waitForTurn } from "./wait-queue.ts"
+import { contenderKinds, contenderNames, contendersIn, waitForTurn } from "./wait-queue.ts"
 import { type Lease, leaseOf } from "./lease.ts"
 import { retry, retryAcquiring, retryOnLoss, unless, untilDeleted } from "./retry.ts"
 
@@ -32,7 +32,7 @@ export const lead = (client: RecipeClient, path: string, { name, signal }: Candi
 const firstOf = async (client: ReadingClient, path: string, options: Options): Promise<{ node: string; name: string } | undefined> => {
   while (true) {
     const { children } = (await unless(NoNode, client.getChildren(path, options))) ?? { children: [] }
-    const [first] = inQueueOrder(children)
+    const [first] = await contendersIn(client, path, children, options)
     if (first === undefined) return undefined
     const node = childOf(path, first)
     // If the leader's node was deleted meanwhile, another candidate leads.
@@ -71,8 +71,8 @@ export const leaders = (
   const untilCandidate = async (): Promise<void> => {
     const found = await unless(NoNode, client.getChildren(path, { watch: true, signal }))
     const watched = found ?? (await client.exists(path, { watch: true, signal }))
-    const isEmpty = found === undefined ? watched.stat === null : inQueueOrder(found.children).length === 0
     try {
+      const isEmpty = found === undefined ? watched.stat === null : (await contendersIn(client, path, found.children, stop)).length === 0
       if (isEmpty) await unlessAborted(signal, watched.changed)
     } finally {
       endWatch(watched)

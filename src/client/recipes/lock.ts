@@ -5,6 +5,7 @@ import { unlessAborted } from "../clock.ts"
 import { BadArguments, NoNode } from "../error.ts"
 import { childOf, nameOf } from "../protocol/path.ts"
 import { type Lease, leaseOf } from "./lease.ts"
+import { type Provide, provideContainer } from "./parents.ts"
 import { endWatch, named, type Reads, type RecipeClient } from "./recipe-client.ts"
 import { retryOnLoss, unless } from "./retry.ts"
 import {
@@ -12,8 +13,8 @@ import {
   type Contender,
   contenderKinds,
   contenderNames,
+  contendersIn,
   createContender,
-  inQueueOrder,
   isWriter,
   leave,
   tryTurn,
@@ -77,7 +78,7 @@ const untilFree = async (client: RecipeClient, path: string, count: number, own:
     )
     if (found === undefined) return false
     try {
-      const names = inQueueOrder(found.children)
+      const names = await contendersIn(client, path, found.children, { signal })
       if (!names.includes(nameOf(own.path))) return false
       if (names.length <= count) return true
       await unlessAborted(signal, found.changed)
@@ -87,13 +88,16 @@ const untilFree = async (client: RecipeClient, path: string, count: number, own:
   }
 }
 
+/** The node of a semaphore is a container, like the two nodes below it. */
+const provide: Provide = (client, path) => provideContainer(client, path, provideContainer)
+
 const acquire = async (client: RecipeClient, path: string, count: number, options: Options): Promise<Lease> => {
   const leases = childOf(path, "leases")
   // Waiting clients form a queue, and only the first client watches the leases. So a released lease wakes only one client.
   const { signal } = options
-  const turn = await waitForTurn(client, childOf(path, "locks"), { signal, kind: "lock-", blocker: (before) => before.at(-1) })
+  const turn = await waitForTurn(client, childOf(path, "locks"), { signal, kind: "lock-", blocker: lastContender, provide })
   const session = client.session?.id
-  const joined = createContender(client, leases, { kind: "lease-" })
+  const joined = createContender(client, leases, { kind: "lease-", provide })
   try {
     const nodes = await unlessAborted(options.signal, joined)
     if (client.session?.id === session) {

@@ -6,7 +6,8 @@ import { unlessAborted } from "../clock.ts"
 import { NodeExists, NoNode } from "../error.ts"
 import type { CreateOptions, Data } from "../operations.ts"
 import { nameOf, parentOf } from "../protocol/path.ts"
-import { cleanUp, inContainers, removeOwn, retry, retryOnLoss, unless, untilDeleted } from "./retry.ts"
+import { below, provideParent } from "./parents.ts"
+import { cleanUp, retry, retryOnLoss, unless, untilDeleted, untilWritten } from "./retry.ts"
 import { createContender, leave } from "./wait-queue.ts"
 
 /** Options of a persistent node. */
@@ -42,13 +43,14 @@ const create = async (
   { acl, replace = false, sequential = false, signal }: PersistentNodeOptions,
 ): Promise<Created> => {
   if (sequential) {
-    const node = await createContender(client, parentOf(path), { kind: nameOf(path) }, data, acl)
+    const node = await createContender(client, parentOf(path), { kind: nameOf(path), provide: provideParent }, data, acl)
     if (signal?.aborted === true) void leave(client, node).catch(() => undefined)
     return { path: node.path, data }
   }
   while (true) {
     try {
-      await client.create(path, data, { ...inContainers, ephemeral: true, acl, signal })
+      // Parents get the node's access control list, so they must stay.
+      await below(client, parentOf(path), () => client.create(path, data, { parents: acl !== undefined, ephemeral: true, acl, signal }))
       return { path, data }
     } catch (error) {
       if (!(error instanceof NodeExists)) throw error
@@ -118,7 +120,13 @@ export const persistentNode = async (
   }
   const release = async (leaving?: Options): Promise<void> => {
     released.abort()
-    await cleanUp(client, () => removeOwn(client, current, ({ stat }) => stat.ephemeralOwner === client.session.id), leaving)
+    const remove = async (): Promise<void> => {
+      // An aborted creation can be committed after the client has connected to another server.
+      if (owner === undefined) await untilWritten(client, current)
+      // After the end of the session, another client may have created a node at the same path.
+      if ((await client.exists(current))?.ephemeralOwner === client.session.id) await client.delete(current)
+    }
+    await cleanUp(client, remove, leaving)
   }
 
   // After the first creation, `reject` has no effect. `keep` then fails only when the node is released or the session has ended. The

@@ -1,12 +1,13 @@
 /**
  * The nodes of a queue. An element has a claim while a client works on it: an ephemeral node of that client. No other client takes the element as
- * long as the claim exists. Waiting clients have ephemeral nodes, too, whose numbers are their order.
+ * long as the claim exists. All claims on an element have the same name, so each one comes with a second node, its proof, whose name never repeats. A
+ * transaction that finishes a task deletes the proof, and so fails after the end of its claim. Waiting clients have ephemeral nodes, too, whose numbers are their order.
  *
  * Clients of release 9f1394c ignore claims. If there are such clients, a leased element gets another name, which they do not know.
  */
 import { randomUUID } from "node:crypto"
 import type { Options } from "../ask.ts"
-import { isRecoverable, type NodeData } from "../client.ts"
+import { isRecoverable, type NodeData, type Stat } from "../client.ts"
 import { unlessAborted } from "../clock.ts"
 import { ConnectionLoss, NoNode, SessionClosed, SessionExpired, SessionMoved, ThrottledOp } from "../error.ts"
 import { isClientError } from "../failure.ts"
@@ -14,7 +15,8 @@ import type { TransactionPart } from "../operations.ts"
 import { childOf, nameOf } from "../protocol/path.ts"
 import { type Lease, leaseOf } from "./lease.ts"
 import type { RecipeClient } from "./recipe-client.ts"
-import { cleanUp, provideNode, retryOnLoss } from "./retry.ts"
+import { keptDuring } from "./parents.ts"
+import { cleanUp, retryOnLoss, unless } from "./retry.ts"
 import { type TransactionClient, transactOnce } from "./transactions.ts"
 
 /** Priorities of elements. Elements with a smaller number are taken first. */
@@ -86,92 +88,49 @@ export type Task = Lease & {
 /** The operations of the client that a queue needs. */
 export type QueueClient = RecipeClient & TransactionClient
 
-/**
- * An ephemeral node that keeps the servers from deleting the node of a queue. A new node of the queue would number its elements from 0 again, so a
- * client could read one element and delete another one with the same name.
- */
-export type Pin = {
-  /** Creates the node at the first call, and returns its path. */
-  readonly provide: () => Promise<string>
-  /** Delays the deletion until some work has ended. */
-  readonly keepDuring: (work: Promise<unknown>) => void
-  /** Deletes the node in the background, if it was created. */
-  readonly release: () => void
+/** An element in a list of the queue. */
+export type Element = {
+  readonly name: string
+  /** The names of all nodes in the list. */
+  readonly children: readonly string[]
+  /** True if clients of release 9f1394c use the queue, too. */
+  readonly hasOldClients: boolean
+  /** The stat of the queue's node. */
+  readonly stat: Stat
 }
-
-/** Creates a pin for the queue at `path`, without a request. */
-export const pinOf = (client: QueueClient, path: string): Pin => {
-  let node: { readonly path: string; readonly created: Promise<void> } | undefined
-  let works = 0
-  let isReleased = false
-  const removeUnused = (): void => {
-    if (node === undefined || works > 0 || !isReleased) return
-    const unused = node.path
-    node = undefined
-    cleanUp(client, () => client.delete(unused)).catch(() => undefined)
-  }
-  const keepDuring = (work: Promise<unknown>): void => {
-    works += 1
-    const end = (): void => {
-      works -= 1
-      removeUnused()
-    }
-    work.then(end, end)
-  }
-  return {
-    provide: async () => {
-      if (node === undefined) {
-        const own = childOf(path, `pin-${randomUUID()}`)
-        node = { path: own, created: provideNode(client, own, "", { ephemeral: true }) }
-        // After a lost connection, a repeated creation could otherwise follow the deletion.
-        keepDuring(node.created)
-      }
-      const provided = node
-      await provided.created
-      return provided.path
-    },
-    keepDuring,
-    release: () => {
-      isReleased = true
-      removeUnused()
-    },
-  }
-}
-
-/** An element in a list of the queue. `hasOldClients` is true if clients of release 9f1394c use the queue, too. All elements of a list share a pin. */
-export type Element = { readonly name: string; readonly hasOldClients: boolean; readonly pin: Pin }
 
 /** Takes or leases an element. If another client was faster, throws NodeExists or NoNode, or returns undefined. */
 export type Take<A> = (element: Element, options: Options) => Promise<A | undefined>
 
 const deletionOf = (path: string): TransactionPart => ({ _tag: "delete", path })
 
+/**
+ * Release 3339f771 has created queues as containers, with the version 0. The servers can delete such a queue after a client has read an element, and
+ * an element of the next one can get the same name. This part then fails, because new queues begin with another version.
+ */
+const sameQueue = (path: string, { version }: Stat): readonly TransactionPart[] => (version === 0 ? [{ _tag: "check", path, version }] : [])
+
 /** Creates the function that removes an element of the queue at `path`, and returns its data. */
-export const takeFrom = (client: QueueClient, path: string): Take<Buffer> => {
-  const take = async (name: string, pin: Pin, options: Options): Promise<Buffer> => {
+export const takeFrom =
+  (client: QueueClient, path: string): Take<Buffer> =>
+  async ({ name, stat }, options) => {
     const [element, claim] = [childOf(path, name), childOf(path, claimOf(name))]
-    const pinned = await unlessAborted(options.signal, pin.provide())
     const { data } = await retryOnLoss(() => client.getData(element, options))
-    const parts: readonly TransactionPart[] = [
-      // The first part fails if another client works on the element.
-      { _tag: "create", path: claim, ephemeral: true },
-      deletionOf(claim),
+    // The claim fails if another client works on the element. It follows the deletion, so that it fits into a quota.
+    const parts = [
       deletionOf(element),
-      { _tag: "check", path: pinned },
+      { _tag: "create", path: claim, ephemeral: true } as const,
+      deletionOf(claim),
+      ...sameQueue(path, stat),
     ]
-    const undo = { parts: [{ _tag: "create", path: element, data } as const], begun: pin.keepDuring }
-    try {
-      await transactOnce(client, path, parts, { ...options, undo })
-      return data
-    } catch (error) {
-      if (!(error instanceof NoNode && error.path === pinned)) throw error
-      // The session of the pin has ended.
-      const next = pinOf(client, path)
-      return await take(name, next, options).finally(next.release)
-    }
+    const begun = (work: Promise<void>): void => void keptDuring(client, path, stat, () => work).catch(() => undefined)
+    await transactOnce(client, path, parts, {
+      ...options,
+      removes: true,
+      undo: { parts: [{ _tag: "create", path: element, data }], begun },
+    })
+    return data
   }
-  return ({ name, pin }, options) => take(name, pin, options)
-}
 
 /** True if `cleanUp` handles the error: the request can be repeated, or the session has ended. */
 const isHandled = (error: unknown): boolean =>
@@ -183,49 +142,59 @@ const isHandled = (error: unknown): boolean =>
  */
 export const leaseFrom =
   (client: QueueClient, path: string, returned: (name: string) => void): Take<Task> =>
-  async ({ name, hasOldClients, pin }, options) => {
+  async ({ name, children, hasOldClients, stat }, options) => {
     const leased = hasOldClients ? leasedName(name) : name
     const [element, claim] = [childOf(path, leased), childOf(path, claimOf(leased))]
     const id = randomUUID()
+    const proofPrefix = `proof-${leased}-`
+    const proof = childOf(path, `${proofPrefix}${id}`)
+    // If somebody has deleted an earlier claim, its proof remains.
+    const outdated = children.filter((child) => child.startsWith(proofPrefix)).map((child) => childOf(path, child))
+    await unlessAborted(options.signal, Promise.all(outdated.map((node) => cleanUp(client, () => client.delete(node)))))
     const isOwn = ({ data }: NodeData): boolean => data.toString() === id
     /** The transaction parts that rename the element, and those that undo it. */
     const renaming = async (): Promise<readonly [readonly TransactionPart[], readonly TransactionPart[]]> => {
       if (leased === name) return [[{ _tag: "check", path: element }], []]
       const known = childOf(path, name)
-      const pinned = await unlessAborted(options.signal, pin.provide())
       const { data } = await retryOnLoss(() => client.getData(known, options))
       const created = (at: string): TransactionPart => ({ _tag: "create", path: at, data })
       return [
-        [deletionOf(known), created(element), { _tag: "check", path: pinned }],
+        [deletionOf(known), created(element), ...sameQueue(path, stat)],
         [deletionOf(element), created(known)],
       ]
     }
     const [prepare, undo] = await renaming()
     const removeClaim = async (): Promise<void> => {
-      if (isOwn(await client.getData(claim))) await client.multi([...undo, deletionOf(claim)])
+      if (isOwn(await client.getData(claim))) await client.multi([deletionOf(proof), deletionOf(claim), ...undo])
     }
     const formerSession = client.session?.id
-    const claimed = transactOnce(client, path, [...prepare, { _tag: "create", path: claim, data: id, ephemeral: true }])
+    const claimed = transactOnce(client, path, [
+      ...prepare,
+      { _tag: "create", path: claim, data: id, ephemeral: true },
+      { _tag: "create", path: proof, ephemeral: true },
+    ])
     try {
       await unlessAborted(options.signal, claimed)
       const [{ data }, own] = await retryOnLoss(() => Promise.all([client.getData(element, options), client.getData(claim, options)]))
       const session = client.session?.id
       // A leader can report the end of a session before the servers delete its claim.
       if (!isOwn(own) || (session !== formerSession && own.stat.ephemeralOwner !== session)) return undefined
-      let [isEnding, isReleased, hasParts] = [false, false, false]
+      let [isEnding, isFinished, isReleased, hasParts] = [false, false, false, false]
       /** True if this client finishes the task. A transaction with `doneParts` can fail, so the element shows if the task is finished. */
       const isFinishing = async (): Promise<boolean> => isEnding || (hasParts && (await client.exists(element)) === null)
+      const parts = [element, claim, proof].map(deletionOf)
       /** Moves the element to the end, so that an element whose work always fails does not block the others. */
       const giveBack = async (): Promise<void> => {
-        if (!isOwn(await client.getData(claim))) return
+        if (isFinished || (hasParts && (await client.exists(proof)) === null)) return
         const last = { _tag: "create", path: childOf(path, samePrefix(leased)), data, sequential: true } as const
         try {
-          const [created] = await client.multi([last, deletionOf(element), deletionOf(claim)])
+          const created = (await client.multi([...parts, last])).at(-1)
           if (created?.path !== undefined) returned(nameOf(created.path))
         } catch (error) {
           if (isHandled(error)) throw error
-          // The transaction exceeds a limit, or somebody has deleted the element. An existing element keeps its place.
-          await client.delete(claim)
+          // The transaction exceeds a limit, or one of the nodes is missing. An existing element keeps its place.
+          await unless(NoNode, client.delete(proof))
+          if (isOwn(await client.getData(claim))) await client.delete(claim)
         }
       }
       const claimLease = leaseOf(client, { path: claim, token: own.stat.czxid }, { remove: giveBack, isEnding: isFinishing })
@@ -233,7 +202,6 @@ export const leaseFrom =
         if (isReleased || claimLease.lost.aborted || client.session?.id !== session)
           throw new SessionExpired({ operation: "finish a task", path: element, detail: "another client may have taken the task" })
       }
-      const parts = [element, claim].map(deletionOf)
       const doneParts = (): readonly TransactionPart[] => {
         check()
         hasParts = true
@@ -242,13 +210,14 @@ export const leaseFrom =
       const done = async ({ signal }: Options = {}): Promise<void> => {
         isEnding = true
         try {
-          await transactOnce(client, path, parts, { signal, check })
+          await transactOnce(client, path, parts, { signal, check, removes: true })
         } catch (error) {
           isEnding = false
           // The lease was doubtful, so the worker must not finish the task. If its session still exists, only this client can return the element.
           if (error instanceof SessionExpired && !error.mayBeDone) void release().catch(() => undefined)
           throw error
         }
+        isFinished = true
         await release()
       }
       const release = async (ending?: Options): Promise<void> => {

@@ -6,7 +6,7 @@ import { deferred } from "../../base/deferred.ts"
 import type { Options } from "../ask.ts"
 import { type Children, isRecoverable } from "../client.ts"
 import { clockOf, sleep } from "../clock.ts"
-import { BadArguments, NodeExists, NoNode, NoWatcher } from "../error.ts"
+import { BadArguments, BadVersion, NodeExists, NoNode, NoWatcher } from "../error.ts"
 import { isClientError } from "../failure.ts"
 import { bytesOf, type Data, type TransactionPart } from "../operations.ts"
 import { childOf, nameOf } from "../protocol/path.ts"
@@ -18,8 +18,6 @@ import {
   showsOldClients,
   isWaiting,
   leaseFrom,
-  type Pin,
-  pinOf,
   priorities,
   type QueueClient,
   type Take,
@@ -29,7 +27,8 @@ import {
   waitingKind,
 } from "./queue-elements.ts"
 import { endWatch, type Watching } from "./recipe-client.ts"
-import { provideContainer, retryOnLoss, unless, untilChanged, untilCurrent } from "./retry.ts"
+import { below, keptDuring, provideParent } from "./parents.ts"
+import { retryOnLoss, unless, untilChanged, untilCurrent } from "./retry.ts"
 import { inBatch, type MakeChanges, transactOnce } from "./transactions.ts"
 import { type ContenderNodes, createContender, leave } from "./wait-queue.ts"
 
@@ -70,8 +69,6 @@ type Calls = {
   readonly open: Set<Call>
   /** Makes the loop look at the queue again. */
   wake: () => void
-  /** The pin for the elements of the present look. */
-  pin?: Pin
 }
 
 /** A client's calls at queues, by path. There is an entry while the loop of a queue runs. */
@@ -216,7 +213,8 @@ const serveAll = async (client: QueueClient, path: string, calls: Calls): Promis
   }
 
   /** Finds the free elements. `place` is this client's index in the line, or -1. */
-  const freeElements = (children: readonly string[], line: readonly string[], place: number, pin: Pin): Set<FreeElement> => {
+  const freeElements = ({ children, stat }: Listed, line: readonly string[], place: number): Set<FreeElement> => {
+    if (stat === undefined) return new Set()
     const nowMs = elapsedMs()
     const names = freeElementsIn(children)
     seen = new Map(names.map((name) => [name, seen.get(name) ?? nowMs]))
@@ -228,30 +226,35 @@ const serveAll = async (client: QueueClient, path: string, calls: Calls): Promis
       (!isAlone && returned.has(childOf(path, name))) ||
       (!isFirst && Math.floor(index / share) !== turn && nowMs - (seen.get(name) ?? nowMs) < reservedMs)
     const isShared = showsOldClients(children)
-    return new Set(names.map((name, index) => ({ name, hasOldClients: isShared, pin, isReserved: isReserved(name, index) })))
+    return new Set(names.map((name, index) => ({ name, children, hasOldClients: isShared, stat, isReserved: isReserved(name, index) })))
   }
 
   /** Looks at the queue once, and waits for the next time. */
   const look = async (listed: Listed, present: readonly Call[], woken: Promise<void>): Promise<void> => {
-    const { children } = listed
+    const { children, stat } = listed
     const line = waitingIn(children)
     const place = own === undefined ? -1 : line.indexOf(nameOf(own.path))
     // The node was deleted by somebody, or with the last session.
     if (place === -1) own = undefined
     const ahead = place === -1 ? line : line.slice(0, place)
 
-    calls.pin = pinOf(client, path)
-    const elements = freeElements(children, line, place, calls.pin)
+    const elements = freeElements(listed, line, place)
     isFirst = false
-    const isFound = await offer(
-      present.filter((call) => open.has(call)),
-      elements,
-    ).finally(calls.pin.release)
+    const offerAll = (): Promise<boolean> =>
+      offer(
+        present.filter((call) => open.has(call)),
+        elements,
+      )
+    // A new node of the queue would number its elements from 0 again, so a client could read one element and delete another one with the same name.
+    const isFound = await (stat === undefined || elements.size === 0
+      ? offerAll()
+      : unless(NoNode, keptDuring(client, path, stat, offerAll)))
+    if (isFound === undefined) return
 
     if (isFound || open.size === 0) return leaveLine()
     const [isNear, hasWatched] = [ahead.length < watchersMax, watches]
     watches = isNear
-    if (own === undefined) own = await createContender(client, path, { kind: waitingKind })
+    if (own === undefined) own = await createContender(client, path, { kind: waitingKind, provide: provideParent })
     else if (hasWatched || !isNear) await untilNextLook(client, path, listed, { ahead, hasElements: elements.size > 0, woken, watchLine })
   }
 
@@ -299,10 +302,7 @@ const nextElement = async <A>(
     calls.open.delete(call)
     signal?.removeEventListener("abort", abort)
     settle()
-    if (calls.open.size > 0) return
-    // The next request of the application, such as the deletion of the queue, must not meet the pin.
-    calls.pin?.release()
-    calls.wake()
+    if (calls.open.size === 0) calls.wake()
   }
   const call: Call = {
     waits,
@@ -315,7 +315,7 @@ const nextElement = async <A>(
       } catch (error) {
         // The caller must know that an element may have been taken.
         const isUnknown = isClientError(error) && error.mayBeDone
-        if (!waits || isUnknown || !isRecoverable(client, error)) finish(() => reject(error))
+        if (!(error instanceof BadVersion) && (!waits || isUnknown || !isRecoverable(client, error))) finish(() => reject(error))
         // The element may still be free, and no change would report it to the other calls.
         calls.wake()
       }
@@ -371,8 +371,7 @@ export const queue = (client: QueueClient, path: string): Queue => {
   const lease = leaseFrom(client, path, (element) => noteReturned(client, childOf(path, element)))
 
   const putAll: MakeChanges<TransactionPart, undefined> = async ({ changes, outdated, signal }) => {
-    const put = (): Promise<unknown> => transactOnce(client, path, changes, { signal, outdated })
-    while ((await unless(NoNode, put())) === undefined) await provideContainer(client, path, { signal })
+    await below(client, path, () => transactOnce(client, path, changes, { signal, outdated }))
     return []
   }
   /** Waits for an element. `nextElement` returns undefined only without `waits`. */

@@ -1,7 +1,7 @@
 /** Helps recipes through lost connections: repeats requests, handles expected errors, waits for earlier changes, and deletes own nodes. */
 import { deferred } from "../../base/deferred.ts"
 import type { Options } from "../ask.ts"
-import { type Client, isRecoverable, type NodeData, type Stat } from "../client.ts"
+import { type Client, isRecoverable, type Stat } from "../client.ts"
 import { clockOf, sleep, unlessAborted } from "../clock.ts"
 import {
   ConnectionLoss,
@@ -13,7 +13,6 @@ import {
   SessionExpired,
   SessionMoved,
   ThrottledOp,
-  Unimplemented,
 } from "../error.ts"
 import { detailOf, isClientError, withDetails } from "../failure.ts"
 import { endWatch, type Reads } from "./recipe-client.ts"
@@ -107,6 +106,17 @@ export const retryOnLoss = async <A>(attempt: () => Promise<A>): Promise<A> => {
   }
 }
 
+/** Repeats a wait after a long outage or an expired session, if the client renews its session. */
+export const throughOutages = async <A>(client: object, wait: () => Promise<A>): Promise<A> => {
+  while (true) {
+    try {
+      return await wait()
+    } catch (error) {
+      if (!isRecoverable(client, error)) throw error
+    }
+  }
+}
+
 /** The longest pause before an overloaded server gets the same request again. */
 const overloadPauseMs = 500
 
@@ -133,30 +143,20 @@ export const unless = async <A>(expected: abstract new (...of: never) => Error, 
 }
 
 /**
- * Creates a node that a recipe needs before it can make its change. Has no effect if the node exists.
+ * Makes a request that creates a node which a recipe needs before it can make its change. Undefined if the node exists.
  * @throws errors with `mayBeDone: false`, because the change itself was not sent
  */
-export const provideNode = async (client: Pick<Client, "create">, ...creation: Parameters<Client["create"]>): Promise<void> => {
-  const created = retryOnLoss(() => client.create(...creation))
+export const provided = async <A>(creation: () => Promise<A>): Promise<A | undefined> => {
   try {
-    await unless(NodeExists, created)
+    return await unless(NodeExists, retryOnLoss(creation))
   } catch (error) {
     throw isClientError(error) && error.mayBeDone ? withDetails(error, { mayBeDone: false }) : error
   }
 }
 
-/** Options of a node whose missing parents are only needed by recipes. The servers delete these parents when no node is left below them. */
-export const inContainers = { parents: true, containers: true } as const
-
-/** Creates the node below which a recipe has its own nodes. Like Curator, recipes use containers, so that a lock for each user leaves nothing. */
-export const provideContainer = async (client: Pick<Client, "create">, path: string, { signal }: Options = {}): Promise<void> => {
-  try {
-    await provideNode(client, path, "", { ...inContainers, container: true, signal })
-  } catch (error) {
-    if (!(error instanceof Unimplemented)) throw error
-    await provideNode(client, path, "", { parents: true, signal })
-  }
-}
+/** Creates a node with `provided`. */
+export const provideNode = async (client: Pick<Client, "create">, ...creation: Parameters<Client["create"]>): Promise<void> =>
+  void (await provided(() => client.create(...creation)))
 
 /**
  * Waits for the next change of a node. Returns false at once if the node does not exist, or if `isSame` returns false for it. Another client can
@@ -205,18 +205,6 @@ export const untilCurrent = async (client: Partial<Pick<Client, "sync">>, path: 
 }
 
 // Deletes a client's own nodes. If there is no connection, continues in the background.
-
-/**
- * Deletes a node if it belongs to this client. After the client's session has ended, another client may have created a node at
- * the same path.
- */
-export const removeOwn = async (
-  client: Pick<Client, "delete"> & Pick<Reads, "getData">,
-  path: string,
-  isOwn: (node: NodeData) => boolean,
-): Promise<void> => {
-  if (isOwn(await client.getData(path))) await client.delete(path)
-}
 
 /** Limit of the wait for a server that does not reply. */
 const silenceMs = 2000

@@ -2,13 +2,14 @@
 import { randomUUID } from "node:crypto"
 import { type AskOptions, checkPath, type Options } from "../ask.ts"
 import { type Client, isRecoverable, type PartResult } from "../client.ts"
-import { unlessAborted } from "../clock.ts"
+import { sleep, unlessAborted } from "../clock.ts"
 import { BadArguments, BadVersion, ConnectionLoss, MarshallingError, NoAuth, NoNode, QuotaExceeded } from "../error.ts"
 import { isClientError, withDetails } from "../failure.ts"
 import type { TransactionPart } from "../operations.ts"
 import { childOf, parentOf, upwards } from "../protocol/path.ts"
 import type { Reads } from "./recipe-client.ts"
-import { provideContainer, provideNode, retryOnLoss, retryOnOverload, unless, untilWritten } from "./retry.ts"
+import { below, provideContainer } from "./parents.ts"
+import { provideNode, retryOnLoss, retryOnOverload, unless, untilWritten } from "./retry.ts"
 
 // Transactions that are executed exactly once, even if connections are lost. Each transaction also writes a number to an
 // ephemeral node of this client, the receipt. If the reply is lost, the number in the receipt shows if the transaction was
@@ -50,8 +51,7 @@ const createReceipt = async (client: TransactionClient, receipts: Receipts, path
   const name = randomUUID()
   const createIn = async (folder: string): Promise<string> => {
     const receipt = childOf(folder, name)
-    const create = (): Promise<true> => provideNode(client, receipt, "0", { ephemeral: true }).then(() => true)
-    while ((await unless(NoNode, create())) === undefined) await provideContainer(client, folder)
+    await below(client, folder, () => provideNode(client, receipt, "0", { ephemeral: true }), provideContainer)
     receipts.folder = folder
     return receipt
   }
@@ -87,6 +87,7 @@ const discard = (client: TransactionClient, path: string): void => void client.m
 
 /** The number of attempts to revert a transaction, apart from those whose connection is lost. The receipt can exist after its session seems to have ended. */
 const undoMax = 3
+const quotaPauseMs = 500
 
 /** Executes `parts` if the transaction with this number was executed, and deletes the receipt. The first attempt is sent synchronously. */
 const revert = async (client: TransactionClient, path: string, number: number, parts: readonly TransactionPart[]): Promise<void> => {
@@ -96,7 +97,9 @@ const revert = async (client: TransactionClient, path: string, number: number, p
     } catch (error) {
       if (error instanceof NoNode && error.path === path) return
       if (error instanceof BadVersion) return discard(client, path)
-      if (!(error instanceof ConnectionLoss)) failures += 1
+      // Another client has used the room that the transaction has made.
+      if (error instanceof QuotaExceeded) await sleep(client, quotaPauseMs)
+      else if (!(error instanceof ConnectionLoss)) failures += 1
     }
 }
 
@@ -108,6 +111,8 @@ type TransactionOptions = Options & {
    * executed. They are sent during the abort, so that the application can close the client directly afterwards. `begun` gets the promise of this work.
    */
   readonly undo?: { readonly parts: readonly TransactionPart[]; readonly begun: (work: Promise<void>) => void }
+  /** True if the transaction only removes nodes. If a quota leaves no room for a receipt, it is sent once without one. */
+  readonly removes?: boolean
   /** Returns a signal that is aborted when the present parts are outdated. An attempt that is unsent then gives way to a new one. */
   readonly outdated?: () => AbortSignal
 }
@@ -181,6 +186,7 @@ export const transactOnce = async (
 ): Promise<readonly PartResult[]> => {
   checkPath("multi", path)
   const { signal, check } = options
+  const partsOf = typeof parts === "function" ? parts : () => parts
   const receipts = receiptsOf(client)
   const receipt = receipts.free.pop() ?? { path: undefined, number: 0 }
   const create = async (): Promise<string> => {
@@ -199,9 +205,15 @@ export const transactOnce = async (
       signal?.throwIfAborted()
       const own = receipt.path ?? (await create())
       check?.()
-      const results = await attempt(client, receipt, own, typeof parts === "function" ? parts : () => parts, options)
+      const results = await attempt(client, receipt, own, partsOf, options)
       if (results !== undefined) return results
     }
+  } catch (error) {
+    if (!(error instanceof QuotaExceeded && options.removes === true)) throw error
+    check?.()
+    // Without a receipt, the transaction cannot be reverted. So an abort only counts until it is sent.
+    const once: AskOptions = { withdrawal: signal }
+    return await client.multi(partsOf(), once)
   } finally {
     if (receipts.free.length < freeMax) receipts.free.push(receipt)
     else if (receipt.path !== undefined) discard(client, receipt.path)

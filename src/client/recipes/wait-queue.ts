@@ -6,11 +6,12 @@ import { randomUUID } from "node:crypto"
 import type { Options } from "../ask.ts"
 import { isRecoverable, type Stat } from "../client.ts"
 import { unlessAborted } from "../clock.ts"
-import { BadArguments, ConnectionLoss, NoNode, SessionExpired } from "../error.ts"
+import { BadArguments, ConnectionLoss, NoAuth, NoNode, SessionExpired } from "../error.ts"
 import type { CreateOptions, Data } from "../operations.ts"
 import { childOf, nameOf } from "../protocol/path.ts"
 import type { Reads, RecipeClient } from "./recipe-client.ts"
-import { cleanUp, inContainers, provideContainer, retryOnLoss, unless, untilChanged, untilWritten } from "./retry.ts"
+import { below, keeperName, type Provide, provideContainer } from "./parents.ts"
+import { cleanUp, retryOnLoss, unless, untilChanged, untilWritten } from "./retry.ts"
 
 // Names of the nodes of contenders, which are clients that wait for a lock or a leadership. Clients with other libraries can wait in the same
 // queue. The server appends a sequence number to each name, and all libraries sort by this number. But each one finds it only after certain texts:
@@ -20,13 +21,14 @@ import { cleanUp, inContainers, provideContainer, retryOnLoss, unless, untilChan
 // | Curator's InterProcessMutex, LeaderSelector | `lock-` | come last |
 // | Curator's LeaderLatch | `latch-` | come last |
 // | Curator's InterProcessReadWriteLock | `__READ__`, `__WRIT__` | come last |
+// | go-zookeeper's Lock | `lock-`, `__` | are errors |
 // | kazoo's Lock, Election, WriteLock, ReadLock | `__lock__`, `__rlock__` | are ignored |
 //
 // A name ends with only one of these texts. So a contender has several nodes, its aliases, and creates them in one transaction: every other
 // contender joins either before or after all of them.
 
-/** The end of a name, which the server's number follows. The first node of a contender has the kind, and one alias has each of the other texts. */
-type ContenderKind = { readonly kind: string; readonly aliases?: readonly string[] }
+/** The end of a name, which the server's number follows. The first node of a contender has the kind, and one alias has each of the other texts. `provide` creates the node of the queue, by default as a container. */
+type ContenderKind = { readonly kind: string; readonly aliases?: readonly string[]; readonly provide?: Provide }
 
 /** The kinds of contenders that clients with other libraries can meet. */
 export const contenderKinds = {
@@ -46,35 +48,61 @@ const newNames = ({ kind, aliases = [] }: ContenderKind): readonly [string, ...(
 }
 
 /**
- * Matches the names of contenders with zoocheck or Curator, and with kazoo. The kind, such as `lock-`, ends with - or _, to separate it from a
+ * Matches the names of contenders with zoocheck, Curator, go-zookeeper and kazoo. The kind, such as `lock-`, ends with - or _, to separate it from a
  * negative number.
  */
-const namePattern = /^(?:_c_[0-9a-f-]{36}-(.+?[-_])|[0-9a-f]{32}(__r?lock__))(-?\d{10})$/
+const namePattern = /^(?:_c_[0-9a-f-]{32,36}-.+?[-_]|[0-9a-f]{32}__r?lock__)(-?\d{10})$/
 
-/** The kind and the number of a contender's node; undefined for other nodes, also for aliases. */
-const read = (name: string): { readonly kind: string; readonly number: number } | undefined => {
-  const [, kind, kindOfKazoo, digits] = namePattern.exec(name) ?? []
-  return digits === undefined ? undefined : { kind: kind ?? kindOfKazoo ?? "", number: Number(digits) }
-}
+/** The sequence number in a name; NaN if there is none. */
+const numberOf = (name: string): number => Number((namePattern.exec(name) ?? /(\d{10})$/.exec(name))?.[1])
 
-/**
- * The names of contenders in the order of the queue. On old servers, sequence numbers continue with -2^31 after 2^31 - 1, so two numbers
- * are compared by the sign of their 32-bit difference.
- */
-export const inQueueOrder = (children: readonly string[]): readonly string[] =>
-  children
-    .flatMap((name) => {
-      const found = read(name)
-      return found === undefined ? [] : [{ name, number: found.number }]
-    })
+/** On old servers, sequence numbers continue with -2^31 after 2^31 - 1, so two numbers are compared by the sign of their 32-bit difference. */
+const byNumber = (names: readonly string[]): readonly string[] =>
+  names
+    .map((name) => ({ name, number: numberOf(name) }))
     .toSorted((a, b) => (a.number - b.number) | 0)
     .map(({ name }) => name)
 
-/** True for contenders that exclude readers: clients that write, and clients with kazoo's Lock or WriteLock. */
-export const isWriter = (name: string): boolean => {
-  const kind = read(name)?.kind
-  return kind === contenderKinds.write.kind || kind === "__lock__"
+/** The names of the contenders with known libraries, in the order of the queue. */
+export const inQueueOrder = (children: readonly string[]): readonly string[] => byNumber(children.filter((name) => namePattern.test(name)))
+
+/** Matches the other nodes of recipes: aliases, and the nodes of a queue at the same path. */
+const bystanderPattern = /^(?:alias-[0-9a-f-]{36}-|(?:claim-|proof-)?(?:element|leased)-\d{3}-|_c_[0-9a-f-]{36}-take\d)/
+
+/** The first queues in which each client has ignored a node. Their number is limited, because a program can have a lock for each user. */
+const warned = new WeakMap<object, Set<string>>()
+const warningsMax = 10
+
+/**
+ * The names of all contenders, in the order of the queue. Each ephemeral sequential node counts, because it can belong to a client with an unknown
+ * library. Other unknown nodes have no place in the order, and cause a warning.
+ */
+export const contendersIn = async (
+  client: Pick<Reads, "getData">,
+  queue: string,
+  children: readonly string[],
+  { signal }: Options,
+): Promise<readonly string[]> => {
+  const isIgnored = async (name: string): Promise<boolean> => {
+    const read = async (): Promise<Stat> => (await client.getData(childOf(queue, name), { signal })).stat
+    // A node that was deleted meanwhile, or that this client may not read, can be a contender.
+    if (!Number.isNaN(numberOf(name)) && (await unless(NoNode, unless(NoAuth, retryOnLoss(read))))?.ephemeralOwner !== 0n) return false
+    const queues = warned.get(client) ?? new Set()
+    if (queues.has(queue) || queues.size === warningsMax) return true
+    warned.set(client, queues.add(queue))
+    process.emitWarning(
+      `the recipe at ${queue} ignores the node ${name}, which is not ephemeral and sequential; give the recipe a node of its own`,
+    )
+    return true
+  }
+  const names = children.filter((name) => !bystanderPattern.test(name) && name !== keeperName)
+  const unknown = names.filter((name) => !namePattern.test(name))
+  const ignored = new Set(await Promise.all(unknown.map(async (name) => ((await isIgnored(name)) ? name : undefined))))
+  return byNumber(names.filter((name) => !ignored.has(name)))
 }
+
+/** True for contenders that exclude readers: all but other readers. */
+export const isWriter = (name: string): boolean => !/(?:__READ__|__rlock__)-?\d{10}$/.test(name)
 
 /** The highest sequence number. After it, old servers continue with -2^31. Newer servers give the highest number to all later nodes. */
 const numberMax = 2 ** 31 - 1
@@ -112,7 +140,8 @@ export const contenderNames = async (
   options: Options,
 ): Promise<readonly string[]> => {
   const { children } = (await unless(NoNode, client.getChildren(queue, options))) ?? { children: [] }
-  const found = await Promise.all(inQueueOrder(children).map((name) => unless(NoNode, client.getData(childOf(queue, name), options))))
+  const names = await contendersIn(client, queue, children, options)
+  const found = await Promise.all(names.map((name) => unless(NoNode, client.getData(childOf(queue, name), options))))
   return found.flatMap((node) => (node === undefined ? [] : [node.data.toString()]))
 }
 
@@ -151,20 +180,16 @@ export const createContender = async (
   }
   const options = { ephemeral: true, sequential: true, acl } as const
   const create = async (): Promise<ContenderNodes> => {
+    // Parents get the node's access control list, so they must stay.
     if (client.multi === undefined || names.length === 1)
-      return client.create(childOf(queue, names[0]), data, { ...options, ...inContainers })
-    const parts = names.map((name) => ({ _tag: "create", path: childOf(queue, name), data, ...options }) as const)
-    const created = await unless(NoNode, client.multi(parts))
-    if (created === undefined) {
-      await provideContainer(client, queue)
-      return create()
-    }
+      return client.create(childOf(queue, names[0]), data, { ...options, parents: acl !== undefined })
+    const created = await client.multi(names.map((name) => ({ _tag: "create", path: childOf(queue, name), data, ...options })))
     const [path = "", ...others] = created.map((part) => part.path ?? "")
     return { path, aliases: others }
   }
   while (true) {
     try {
-      return await create()
+      return await below(client, queue, create, kind.provide ?? provideContainer)
     } catch (error) {
       if (!(error instanceof ConnectionLoss && error.sent)) throw error
       const found = error.mayBeDone ? await retryOnLoss(find).catch(giveUp) : undefined
@@ -226,7 +251,7 @@ const untilFirst = async (client: RecipeClient, queue: string, own: ContenderNod
   while (true) {
     const children = await list(client, queue, { signal })
     if (!nodesOf(own).every((path) => children.includes(nameOf(path)))) return false
-    const names = inQueueOrder(children)
+    const names = await contendersIn(client, queue, children, { signal })
     const name = blocker(names.slice(0, names.indexOf(nameOf(own.path))))
     if (name === undefined) return true
     await untilChanged(client, childOf(queue, name), { signal })
@@ -240,7 +265,7 @@ export const tryTurn = async (client: RecipeClient, queue: string, options: Turn
   try {
     const nodes = await unlessAborted(signal, joined)
     const [contender, listed] = await Promise.all([withToken(client, nodes, { signal }), list(client, queue, { signal })])
-    const names = inQueueOrder(listed)
+    const names = await contendersIn(client, queue, listed, { signal })
     const at = names.indexOf(nameOf(nodes.path))
     if (at !== -1 && options.blocker(names.slice(0, at)) === undefined) return contender
     await leave(client, nodes)
