@@ -1,5 +1,5 @@
 /** The projects of the tests. `vitest run --project sharing --project unit` leaves out most tests with ensembles and other programs. */
-import { existsSync, readFileSync } from "node:fs"
+import { existsSync, readdirSync, readFileSync } from "node:fs"
 import { availableParallelism, tmpdir } from "node:os"
 import { join } from "node:path"
 import { defineConfig } from "vitest/config"
@@ -16,22 +16,35 @@ process.env["NODE_COMPILE_CACHE"] ??= join(tmpdir(), "zoocheck-compile-cache")
 /** True if the command line selects tests, as in `vitest run test/x.test.ts` or `vitest run --project unit`. */
 const isSelective = process.argv.slice(2).some((argument) => argument !== "run")
 
+const isQuick = !isDeep && !isSelective
+if (isQuick) process.env["ZOOCHECK_QUICK"] = "yes"
+
+/** `npm test` runs these files although test/slow.txt has them or their folder. It leaves out their rows in `slow(…)`. */
+const alsoQuick = /\/(?:graph-equality|cli\/prove)\.test\.ts$/
+
 /**
- * The files that `npm test` leaves out, so that it ends in a few minutes. `npm run test:slow` runs them,
- * and `.ci/run` runs both.
+ * The files that `npm test` leaves out, so that it ends in a few minutes: those in test/slow.txt, whose lines are files, or folders with a slash at
+ * the end. `npm run test:slow` runs them, and `.ci/run` runs both.
  */
-const slow =
-  isDeep || isSelective
-    ? []
-    : readFileSync(new URL("test/slow.txt", import.meta.url), "utf8")
-        .trim()
-        .split("\n")
+const slowFiles = (): string[] =>
+  readFileSync(new URL("test/slow.txt", import.meta.url), "utf8")
+    .trim()
+    .split("\n")
+    .flatMap((line) =>
+      line.endsWith("/")
+        ? readdirSync(new URL(line, import.meta.url), { recursive: true, encoding: "utf8" }).map((name) => line + name)
+        : [line],
+    )
+    .filter((file) => file.endsWith(".test.ts") && !alsoQuick.test(file))
+
+const slow = isQuick ? slowFiles() : []
 
 /**
  * Files that take longest. They start first, so that all cores are busy until the end. Vitest starts with the files that took longest in the last
  * run, but without an earlier run it only knows their sizes.
  */
-const long = /\/(?:simulation\/(?:server|members|stored-runs)|live\/lies|kazoo-suite|learners)\.test\.ts$/
+const long =
+  /\/(?:test\/(?:invariants|corpus)|graph-equality|simulation\/(?:server|members|stored-runs)|live\/lies|kazoo-suite|learners)\.test\.ts$/
 
 /**
  * Vitest only keeps a process with its compiled modules if the next file belongs to the same project and is not isolated. So these files follow one
@@ -84,6 +97,8 @@ const withLaterApache = {
 
 export default defineConfig({
   test: {
+    // Shows only failed tests, with their output.
+    reporters: ["minimal"],
     sequence: { sequencer: LongestFirst },
     projects: [
       {
@@ -112,6 +127,7 @@ export default defineConfig({
           name: "differential",
           maxWorkers,
           include: ["{test,packages/tla/test}/**/differential/**/*.test.ts"],
+          exclude: slow,
           ...timeouts,
           setupFiles,
         },

@@ -10,6 +10,7 @@ Runs random tests with faults. --subject tests another implementation of the pro
 The names are:
 
   simulated servers
+    invariants       the three main promises: one leader for each epoch, prefix agreement, and recovery
     elections        leader election, checked against the specification
     zab              discovery, synchronization and broadcast, checked against the specification
     failover         zab with leaders that fail as soon as they serve
@@ -66,6 +67,7 @@ const isForZab = (args: readonly string[]): boolean =>
 
 /** The campaigns by name. The code of a campaign is loaded when it starts. */
 const campaigns: ReadonlyMap<string, Run> = new Map<string, Run>([
+  ["invariants", async (args) => (await import("./subjects/invariants/main.ts")).invariantsCampaign(args)],
   ["elections", async (args) => (await import("./subjects/election/campaign/main.ts")).elections(args)],
   ["mutants", async (args) => (await import("./subjects/election/campaign/mutants.ts")).mutantsCommand(args)],
   ["zab", zab("zab")],
@@ -100,7 +102,7 @@ const campaigns: ReadonlyMap<string, Run> = new Map<string, Run>([
 ])
 
 /** The campaigns that store violating runs in the corpus, and draw them with `--html`. */
-const storing = ["elections", "zab", "failover", "catch-up", "recovery", "machine", "server", "service", "members", "soak"]
+const storing = ["invariants", "elections", "zab", "failover", "catch-up", "recovery", "machine", "server", "service", "members", "soak"]
 
 /** The other simulated campaigns. */
 const others = ["disk", "audit", "interruptions"]

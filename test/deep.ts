@@ -1,15 +1,18 @@
-/** True for `npm run test:deep`, which runs all rows of large tables. `npm test` only runs the most useful ones. */
+/** True for `npm run test:deep`, which runs all rows of large tables. The other suites only run the most useful ones. */
 
 export const isDeep = process.env["ZOOCHECK_DEEP"] === "yes"
 
 /** Rows that only the deep suite plays. */
 export const deep = <Row>(...rows: readonly Row[]): readonly Row[] => (isDeep ? rows : [])
 
+/** Rows that `npm test` leaves out. The file must be in test/slow.txt, so that `npm run test:slow` plays them. */
+export const slow = <Row>(...rows: readonly Row[]): readonly Row[] => (process.env["ZOOCHECK_QUICK"] === "yes" ? [] : rows)
+
 /** All rows in the deep suite, otherwise every `step`th. */
 export const sampled = <Row>(rows: readonly Row[], step: number): readonly Row[] =>
   isDeep ? rows : rows.filter((_, index) => index % step === 0)
 
-/** The number of random runs: all in the deep suite, otherwise a quarter. Each run of the tests has other random values. */
+/** The number of random runs: all in the deep suite, otherwise a quarter. */
 export const runs = (all: number): number => (isDeep ? all : Math.ceil(all / 4))
 
 /** True while the project `later-apache` repeats tests. It leaves out those that hardly depend on the release of Apache ZooKeeper. */

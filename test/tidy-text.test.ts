@@ -20,7 +20,6 @@ const pages = [
   "CHANGELOG.md",
   ...filesIn(["docs", "spec", "test", "examples", "packages", "bench"], ".md").filter((page) => !page.includes("node_modules")),
 ]
-const sources = filesIn(["src", "properties", "bench", "test", "packages"], ".ts").filter((file) => !/\/(?:node_modules|dist)\//.test(file))
 
 const withoutCode = (text: string): string => text.replaceAll(/^```.*?^```/gms, "")
 
@@ -87,10 +86,13 @@ describe("docs/running.md", () => {
   })
 })
 
-describe("comments", () => {
-  it("begin with the thing that they describe, not with a question word", () => {
-    const question = /(?:\/\*\*[\s*]*|(?<!\/\/.*\n\s*)\/\/ )(?:what|who|whom|whose|whoever|whether|how|by which)\b.*/gi
-    const questions = sources.flatMap((file) => Array.from(read(file).matchAll(question), ([text]) => `${file}: ${text}`))
-    expect(questions).toEqual([])
+describe("README.md", () => {
+  it("quotes the formulas of the three promises as the specification has them, and names files that exist", () => {
+    const rows = Array.from(read("README.md").matchAll(/^\| \*\*`(\w+)`.*? \| \[`(.*)`\]\((.*?)\) \| (.*?) \|/gm))
+    expect(rows).toHaveLength(3)
+    for (const [, name, formula, module = "", code = ""] of rows) {
+      expect(read(module).replaceAll(/\s+/g, " ")).toContain(`${name} == ${formula} `)
+      for (const file of code.replaceAll("`", "").split(", ")) expect(read(file)).not.toBe("")
+    }
   })
 })

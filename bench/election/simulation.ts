@@ -34,7 +34,11 @@ const runsOf = async (
 ): Promise<readonly (readonly Event[])[]> => {
   const members = membersOf({ voters: servers, observers: 0, weighting: "even" })
   const disks = members.map(() => ({ currentEpoch: 0, acceptedEpoch: 0, lastZxid: { epoch: 0, counter: 0 } }))
-  const walk: typeof electionWalk = { ...electionWalk, judges, constantsIn: () => ({ members, disks, history: false }) }
+  const walk: typeof electionWalk = {
+    ...electionWalk,
+    judges,
+    scenarios: (...given) => electionWalk.scenarios(...given).map((one) => ({ ...one, constants: { members, disks, history: false } })),
+  }
   const options = { minServers: 1, maxServers: 7, courses: runs, mutant: undefined, subject, only: undefined, validate: 0 }
   const all: (readonly Event[])[] = []
   for (let at = 0; at < runs; at++) {

@@ -139,7 +139,7 @@ const shortened = (lines: readonly string[]): readonly string[] =>
 const violatedIn = (property: string): ReturnType<typeof violationsOf> =>
   property === "Next" ? [{ property, promise: "The specification allows each step of a server" }] : violationsOf([property])
 
-const violationText = (
+export const violationText = (
   { property, mutant, subject }: ViolatingRun,
   { again, about, difference = [], cause, lines, diagram, explanation }: Violation,
 ): readonly string[] => [

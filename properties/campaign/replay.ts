@@ -2,6 +2,7 @@
 import { presentNameOf } from "../former-names.ts"
 import { shellWord, UsageError } from "../options.ts"
 import { storedIn, type ViolatingRun } from "./corpus.ts"
+import type { Origin } from "./falsify.ts"
 
 /** The tested implementation: the protocol, a mutant, or the module of `--subject`. */
 export type Tested = { readonly mutant: string | undefined; readonly subject?: string | undefined }
@@ -17,9 +18,9 @@ export const storedRunOf =
   }
 
 /** The command that repeats a run. */
-export const replayCommandOf = (campaign: string, replay: string | number, { mutant, subject }: Tested, only?: string): string =>
+export const replayCommandOf = (campaign: string, replay: Origin | string, { mutant, subject }: Tested, only?: string): string =>
   [
-    `npm run campaign -- ${campaign} --replay ${shellWord(String(replay))}`,
+    `npm run campaign -- ${campaign} --replay ${typeof replay === "string" ? shellWord(replay) : `${replay.seed} --path ${replay.path}`}`,
     ...(mutant === undefined ? [] : [`--mutant ${mutant}`]),
     ...(subject === undefined ? [] : [`--subject ${shellWord(subject)}`]),
     ...(only === undefined ? [] : [`--property ${only}`]),

@@ -59,7 +59,7 @@ export const search = async <Options extends SearchOptions, Tally, Finding>(
         if (message._tag === "Violated") {
           stopAll()
           progress.end()
-          return void stream.write(`${message.property} is violated in run ${message.seed}; shortening the run\n`)
+          return void stream.write(`${message.property} is violated in a run of seed ${message.seed}; shortening the run\n`)
         }
         counters.add(tally, message.tally)
         if (message._tag === "Progress") return progress.show(progressLine(tally, seconds()), seconds())

@@ -23,7 +23,7 @@ const explorationCell = (result: MutantResult | undefined): string => {
 const campaignCell = (found: Stored<string>["campaign"][string]): string => {
   if (found === undefined) return "not run"
   if ("survives" in found) return `survives ${count(found.survives.runs)} runs`
-  return `${found.property}, ${steps(found.length)}${time(found.seconds)} (--replay ${found.replay})`
+  return `${found.property}, ${steps(found.length)}${time(found.seconds)} (--replay ${found.replay} --path ${found.path})`
 }
 
 const traceCell = (result: MutantResult | undefined): string => {

@@ -32,7 +32,7 @@ describe("npm run campaign -- elections", () => {
     const folder = mkdtempSync(join(tmpdir(), "campaign-"))
     try {
       await campaign("elections", "--seconds", "1", "--seed", "7", "--threads", "1", "--validate", "100000", "--trace", folder, "--no-keep")
-      expect(readdirSync(folder)).toEqual(["run-1773506560.ndjson"])
+      expect(readdirSync(folder)).toEqual([expect.stringMatching(/^run-\d+-0\.ndjson$/)])
     } finally {
       rmSync(folder, { recursive: true })
     }
@@ -106,7 +106,7 @@ describe("npm run campaign -- elections", () => {
     expect(await campaign("elections", "--nonsense")).toMatchObject({ code: 2, err: expect.stringContaining("--nonsense") })
     expect(await campaign("nonsense")).toMatchObject({
       code: 2,
-      err: expect.stringContaining('unknown campaign "nonsense"; choose from elections, '),
+      err: expect.stringContaining('unknown campaign "nonsense"; choose from invariants, elections, '),
     })
     expect(await campaign("differential", "--help")).toMatchObject({ code: 0, out: expect.stringContaining("--expressions N") })
   })

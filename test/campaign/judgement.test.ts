@@ -70,6 +70,8 @@ describe("the options", () => {
     [["--servers", "5-3"], /the first number must not be greater/],
     [["--mutant", "Nobody"], /unknown --mutant "Nobody"; choose from VoteOrderNotTotal/],
     [["--property", "Nothing"], /unknown --property "Nothing"; choose from safety, TypeOK/],
+    [["--replay", "1", "--path", "0:x"], /--path must be numbers with colons between them/],
+    [["--path", "0"], /--path needs the seed of the run/],
     [["--replay", "first"], /--replay must be an integer from 0, not "first"/],
     [["--seconds", "1", "--minutes", "1"], /--seconds and --minutes exclude each other/],
   ] as const)("refuse %j", (args, message) => {
@@ -83,8 +85,8 @@ describe("the options", () => {
 
   it("are part of the command that repeats a violation", () => {
     const options = read("--seed", "7", "--mutant", "IgnoreRound", "--servers", "3-4", "--property", "OfficesInOwnRound")
-    const [, args] = commandOf(electionWalk, options, 5).split("elections ")
-    expect(read("--seed", "7", ...(args ?? "").split(" "))).toEqual({ ...options, replay: 5 })
+    const [, args] = commandOf(electionWalk, options, { seed: 5, path: "17:0:3" }).split("elections ")
+    expect(read("--seed", "7", ...(args ?? "").split(" "))).toEqual({ ...options, replay: 5, path: "17:0:3" })
   })
 })
 

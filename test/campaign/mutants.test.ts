@@ -1,4 +1,4 @@
-/** The campaign finds every mutant, and a stored run shows its violation again. The runs of the corpus are repeated. */
+/** The campaign finds every mutant, and a stored run shows its violation again. */
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
 import { mutantsCommand, readRecords } from "../../properties/subjects/election/campaign/mutants.ts"
@@ -6,7 +6,7 @@ import { readOptions } from "../../properties/subjects/election/campaign/main.ts
 import { electionWalk, liveness } from "../../properties/subjects/election/campaign/walk.ts"
 import { mutantNamed, type MutantName, mutantNames } from "../../properties/mutants/registry.ts"
 import { deep } from "../deep.ts"
-import { electionRun, findings, playElections } from "../subjects/election/runs.ts"
+import { electionRun, findings, repeatElections } from "../subjects/election/runs.ts"
 
 const records = readRecords()
 const corpus = findings.readCorpus()
@@ -35,9 +35,9 @@ describe("the mutants of the election", () => {
     async (mutant) => {
       const record = records[mutant]
       if (record === undefined || "survives" in record) throw new Error(`${mutant} has no record`)
-      const { property, replay, length, found } = record
-      const finding = await playElections(replay, { mutant, only: property })
-      expect(finding).toMatchObject({ property, seed: replay, found })
+      const { property, replay: seed, path, length } = record
+      const finding = await repeatElections({ seed, path }, { mutant, only: property })
+      expect(finding).toMatchObject({ property, seed, path })
       expect(finding?.events).toHaveLength(length)
     },
   )
@@ -58,17 +58,6 @@ describe("the mutants of the election", () => {
 
 it.each([["--nonsense"], ["--batches", "0"], ["--seed", "soon"]])("the command refuses %s", async (...args) => {
   expect(await mutantsCommand(args)).toBe(2)
-})
-
-describe("the corpus", () => {
-  it("contains runs", () => {
-    expect(corpus.length).toBeGreaterThanOrEqual(10)
-  })
-
-  it.each(corpus)("$file passes for the protocol, and violates its property for a mutant", async ({ finding }) => {
-    // A run that violated a property without a mutant has been fixed since then. A run of a mutant must always violate its property.
-    expect(await findings.violatesAgain(finding)).toBe(finding.mutant !== undefined)
-  })
 })
 
 describe("FinalVotesAgree", () => {

@@ -5,7 +5,7 @@ import { replayCommandOf } from "../../properties/campaign/replay.ts"
 
 describe("the command that repeats a run", () => {
   it.each(["my-élection.py", "my election.py", "it's $HOME.py"])("names the file %s as one word of a shell", (subject) => {
-    const command = replayCommandOf("elections", 7, { mutant: undefined, subject })
+    const command = replayCommandOf("elections", { seed: 7, path: "0:3" }, { mutant: undefined, subject })
     const words = execFileSync("sh", ["-c", `printf '%s\\n' ${command}`], { encoding: "utf8" })
       .trimEnd()
       .split("\n")

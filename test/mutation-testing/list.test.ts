@@ -12,7 +12,7 @@ it("describes a fault, and the checks that find it", () => {
     "  reported as: ZOOKEEPER-790",
     "  model checking: mutant-marker-early: AdvertisedIsDurable, 4 steps",
     expect.stringMatching(/^ {2}exploration: mutant-marker-early: AdvertisedIsDurable, 4 steps, /),
-    expect.stringMatching(/^ {2}campaign: AdvertisedIsDurable, \d+ steps, .* s \(--replay \d+\)$/),
+    expect.stringMatching(/^ {2}campaign: AdvertisedIsDurable, \d+ steps, .* s \(--replay \d+ --path [\d:]+\)$/),
     "  trace validation: rejected at step 3 of 4, Finalize",
   ])
 })

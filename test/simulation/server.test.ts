@@ -5,7 +5,7 @@ import { edited } from "../../properties/mutants/edit.ts"
 import { recipesMutants } from "../../properties/mutants/recipes.ts"
 import { runtimeMutants } from "../../properties/mutants/runtime.ts"
 import { serviceMutants } from "../../properties/mutants/service.ts"
-import { planOf, readCorpus, replayOf } from "../../properties/simulation/finding.ts"
+import { planOf, replayOf } from "../../properties/simulation/finding.ts"
 import { families, type MutantSubject, readKills } from "../../properties/simulation/mutants.ts"
 import type { Plan } from "../../properties/simulation/plan.ts"
 import { playerOf } from "../../properties/simulation/player.ts"
@@ -90,10 +90,6 @@ describe("a simulated run", () => {
     } finally {
       player.close()
     }
-  })
-
-  it.each(readCorpus().filter(({ mutant }) => mutant === undefined))("that once failed passes now: $what", async (finding) => {
-    expect((await players[0].play(finding.plan)).wrong).toEqual([])
   })
 })
 

@@ -164,9 +164,7 @@ describe("the state machine of Zab", () => {
       }),
       { seed: 20_261_123, numRuns: 300 },
     )
-  })
-
-  it("reaches every role, phase and action in this test", () => {
+    // The inputs must reach every role, phase and action.
     const wanted = ["LEADING", "FOLLOWING"].flatMap((role) =>
       ["DISCOVERY", "SYNCHRONIZATION", "BROADCAST"].map((phase) => `${role} ${phase}`),
     )

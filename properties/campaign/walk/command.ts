@@ -1,12 +1,20 @@
 /** The commands of random walks: options, repetition of runs, and the report. */
-import { type Campaign, campaignCommand, type CampaignOptions, campaignOptionsIn, commonOptions, subjectOption } from "../campaign.ts"
+import {
+  type Campaign,
+  campaignCommand,
+  type CampaignOptions,
+  campaignOptionsIn,
+  commonOptions,
+  subjectOption,
+  type Violation,
+} from "../campaign.ts"
 import { causeText } from "../cause.ts"
 import { anySafety, notNext, validateOption, validateShareOf } from "../conformance.ts"
 import { storedRunOf } from "../replay.ts"
-import { oneOf, option, seedOption, type Values } from "../../options.ts"
+import { oneOf, option, seedOption, UsageError, type Values } from "../../options.ts"
 import { count, rate } from "../../report/table.ts"
 import { type Finding, findingsOf } from "./finding.ts"
-import { commandOf, playRun, seedsOf } from "./play.ts"
+import { commandOf, playRuns, searchRuns } from "./play.ts"
 import { type RunOptions, stepsFrom, type Walk, type WalkTally } from "./walk.ts"
 
 /** The value of `--replay`: the seed of a run, the seed of an earlier version, whose runs were different, or a stored run. */
@@ -15,7 +23,17 @@ type Replay<Event, Constants> =
   | { readonly earlierSeed: number }
   | { readonly file: string; readonly stored: Finding<Event, Constants> }
 
-export type WalkOptions<Event, Constants> = RunOptions & CampaignOptions & { readonly replay: Replay<Event, Constants> | undefined }
+export type WalkOptions<Event, Constants> = RunOptions &
+  CampaignOptions & { readonly replay: Replay<Event, Constants> | undefined; readonly path: string | undefined }
+
+export const pathOption = option(
+  "PATH",
+  "fast-check's path of the run of --replay, such as 17:0:3 (default: the first run of the seed)",
+  (given) => {
+    if (given === undefined || /^\d{1,5}(?::\d{1,5})*$/.test(given)) return given
+    throw new UsageError(`--path must be numbers with colons between them, as in the report of a violation, not ${JSON.stringify(given)}`)
+  },
+)
 
 /**
  * The options of all random walks. `kind` names the runs, for messages. `constantsOf` returns the constants of a stored run; undefined if it is a
@@ -45,19 +63,49 @@ export const walkOptions = <Event, Constants, Mutant extends string>(
       return earlier === undefined ? seedOption.read(given === undefined ? [] : [given], name) : { earlierSeed: Number(earlier) }
     },
   ),
+  path: pathOption,
 })
 
 /** The values of `walkOptions`. A stored run also determines the mutant, or the other implementation. */
 export const walkOptionsIn = <Event, Constants>(
   values: Values<ReturnType<typeof walkOptions<Event, Constants, string>>> & { readonly trace?: string | undefined },
 ): WalkOptions<Event, Constants> => {
-  const { mutant, replay, validate, ...others } = values
+  const { mutant, replay, path, validate, ...others } = values
+  if (path !== undefined && typeof replay !== "number") throw new UsageError("--path needs the seed of the run: add --replay SEED")
   const stored = typeof replay === "object" && "stored" in replay ? replay.stored : undefined
   const subject = others.subject ?? stored?.subject
   return {
     ...campaignOptionsIn({ ...others, subject, validate: validateShareOf(subject, validate, others.property) }),
     mutant: mutant ?? stored?.mutant,
     replay,
+    path,
+  }
+}
+
+/** Describes a violation for the report. `again` is the command that repeats it. */
+export const violationIn = async <World, Event, Constants, Options extends RunOptions, Tally extends WalkTally>(
+  walk: Walk<World, Event, Constants, Options, Tally>,
+  finding: Finding<Event, Constants>,
+  again: string,
+): Promise<Violation> => {
+  const { report } = walk
+  const { beginningOf, explain } = findingsOf(walk)
+  const { property, seed, found, events, constants, difference } = finding
+  const first = beginningOf(finding)
+  const steps = stepsFrom(walk.step, first, events)
+  const run = { lines: walk.lines(steps), diagram: report.diagram?.(first, steps) ?? [], explanation: explain(finding) }
+  const last = steps.at(-1)
+  const cause = last && (await report.causeOf?.(property, last.before, last.after))
+  return {
+    again,
+    seed,
+    about: [report.about(constants), `shortened from ${found} steps to ${events.length}`],
+    difference,
+    cause,
+    ...run,
+    picture: () => report.picture(first, steps),
+    // Programs find the command under both names.
+    json: { ...finding, again, replay: again, ...run, cause: causeText(cause) },
   }
 }
 
@@ -71,22 +119,21 @@ export const walkCommand = <World, Event, Constants, Options extends WalkOptions
     Partial<Pick<Campaign<Options, Tally, Finding<Event, Constants>>, "instead" | "progressOf">>,
 ) => {
   const { report } = walk
-  const { beginningOf, explain, keep, repeated } = findingsOf(walk)
+  const { beginningOf, keep, repeated } = findingsOf(walk)
 
-  /** Repeats the run of a seed. If it does not show the fault of a mutant, other runs are tried, because the seed may be from an earlier version. */
+  /**
+   * Repeats the run of a seed. A seed without a path may be from an earlier version. If its run does not show the fault of a mutant or of another
+   * implementation, other runs are tried.
+   */
   const repeatSeed = async (options: Options, seed: number, isEarlier: boolean, tally: Tally) => {
+    const { path, mutant, subject } = options
     // A repeated run is always compared with the specification.
-    const found = await playRun(walk, { ...options, validate: 1 }, seed, tally)
-    if (found !== undefined || (!isEarlier && options.mutant === undefined)) return found
+    const found = await playRuns(walk, { ...options, validate: 1 }, { seed, path, runs: 1 }, () => tally)
+    if (found !== undefined || path !== undefined || (!isEarlier && (mutant ?? subject) === undefined)) return found
     console.error(
       `--replay: run ${seed} violates no property. Searching other runs, because earlier versions had other runs for the same seed`,
     )
-    for (let number = 0; tally.runs < searchedMax; number++)
-      for (const other of seedsOf(walk, options, seed, number)) {
-        const finding = await playRun(walk, options, other, tally)
-        if (finding !== undefined) return finding
-      }
-    return undefined
+    return searchRuns(walk, options, { seed, runs: searchedMax }, tally)
   }
 
   return campaignCommand<Options, Tally, Finding<Event, Constants>>({
@@ -110,26 +157,11 @@ export const walkCommand = <World, Event, Constants, Options extends WalkOptions
       const { seed, mutant, events } = finding
       return report.trace?.(beginningOf(finding), events, { seed: String(seed), ...(mutant === undefined ? {} : { mutant }) }) ?? ""
     },
-    violationOf: async (finding, options) => {
-      const { property, seed, found, events, constants, difference, mutant, subject } = finding
-      const first = beginningOf(finding)
-      const steps = stepsFrom(walk.step, first, events)
+    violationOf: (finding, options) => {
+      const { seed, path = "0", mutant, subject } = finding
       const { replay } = options
-      const again = commandOf(walk, { ...options, mutant, subject }, typeof replay === "object" && "file" in replay ? replay.file : seed)
-      const run = { lines: walk.lines(steps), diagram: report.diagram?.(first, steps) ?? [], explanation: explain(finding) }
-      const last = steps.at(-1)
-      const cause = last && (await report.causeOf?.(property, last.before, last.after))
-      return {
-        again,
-        seed,
-        about: [report.about(constants), `shortened from ${found} steps to ${events.length}`],
-        difference,
-        cause,
-        ...run,
-        picture: () => report.picture(first, steps),
-        // Programs find the command under both names.
-        json: { ...finding, again, replay: again, ...run, cause: causeText(cause) },
-      }
+      const run = typeof replay === "object" && "file" in replay ? replay.file : { seed, path }
+      return violationIn(walk, finding, commandOf(walk, { ...options, mutant, subject }, run))
     },
     summaryOf: (tally, seconds, options) => {
       const { lines, tables } = report.summary(tally, options)

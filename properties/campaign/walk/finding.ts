@@ -2,6 +2,7 @@
 import { Random } from "../../../src/base/random.ts"
 import { notNext, shortenedDifference } from "../conformance.ts"
 import { fileOfRun, keepRun, type Kept, readFindings } from "../corpus.ts"
+import type { Counterexample } from "../falsify.ts"
 import type { Tested } from "../replay.ts"
 import { type Attempt, played, shorten } from "../shrinking.ts"
 import { explanationOf } from "./explanation.ts"
@@ -13,11 +14,13 @@ export type Finding<Event, Constants> = {
   readonly mutant: string | undefined
   /** The file of the tested implementation; undefined for the protocol and its mutants. */
   readonly subject?: string | undefined
-  /** The seed of the run for `--replay`. */
+  /** The values for `--replay` and `--path`. Runs that earlier versions have stored have no path. */
   readonly seed: number
+  readonly path?: string
   readonly constants: Constants
   /** Usually none of the events can be omitted. */
   readonly events: readonly Event[]
+  /** The number of events that fast-check has left. */
   readonly found: number
   /** If the specification does not allow the last step: the difference, as text. */
   readonly difference?: readonly string[]
@@ -27,9 +30,6 @@ export type Finding<Event, Constants> = {
 const phaseSeed = 1
 
 const firstStepsMax = 20
-
-/** Of several violating runs, the shortest ones are shortened further. */
-const shortenedMax = 3
 
 /** The functions for the violating runs of a walk. */
 export const findingsOf = <World, Event, Constants, Options extends RunOptions, Tally extends WalkTally>(
@@ -95,19 +95,14 @@ export const findingsOf = <World, Event, Constants, Options extends RunOptions, 
     return { constants, events: shorter.length === 0 ? firstSteps(first) : shorter }
   }
 
-  /** Describes a violation by the shortest run that was found for it. `others` are further violating runs. */
-  const findingOf = async (
-    run: Run<Event, Constants>,
-    property: string,
-    seed: number,
-    tested: Tested,
-    others: readonly Run<Event, Constants>[] = [],
-  ): Promise<Found> => {
-    const about = { property, ...tested, seed, constants: run.constants, found: run.events.length }
+  /**
+   * Shortens the run that fast-check has shrunk. Without one choice of a schedule, the later ones mean other events, so fast-check stops long before
+   * the shortest run. This pass omits the events themselves.
+   */
+  const findingOf = async ({ property, seed, path, run }: Counterexample<Run<Event, Constants>>, tested: Tested): Promise<Found> => {
+    const about = { property, ...tested, seed, path, constants: run.constants, found: run.events.length }
     if (property === notNext) return { ...about, events: run.events, ...(await shortenedRejection({ ...about, events: run.events })) }
-    const candidates = [run, ...others].toSorted((one, other) => one.events.length - other.events.length).slice(0, shortenedMax)
-    const runs = await Promise.all(candidates.map((one) => shortened(property, one, tested)))
-    return { ...about, ...runs.reduce((best, one) => (one.events.length < best.events.length ? one : best)) }
+    return { ...about, ...(await shortened(property, run, tested)) }
   }
 
   /** True if a stored run still violates its property. Returns false for `Next`. */

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs"
 import { type Command, flag, integer, oneOf, runCommand } from "../../options.ts"
 import { anySafety } from "../conformance.ts"
 import { findingsOf } from "./finding.ts"
-import { playRun, seedsOf } from "./play.ts"
+import { searchRuns } from "./play.ts"
 import type { RunOptions, Walk, WalkTally } from "./walk.ts"
 
 /** The number of runs and steps until the violation. `seconds` is their processor time, and `seed` is the seed of the campaign. */
@@ -14,8 +14,9 @@ export type MutantRecord =
   | (Effort & {
       readonly property: string
       readonly found: number
-      /** The value of `--replay`, and the number of events in the shortened run. */
+      /** The values of `--replay` and `--path`, and the number of events in the shortened run. */
       readonly replay: number
+      readonly path: string
       readonly length: number
       /** The first action of the shortened run that the specification does not allow; null if it allows all. */
       readonly rejected: string | null
@@ -66,13 +67,10 @@ export const walkMutants =
         const { user, system } = process.cpuUsage(begun)
         seconds = Math.round((user + system) / 1e4) / 100
       }
-      for (let number = 0; tally.runs < runsIn(limit, mutant); number++)
-        for (const one of seedsOf(walk, usual, seed, number)) {
-          const finding = await playRun(walk, { ...usual, mutant, only }, one, tally, measure)
-          if (finding !== undefined) return { finding, effort: { seed, runs: tally.runs, steps: tally.steps, seconds } }
-        }
-      measure()
-      return { finding: undefined, effort: { seed, runs: tally.runs, steps: tally.steps, seconds } }
+      const batch = { seed, runs: runsIn(limit, mutant), onViolation: measure }
+      const finding = await searchRuns(walk, { ...usual, mutant, only }, batch, tally)
+      if (finding === undefined) measure()
+      return { finding, effort: { seed, runs: tally.runs, steps: tally.steps, seconds } }
     }
 
     const options = {
@@ -96,11 +94,11 @@ export const walkMutants =
           console.log(`${name.padEnd(20)} survives ${runs} runs, ${steps} steps${isControl ? " (a control)" : ""}`)
           continue
         }
-        const { property, found, seed: replay, events } = finding
+        const { property, found, seed: replay, path = "0", events } = finding
         const { rejected } = await walk.compare(beginningOf(finding), events)
         if (record) keep(finding)
         const action = rejected?.action ?? null
-        records[name] = { property, ...effort, found, replay, length: events.length, rejected: action, file: fileOf(finding) }
+        records[name] = { property, ...effort, found, replay, path, length: events.length, rejected: action, file: fileOf(finding) }
         const trace = `the specification ${action === null ? "allows the shortened run" : `rejects the shortened run at ${action}`}`
         console.log(
           `${name.padEnd(20)} ${property.padEnd(24)} after ${runs} runs, ${steps} steps, ${seconds} s; ${found} events shortened to ${events.length} steps; ${trace}`,

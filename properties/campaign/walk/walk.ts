@@ -1,7 +1,8 @@
 /**
- * Random walks: runs that choose random events of an explored world, and check each state. A campaign describes its world by a `Walk`. The other
- * files of this folder repeat, shorten, store, compare and report the runs, in the same way for each world.
+ * Random walks: runs that choose random events of an explored world, and check each state. fast-check generates, shrinks and repeats them. A campaign
+ * describes its world by a `Walk`. The other files of this folder play, shorten, store, compare and report the runs, in the same way for each world.
  */
+import * as fc from "fast-check"
 import { Random } from "../../../src/base/random.ts"
 import type { Run as Picture } from "../../../src/page/run.ts"
 import type { Cause } from "../../../packages/tla/src/index.ts"
@@ -11,6 +12,7 @@ import { anySafety, type Rejection } from "../conformance.ts"
 import { type Counters, countersOf } from "../counters.ts"
 import type { Tested } from "../replay.ts"
 import type { View } from "./explanation.ts"
+import { choiceLimit, type Draw, type Scenario } from "./scenarios.ts"
 
 export type Step<World, Event> = { readonly before: World; readonly event: Event; readonly action: string; readonly after: World }
 
@@ -29,23 +31,8 @@ export const stepsFrom = <World, Event>(
   })
 }
 
-/** Chooses one of the possible events; undefined if there is none. */
-export type Draw<World, Event> = (random: Random, world: World) => Event | undefined
-
 /** Returns the property that a state, or the step to it, violates. Gets all states of a run, one after the other. */
 export type Judge<World> = (world: World) => string | undefined
-
-/** The weights in the running call of `weighted`. Campaigns call it for each step, so the array is reused. */
-const weights: number[] = []
-
-/** Chooses one of these events. Its probability is proportional to its weight. */
-export const weighted = <Event>(random: Random, events: readonly Event[], weightOf: (event: Event) => number): Event | undefined => {
-  let sum = 0
-  for (let at = 0; at < events.length; at++) sum += weights[at] = weightOf(events[at]!)
-  let left = random.fraction() * sum
-  for (let at = 0; at < events.length; at++) if ((left -= weights[at]!) < 0) return events[at]
-  return undefined
-}
 
 /** The phase without faults at the end of a run. */
 export type FaultFreePhase<World, Event> = {
@@ -83,18 +70,12 @@ export type Walk<World, Event, Constants, Options extends RunOptions, Tally exte
   /** The folder of violating runs in properties/corpus. */
   readonly folder: string
 
-  /** The seeds of successive runs with the same ensemble, if the judge is faster for a known ensemble. `seed` is the first one. */
-  readonly seedsOf?: (seed: number, options: Options) => readonly number[]
-  /** Draws the constants of the run with this seed. */
-  readonly constantsIn: (random: Random, options: Options, seed: number) => Constants
+  /** The ensembles and schedules of the runs of a seed. An implementation must be open in this thread. */
+  readonly scenarios: (options: Options, seed: number) => fc.Arbitrary<Scenario<World, Event, Constants>>
+  /** The number of runs that a campaign takes from each seed, if it is not the usual one. */
+  readonly runsOfSeed?: (options: Options) => number
   /** The state before the first event. An implementation must be open in this thread. */
   readonly beginning: (constants: Constants, tested: Tested) => World
-  /** The part of a run with faults: the number of choices, and the choices. `phases` repeats it, always with a phase without faults after it. */
-  readonly faulty: (
-    random: Random,
-    first: World,
-    constants: Constants,
-  ) => { readonly steps: number; readonly phases?: number; readonly draw: Draw<World, Event> }
   /** The choices without faults. */
   readonly faultFree: (first: World) => Draw<World, Event>
   /** Applies a possible event. An event that changes nothing returns the same state. */
@@ -170,7 +151,7 @@ export const runFaultFreePhase = <World, Event>(
     },
     until: (holds: (world: World) => boolean, most: number): boolean => {
       for (let left = most; !holds(phase.world); left--) {
-        const event = left > 0 ? draw(random, phase.world) : undefined
+        const event = left > 0 ? draw(random.fraction(), phase.world) : undefined
         if (event === undefined || !phase.take(event)) return false
       }
       return true
@@ -179,16 +160,15 @@ export const runFaultFreePhase = <World, Event>(
   return { violated: walk.settle(phase), steps: phase.steps }
 }
 
-/** Simulates the run of a seed, and checks every state. `watch` gets each step. */
-export const runSeed = async <World, Event, Constants, Options extends RunOptions, Tally extends WalkTally>(
+/** Simulates a run, and checks every state. `watch` gets each step. */
+export const runScenario = async <World, Event, Constants, Options extends RunOptions, Tally extends WalkTally>(
   walk: Walk<World, Event, Constants, Options, Tally>,
   options: Options,
-  seed: number,
+  { constants, phases, seed }: Scenario<World, Event, Constants>,
   watch?: (step: Step<World, Event>) => void,
 ): Promise<Run<Event, Constants>> => {
   const { only, subject } = options
   const random = new Random(seed)
-  const constants = walk.constantsIn(random, options, seed)
   let world = walk.beginning(constants, options)
   const judge = (await walk.judges(world, only === anySafety ? undefined : only))()
   const latest = new LatestSteps<Step<World, Event>>(subject !== undefined, walk.lines)
@@ -207,18 +187,38 @@ export const runSeed = async <World, Event, Constants, Options extends RunOption
     return violated === undefined ? after : undefined
   }
   latest.explaining(() => {
-    const { steps, phases = 1, draw } = walk.faulty(random, world, constants)
-    for (let phase = 0; phase < phases && violated === undefined; phase++) {
-      for (let left = steps; left > 0; left--) {
-        const event = draw(random, world)
-        if (event !== undefined && take(world, event) === undefined) break
+    for (const stretches of phases) {
+      for (const { drawIn, choices } of stretches) {
+        const draw = drawIn(world, constants)
+        for (const choice of choices) {
+          const event = draw(choice / choiceLimit, world)
+          if (event !== undefined && take(world, event) === undefined) break
+        }
+        if (violated !== undefined) break
       }
       faulty = events.length
       if (violated !== undefined) return
       const end = runFaultFreePhase(walk, world, random, take)
       slowest = Math.max(slowest, end.steps)
       violated ??= end.violated.find((name) => only === undefined || name === only)
+      if (violated !== undefined) return
     }
   })
   return { constants, events, violated, faulty, slowest }
 }
+
+/** The scenario of a seed, by default the first one. */
+export const scenarioOf = <World, Event, Constants, Options extends RunOptions>(
+  walk: Pick<Walk<World, Event, Constants, Options, never>, "scenarios">,
+  options: Options,
+  seed: number,
+  path = "0",
+): Scenario<World, Event, Constants> => fc.sample(walk.scenarios(options, seed), { seed, path, numRuns: 1, unbiased: true })[0]!
+
+/** Simulates the first run of a seed, without shrinking it. */
+export const runSeed = <World, Event, Constants, Options extends RunOptions, Tally extends WalkTally>(
+  walk: Walk<World, Event, Constants, Options, Tally>,
+  options: Options,
+  seed: number,
+  watch?: (step: Step<World, Event>) => void,
+): Promise<Run<Event, Constants>> => runScenario(walk, options, scenarioOf(walk, options, seed), watch)

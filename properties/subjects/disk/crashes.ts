@@ -2,9 +2,10 @@
  * Crashes a server at every possible point of a sequence of operations: between two changes of its disk and within a write, by a kill and
  * by a power loss. Optionally crashes the restarted server once more, also at every possible point.
  */
+import { snapshotsIn } from "../../../src/storage/directory.ts"
 import type { EnterWorld } from "../../simulation/install.ts"
 import { type Expectation, expectationKey, judgeCrash, nothing, type Recovery, type Violation } from "./judging.ts"
-import { contentKey, copyOf, type Image, imageKey } from "./images.ts"
+import { contentKey, copyOf, directoriesOf, type Image, imageKey } from "./images.ts"
 import { type Machine, machineOf, Stuck } from "./machine.ts"
 import { type Changed, type Moment, recorderOf } from "./recording.ts"
 import { continuations, type Operation, operationText } from "./script.ts"
@@ -73,18 +74,24 @@ export const recoveries = (machine: Machine): ((image: Image, unreadable?: strin
         callsLeft: 0,
         isLasting: true,
       }
-    const recovery = await machine.run(image, recover).catch((error: Error): Recovery => ({
+    const result = await machine.run(image, recover).catch((error: Error): Recovery => ({
       _tag: "Failed",
       what: error instanceof Stuck ? error.message : (error.stack ?? error.message),
     }))
     machine.disk.fault = undefined
+    const recovery =
+      result._tag === "Recovered" ? { ...result, base: snapshotsIn(directoriesOf(machine.root).data.names)[0]?.zxid } : result
     known.set(key, recovery)
     return recovery
   }
 }
 
-/** Tries all crash points of a script, until the first violation. */
-export const attempt = async (enterWorld: EnterWorld, { script, crashes: most, seed }: Attempt): Promise<Tried> => {
+/** Tries all crash points of a script, until the first violation. `onRecovery` gets each recovery, also the violating one. */
+export const attempt = async (
+  enterWorld: EnterWorld,
+  { script, crashes: most, seed }: Attempt,
+  onRecovery?: (recovery: Recovery, expected: Expectation, crashes: readonly string[]) => void,
+): Promise<Tried> => {
   const machine = machineOf(enterWorld, seed)
   const recoveryOf = recoveries(machine)
   const seen = new Set<string>()
@@ -107,7 +114,9 @@ export const attempt = async (enterWorld: EnterWorld, { script, crashes: most, s
     const { expected, operation } = moment.situation
     const crashes = [...before, `crash ${before.length + 1} in ${placeOf(moment)}: ${how}`]
     images += 1
-    const verdict = judgeCrash(await recoveryOf(image), expected)
+    const recovery = await recoveryOf(image)
+    onRecovery?.(recovery, expected, crashes)
+    const verdict = judgeCrash(recovery, expected)
     if (verdict._tag === "Violated") return { ...verdict.violation, causes: crashes }
     if (crashes.length >= most) return undefined
     for (const from of continuations(script, operation)) {

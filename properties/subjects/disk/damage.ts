@@ -10,6 +10,7 @@ import { expectationKey, judge, judgeCrash, nothing, type Property, type Verdict
 import { contentKey, copyOf, directoriesOf, fileIn, filesIn, type Image, withFile } from "./images.ts"
 import { machineOf } from "./machine.ts"
 import type { Moment, Write, Changed } from "./recording.ts"
+import { recoveriesIn } from "./recoveries.ts"
 import { continuations, type Operation } from "./script.ts"
 import type { Situation } from "./server.ts"
 import { afterPowerLoss } from "./survivors.ts"
@@ -262,6 +263,7 @@ const damage = async (enterWorld: EnterWorld, given: DamageAttempt): Promise<Dam
 /** The tests of the campaign, which run in threads in which functions of Node.js are simulated. */
 export const functionsOf = (enterWorld: EnterWorld) => ({
   crashes: (given: Attempt) => attempt(enterWorld, given),
+  recoveries: (given: Omit<Attempt, "crashes">) => recoveriesIn(enterWorld, given),
   damage: (given: DamageAttempt) => damage(enterWorld, given),
 })
 

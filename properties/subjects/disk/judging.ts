@@ -20,9 +20,12 @@ export const stateAfter = (history: History): ReplayedTree => {
   return state
 }
 
+type Content = ReturnType<typeof contentOf>
+
 /** A text that is equal for trees with the same nodes, stats and sessions. */
-export const fingerprintOf = ({ tree }: ReplayedTree): string => {
-  const { sessions, nodes, digest } = contentOf(tree)
+export const fingerprintOf = ({ tree }: ReplayedTree): string => fingerprintOfContent(contentOf(tree))
+
+export const fingerprintOfContent = ({ sessions, nodes, digest }: Content): string => {
   const plain = (_: string, value: unknown): unknown =>
     typeof value === "bigint" ? String(value) : value instanceof Uint8Array ? value.join() : value
   return hash("sha1", JSON.stringify([sessions, nodes, digest], plain), "base64")
@@ -106,10 +109,13 @@ export type Recovery =
   | {
       readonly _tag: "Recovered"
       readonly last: Zxid.Zxid
+      /** The zxid of the newest snapshot after the start, if the disk was inspected. */
+      readonly base?: Zxid.Zxid | undefined
       readonly accepted: number
       readonly current: number
       readonly window: readonly Zxid.Zxid[]
       readonly notes: readonly string[]
+      readonly content: Content
       readonly fingerprint: string
     }
   | { readonly _tag: "Refused"; readonly what: string }

@@ -3,8 +3,8 @@ import { Random } from "../../../src/base/random.ts"
 
 /** One operation. An impossible one, such as a part of a snapshot that was not begun, is skipped. */
 export type Operation =
-  /** Appends transactions of the accepted epoch, without waiting for the disk. */
-  | { readonly _tag: "Append"; readonly count: number }
+  /** Appends transactions of an epoch, by default of the accepted one, without waiting for the disk. */
+  | { readonly _tag: "Append"; readonly count: number; readonly epoch?: number }
   /** Waits until all transactions are durable. */
   | { readonly _tag: "Flush" }
   /** Lets a periodic snapshot begin after the last appended transaction, and waits until its file exists. */
@@ -13,18 +13,18 @@ export type Operation =
   | { readonly _tag: "Part" }
   /** Waits until the snapshot is complete. */
   | { readonly _tag: "End" }
-  /** Accepts the next epoch. */
-  | { readonly _tag: "Accept" }
+  /** Accepts an epoch, by default the next one. */
+  | { readonly _tag: "Accept"; readonly epoch?: number }
   /** Writes the accepted epoch as the current one. */
   | { readonly _tag: "Adopt" }
-  /** Truncates the last `back` transactions, if possible. */
-  | { readonly _tag: "Truncate"; readonly back: number }
+  /** Truncates the last `back` transactions, if possible. With `orInstall`, the server otherwise gets a snapshot without them. */
+  | { readonly _tag: "Truncate"; readonly back: number; readonly orInstall?: boolean }
   /**
    * Installs a snapshot of a leader. It lacks the server's last `back` transactions, and has `add` other transactions of the accepted
    * epoch. If `marked` is true and the server has no transactions of the accepted epoch yet, `add` is ignored, and the zxid of the snapshot
-   * has this epoch and the counter 0.
+   * has this epoch and the counter 0. `epochs` gives each added transaction another epoch.
    */
-  | { readonly _tag: "Install"; readonly back: number; readonly add: number; readonly marked: boolean }
+  | { readonly _tag: "Install"; readonly back: number; readonly add: number; readonly marked: boolean; readonly epochs?: readonly number[] }
   | { readonly _tag: "Purge" }
 
 export const operationText = (operation: Operation): string => {

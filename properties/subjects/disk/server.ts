@@ -6,6 +6,7 @@ import type { Folders } from "../../../src/runtime/disk/file-steps.ts"
 import { readFiles, snapshotsIn } from "../../../src/storage/directory.ts"
 import { type ReplayedTree, treeReplica } from "../../../src/storage/replica.ts"
 import { reachOf } from "../../../src/storage/snapshot-file.ts"
+import { contentOf } from "../../../src/tree/content.ts"
 import type { DiskResult, DiskTask } from "../../../src/zab/disk-task.ts"
 import type { Txn } from "../../../src/zab/packet.ts"
 import {
@@ -14,6 +15,7 @@ import {
   type Expectation,
   fingerprintAfter,
   fingerprintOf,
+  fingerprintOfContent,
   type History,
   judgeCrash,
   type Property,
@@ -43,6 +45,7 @@ const windowSize = 500
 
 const recoveryOf = (database: Database): Recovery => {
   const { lastZxid, acceptedEpoch, currentEpoch, window } = database.recovered
+  const content = contentOf(database.state().tree)
   return {
     _tag: "Recovered",
     last: lastZxid,
@@ -50,7 +53,8 @@ const recoveryOf = (database: Database): Recovery => {
     current: currentEpoch,
     window: window.map(({ zxid }) => zxid),
     notes: database.notes,
-    fingerprint: fingerprintOf(database.state()),
+    content,
+    fingerprint: fingerprintOfContent(content),
   }
 }
 
@@ -80,10 +84,10 @@ export type Situation = { readonly expected: Expectation; readonly operation: nu
 export const nextZxid = (last: Zxid.Zxid, epoch: number): Zxid.Zxid => ({ epoch, counter: last.epoch === epoch ? last.counter + 1 : 1 })
 
 /** Creates transactions after `last`, and applies them to the state. */
-const following = (state: ReplayedTree, last: Zxid.Zxid, epoch: number, count: number): History => {
+const following = (state: ReplayedTree, last: Zxid.Zxid, epoch: number, count: number, epochs: readonly number[] = []): History => {
   let zxid = last
-  return Array.from({ length: count }, () => {
-    zxid = nextZxid(zxid, epoch)
+  return Array.from({ length: count }, (_, at) => {
+    zxid = nextZxid(zxid, epochs[at] ?? epoch)
     const payload = txnAfter(state, zxid)
     applyTo(state, payload)
     return { zxid, payload }
@@ -208,7 +212,7 @@ export const serverRun = ({ random, root }: Machine, { script, from, before }: R
       case "Append": {
         // There are no transactions before the first epoch.
         if (accepted.told === 0) return
-        const added = following(made, last, accepted.told, task.count)
+        const added = following(made, last, task.epoch ?? accepted.told, task.count)
         history = [...history, ...added]
         last = lastOf(history)
         for (const txn of added) {
@@ -236,7 +240,7 @@ export const serverRun = ({ random, root }: Machine, { script, from, before }: R
         deliver(database, true)
         return until(() => !isWriting)
       case "Accept":
-        accepted = { told: accepted.told, begun: accepted.told + 1 }
+        accepted = { told: accepted.told, begun: task.epoch ?? accepted.told + 1 }
         database.submit({ _tag: "WriteAcceptedEpoch", epoch: accepted.begun })
         return until(() => accepted.told === accepted.begun)
       case "Adopt":
@@ -247,11 +251,13 @@ export const serverRun = ({ random, root }: Machine, { script, from, before }: R
         await leave(database)
         const kept = history.slice(0, Math.max(0, history.length - task.back))
         const zxid = lastOf(kept)
-        if (kept.length === 0) return
+        const instead = async (): Promise<void> =>
+          task.orInstall === true ? execute(database, { _tag: "Install", back: task.back, add: 0, marked: false }) : undefined
+        if (kept.length === 0) return instead()
         const problem = await database.truncationProblem(zxid)
         isWriting = false
         // A server that cannot return to this zxid requests a snapshot.
-        if (problem !== undefined) return
+        if (problem !== undefined) return instead()
         return replace(database, { _tag: "Truncate", zxid }, kept)
       }
       case "Install": {
@@ -261,7 +267,7 @@ export const serverRun = ({ random, root }: Machine, { script, from, before }: R
         const marked = task.marked && !history.some(({ zxid }) => zxid.epoch === epoch)
         const shared = history.slice(0, Math.max(0, history.length - task.back))
         const content = stateAfter(shared)
-        const received = marked ? shared : [...shared, ...following(content, lastOf(shared), epoch, task.add)]
+        const received = marked ? shared : [...shared, ...following(content, lastOf(shared), epoch, task.add, task.epochs)]
         const label = marked ? { epoch, counter: 0 } : lastOf(received)
         treeReplica().relabel(content, label)
         return replace(database, { _tag: "InstallSnapshot", zxid: label, content }, received, label)

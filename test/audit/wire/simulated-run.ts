@@ -1,13 +1,17 @@
 /** The packets of a simulated run, as a wire audit would observe them. */
-import type { Step } from "../../../properties/subjects/zab/report/lines.ts"
+import type { Constants } from "../../../properties/subjects/zab/campaign/walk.ts"
+import { type Step, stepsOf } from "../../../properties/subjects/zab/report/lines.ts"
+import type { Event } from "../../../properties/subjects/zab/world/step.ts"
 import type { World } from "../../../properties/subjects/zab/world/world.ts"
 import { type ObservedRun, runRecorder } from "../../../src/audit/wire/observed-run.ts"
 import type { Ensemble } from "../../../src/base/ensemble.ts"
 import type { WirePacket } from "../../../src/wire/quorum-packet-contents.ts"
-import { zabRun } from "../../subjects/zab/runs.ts"
+import { findings } from "../../subjects/zab/runs.ts"
 
-/** Simulates a run of `src/zab`. A packet passes when it arrives, but the first one of a connection when it is sent. */
-export const simulatedRun = async (seed: number, mutant?: string): Promise<{ readonly run: ObservedRun; readonly ensemble: Ensemble }> => {
+export type PlayedRun = { readonly mutant?: string; readonly constants: Constants; readonly events: readonly Event[] }
+
+/** Repeats a run of `src/zab`. A packet passes when it arrives, but the first one of a connection when it is sent. */
+export const simulatedRun = ({ mutant, constants, events }: PlayedRun): { readonly run: ObservedRun; readonly ensemble: Ensemble } => {
   const recorder = runRecorder()
   const connections = new Map<string, ReturnType<typeof recorder.connects>>()
   const watch = ({ before, event, action, after }: Step): void => {
@@ -29,6 +33,7 @@ export const simulatedRun = async (seed: number, mutant?: string): Promise<{ rea
     }
     if (event._tag === "Deliver" && action !== "HearFollowerInfo") passes(before.channels, event.from, event.to)
   }
-  const { first } = await zabRun(seed, { mutant, only: "packets" }, watch)
+  const first = findings.beginningOf({ constants, mutant })
+  for (const step of stepsOf(first, events)) watch(step)
   return { run: recorder.run(), ensemble: first.stage.ensemble }
 }

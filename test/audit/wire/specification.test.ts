@@ -14,7 +14,7 @@ import { type WireRule, wireRules } from "../../../src/audit/wire/violation.ts"
 import type { WirePacket } from "../../../src/wire/quorum-packet-contents.ts"
 import type { Packet } from "../../../src/zab/packet.ts"
 import { runs } from "../../deep.ts"
-import { zabRun } from "../../subjects/zab/runs.ts"
+import { firstSeed, zabRun } from "../../subjects/zab/runs.ts"
 
 /** The packet on the wire. In the simulation, the payload of a transaction is the id of its proposer. */
 const wirePacket = (packet: Packet): WirePacket =>
@@ -71,30 +71,30 @@ const violationIn = async (seed: number, mutant?: ZabMutantName): Promise<string
   return violated
 }
 
-/** Faulty protocols with the first broken rule, and the seed of a run that breaks it. The other mutants are not visible in packets alone. */
-const found: readonly (readonly [mutant: ZabMutantName, rule: WireRule, seed: number])[] = [
-  ["EpochFromLog", "epoch-decreases", 9],
-  ["LeaderEpochLate", "epoch-decreases", 17],
-  ["EpochAtUptodate", "epoch-decreases", 4],
-  ["CountObservers", "epoch-quorum", 2],
-  ["RejoinersCount", "one-leader", 333],
-  ["NeverRefuses", "committed-kept", 11],
-  ["FollowsEarlierEpoch", "epoch-accepted", 4],
-  ["OnlyNewestProposal", "proposal-gap", 3],
-  ["CommitByHeads", "commit-quorum", 2],
-  ["ProposeToAckedOnly", "commit-order", 5],
-  ["SnapSkipsQueue", "proposal-gap", 5],
-  ["HeaderAdvances", "logged-kept", 2],
-  ["SoftRestartKeepsTree", "logged-kept", 2],
-  ["EpochBeforeHistory", "epoch-history", 81],
-  ["AckBeforeLog", "committed-kept", 198],
-  ["AckBeforeFlush", "logged-kept", 9],
-  ["AckBeforeApply", "epoch-history", 15],
-  ["ClearAllOnNewLeader", "proposal-gap", 15],
-  ["LoggerAcksInSync", "ack-early", 2],
-  ["LoggerOutlivesRole", "packet-legal", 3],
-  ["WindowSkipsSync", "proposal-gap", 162],
-  ["PackedIncrement", "proposal-gap", 3],
+/** Faulty protocols with a rule that is the first broken one in some run. The other mutants are not visible in packets alone. */
+const found: readonly (readonly [mutant: ZabMutantName, rule: WireRule])[] = [
+  ["EpochFromLog", "epoch-decreases"],
+  ["LeaderEpochLate", "epoch-decreases"],
+  ["EpochAtUptodate", "epoch-decreases"],
+  ["CountObservers", "epoch-quorum"],
+  ["RejoinersCount", "one-leader"],
+  ["NeverRefuses", "committed-kept"],
+  ["FollowsEarlierEpoch", "epoch-accepted"],
+  ["OnlyNewestProposal", "proposal-gap"],
+  ["CommitByHeads", "commit-quorum"],
+  ["ProposeToAckedOnly", "commit-order"],
+  ["SnapSkipsQueue", "proposal-gap"],
+  ["HeaderAdvances", "logged-kept"],
+  ["SoftRestartKeepsTree", "logged-kept"],
+  ["EpochBeforeHistory", "epoch-history"],
+  ["AckBeforeLog", "committed-kept"],
+  ["AckBeforeFlush", "logged-kept"],
+  ["AckBeforeApply", "epoch-history"],
+  ["ClearAllOnNewLeader", "proposal-gap"],
+  ["LoggerAcksInSync", "ack-early"],
+  ["LoggerOutlivesRole", "packet-legal"],
+  ["WindowSkipsSync", "proposal-gap"],
+  ["PackedIncrement", "proposal-gap"],
 ]
 
 describe("the rules for packets", () => {
@@ -111,7 +111,7 @@ describe("the rules for packets", () => {
     for (let seed = 1; seed <= runs(400); seed += 1) expect(await violationIn(seed), `seed ${seed}`).toBeUndefined()
   })
 
-  it.each(found)("find the fault %s by the rule %s", async (mutant, rule, seed) => {
-    expect(await violationIn(seed, mutant)).toMatch(new RegExp(`^${rule}: `))
+  it.each(found)("find the fault %s by the rule %s", async (mutant, rule) => {
+    expect(await firstSeed(async (seed) => (await violationIn(seed, mutant))?.startsWith(`${rule}: `) === true)).toBeDefined()
   })
 })

@@ -25,14 +25,14 @@ describe("a subject that is the election", () => {
   it.each(faulty)("with the fault %s violates the property in the run that the campaign has found", async (name) => {
     const record = records[name]
     if (record === undefined || "survives" in record) throw new Error(`${name} has no record`)
-    const { replay, property } = record
-    expect(await electionRun(replay, { subject: await subjectOf(name), only: property })).toMatchObject({ violated: property })
+    const { replay, path, property } = record
+    expect(await electionRun(replay, { subject: await subjectOf(name), only: property }, path)).toMatchObject({ violated: property })
   })
 
   it.each([undefined, ...controls])("violates no safety property: %s", async (name) => {
     const subject = await subjectOf(name)
     for (let seed = 0; seed < 24; seed++) {
-      const { violated } = await electionRun(1024 * Math.floor(seed / 4) + seed, { subject, only: anySafety })
+      const { violated } = await electionRun(Math.floor(seed / 4), { subject, only: anySafety }, String(seed % 4))
       expect([seed, violated]).toEqual([seed, undefined])
     }
   })

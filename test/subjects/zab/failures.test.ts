@@ -28,7 +28,7 @@ describe("a follower that fails", () => {
   it("is reported with the call, the steps before it, and the command that repeats the run", async () => {
     const failing = findingWith(`if (${isNewLeader}) throw new RangeError("no such epoch"); return correct.step(state, input)`)
     await expect(failing).rejects.toThrow(
-      /changed\.mjs: threw an error: RangeError: no such epoch[^]*part follower, server \d, input \{"_tag":"Received"[^]*"NEWLEADER"[^]*steps before this call:[^]*HearLeaderInfo[^]*repeat with: npm run campaign -- zab --replay 1 --subject/,
+      /changed\.mjs: threw an error: RangeError: no such epoch[^]*part follower, server \d, input \{"_tag":"Received"[^]*"NEWLEADER"[^]*steps before this call:[^]*HearLeaderInfo[^]*repeat with: npm run campaign -- zab --replay 1 --path 0 --subject/,
     )
   })
 

@@ -29,13 +29,11 @@ const ofLearners = [
   "LoggerAcksInSync",
 ] as const
 
-/** This fault needs thousands of runs, so its search begins shortly before the run that shows it. */
-const firstRuns: Partial<Record<ZabMutantName, number>> = { EpochBeforeHistory: 3600 }
-
 /** The number of runs until a subject violates an invariant. */
-const runsUntilFound = async (part: "follower" | "zab", call: string, first = 0): Promise<number> => {
+const runsUntilFound = async (part: "follower" | "zab", call: string): Promise<number> => {
   const { file } = await openSubject(moduleWith(part, call))
-  for (let index = first; index < first + 8000; index++) {
+  // EpochBeforeHistory needs thousands of runs.
+  for (let index = 0; index < 30_000; index++) {
     const { violated } = await zabRun(runSeedOf(1, index), { subject: file, only: anySafety })
     if (violated !== undefined) return index + 1
   }
@@ -44,7 +42,7 @@ const runsUntilFound = async (part: "follower" | "zab", call: string, first = 0)
 
 describe("a subject with a seeded fault violates an invariant", () => {
   it.each(faulty)("as a Zab: %s", async (name) => {
-    expect(await runsUntilFound("zab", `zabPart("${name}", ${appliesLater.has(name)})`, firstRuns[name])).toBeLessThan(Infinity)
+    expect(await runsUntilFound("zab", `zabPart("${name}", ${appliesLater.has(name)})`)).toBeLessThan(Infinity)
   })
 
   it.each(ofLearners)("as a follower: %s", async (name) => {

@@ -5,7 +5,7 @@ import { stepsOf } from "../../../properties/subjects/zab/report/lines.ts"
 import { validateTrace } from "../../../properties/traces/embedded.ts"
 import { openRun } from "../../../properties/traces/zab/recording.ts"
 import { moduleWith } from "../modules.ts"
-import { zabRun } from "./runs.ts"
+import { firstSeed, zabRun } from "./runs.ts"
 
 const follower = await openSubject(moduleWith("follower", "followerPart()"))
 const zab = await openSubject(moduleWith("zab", "zabPart()"))
@@ -28,11 +28,13 @@ describe("a correct subject", () => {
 
   it("gets no packet after it has refused a TRUNC, because the connection ends", async () => {
     const { file } = await openSubject(moduleWith("follower", "strictFollowerPart()"))
-    for (const seed of [31, 679, 1313, 1499]) {
-      const { first, events, violated } = await zabRun(seed, { subject: file })
-      expect(stepsOf(first, events).map(({ action }) => action)).toContain("RefuseTrunc")
-      expect(violated).toBeUndefined()
-    }
+    const refusing = await firstSeed(async (seed) => {
+      let isRefused = false
+      const { violated } = await zabRun(seed, { subject: file }, ({ action }) => void (isRefused ||= action === "RefuseTrunc"))
+      expect([seed, violated]).toEqual([seed, undefined])
+      return isRefused
+    })
+    expect(refusing).toBeDefined()
   })
 
   it.each([

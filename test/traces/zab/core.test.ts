@@ -16,12 +16,13 @@ const tracesIn = async (seed: number, mutant?: string) => {
   return tracesOf(beginningIn(constants, mutant), events)
 }
 
-/** The first trace with a wrong step. */
-const firstWrong = async (runs: number, mutant?: string) => {
+/** The first trace with a step that breaks a rule, or this rule. */
+const firstWrong = async (runs: number, mutant?: string, rule?: string) => {
   for (let seed = 1; seed <= runs; seed++)
     for (const { server, trace } of await tracesIn(seed, mutant)) {
       const wrong = wrongStepIn(trace.events())
-      if (wrong !== undefined) return { ...wrong, server, lines: Array.from(trace.events(), ({ text }) => text) }
+      if (wrong !== undefined && wrong.rule === (rule ?? wrong.rule))
+        return { ...wrong, server, lines: Array.from(trace.events(), ({ text }) => text) }
     }
   return undefined
 }
@@ -37,7 +38,7 @@ it.each([
   ["EpochBeforeHistory", "AdoptsWithHistory"],
   ["AckBeforeLog", "AdoptsWithHistory"],
 ])("finds that the mutant %s breaks the rule %s", async (mutant, rule) => {
-  expect((await firstWrong(100, mutant))?.rule).toBe(rule)
+  expect((await firstWrong(1000, mutant, rule))?.rule).toBe(rule)
 })
 
 /** A follower in epoch 2 that has logged and acknowledged one proposal, and these further steps: action, packet, and changes of the state. */

@@ -12,7 +12,7 @@ describe("the trace of a run", () => {
   it.each([
     ["elections", 1],
     ["failover", 2],
-    ["catch-up", 3],
+    ["catch-up", 9],
     ["recovery", 5],
   ] as const)("of %s, seed %i, is allowed", async (about, seed) => {
     const lines = await linesOfRun(seed, about)

@@ -1,14 +1,13 @@
 /** `npm run campaign -- elections`: random runs of elections, checked by the specification. */
 import { validateOption } from "../../../campaign/conformance.ts"
 import { walkCommand, walkOptions, walkOptionsIn } from "../../../campaign/walk/command.ts"
+import { serversMax } from "../../../campaign/walk/scenarios.ts"
 import { mutantNames } from "../../../mutants/registry.ts"
 import { helpOf, integer, option, readOptions as read, text, UsageError } from "../../../options.ts"
 import { checks, historyChecks } from "../checks/specification.ts"
 import type { Event } from "../world/step.ts"
 import { missingIn } from "./situations.ts"
 import { type Constants, electionWalk, liveness } from "./walk.ts"
-
-const serversMax = 7
 
 const serversIn = (given: string): { readonly minServers: number; readonly maxServers: number } => {
   const [, low, high] = /^([1-7])(?:-([1-7]))?$/.exec(given) ?? []

@@ -1,9 +1,21 @@
-/** Random runs of elections in the world of the exploration, without its bounds. A seed determines the ensemble and every event. */
+/** Random runs of elections in the world of the exploration, without its bounds. fast-check draws the ensemble and the schedule. */
+import * as fc from "fast-check"
 import { anySafety } from "../../../campaign/conformance.ts"
 import { type Ensemble, ensembleOf, isQuorum, type Member } from "../../../../src/base/ensemble.ts"
-import { Random } from "../../../../src/base/random.ts"
-import { membersOf, pick } from "../../../campaign/ensembles.ts"
-import { type RunOptions, type Walk, walkCounters, weighted } from "../../../campaign/walk/walk.ts"
+import { membersOf } from "../../../campaign/ensembles.ts"
+import {
+  among,
+  bits,
+  type Draw,
+  frequenciesOf,
+  scenariosOf,
+  secondOf,
+  serversMax,
+  shapesOf,
+  stretchesOf,
+  weighted,
+} from "../../../campaign/walk/scenarios.ts"
+import { type RunOptions, type Walk, walkCounters } from "../../../campaign/walk/walk.ts"
 import { membersText } from "../../../report/members.ts"
 import { judgeOf } from "../checks/judge.ts"
 import { causeOf, historyChecks } from "../checks/specification.ts"
@@ -30,44 +42,45 @@ export type Options = RunOptions & {
   readonly courses: number
 }
 
-/** Runs whose seeds have the same quotient by this number have the same members. */
-const seedsOfMembers = 1024
+/** The members of a run, and true if it records final votes. */
+const ensemblesOf = ({ minServers, maxServers, subject, only }: Options): fc.Arbitrary<Omit<Constants, "disks">> =>
+  fc.record({
+    members: shapesOf(subject === undefined ? {} : electionIn(subject).declared)
+      .map(membersOf)
+      .filter(({ length }) => length >= minServers && length <= maxServers),
+    history: only === undefined ? fc.nat(7).map((drawn) => drawn === 7) : fc.constant(historyChecks.invariants.includes(only)),
+  })
 
-const membersIn = (random: Random, { minServers, maxServers, subject }: Options): readonly Member[] => {
-  const { supportsObservers = true, supportsWeights = true } = subject === undefined ? {} : electionIn(subject).declared
-  const sizes = [3, 3, 3, 3, 3, 3, 3, 4, 5, 5, 2, 1, 6, 7].filter((size) => size >= minServers && size <= maxServers)
-  const size = pick(random, sizes)
-  const observers = supportsObservers ? Math.min(size - 1, pick(random, [0, 0, 1, 2])) : 0
-  const weighting = pick(random, ["even", "even", "weightless", "heavy", "groups"] as const)
-  const voters = size - observers
-  return membersOf({ voters, observers, weighting: voters < 3 || !supportsWeights ? "even" : weighting })
-}
+/** The past of one server. Those with the lowest ranks have promised the last epoch. */
+const pasts = fc.record({ rank: bits, counter: fc.nat(2), hasAdopted: among(false, false, true) })
 
 /**
  * Consistent disks after up to two leaders: a quorum has promised the last epoch. All others can have transactions of the first leader that
  * nobody else has.
  */
-const disksIn = (random: Random, ensemble: Ensemble): readonly Disk[] => {
-  const last = pick(random, [0, 1, 1, 2, 2, 2])
-  const promised = new Set<number>()
-  while (!isQuorum(ensemble, (at) => promised.has(at))) promised.add(random.between(0, ensemble.members.length - 1))
-  const isEstablished = random.chance(0.7)
-  const before = { epoch: Math.max(0, last - 1), counter: last > 1 ? 1 : 0 }
-  return ensemble.members.map((_, at): Disk => {
-    if (last === 0 || !promised.has(at)) {
-      const counter = before.counter === 0 ? 0 : random.between(1, 3)
-      return { currentEpoch: before.epoch, acceptedEpoch: before.epoch, lastZxid: { ...before, counter } }
-    }
-    const counter = isEstablished ? random.between(0, 2) : 0
-    return {
-      currentEpoch: isEstablished || random.chance(0.3) ? last : before.epoch,
-      acceptedEpoch: last,
-      lastZxid: counter === 0 ? before : { epoch: last, counter },
-    }
-  })
-}
+const disksOf = (ensemble: Ensemble): fc.Arbitrary<readonly Disk[]> =>
+  fc
+    .tuple(among(0, 1, 1, 2, 2, 2), among(true, true, false), fc.array(pasts, { minLength: serversMax, maxLength: serversMax }))
+    .map(([last, isEstablished, drawn]) => {
+      const ranked = [...ensemble.members.keys()].toSorted((one, other) => drawn[one]!.rank - drawn[other]!.rank)
+      const promised = new Set<number>()
+      while (!isQuorum(ensemble, (at) => promised.has(at))) promised.add(ranked[promised.size]!)
+      const before = { epoch: Math.max(0, last - 1), counter: last > 1 ? 1 : 0 }
+      return ensemble.members.map((_, at): Disk => {
+        const { counter, hasAdopted } = drawn[at]!
+        if (last === 0 || !promised.has(at)) {
+          const lastZxid = { ...before, counter: before.counter === 0 ? 0 : counter + 1 }
+          return { currentEpoch: before.epoch, acceptedEpoch: before.epoch, lastZxid }
+        }
+        return {
+          currentEpoch: isEstablished || hasAdopted ? last : before.epoch,
+          acceptedEpoch: last,
+          lastZxid: isEstablished && counter > 0 ? { epoch: last, counter } : before,
+        }
+      })
+    })
 
-/** The relative frequency of events. Each run multiplies them by random factors, so that each situation is frequent in some runs. */
+/** The relative frequency of events. */
 const usual: Readonly<Record<Event["_tag"], number>> = {
   Deliver: 1,
   TimerEnds: 0.1,
@@ -82,10 +95,30 @@ const usual: Readonly<Record<Event["_tag"], number>> = {
   Lose: 0.01,
 }
 
-const factors = [0.1, 0.3, 1, 1, 3] as const
-
 /** The factor for messages on slow links. Their votes arrive after those of later rounds. */
 const slowFactor = 0.03
+
+/** Chooses events, also faults. `slow` has links as bits, and `replacing` is the share of events whose messages replace undelivered ones. */
+const withFaults = fc
+  .record({
+    weights: frequenciesOf(usual),
+    slow: fc.tuple(fc.boolean(), bits, bits).map(([hasSlowLinks, one, other]) => (hasSlowLinks ? one & other : 0)),
+    replacing: among(0, 0.1, 0.5),
+  })
+  .map(({ weights, slow, replacing }) => (): Draw<World, Event> => {
+    const weightOf = (event: Event): number => {
+      const isSlow = event._tag === "Deliver" && (slow & (1 << ((7 * event.from + event.to) % 31))) !== 0
+      return weights[event._tag] * (isSlow ? slowFactor : 1)
+    }
+    return (choice, world) => {
+      const event = weighted(choice, enabled(world), weightOf)
+      const second = secondOf(choice)
+      const isReplacing = event !== undefined && "replaces" in event && second < replacing
+      return isReplacing ? { ...event, replaces: Math.floor((second / replacing) * 2 ** serversMax) } : event
+    }
+  })
+
+const phases = stretchesOf<World, Event, Constants>(withFaults, 450).map((stretch) => [[stretch]])
 
 const isFault = ({ _tag }: Event): boolean => _tag === "Crash" || _tag === "Cut" || _tag === "Lose"
 
@@ -151,17 +184,15 @@ export const electionWalk: Walk<World, Event, Constants, Options, Tally> = {
   nameOf: () => "elections",
   argumentsOf: ({ minServers, maxServers }) => (minServers === 1 && maxServers === 7 ? [] : [`--servers ${minServers}-${maxServers}`]),
   folder: "elections",
-  // Most steps lead to combinations of values that the judge already knows from other runs with the same members.
-  seedsOf: (seed, { courses }) => {
-    const first = seedsOfMembers * (Math.imul(seed, 0x9e3779b1) >>> 11)
-    return Array.from({ length: courses }, (_, at) => first + at)
+  scenarios: (options, seed) => {
+    // All runs of a seed have the same members, because most steps then lead to combinations of values that the judge already knows.
+    const { members, history } = fc.sample(ensemblesOf(options), { seed: ~seed, numRuns: 1, unbiased: true })[0]!
+    return scenariosOf(
+      disksOf(ensembleOf(members)).map((disks) => ({ members, disks, history })),
+      phases,
+    )
   },
-  constantsIn: (random, options, seed) => {
-    const ofMembers = new Random(Math.floor(seed / seedsOfMembers))
-    const members = membersIn(ofMembers, options)
-    const history = options.only === undefined ? ofMembers.chance(0.125) : historyChecks.invariants.includes(options.only)
-    return { members, disks: disksIn(random, ensembleOf(members)), history }
-  },
+  runsOfSeed: ({ courses }) => courses,
   beginning: ({ members, disks, history }, { mutant, subject }) =>
     dark(
       stageOf({
@@ -176,26 +207,10 @@ export const electionWalk: Walk<World, Event, Constants, Options, Tally> = {
         rules: rulesOf(mutant, subject),
       }),
     ),
-  faulty: (random) => {
-    const weights = new Map(Object.entries(usual).map(([tag, weight]) => [tag, weight * pick(random, factors)]))
-    const slow = random.chance(0.5) ? random.bits() & random.bits() : 0
-    const replacing = pick(random, [0, 0.1, 0.5])
-    const weightOf = (event: Event): number => {
-      const isSlow = event._tag === "Deliver" && (slow & (1 << ((7 * event.from + event.to) % 31))) !== 0
-      return (weights.get(event._tag) ?? 0) * (isSlow ? slowFactor : 1)
-    }
-    return {
-      steps: random.between(50, 400),
-      draw: (_, world) => {
-        const event = weighted(random, enabled(world), weightOf)
-        return event !== undefined && "replaces" in event && random.chance(replacing) ? { ...event, replaces: random.bits() & 127 } : event
-      },
-    }
-  },
   faultFree: ({ stage }) => {
     // Timers are longer than all delays.
     const timely = { ...stage, timely: true }
-    return (random, world) => weighted(random, enabled({ ...world, stage: timely }), (event) => (isFault(event) ? 0 : usual[event._tag]))
+    return (choice, world) => weighted(choice, enabled({ ...world, stage: timely }), (event) => (isFault(event) ? 0 : usual[event._tag]))
   },
   step: applyEvent,
   judges: async (first, only) => {

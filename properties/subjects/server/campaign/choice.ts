@@ -1,5 +1,4 @@
 /** Chooses random events of a state. A list of possible events is calculated again only if a part of the state that it depends on has changed. */
-import type { Random } from "../../../../src/base/random.ts"
 import type { Lens, Place, Reader } from "../../../explorer/cached.ts"
 import type { Event, Listing } from "../events.ts"
 import { allListings } from "../running.ts"
@@ -42,15 +41,15 @@ export class Choice {
     this.#cells = Array.from({ length: stage.layout.width }, () => [])
   }
 
-  /** A possible event. Its probability is proportional to its weight. Undefined if no event with a weight is possible. */
-  draw(random: Random, { parts }: World): Event | undefined {
+  /** A possible event, by a number in [0, 1). Its probability is proportional to its weight. Undefined if no event with a weight is possible. */
+  draw(choice: number, { parts }: World): Event | undefined {
     this.#follow(parts)
     for (const known of this.#outdated) this.#update(known)
     this.#outdated.length = 0
     const sums = this.#sums
     let sum = 0
     for (let at = 0; at < sums.length; at++) sum += sums[at]!
-    let left = random.fraction() * sum
+    let left = choice * sum
     for (let list = 0; list < sums.length; list++) {
       if (left >= sums[list]!) {
         left -= sums[list]!

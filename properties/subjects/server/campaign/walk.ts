@@ -1,13 +1,16 @@
-/** Random runs of complete servers in the world of the exploration, without its bounds. A seed determines the ensemble and every event. */
-import type { Random } from "../../../../src/base/random.ts"
+/** Random runs of complete servers in the world of the exploration, without its bounds. fast-check draws the ensemble and the schedule. */
+import * as fc from "fast-check"
 import { needsElection } from "../../../../src/server/voting.ts"
 import { actions } from "../../../../src/server/state.ts"
 import { notNext } from "../../../campaign/conformance.ts"
-import { pick } from "../../../campaign/ensembles.ts"
+import { membersOf } from "../../../campaign/ensembles.ts"
+import { among, type Draw, frequenciesOf, scenariosOf, shapesOf, stretchesOf } from "../../../campaign/walk/scenarios.ts"
 import { type RunOptions, type Step, type Walk, walkCounters } from "../../../campaign/walk/walk.ts"
+import { membersText } from "../../../report/members.ts"
 import { firstViolated, invariantNames, type InvariantName, twins } from "../../zab/checks/invariants.ts"
 import { changeOf } from "../../zab/checks/change.ts"
 import { coreRules, coreRunFor } from "../../zab/checks/core.ts"
+import { causeOf } from "../../zab/checks/specification.ts"
 import { lateLogging } from "../../zab/report/words.ts"
 import type { World as ZabWorld } from "../../zab/world/world.ts"
 import { unbounded } from "../../zab/world/world.ts"
@@ -21,6 +24,7 @@ import { after, possible, readerOf } from "../running.ts"
 import { partOf, type World } from "../world.ts"
 import { asZabWorld, zabWorldAfter } from "../zab-checks.ts"
 import { Choice } from "./choice.ts"
+import { diagram } from "./diagram.ts"
 import { compare } from "./traces.ts"
 
 /** The property that a run violates if its ensemble does not serve again after all faults. */
@@ -28,51 +32,56 @@ const liveness = "ServesAtRest"
 
 export const propertyNames: readonly string[] = [...new Set([...serverProperties, ...invariantNames, ...coreRules])]
 
-/** The log of one server at the start: it lacks the last committed transaction, or ends with one that no other server has. */
-const otherLogs = (random: Random, voters: number, history: readonly number[]): Pick<Bound, "logs"> => {
-  if (voters < 3 || random.chance(0.6)) return {}
-  return { logs: { [pick(random, [1, voters])]: random.chance(0.5) ? history.slice(0, -1) : [...history, 16 + history.length + 1] } }
-}
+/** The log of one server at the start can lack the last committed transaction, or end with one that no other server has. */
+const otherLogs = fc.record({ kind: among("same", "same", "same", "behind", "ahead"), isLast: fc.boolean() })
+
+/** Conditions that need runs of their own. */
+const special = among<Partial<Bound>>(
+  {},
+  {},
+  {},
+  {},
+  {},
+  { returns: true, splitFlush: true },
+  { apacheLeaders: true, handOverAt: undefined },
+  { apacheLeaders: true, handOverAt: undefined },
+)
 
 /** The constants of a run. The specification uses four bits for the counter of a zxid. */
-const constantsIn = (random: Random): Bound => {
-  const voters = pick(random, [3, 3, 3, 3, 3, 5, 2, 4, 1])
-  const history = pick(random, [[17], [17], [17, 18]])
-  const weighting = pick(random, ["even", "even", "even", "heavy", "heavy", "weightless", "groups"] as const)
-  return {
-    ...otherConstants(random),
-    voters,
-    history,
-    ...otherLogs(random, voters, history),
-    // With fewer voters, nobody could lead, or no quorum would be special.
-    weighting: voters < 3 ? "even" : weighting,
-  }
-}
+const ensembles: fc.Arbitrary<Bound> = fc
+  .tuple(
+    shapesOf(),
+    special,
+    otherLogs,
+    fc.record({
+      history: among([17], [17], [17, 18]),
+      windowSize: among(0, 1, 2, 5),
+      splitFlush: fc.boolean(),
+      handOverAt: among(undefined, undefined, undefined, 2),
+      endsEarly: fc.boolean(),
+      hangs: among(false, false, false, true),
+      readOnly: among(false, false, false, true),
+      pauses: fc.boolean(),
+    }),
+  )
+  .map(([shape, conditions, { kind, isLast }, settings]) => {
+    const { history } = settings
+    const log = kind === "behind" ? history.slice(0, -1) : [...history, 16 + history.length + 1]
+    return {
+      ...shape,
+      ...settings,
+      ...(shape.voters < 3 || kind === "same" ? {} : { logs: { [isLast ? shape.voters : 1]: log } }),
+      maxEpoch: 2 ** 20,
+      maxRound: anyRound,
+      budget: unbounded,
+      lastCounter: 15,
+      begun: false,
+      delays: true,
+      ...conditions,
+    }
+  })
 
-const otherConstants = (random: Random): Omit<Bound, "voters" | "history" | "weighting"> => ({
-  observers: pick(random, [0, 0, 0, 1]),
-  windowSize: pick(random, [0, 1, 2, 5]),
-  maxEpoch: 2 ** 20,
-  maxRound: anyRound,
-  budget: unbounded,
-  lastCounter: 15,
-  splitFlush: random.chance(0.5),
-  handOverAt: pick(random, [undefined, undefined, undefined, 2]),
-  endsEarly: random.chance(0.5),
-  hangs: random.chance(0.25),
-  readOnly: random.chance(0.25),
-  pauses: random.chance(0.5),
-  begun: false,
-  delays: true,
-})
-
-/** The special conditions of a run. They take no random numbers, so that the other runs do not depend on them. */
-const specialOf = (seed: number): Partial<Bound> => {
-  if (seed % 4 === 3) return { apacheLeaders: true, handOverAt: undefined }
-  return seed % 8 === 5 ? { returns: true, splitFlush: true } : {}
-}
-
-/** The relative frequency of events. Each run multiplies them by random factors, so that each situation is frequent in some runs. */
+/** The relative frequency of events. */
 const usual: Readonly<Record<Tag, number>> = {
   Deliver: 1,
   Notify: 1,
@@ -93,13 +102,8 @@ const usual: Readonly<Record<Tag, number>> = {
   LosePeer: 0.3,
 }
 
-const factors = [0.1, 0.3, 1, 1, 3] as const
-
 /** Servers fail much more often in some runs, so that they also fail during a recovery. */
-const faultFactors = [0.3, 1, 1, 1, 3, 10] as const
-
-const weightsIn = (random: Random): ReadonlyMap<Tag, number> =>
-  new Map(tags.map((tag) => [tag, usual[tag] * pick(random, tag === "Crash" || tag === "PowerLoss" ? faultFactors : factors)]))
+const frequencies = frequenciesOf(usual, (tag) => (tag === "Crash" || tag === "PowerLoss" ? among(0.3, 1, 1, 1, 3, 10) : undefined))
 
 /** A role that ends without a reason is allowed, and rarely useful. */
 const spuriousFactor = 0.03
@@ -117,6 +121,14 @@ const weightWithReturns = (event: Event): number => {
   if (!isFault(event)) return 3 * usual[_tag]
   return _tag === "LeaderLost" && server === 0 ? 0.3 : _tag === "Propose" ? 0.05 : 0.02 * usual[_tag]
 }
+
+/** Chooses events, also writes and faults. */
+const withFaults = frequencies.map((weights) => ({ stage }: World, { returns = false }: Bound): Draw<World, Event> => {
+  const events = new Choice(stage, (event) => (returns ? weightWithReturns(event) : weightOf(weights[event._tag], event)))
+  return (choice, world) => events.draw(choice, world)
+})
+
+const phases = stretchesOf(withFaults, 700).map((stretch) => [[stretch]])
 
 const serverNames = Object.keys(ofServers) as readonly (keyof typeof ofServers)[]
 
@@ -191,19 +203,11 @@ const shown = (steps: readonly Step<World, Event>[]): ReturnType<typeof runOf> =
 export const machineWalk: Walk<World, Event, Bound, RunOptions, ReturnType<typeof counters.empty>> = {
   nameOf: () => "machine",
   folder: "machine",
-  constantsIn: (random, { subject }, seed) => {
-    const drawn = { ...constantsIn(random), ...specialOf(seed) }
-    return subject === undefined ? drawn : serverIn(subject).supported(drawn)
-  },
+  scenarios: ({ subject }) => scenariosOf(subject === undefined ? ensembles : ensembles.map(serverIn(subject).supported), phases),
   beginning: (constants, { mutant, subject }) => beginningIn(constants, mutant, subject),
-  faulty: (random, { stage }, { returns = false }) => {
-    const weights = weightsIn(random)
-    const choice = new Choice(stage, (event) => (returns ? weightWithReturns(event) : weightOf(weights.get(event._tag) ?? 0, event)))
-    return { steps: random.between(100, 600), draw: (own, world) => choice.draw(own, world) }
-  },
   faultFree: ({ stage }) => {
-    const choice = new Choice(stage, (event) => (isFault(event) ? 0 : usual[event._tag]))
-    return (random, world) => choice.draw(random, world)
+    const events = new Choice(stage, (event) => (isFault(event) ? 0 : usual[event._tag]))
+    return (choice, world) => events.draw(choice, world)
   },
   step: after,
   judges: (first, only) => () => judgeFrom(first, only),
@@ -226,7 +230,7 @@ export const machineWalk: Walk<World, Event, Bound, RunOptions, ReturnType<typeo
   },
   lines: (steps) => shown(steps).lines,
   report: {
-    about: ({ voters, observers }) => `${voters} voters, ${observers} observers`,
+    about: (constants) => membersText(membersOf({ weighting: "even", ...constants })),
     harmless: lateLogging,
     view: (world) => {
       const { ensemble, layout } = world.stage
@@ -237,6 +241,8 @@ export const machineWalk: Walk<World, Event, Bound, RunOptions, ReturnType<typeo
         text: (at) => serverText(partOf(world, layout.server(at))),
       }
     },
+    causeOf: (property, ...worlds) => causeOf(property, asZabWorld(worlds[0]), asZabWorld(worlds[1])),
+    diagram,
     picture: (_, steps) => shown(steps).picture(),
     summary: ({ events, actions: counted }, options) => ({
       lines: options.subject === undefined ? [] : checkedText(options.subject, options),

@@ -1,10 +1,21 @@
-/** Random runs of Zab in the world of the exploration, without its bounds. A seed determines the ensemble and every event. */
+/** Random runs of Zab in the world of the exploration, without its bounds. fast-check draws the ensemble and the schedule. */
+import * as fc from "fast-check"
 import { ensembleOf, type Member } from "../../../../src/base/ensemble.ts"
-import type { Random } from "../../../../src/base/random.ts"
 import type { Txn } from "../../../../src/zab/packet.ts"
 import { isChosen, notNext } from "../../../campaign/conformance.ts"
-import { membersOf, pick } from "../../../campaign/ensembles.ts"
-import { type Draw, type RunOptions, type Walk, walkCounters, weighted } from "../../../campaign/walk/walk.ts"
+import { membersOf } from "../../../campaign/ensembles.ts"
+import {
+  among,
+  bits,
+  type Draw,
+  frequenciesOf,
+  scenariosOf,
+  secondOf,
+  shapesOf,
+  stretchesOf,
+  weighted,
+} from "../../../campaign/walk/scenarios.ts"
+import { type RunOptions, type Walk, walkCounters } from "../../../campaign/walk/walk.ts"
 import { membersText } from "../../../report/members.ts"
 import { validateTrace } from "../../../traces/embedded.ts"
 import { openRun, traceOfRun } from "../../../traces/zab/recording.ts"
@@ -37,8 +48,8 @@ import { countStep, sometimes, tables } from "./sometimes.ts"
 
 type Tag = Event["_tag"]
 
-/** The relative frequency of events. Each part of a run multiplies them by random factors, so that each situation is frequent in some parts. */
-const usual: Readonly<Partial<Record<Tag, number>>> = {
+/** The relative frequency of events. */
+const usual: Readonly<Record<string, number>> = {
   Lead: 0.1,
   Follow: 1,
   Deliver: 1,
@@ -90,34 +101,26 @@ export type Options = RunOptions & {
   readonly formulas: number
 }
 
-const factors = [0.1, 0.3, 1, 1, 3] as const
-
 /** The factor for events of slow servers. */
 const slowFactor = 0.01
 
 /** The factor for unlikely events: a second leader, or a follower of an old leader. */
 const rareFactor = 0.01
 
-const constantsIn = (random: Random, { about, mutant, subject }: Options): Constants => {
-  const topic = about === "zab" ? pick(random, ["elections", "failover", "catch-up", "recovery"] as const) : about
-  const voters = pick(random, [3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 4, 2, 1, 6, 7])
-  const observers = voters > 5 ? 0 : pick(random, [0, 0, 0, 0, 0, 1, 1, 2])
-  const weighting = pick(random, ["even", "even", "even", "even", "even", "even", "weightless", "heavy", "groups"] as const)
-  const commitThread = random.chance(0.5)
+const constantsOf = ({ about, mutant, subject }: Options): fc.Arbitrary<Constants> => {
   const tested = rulesFor({ mutant, subject }).subject
   const declared = tested?.playsAllRoles === true ? tested.declared : undefined
-  return {
-    topic,
-    members: membersOf({
-      voters,
-      observers: declared?.supportsObservers === false ? 0 : observers,
-      weighting: voters < 3 || declared?.supportsWeights === false ? "even" : weighting,
-    }),
-    windowSize: pick(random, [1, 1, 2, 3, 5, 500]),
-    splitFlush: random.chance(0.5),
-    commitThread: declared?.appliesLater ?? commitThread,
-    history: pick(random, [0, 1, 1, 2, 4]),
-  }
+  return fc.record(
+    {
+      members: shapesOf(declared).map(membersOf),
+      topic: about === "zab" ? among("elections", "failover", "catch-up", "recovery") : fc.constant(about),
+      windowSize: among(1, 1, 2, 3, 5, 500),
+      splitFlush: fc.boolean(),
+      commitThread: fc.boolean().map((drawn) => declared?.appliesLater ?? drawn),
+      history: among(0, 1, 1, 2, 4),
+    },
+    { noNullPrototype: true },
+  )
 }
 
 /** The leader in broadcast with the highest epoch, or -1. */
@@ -127,31 +130,35 @@ const servingLeader = ({ servers }: World): Position =>
     return isServing && peer.epoch > (servers[best]?.peer?.epoch ?? 0) ? at : best
   }, -1)
 
-/** Chooses events, also faults. The frequencies, the slow server and the disconnected ones change several times in a run. */
-const withFaults = (random: Random, count: number, { topic = "elections" }: Constants): Draw<World, Event> => {
+/** The conditions in a stretch of a run. `one` selects a server, and `some` has servers as bits. */
+const conditions = fc.record({
+  frequencies: frequenciesOf(usual),
+  faultRate: among(0.003, 0.01, 0.03, 0.05),
+  hasSlowServer: among(false, false, false, false, false, true),
+  disconnected: among("none", "none", "none", "leader", "leader", "one", "some"),
+  one: bits,
+  some: bits,
+})
+
+/** The leader with the highest epoch, or -1. */
+const newestLeader = ({ servers }: World): Position =>
+  servers.reduce((best, { peer }, at) => (peer?.role === "LEADING" && peer.epoch >= (servers[best]?.peer?.epoch ?? 0) ? at : best), -1)
+
+/** Chooses events, also faults. */
+const withFaults = conditions.map((drawn) => (start: World, { topic = "elections" }: Constants): Draw<World, Event> => {
   const { leading, busy, ...own }: Topic = topics[topic]
-  let weights: Readonly<Record<string, number>> = {}
+  const { frequencies, faultRate, hasSlowServer, disconnected, some } = drawn
+  const weights: Record<string, number> = {}
+  for (const tag in frequencies) weights[tag] = frequencies[tag]! * (own[tag as Tag] ?? 1)
   // Servers are bits here.
-  let [left, faultRate, slow, apart] = [0, 0, 0, 0]
-  const change = (leader: Position): void => {
-    const anybody = 1 << random.between(0, count - 1)
-    left = random.between(5, 80)
-    faultRate = pick(random, [0.003, 0.01, 0.03, 0.05])
-    slow = pick(random, [0, 0, 0, 0, 0, anybody])
-    apart = pick(random, [0, 0, 0, 1 << leader, 1 << leader, anybody, random.bits()])
-    weights = Object.fromEntries(
-      Object.entries(usual).map(([tag, weight]) => [tag, weight * (own[tag as Tag] ?? 1) * pick(random, factors)]),
-    )
-  }
-  return (_, world) => {
+  const one = 1 << (drawn.one % start.stage.count)
+  const slow = hasSlowServer ? one : 0
+  const apart = { none: 0, leader: 1 << Math.max(0, newestLeader(start)), one, some }[disconnected]
+  return (choice, world) => {
     const { servers } = world
-    const newest = servers.reduce(
-      (best, { peer }, at) => (peer?.role === "LEADING" && peer.epoch >= (servers[best]?.peer?.epoch ?? 0) ? at : best),
-      -1,
-    )
-    if (left-- === 0) change(Math.max(0, newest))
-    if (random.chance(faultRate))
-      return weighted(random, candidates(world), (event) => {
+    const newest = newestLeader(world)
+    if (secondOf(choice) < faultRate)
+      return weighted(choice, candidates(world), (event) => {
         const weight = faults[event._tag]
         if (weight === undefined || !("server" in event)) return 0
         const { peer, todo, disk } = servers[event.server]!
@@ -159,7 +166,7 @@ const withFaults = (random: Random, count: number, { topic = "elections" }: Cons
         return todo.length > 0 || disk.flushed < disk.log.length ? weight * busy : weight
       })
     const isLed = (server: Position): boolean => servers.some(({ peer }, at) => peer?.role === "LEADING" && !isCut(world, at, server))
-    return weighted(random, candidates(world, withoutServerFaults), (event) => {
+    return weighted(choice, candidates(world, withoutServerFaults), (event) => {
       const weight = weights[event._tag]!
       if ("a" in event) return (((apart >> event.a) ^ (apart >> event.b)) & 1) === Number(event._tag === "Cut") ? weight : 0
       const server = "to" in event ? event.to : "server" in event ? event.server : event.leader
@@ -167,20 +174,23 @@ const withFaults = (random: Random, count: number, { topic = "elections" }: Cons
       return weight * (isRare ? rareFactor : 1) * (((slow >> server) & 1) === 0 ? 1 : slowFactor)
     })
   }
-}
+})
+
+/** The conditions change several times in a phase. */
+const stretches = fc.array(stretchesOf(withFaults, 85), { maxLength: 18, size: "max" })
 
 /** Chooses events without faults. A leader also stops leading if another server has promised a later epoch, and so cannot follow it. */
-const withoutFaults: Draw<World, Event> = (random, world) => {
+const withoutFaults: Draw<World, Event> = (choice, world) => {
   const { servers } = world
   const promised = Math.max(...servers.map(({ peer }) => (peer?.role === "LOOKING" ? peer.acceptedEpoch : 0)))
   const isLate = (at: Position): boolean => {
     const epoch = servers[at]?.peer?.epoch ?? 0
     return epoch > 0 && epoch < promised
   }
-  const resigns = random.chance(0.1) && candidates(world).find((event) => event._tag === "LeaveOffice" && isLate(event.server))
+  const resigns = secondOf(choice) < 0.1 && candidates(world).find((event) => event._tag === "LeaveOffice" && isLate(event.server))
   if (resigns !== false && resigns !== undefined) return resigns
   const isLed = servers.some(({ peer }) => peer?.role === "LEADING")
-  return weighted(random, candidates(world, noFaults), (event) => {
+  return weighted(choice, candidates(world, noFaults), (event) => {
     if (event._tag === "Lead") return Number(!isLed)
     // Servers leave each other only after most of the other work.
     if (event._tag === "LeaveLeader") return isOpen(world, leaderOf(world, event.server)!, event.server) ? 0.05 : 1
@@ -236,7 +246,10 @@ export const propertyNames: readonly string[] = [...invariantNames, ...coreRules
 export const zabWalk: Walk<World, Event, Constants, Options, Tally> = {
   nameOf: ({ about }) => about,
   folder: "zab",
-  constantsIn,
+  scenarios: (options) => {
+    const { phases = 1 }: Topic = topics[options.about === "zab" ? "elections" : options.about]
+    return scenariosOf(constantsOf(options), fc.array(stretches, { minLength: phases, maxLength: phases }))
+  },
   beginning: ({ members, history, windowSize, splitFlush, commitThread }, tested) =>
     first(
       stageOf({
@@ -252,10 +265,6 @@ export const zabWalk: Walk<World, Event, Constants, Options, Tally> = {
         rules: rulesFor(tested),
       }),
     ),
-  faulty: (random, { stage }, constants) => {
-    const { phases = 1 }: Topic = topics[constants.topic ?? "elections"]
-    return { steps: random.between(150, 600), phases, draw: withFaults(random, stage.count, constants) }
-  },
   faultFree: () => withoutFaults,
   step: applyEvent,
   judges: (initial, only) => () => {

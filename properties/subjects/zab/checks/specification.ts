@@ -8,10 +8,17 @@ import { loadWith, membersAsConstants, setOf, specSource, type Template } from "
 import { stateNames, stepNames } from "./invariants.ts"
 import { Formulas, type State, stateOf } from "../../../campaign/formulas.ts"
 import { abstraction, variables } from "../world/abstraction.ts"
-import { first, type Stage, type World } from "../world/world.ts"
+import { first, noFaults, type Stage, type World } from "../world/world.ts"
 
 /** The constants of module SyncState. The rules of the stage are ignored, because the specification must reveal mutants. */
-const constantsOf = ({ ensemble, initialHistory, ...stage }: Stage): ConstantValues => {
+const constantsOf = ({
+  ensemble,
+  initialHistory,
+  ...stage
+}: Pick<
+  Stage,
+  "ensemble" | "initialHistory" | "initialEpoch" | "windowSize" | "maxEpoch" | "budget" | "splitFlush" | "commitThread"
+>): ConstantValues => {
   const { txns, ...budget } = stage.budget
   return {
     ...membersAsConstants(ensemble),
@@ -69,6 +76,27 @@ export const specificationOf = (initial: World, mutants: readonly string[] = [])
   ]
   const template = isPlain ? plain : { root: { file: "Stage.tla", text: stageModule(initial) }, config: config.join("\n"), checks }
   return loadWith(template, constantsOf(initial.stage))
+}
+
+const ofOneInvariant = new Map<string, Template>()
+
+/**
+ * Loads the specification with one invariant, for ensembles with these members. The other constants are always the same, because each set of
+ * constants is compiled anew. So the invariant must not depend on them.
+ */
+export const specificationFor = ({ ensemble }: Stage, invariant: string): Promise<Spec> => {
+  const template = ofOneInvariant.get(invariant) ?? { ...plain, checks: { invariants: [invariant], properties: [] } }
+  ofOneInvariant.set(invariant, template)
+  const others = {
+    initialHistory: [],
+    initialEpoch: 0,
+    windowSize: 0,
+    maxEpoch: 0,
+    budget: noFaults,
+    splitFlush: false,
+    commitThread: false,
+  }
+  return loadWith(template, constantsOf({ ensemble, ...others }))
 }
 
 /** A state as these formulas read it. */

@@ -6,7 +6,7 @@ import type { BoundName } from "../../../../properties/subjects/election/bounds/
 import { mutantNamed, type MutantName } from "../../../../properties/mutants/registry.ts"
 import { protocol } from "../../../../properties/subjects/election/world/world.ts"
 import type { Rules } from "../../../../properties/subjects/election/world/quorum-peer.ts"
-import { deep } from "../../../deep.ts"
+import { deep, slow } from "../../../deep.ts"
 import { codeGraph, missing, modelOf, numbersOf, specGraph } from "./spec-graph.ts"
 
 const compare = async (bound: BoundName, rules: Rules): Promise<number> => {
@@ -26,14 +26,15 @@ const compare = async (bound: BoundName, rules: Rules): Promise<number> => {
 }
 
 describe("the state graph of the code", () => {
-  it.each<BoundName>(["crash", "send-queues", "weighted", ...deep<BoundName>("observer", "established", "cut", "mixed-disks", "loss")])(
-    "is equal to that of the model %s",
-    async (bound) => {
-      expect(await compare(bound, protocol)).toBeGreaterThan(10_000)
-    },
-  )
+  it.each<BoundName>([
+    "weighted",
+    ...slow<BoundName>("crash", "send-queues"),
+    ...deep<BoundName>("observer", "established", "cut", "mixed-disks", "loss"),
+  ])("is equal to that of the model %s", async (bound) => {
+    expect(await compare(bound, protocol)).toBeGreaterThan(10_000)
+  })
 
-  it.each<MutantName>(["NoFinalizeWait"])("is equal to that of the specification with the mutant %s", async (name) => {
+  it.each(slow<MutantName>("NoFinalizeWait"))("is equal to that of the specification with the mutant %s", async (name) => {
     const { decorate, bound } = mutantNamed(name)
     expect(await compare(bound, decorate(protocol))).toBeGreaterThan(10_000)
   })

@@ -1,8 +1,8 @@
-/** Random runs of complete servers hold for the protocol, and find every mutant. The runs of the corpus are repeated. */
+/** Random runs of complete servers hold for the protocol, and find every mutant. */
 import { describe, expect, it } from "vitest"
 import { serverMutantNames } from "../../../../properties/mutants/server.ts"
 import { coreRules } from "../../../../properties/subjects/zab/checks/core.ts"
-import { emptyTally, findings, firstViolating, playServers, serverRun } from "../runs.ts"
+import { emptyTally, firstViolating, playServers, serverRun } from "../runs.ts"
 
 const seeds = Array.from({ length: 40 }, (_, seed) => seed + 1)
 
@@ -38,23 +38,12 @@ describe("a random run", () => {
   )
 
   it("ignores all other properties if only one is checked", async () => {
+    const mutant = "VoteKeepsEpoch"
+    const seed = (await firstViolating(2000, { mutant, only: "AnswersWithItsEpoch" })) ?? 0
     const tally = emptyTally()
-    const finding = await playServers(1, tally, { mutant: "VoteKeepsEpoch", only: "AnswersWithItsEpoch" })
-    expect(finding).toMatchObject({ property: "AnswersWithItsEpoch", mutant: "VoteKeepsEpoch", seed: 1 })
-    expect(tally.steps).toBe(finding?.found)
-    expect(await playServers(1, tally, { mutant: "VoteKeepsEpoch", only: "TypeOK" })).toBeUndefined()
-  })
-})
-
-describe("the corpus", () => {
-  const corpus = findings.readCorpus()
-
-  it("has a run for every mutant", () => {
-    expect(new Set(corpus.map(({ finding }) => finding.mutant))).toEqual(new Set(serverMutantNames))
-  })
-
-  it.each(corpus)("$file violates its property for a mutant, and passes for the protocol", async ({ finding }) => {
-    expect(await findings.violatesAgain(finding)).toBe(true)
-    expect(await findings.violatesAgain({ ...finding, mutant: undefined })).toBe(false)
+    const finding = await playServers(seed, tally, { mutant, only: "AnswersWithItsEpoch" })
+    expect(finding).toMatchObject({ property: "AnswersWithItsEpoch", mutant })
+    expect(tally.runs).toBe(1)
+    expect(await playServers(seed, tally, { mutant, only: "TypeOK" })).toBeUndefined()
   })
 })

@@ -15,7 +15,7 @@ import { Packing } from "../../../../properties/subjects/server/packing.ts"
 import { after, possible } from "../../../../properties/subjects/server/running.ts"
 import { partOf, type World } from "../../../../properties/subjects/server/world.ts"
 import { loadFiles, type Oracle } from "../../../../packages/tla/src/index.ts"
-import { deep } from "../../../deep.ts"
+import { deep, slow } from "../../../deep.ts"
 import { missing } from "../../zab/explorer/spec-graph.ts"
 
 const folder = fileURLToPath(new URL("../../../../spec/", import.meta.url))
@@ -146,13 +146,15 @@ const actionsIn = ({ edges }: Graph): ReadonlySet<string | undefined> => new Set
 describe("the state graph of complete servers", { timeout: 3_600_000 }, () => {
   it.each<[BoundName, string, string]>([
     ["pair-crash-delays", "servers-crash", "Stop"],
-    ["pair-rounds-delays", "servers-rounds", "LosesPeer"],
     ["pair-power", "servers-power", "LosePower"],
-    ["pair-read-only", "servers-read-only", "ServesReaders"],
-    ["two-txns", "servers-two-txns", "Broadcasts"],
-    ["early-end-crash", "servers-early-end", "HoldsVote"],
-    ["observer", "servers-observer", "AnswerObserver"],
-    ["isolated", "servers-isolated", "Reunite"],
+    ...slow<[BoundName, string, string]>(
+      ["pair-rounds-delays", "servers-rounds", "LosesPeer"],
+      ["pair-read-only", "servers-read-only", "ServesReaders"],
+      ["two-txns", "servers-two-txns", "Broadcasts"],
+      ["early-end-crash", "servers-early-end", "HoldsVote"],
+      ["observer", "servers-observer", "AnswerObserver"],
+      ["isolated", "servers-isolated", "Reunite"],
+    ),
     ...deep<[BoundName, string, string]>(
       ["start-delays", "servers", "HoldsVote"],
       ["pair-losses-delays", "servers-losses", "LosePower"],

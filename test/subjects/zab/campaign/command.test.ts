@@ -91,11 +91,20 @@ describe("npm run campaign", () => {
   it("repeats the run of a violation, and prints its events and a diagram", async () => {
     const record = readZabRecords().AckBeforeFlush
     if (record === undefined || "survives" in record) throw new Error("the mutant has no record")
-    const { code, out } = await run("zab", "--replay", String(record.replay), "--mutant", "AckBeforeFlush", "--no-keep")
+    const { code, out } = await run(
+      "zab",
+      "--replay",
+      String(record.replay),
+      "--path",
+      record.path,
+      "--mutant",
+      "AckBeforeFlush",
+      "--no-keep",
+    )
     expect(code).toBe(1)
     expect(out).toContain(`VIOLATED: ${record.property} by the mutant AckBeforeFlush`)
-    expect(out).toContain(`repeat with: npm run campaign -- zab --replay ${record.replay} --mutant AckBeforeFlush`)
-    expect(out).toContain(`shortened from ${record.found} steps to ${record.length}`)
+    expect(out).toContain(`repeat with: npm run campaign -- zab --replay ${record.replay} --path ${record.path} --mutant AckBeforeFlush`)
+    expect(out).toMatch(new RegExp(`shortened from \\d+ steps to ${record.length}\n`))
     expect(out).toMatch(/1 {2}Lead +[●│]/)
   })
 

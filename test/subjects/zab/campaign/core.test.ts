@@ -130,8 +130,7 @@ describe("the comparison with ZabCore", () => {
     }
     const walk: typeof zabWalk = {
       ...zabWalk,
-      constantsIn: () => constants,
-      faulty: (...given) => ({ ...zabWalk.faulty(...given), steps: 120, phases: 1 }),
+      scenarios: (...given) => zabWalk.scenarios(...given).map((one) => ({ ...one, constants, phases: [one.phases[0]!.slice(0, 3)] })),
     }
     const steps: { readonly action: string; readonly facts: Facts }[] = []
     let stage: World["stage"] | undefined

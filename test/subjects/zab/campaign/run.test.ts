@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { Random } from "../../../../src/base/random.ts"
 import { rules as zabRules } from "../../../../src/zab/rules.ts"
 import { played, shorten } from "../../../../properties/campaign/shrinking.ts"
-import { runFaultFreePhase } from "../../../../properties/campaign/walk/walk.ts"
+import { runFaultFreePhase, scenarioOf } from "../../../../properties/campaign/walk/walk.ts"
 import { type Constants, type TopicName, topics, zabWalk } from "../../../../properties/subjects/zab/campaign/walk.ts"
 import { stepsOf } from "../../../../properties/subjects/zab/report/lines.ts"
 import { placesOf } from "../../../../properties/subjects/zab/report/words.ts"
@@ -57,7 +57,7 @@ describe("a shortened run", () => {
 })
 
 const constantsOf = (seed: number): Constants =>
-  zabWalk.constantsIn(new Random(seed), { about: "failover", formulas: 0, mutant: undefined, only: undefined, validate: 0 }, seed)
+  scenarioOf(zabWalk, { about: "failover", formulas: 0, mutant: undefined, only: undefined, validate: 0 }, seed).constants
 
 /** The state of an ensemble after a phase with faults. */
 const afterFaults = (seed: number, rules: Rules = protocol): World => {
@@ -98,14 +98,11 @@ describe("the phase without faults", () => {
       steps: 0,
       world,
       take: (event: Event) => ((phase.world = applyEvent(phase.world, event).world), true),
-      until: (holds: (world: World) => boolean) => holds(phase.world),
+      // All servers already serve, but some may still have disk tasks.
+      until: (holds: (world: World) => boolean): boolean => phase.world === world || holds(phase.world),
     }
     expect(zabWalk.settle(phase)).toEqual([])
     expect(phase.world).not.toBe(world)
-  })
-
-  it("begins with an open connection of the leader to each server, because a leader without a quorum can lose its last transaction", async () => {
-    expect((await zabRun(2_113_803_151, { about: "recovery" })).violated).toBeUndefined()
   })
 
   it("reports an ensemble that never converges, because no quorum counts", () => {

@@ -8,7 +8,7 @@ import { type Options, unlikeFormulas } from "../../../../properties/subjects/za
 import { allViolated, firstViolated, invariantNames, stepNames } from "../../../../properties/subjects/zab/checks/invariants.ts"
 import { judgeOf } from "../../../../properties/subjects/zab/checks/specification.ts"
 import { type Step, stepsOf } from "../../../../properties/subjects/zab/report/lines.ts"
-import { zabRun } from "../runs.ts"
+import { firstSeed, zabRun } from "../runs.ts"
 import { damages, placesIn } from "./bad-states.ts"
 
 /** Compares one of this number of states. */
@@ -23,9 +23,9 @@ describe("for the states of correct runs", () => {
   it.each([
     ["elections", 1],
     ["failover", 2],
-    ["catch-up", 3],
+    ["catch-up", 9],
     ["recovery", 5],
-    ["zab", 2],
+    ["zab", 9],
   ] as const)("%s, seed %i: neither the functions nor the formulas report a violation", async (about, seed) => {
     const { first, violated, steps } = await statesOf(seed, about)
     expect(violated).toBeUndefined()
@@ -42,8 +42,8 @@ describe("for the states of correct runs", () => {
 const records = readZabRecords()
 
 /** The first step of the run with this seed in which this mutant violates an invariant. */
-const badStep = async (mutant: ZabMutantName, seed: number): Promise<Step | undefined> => {
-  const { first, events } = await zabRun(seed, { mutant, only: "none" })
+const badStep = async (mutant: ZabMutantName, seed: number, path: string): Promise<Step | undefined> => {
+  const { first, events } = await zabRun(seed, { mutant, only: "none" }, undefined, path)
   return stepsOf(first, events).find(({ before, after }) => firstViolated(before, after) !== undefined)
 }
 
@@ -55,10 +55,10 @@ describe("for the states of runs with mutants", () => {
       const record = records[mutant]
       return record === undefined || "survives" in record || unlikeFormulas.has(mutant)
         ? []
-        : [record.replay, 894_229_031].map((seed) => ({ mutant, seed }))
+        : [{ mutant, seed: record.replay, path: record.path }, ...[1, 2, 3, 4].map((seed) => ({ mutant, seed, path: "0" }))]
     })
-    for (const { mutant, seed } of seeds) {
-      const bad = await badStep(mutant, seed)
+    for (const { mutant, seed, path } of seeds) {
+      const bad = await badStep(mutant, seed, path)
       if (bad === undefined) continue
       const formulas = (await judgeOf(bad.after.stage)).violated(bad.before, bad.after)
       const step = allViolated(bad.before, bad.after)
@@ -74,9 +74,15 @@ describe("for the states of runs with mutants", () => {
 })
 
 describe("for correct states with one change", async () => {
-  const { first, steps } = await statesOf(3, "catch-up")
+  const isChosen = ({ after }: Step): boolean => placesIn(after) !== undefined && after.initial.length > 1
+  const seed = await firstSeed(async (one) => {
+    const { constants, steps } = await statesOf(one, "catch-up")
+    const isPlain = constants.members.length === 3 && constants.members.every(({ weight, group }) => weight === 1 && group === 0)
+    return isPlain && steps.some(isChosen)
+  })
+  const { first, steps } = await statesOf(seed ?? 1, "catch-up")
   const judge = judgeOf(first.stage)
-  const chosen = steps.find(({ after }) => placesIn(after) !== undefined && after.initial.length > 1)
+  const chosen = steps.find(isChosen)
 
   it.each(damages)("the functions and the formulas both report %s, and the same other violations", async (violated, damage) => {
     const world = chosen?.after

@@ -8,7 +8,7 @@ import { zabMutantNamed, type ZabMutantName } from "../../../../properties/mutan
 import { protocol, type Rules } from "../../../../properties/subjects/zab/world/world.ts"
 import { type BoundName, boundNamed, firstWorld, isModel } from "../../../../properties/subjects/zab/explorer/bounds.ts"
 import { specificationOf } from "../../../../properties/subjects/zab/checks/specification.ts"
-import { deep } from "../../../deep.ts"
+import { deep, slow } from "../../../deep.ts"
 import { codeGraph, missing, modelOf, specGraph } from "./spec-graph.ts"
 
 const compare = async (bound: BoundName, rules: Rules, mutants: readonly string[] = []): Promise<{ states: number; edges: number }> => {
@@ -31,8 +31,7 @@ const compare = async (bound: BoundName, rules: Rules, mutants: readonly string[
 describe("the state graph of Zab's code and disks", () => {
   it.each<BoundName>([
     "sync-power",
-    "sync-snap",
-    "observer-crash",
+    ...slow<BoundName>("sync-snap", "observer-crash"),
     ...deep<BoundName>("sync-cut", "sync-ahead", "sync-crash", "sync-three-epochs", "write-power"),
   ])("is equal to that of the specification with the bound %s", async (bound) => {
     const { states, edges } = await compare(bound, protocol)
@@ -41,9 +40,11 @@ describe("the state graph of Zab's code and disks", () => {
   })
 
   it.each<[ZabMutantName, BoundName]>([
-    ["SoftRestartKeepsTree", "lagging-leave"],
-    ["EmptyWindowFromZero", "snap"],
-    ["AckBeforeApply", "lagging-leave"],
+    ...slow<[ZabMutantName, BoundName]>(
+      ["SoftRestartKeepsTree", "lagging-leave"],
+      ["EmptyWindowFromZero", "snap"],
+      ["AckBeforeApply", "lagging-leave"],
+    ),
     ...deep<[ZabMutantName, BoundName]>(
       ["KeepPartialSnap", "snap-leave"],
       ["SnapKeepsLogTail", "sync-ahead"],
@@ -57,7 +58,7 @@ describe("the state graph of Zab's code and disks", () => {
   })
 
   it.each<[ZabMutantName, BoundName]>([
-    ["WindowSkipsSync", "sync-lagging"],
+    ...slow<[ZabMutantName, BoundName]>(["WindowSkipsSync", "sync-lagging"]),
     ...deep<[ZabMutantName, BoundName]>(["KeepPartialSnap", "snap-leave"], ["RejoinersCount", "lagging-leave"]),
   ])("differs from that of the specification if only the code has the mutant %s", async (name, bound) => {
     await expect(compare(bound, zabMutantNamed(name).decorate(protocol))).rejects.toThrow(/onlyIn/)

@@ -1,0 +1,43 @@
+/** Repeats the runs in properties/corpus. A run of a mutant still violates its property, and the correct code passes all runs. */
+import { afterAll, describe, expect, it } from "vitest"
+import type { Kept, ViolatingRun } from "../properties/campaign/corpus.ts"
+import { serverMutantNames } from "../properties/mutants/server.ts"
+import { readCorpus } from "../properties/simulation/finding.ts"
+import { playerOf } from "../properties/simulation/player.ts"
+import { findings as elections } from "./subjects/election/runs.ts"
+import { findings as machine } from "./subjects/server/runs.ts"
+import { findings as zab } from "./subjects/zab/runs.ts"
+
+const describeCorpus = <Finding extends ViolatingRun>(
+  name: string,
+  findings: { readonly readCorpus: () => readonly Kept<Finding>[]; readonly violatesAgain: (finding: Finding) => Promise<boolean> },
+): void =>
+  void describe(`the corpus of ${name}`, () => {
+    const corpus = findings.readCorpus()
+
+    it("has runs", () => {
+      expect(corpus.length).toBeGreaterThan(10)
+    })
+
+    it.each(corpus)("$file violates its property only with a mutant", async ({ finding }) => {
+      expect(await findings.violatesAgain(finding)).toBe(finding.mutant !== undefined)
+      expect(await findings.violatesAgain({ ...finding, mutant: undefined })).toBe(false)
+    })
+  })
+
+describeCorpus("elections", elections)
+describeCorpus("Zab", zab)
+describeCorpus("complete servers", machine)
+
+it("the corpus of complete servers has a run for each of their mutants", () => {
+  expect(machine.readCorpus().map(({ finding }) => finding.mutant)).toEqual(expect.arrayContaining([...serverMutantNames]))
+})
+
+describe("the corpus of simulated server processes", () => {
+  const player = playerOf(undefined)
+  afterAll(() => player.close())
+
+  it.each(readCorpus().filter(({ mutant }) => mutant === undefined))("passes now: $what", async (finding) => {
+    expect((await player.play(finding.plan)).wrong).toEqual([])
+  })
+})
