@@ -64,6 +64,7 @@ export const effects: Readonly<Record<string, string>> = {
   Discard:
     "While the server waits for a better vote, it ignores votes that are not better. It always ignores votes for a server that cannot vote. It still answers proposals of an earlier round",
   Reconsider: "A better vote arrives during the wait. The wait ends, and the server handles this vote next",
+  Notify: "A vote for a server with the same history arrives. It waits, because the proposed leader may already lead",
   AnswerAsDecided:
     "A server that already follows or leads receives a notification. If the sender looks for a leader, the server replies with its own final vote",
   AnswerObserver:

@@ -110,11 +110,10 @@ describe("the quorum port of a learner", () => {
     expect((await synced.learner.event("Disconnected")).ending).toEqual({ reason: "silent", detail: "received nothing for 20 ms" })
   })
 
-  it("does not count the time in which the connection was paused", async () => {
+  it("does not count the time in which the connection was paused before the synchronization", async () => {
     stopClock()
-    const { learner, leader, connection } = await learnerWithLeader({ syncLimitMs: 15 })
+    const { learner, leader, connection } = await learnerWithLeader({ initLimitMs: 15 })
     connection.pause()
-    connection.synchronized()
     leader.send(commit(1))
     // Meanwhile, a silent connection ends after a longer limit.
     const other = await learnerWithLeader({ initLimitMs: 60 })
@@ -123,8 +122,22 @@ describe("the quorum port of a learner", () => {
     expect(learner.all("Disconnected")).toEqual([])
     connection.resume()
     await learner.event("PacketReceived")
-    vi.advanceTimersByTime(15)
+    // The received bytes add a millisecond for the disk.
+    vi.advanceTimersByTime(16)
     expect((await learner.event("Disconnected")).ending.reason).toBe("silent")
+  })
+
+  it("ends a connection that stays paused for syncLimit after the synchronization, because the learner serves clients meanwhile", async () => {
+    stopClock()
+    const { learner, leader, connection } = await learnerWithLeader({ syncLimitMs: 15 })
+    connection.synchronized()
+    connection.pause()
+    leader.send(commit(1))
+    const ended = learner.event("Disconnected")
+    // Data that arrives before the socket is paused restarts the time.
+    await vi.waitUntil(() => (vi.advanceTimersByTime(15), learner.all("Disconnected").length > 0), { timeout: 60_000 })
+    expect((await ended).ending).toEqual({ reason: "silent", detail: "received nothing for 15 ms, because the disk is behind" })
+    expect(learner.all("PacketReceived")).toEqual([])
   })
 
   it("tries to connect five times if the leader does not listen", async () => {
