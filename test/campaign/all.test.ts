@@ -66,5 +66,7 @@ it("ends with the commands that repeat the violations", async () => {
 })
 
 it("refuses a duration that is given twice", async () => {
+  using errors = vi.spyOn(process.stderr, "write").mockReturnValue(true)
   expect((await run([], [], "--seconds", "3", "--minutes", "1")).code).toBe(2)
+  expect(String(errors.mock.calls[0]?.[0])).toContain("--seconds and --minutes exclude each other")
 })

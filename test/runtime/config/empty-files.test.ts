@@ -17,12 +17,18 @@ it.each([
   [section("server", 'user_a="b"'), "has no section Server"],
   [section("Server", 'username="a" password="b"'), "its section Server has no users"],
 ])("the JAAS file %j causes a warning", (content, what) => {
-  expect(read(jaas, content)).toEqual({ problems: "", warnings: expect.stringContaining(`/jaas.conf: ${what}, so nobody can log in; write`) })
+  expect(read(jaas, content)).toEqual({
+    problems: "",
+    warnings: expect.stringContaining(`/jaas.conf: ${what}, so nobody can log in; write`),
+  })
 })
 
-it.each([section("Client", 'username="a" password="b"'), section("Server", 'user_a="#" user_b=#c')])("the JAAS file %j causes none", (content) => {
-  expect(read(jaas, content)).toEqual({ problems: "", warnings: "" })
-})
+it.each([section("Client", 'username="a" password="b"'), section("Server", 'user_a="#" user_b=#c')])(
+  "the JAAS file %j causes none",
+  (content) => {
+    expect(read(jaas, content)).toEqual({ problems: "", warnings: "" })
+  },
+)
 
 it.each([
   [`# Users\n${section("Server", 'user_a="b"')}`, "line 1 has #, which begins no comment in this file; write // instead"],

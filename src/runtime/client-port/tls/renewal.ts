@@ -54,12 +54,13 @@ export const openRenewals = (
     if (files.some(({ format }) => format !== "PEM")) yield* Effect.promise(loadPkcs12)
     const listeners: ((tls: ServerTls) => void)[] = []
     let known = yield* Effect.promise(() => stateOf(paths))
+    const run = Effect.runPromiseWith(yield* Effect.context())
     let latest: ServerTls | undefined
     let warning = ""
     const check = async (): Promise<void> => {
       const now = await stateOf(paths)
       if (now === known) return
-      const read = await Effect.runPromise(Effect.result(readTls(settings, prefix)))
+      const read = await run(Effect.result(readTls(settings, prefix)))
       if (read._tag === "Success") {
         known = now
         latest = read.success
