@@ -202,7 +202,7 @@ server/server.ts
 server/server.ts
 -  step.outputs.push({ _tag: "Disconnect", wasEstablished: isEstablished(before) })
 +  step.outputs.push({ _tag: "StopServing" }, { _tag: "Disconnect", wasEstablished: isEstablished(before) })`,
-  WriteBlocks: mutant("the main thread writes to the log")`
+  WriteBlocks: mutant("the main thread writes to the log", { conditions: ["hangs"] })`
 runtime/disk/file-steps.ts
 -written += await writeAt(handle, bytes, written, left, offset + written)
 +written += process.getBuiltinModule("node:fs").writeSync(handle.fd, bytes, written, left, offset + written)`,

@@ -72,8 +72,8 @@ export const lowValues: Readonly<Record<string, readonly number[]>> = {
   // New constants come last, so that the seeds of stored runs still give the others the same values.
   "client/freeMax": [0, 2],
   "client/watchersMax": [1, 2],
-  "prepare/bytesMax": [400, 2000],
-  "prepare/operationsMax": [3, 20],
+  "prepare/batchBytesMax": [400, 2000],
+  "prepare/batchOperationsMax": [3, 20],
   "runtime/blockLength": [50, 500],
   "tree/chunkBytes": [128, 256],
   "tree/copiedMax": [256, 2048],

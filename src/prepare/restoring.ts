@@ -18,6 +18,7 @@ export type RestoringLimits = { readonly txnBytesMax: number; readonly operation
 
 /** Transactions with several operations stay below this length, so that they do not delay others. */
 const batchBytesMax = 2 ** 18
+const batchOperationsMax = 1000
 
 /** An upper bound for the bytes of a change in a transaction. A character takes at most three. */
 const bytesOf = (change: Exclude<RestoringRequest, { readonly _tag: "multi" }> | Operation): number => {
@@ -159,7 +160,7 @@ export function* restoringRequests(
   current: Tree,
   backup: Tree,
   restored = new Set<string>(),
-  { txnBytesMax, operationsMax = 1000 }: RestoringLimits = { txnBytesMax: 2 * 0xf_ffff },
+  { txnBytesMax, operationsMax = batchOperationsMax }: RestoringLimits = { txnBytesMax: 2 * 0xf_ffff },
 ): Generator<RestoringRequest, void, undefined> {
   let operations: Operation[] = []
   let bytes = 0

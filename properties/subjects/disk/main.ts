@@ -24,11 +24,13 @@ const strideRandom = 13
 export const testers = (threads: number, mutant?: string): Threads<Tests> =>
   simulationThreads(new URL("damage.ts", import.meta.url), threads, mutant)
 
-/** The mutants that this campaign tests: those of the storage, and those of the runtime that concern files. */
+/** The mutants that this campaign tests: those of the storage, and those of the runtime that concern files, unless only a hang shows them. */
 const diskMutants: SourceMutants = {
   ...storageMutants,
   ...Object.fromEntries(
-    Object.entries(runtimeMutants).filter(([, { edits }]) => edits.every(({ file }) => file.startsWith("runtime/disk/"))),
+    Object.entries(runtimeMutants).filter(
+      ([, { edits, conditions }]) => !conditions?.includes("hangs") && edits.every(({ file }) => file.startsWith("runtime/disk/")),
+    ),
   ),
 }
 

@@ -38,7 +38,7 @@ export const auditedEnsemble = async (
 ): Promise<AuditedEnsemble> => {
   const folder = mkdtempSync(join(tmpdir(), "zoocheck-wire-"))
   const ids = kinds.map((_, index) => index + 1)
-  const places = await writeEnsembleFiles(folder, ids, { observers, more: ["tickTime=500"] })
+  const places = await writeEnsembleFiles(folder, ids, { observers, more: ["tickTime=500", "maxSessionTimeout=60000"] })
   const events: WireEvent[] = []
   const audit = await startWireAudit({
     files: [...places.values()].map(({ config }) => config),
@@ -84,7 +84,8 @@ export const auditedEnsemble = async (
     start,
     write: async (count) => {
       for (const id of running.keys()) {
-        const client = await connect(`127.0.0.1:${portOf(id)}`, { sessionTimeoutMs: 10_000, connectTimeoutMs: timeoutMs })
+        // A client leaves a follower on which its write waits for two thirds of this time, and a fault holds packets for seconds.
+        const client = await connect(`127.0.0.1:${portOf(id)}`, { sessionTimeoutMs: 60_000, connectTimeoutMs: timeoutMs })
         const writes = Array.from({ length: count }, () => client.create(`/n${(written += 1)}`, "data"))
         await Promise.all(writes)
         await client.close()
