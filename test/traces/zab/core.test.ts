@@ -13,8 +13,7 @@ import { serverRun } from "../../subjects/server/runs.ts"
 /** The traces of a random run of complete servers, which continues after a violation. */
 const tracesIn = async (seed: number, mutant?: string) => {
   const { constants, events } = await serverRun(seed, { mutant, only: "none" })
-  // Inputs and outputs do not show that a server that has withdrawn still has its role.
-  return constants.hangs === true ? [] : tracesOf(beginningIn(constants, mutant), events)
+  return tracesOf(beginningIn(constants, mutant), events)
 }
 
 /** The first trace with a step that breaks a rule, or this rule. */

@@ -97,7 +97,10 @@ export const tracesOf = ({ stage, parts }: World, events: readonly Event[]): rea
     },
     step: (state, input) => {
       const result = machine.step(state, input)
-      recorders.get(state.zab.settings.self)?.take(at, input, result.outputs)
+      // A server that withdraws closes its connections, but Zab keeps its role until the disk has finished.
+      const withdraws = result.state.isWithdrawn && !state.isWithdrawn
+      const outputs = withdraws ? result.outputs.filter(({ _tag }) => _tag !== "Disconnect") : result.outputs
+      recorders.get(state.zab.settings.self)?.take(at, input, outputs)
       return result
     },
   }
@@ -119,8 +122,8 @@ export const compare = async (
   events: readonly Event[],
   only?: number,
 ): Promise<{ readonly steps: number; readonly rejected?: Rejection<Event> & { readonly server: number } }> => {
-  // Inputs and outputs do not show the packets that a learner has held back, nor that a server that has withdrawn still has its role.
-  if (beginning.stage.apacheLeaders || beginning.stage.hangs) return { steps: 0 }
+  // Inputs and outputs do not show the packets that a learner has held back.
+  if (beginning.stage.apacheLeaders) return { steps: 0 }
   let allowed = 0
   let first: (ServerTrace & { readonly last: number; readonly rejected: string }) | undefined
   for (const one of tracesOf(beginning, events)) {
