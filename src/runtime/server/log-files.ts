@@ -101,8 +101,9 @@ const shift = async (path: string, kept: number): Promise<void> => {
 /** Creates a folder and its parents. The option `recursive` never returns if the system refuses, as in /proc. */
 const createFolder = async (path: string): Promise<void> => {
   if (await exists(path)) return
-  await createFolder(dirname(path))
-  await mkdir(path)
+  if (dirname(path) !== path) await createFolder(dirname(path))
+  // Servers that start together can share this folder.
+  await mkdir(path).catch((error: NodeJS.ErrnoException) => (error.code === "EEXIST" ? undefined : Promise.reject(error)))
 }
 
 /**

@@ -23,6 +23,13 @@ describe("a log file", () => {
     expect(contents).toEqual(["a line that is longer\n", "fourth\n", "third\n"])
   })
 
+  it("can be opened while another server creates the same folder", async () => {
+    const logs = join(folder(), "var", "logs")
+    const files = await Promise.all(["a.log", "b.log"].map((name) => openLogFile(join(logs, name), { bytesMax: 10, keptFiles: 1 })))
+    await Promise.all(files.map(({ close }) => close()))
+    expect(readdirSync(logs).toSorted()).toEqual(["a.log", "b.log"])
+  })
+
   it("is created again at the next rotation after it or its folder was deleted, and older files stay", async () => {
     const logs = folder()
     const path = join(logs, "a.log")
