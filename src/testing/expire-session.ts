@@ -6,8 +6,9 @@ import { SessionExpired } from "../client/error.ts"
 import { formatAddress } from "../wire/address.ts"
 
 /**
- * Lets the session of a client expire. Resolves when the client's state has become "expired", and its server no longer has these nodes. Works with all
- * servers, not only those of `ensemble`. If they require TLS or a login, pass the same options as to `connect`.
+ * Lets the session of a client expire. Resolves when the client's state has become "expired", and its server has deleted the
+ * session's ephemeral nodes. Works with all servers, not only those of `ensemble`. If they require TLS or a login, pass
+ * the same options as to `connect`.
  * @throws a ClientError if the client has no session, or is not connected
  */
 export const expireSession = async (client: Pick<Client, "onState" | "session">, options: ConnectOptions = {}): Promise<void> => {

@@ -1,8 +1,9 @@
 /** The command `zoocheck image-variables`, which only docker-entrypoint.sh calls. Prints the translated variables as commands of the shell. */
-import { accessSync, constants, existsSync, writeFileSync } from "node:fs"
+import { existsSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { readNamed } from "../../runtime/config/files.ts"
 import type { Environment } from "../../runtime/config/java-properties.ts"
+import { isWritable } from "../server/script-paths.ts"
 import { translate } from "./variables.ts"
 
 /** Distinguishes the zoo.cfg of an earlier start of this container from a mounted one. */
@@ -14,15 +15,6 @@ const protective = ["sessionRequireClientSASLAuth", "enforce.auth.enabled", "quo
 const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`
 
 const escaped = (value: string): string => value.replaceAll("\\", "\\\\").replaceAll("\n", "\\n").replaceAll("\r", "\\r")
-
-const isWritable = (folder: string): boolean => {
-  try {
-    accessSync(folder, constants.W_OK)
-    return true
-  } catch {
-    return false
-  }
-}
 
 /** Writes the JAAS file, and returns its path. */
 const writeLogins = (logins: readonly string[], { ZOO_CONF_DIR = "", ZOO_DATA_DIR = "" }: Environment): string => {

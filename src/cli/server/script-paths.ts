@@ -24,7 +24,8 @@ export const pidFileOf = (dataDir: string, { ZOOPIDFILE: named = "" }: Environme
 /** The folder that contains `bin`. */
 const installation = fileURLToPath(new URL("../../..", import.meta.url))
 
-const isWritable = (folder: string): boolean => {
+/** True if this process may create files in the folder. */
+export const isWritable = (folder: string): boolean => {
   try {
     accessSync(folder, constants.W_OK)
     return true

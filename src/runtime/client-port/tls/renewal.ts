@@ -31,7 +31,7 @@ const stateOf = async (paths: readonly string[]): Promise<string> => {
 }
 
 /**
- * The last check of each server, by its log. The checks for all ports of a server take turns. So a hanging volume occupies only one of the four
+ * The last check of each server, by its log. The checks for all ports of a server take turns. So a hanging volume occupies only one of the
  * threads that Node.js has for files.
  */
 const lastChecks = new WeakMap<Log, Promise<void>>()
