@@ -60,11 +60,12 @@ export const exitCodeOf = ({ gaps, theory, isContradictory }: Proof): number => 
   return gaps.length > 0 || theory.theorems.skipped.length > 0 ? exitCodes.general : exitCodes.success
 }
 
-const theoremForms = "Write Spec => []Inv with the same Spec in all theorems, or Inv => Safety where Inv consists of all invariants."
+const theoremForms =
+  "Write Spec => []Inv with the same Spec in all theorems, or Inv => Safety where Inv consists of all invariants, in a module that has all assumptions."
 
 /** The reasons other than gaps for which a module is not proved. */
 const objectionsTo = ({ theory, isContradictory }: Proof): readonly string[] => [
-  ...theory.theorems.skipped.map((at) => `${at}: this theorem is not checked, because of its form. ${theoremForms}`),
+  ...theory.theorems.skipped.map((at) => `${at}: this theorem is not checked, because of its form or its module. ${theoremForms}`),
   ...(isContradictory ? ["The assumptions and Init contradict each other if no constant set is empty, so a proof says nothing."] : []),
 ]
 

@@ -18,7 +18,8 @@ import { specimens } from "./prover/specimen.ts"
 import { compareSets, setQuestions } from "./symbolic-sets.ts"
 
 const options = { ...duration, runs: integer("ends after this number of cases (default: no limit)", 1, undefined), seed: seedOption }
-const notes = "Exit codes: 0 no difference; 1 a difference, which is shortened and printed; 2 invalid usage, or the solver is missing."
+const notes =
+  "Exit codes: 0 no difference; 1 a difference, which is shortened and printed; 2 no case was compared, invalid usage, or the solver is missing."
 
 /** Compares random cases until the time is over. `compare` names the kind of each agreement, and throws an error for a difference. */
 const campaign = async <Case>(
@@ -53,6 +54,10 @@ const campaign = async <Case>(
     printCounts(done + 1)
   }
   printCounts(done)
+  if ([...counts.keys()].every((kind) => kind === "refused")) {
+    console.log(`no case was compared (seed ${seed}); allow more runs or more time`)
+    return 2
+  }
   console.log(`no difference (seed ${seed})`)
   return 0
 }
@@ -76,7 +81,7 @@ const sets = {
   usage: "npm run campaign -- sets [options]",
   about: "Compares equality, membership and size of the checker's symbolic sets with the lists of their elements.",
   options,
-  notes: notes.replace(", or the solver is missing", ""),
+  notes: notes.replace("invalid usage, or the solver is missing", "or invalid usage"),
 }
 
 export const setsCampaign = (args: readonly string[]): Promise<number> =>

@@ -61,29 +61,38 @@ const behaviourOf = (resolution: Resolution, expr: Expr): Behaviour | null => {
 
 type Theorem = Extract<Unit, { readonly kind: "theorem" }>
 
-/** The theorems of a module, after those of the modules that it extends. */
-const theoremsOf = (spec: ResolvedSpec, module: Module): readonly Theorem[] => [
-  ...module.extends.flatMap(({ name }) => {
-    const extended = spec.modules.get(name)
-    return extended === undefined ? [] : theoremsOf(spec, extended.module)
-  }),
-  ...module.units.filter((unit) => unit.kind === "theorem"),
+/** The modules that a module extends, also indirectly, and then the module itself. */
+const withExtended = (spec: ResolvedSpec, module: Module): readonly Module[] => [
+  ...new Set(
+    module.extends.flatMap(({ name }) => {
+      const extended = spec.modules.get(name)
+      return extended === undefined ? [] : withExtended(spec, extended.module)
+    }),
+  ),
+  module,
 ]
+
+const theoremsIn = ({ units }: Module): readonly Theorem[] => units.filter((unit) => unit.kind === "theorem")
+
+/** The number of assumptions on which the theorems of a module can rely. */
+const assumptionCount = (spec: ResolvedSpec, module: Module): number =>
+  withExtended(spec, module).flatMap(({ units }) => units.filter(({ kind }) => kind === "assume")).length
 
 /** The theorems of inner modules, which have their own constants and variables. */
 const innerTheorems = ({ units }: Module): readonly Theorem[] =>
-  units.flatMap((unit) =>
-    unit.kind === "module" ? [...unit.module.units.filter((inner) => inner.kind === "theorem"), ...innerTheorems(unit.module)] : [],
-  )
+  units.flatMap((unit) => (unit.kind === "module" ? [...theoremsIn(unit.module), ...innerTheorems(unit.module)] : []))
 
 /** Finds the theorems of the root module, and of the modules that it extends. */
 export const findTheorems = (spec: ResolvedSpec): Theorems => {
   const { root, resolution } = spec
   const invariants: Expr[] = []
   const implications: { readonly theorem: Theorem; readonly left: Expr; readonly right: Expr }[] = []
-  const skipped = [...innerTheorems(root.module)]
+  const modules = withExtended(spec, root.module)
+  // The proof uses all assumptions of the root module, so it says nothing about a theorem that has fewer.
+  const hasAll = (module: Module): boolean => assumptionCount(spec, module) === assumptionCount(spec, root.module)
+  const skipped = modules.flatMap((module) => [...innerTheorems(module), ...(hasAll(module) ? [] : theoremsIn(module))])
   let behaviour: Behaviour | null = null
-  for (const theorem of new Set(theoremsOf(spec, root.module))) {
+  for (const theorem of modules.filter(hasAll).flatMap(theoremsIn)) {
     const [left, right] = theorem.body === null ? [] : operandsOf(theorem.body, "=>")
     const [always] = right === undefined ? [] : operandsOf(right, "[]")
     const found = left === undefined || always === undefined ? null : behaviourOf(resolution, left)

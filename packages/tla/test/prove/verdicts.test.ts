@@ -214,6 +214,16 @@ describe("exit code 0", () => {
     ],
     ["a theorem of an extended module", 255, { base: "THEOREM FALSE" }],
     ["a theorem of an inner module", 255, { tail: "---- MODULE Inner ----\nTHEOREM FALSE\n====" }],
+    ["a theorem of an inner module of an extended module", 255, { base: "---- MODULE Inner ----\nTHEOREM FALSE\n====" }],
+    [
+      "a theorem of an extended module that needs a later assumption",
+      255,
+      {
+        base: "Small == \\A a, b \\in Node : a = b\nTyped == x \\subseteq Node\nTHEOREM Typed => Small",
+        head: "ASSUME Small",
+        inv: "Typed",
+      },
+    ],
   ])("is not the result for %s", async (_, code, parts) => {
     expect(await verdictOf(parts)).toBe(`exit code ${code}`)
   })
