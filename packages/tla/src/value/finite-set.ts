@@ -156,7 +156,7 @@ const knownSize = (set: SetValue): number | null => {
 export const isEmpty = (set: SetValue): boolean => knownSize(set) === 0
 
 /** True if a set is known to have an element. For a set such as `{n \in Nat : P(n)}`, neither this nor `isEmpty` is true. */
-export const hasElements = (set: SetValue): boolean => set.isInfinite || (knownSize(set) ?? 0) > 0
+export const hasElements = (set: SetValue): boolean => set.isInfinite || set.hasElementsByParts || (knownSize(set) ?? 0) > 0
 
 /** `{}` */
 export const emptySet = new FiniteSet([])

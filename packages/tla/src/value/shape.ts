@@ -52,6 +52,11 @@ export abstract class SetValue {
   get isInfinite(): boolean {
     return false
   }
+
+  /** True if the parts of this set show that it has an element. Its size can be too large to compute. */
+  get hasElementsByParts(): boolean {
+    return false
+  }
   /** The number of elements. Fails if the set is infinite, or if the number exceeds 32 bits. */
   abstract get size(): number
   /** All elements in sorted order. Fails if the set is infinite or too large. */

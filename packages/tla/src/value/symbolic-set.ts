@@ -113,6 +113,10 @@ export class PowerSet extends ComposedSet {
     return this.base.isInfinite
   }
 
+  override get hasElementsByParts(): boolean {
+    return true
+  }
+
   get size(): number {
     const size = this.base.size
     return checkedSize(size >= 31 ? maximumSize + 1 : 2 ** size, this)
@@ -168,6 +172,10 @@ export class FunctionSet extends ComposedSet {
 
   override get isInfinite(): boolean {
     return (this.to.isInfinite && hasElements(this.from)) || (this.from.isInfinite && this.to.isFinite && this.to.size > 1)
+  }
+
+  override get hasElementsByParts(): boolean {
+    return hasElements(this.to)
   }
 
   get size(): number {
@@ -245,6 +253,10 @@ export class RecordSet extends ComposedSet {
     return this.parts.some((part) => part.isInfinite) && this.parts.every(hasElements)
   }
 
+  override get hasElementsByParts(): boolean {
+    return this.parts.every(hasElements)
+  }
+
   get size(): number {
     return productSize(this.parts, this)
   }
@@ -290,6 +302,10 @@ export class ProductSet extends ComposedSet {
 
   override get isInfinite(): boolean {
     return this.parts.some((part) => part.isInfinite) && this.parts.every(hasElements)
+  }
+
+  override get hasElementsByParts(): boolean {
+    return this.parts.every(hasElements)
   }
 
   get size(): number {
