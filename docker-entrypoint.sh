@@ -11,7 +11,7 @@ refuse() { echo "$1" >&2 && exit 2; }
 # Lists in compose files, and --env-file, keep the quotes around a value.
 for name in $official JVMFLAGS SERVER_JVMFLAGS; do
   eval "value=\${$name-}"
-  case $value in \"*\" | \'*\') value=${value#?} && export "$name=${value%?}" ;; esac
+  case $value in \"*\"*\" | \'*\'*\') ;; \"*\" | \'*\') value=${value#?} && export "$name=${value%?}" ;; esac
 done
 # Kubernetes sets this variable for a service with the name zoo.
 case ${ZOO_PORT-} in *://*) unset ZOO_PORT ;; esac
@@ -70,8 +70,12 @@ if [ ! -f "$config" ]; then
   # The image of ZooKeeper 3.4 has no ports for clients in its server.N lines.
   port=
   case $servers in
-    *\;*) case "$servers" in *[\;:]"${ZOO_PORT-}"*) ;; *) echo "ZOO_PORT: has no effect, because ZOO_SERVERS has other ports" >&2 ;; esac ;;
+    *\;*) ;;
     *) case "$lines $ZOO_CFG_EXTRA" in *[cC]lientPort=*) ;; *) port=clientPort=${ZOO_PORT:-2181} ;; esac ;;
+  esac
+  case "$servers $port $lines $ZOO_CFG_EXTRA " in
+    *[\;:=]"${ZOO_PORT-}"[!0-9]*) ;;
+    *) [ -z "${ZOO_PORT-}" ] || echo "ZOO_PORT: has no effect, because other variables set the ports for clients" >&2 ;;
   esac
   # A line with the default would override the property in JVMFLAGS.
   words=$ZOO_4LW_COMMANDS_WHITELIST
@@ -88,7 +92,7 @@ standaloneEnabled=$ZOO_STANDALONE_ENABLED
 admin.enableServer=$ZOO_ADMINSERVER_ENABLED
 $(printf '%s\n' $servers $port ${words:+"4lw.commands.whitelist=$words"} ${lines:+"$lines"} $ZOO_CFG_EXTRA)
 END
-  case $lines in *[pP]assword=*) chmod 600 "$config" ;; esac
+  case "$lines $ZOO_CFG_EXTRA" in *[pP]assword=*) chmod 600 "$config" ;; esac
 fi
 
 # Prints N of the first server.N line whose id and address match these patterns.

@@ -58,6 +58,25 @@ describe("zoo.cfg", () => {
     expect(await configurationOf(container)).not.toContain("2181")
   })
 
+  it.each([{ ZOO_SERVERS: "server.1=a:2888:3888", ZOO_CFG_EXTRA: "secureClientPort=2281" }, { ZOO_SERVERS: "server.1=a:2888:3888;21820" }])(
+    "warns that ZOO_PORT has no effect with %j",
+    async (variables) => {
+      const { ended, err } = containerWith({ ...variables, ZOO_PORT: "2182" }).start("true")
+      expect(await ended).toBe(0)
+      expect(err()).toMatch(/^ZOO_PORT: has no effect/)
+    },
+  )
+
+  it("can be read only by its owner if ZOO_CFG_EXTRA has a password", async () => {
+    const { run, folder } = containerWith({ ZOO_CFG_EXTRA: "ssl.keyStore.password=x" })
+    expect(await run("stat", "-c", "%a", join(folder, "conf/zoo.cfg"))).toBe("600\n")
+  })
+
+  it("keeps the quotes of a value with several quoted words", async () => {
+    const flags = '"-Da=1" "-Db=2"'
+    expect(await containerWith({ JVMFLAGS: flags }).run("printenv", "JVMFLAGS")).toBe(`${flags}\n`)
+  })
+
   it("is not changed if it exists", async () => {
     const container = containerWith({ ZOO_TICK_TIME: "3000" })
     writeFileSync(join(container.folder, "conf/zoo.cfg"), "# mine\n")
