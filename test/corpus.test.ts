@@ -10,13 +10,14 @@ import { findings as zab } from "./subjects/zab/runs.ts"
 
 const describeCorpus = <Finding extends ViolatingRun>(
   name: string,
+  least: number,
   findings: { readonly readCorpus: () => readonly Kept<Finding>[]; readonly violatesAgain: (finding: Finding) => Promise<boolean> },
 ): void =>
   void describe(`the corpus of ${name}`, () => {
     const corpus = findings.readCorpus()
 
     it("has runs", () => {
-      expect(corpus.length).toBeGreaterThan(10)
+      expect(corpus.length).toBeGreaterThan(least)
     })
 
     it.each(corpus)("$file violates its property only with a mutant", async ({ finding }) => {
@@ -25,9 +26,9 @@ const describeCorpus = <Finding extends ViolatingRun>(
     })
   })
 
-describeCorpus("elections", elections)
-describeCorpus("Zab", zab)
-describeCorpus("complete servers", machine)
+describeCorpus("elections", 25, elections)
+describeCorpus("Zab", 25, zab)
+describeCorpus("complete servers", 10, machine)
 
 it("the corpus of complete servers has a run for each of their mutants", () => {
   expect(machine.readCorpus().map(({ finding }) => finding.mutant)).toEqual(expect.arrayContaining([...serverMutantNames]))

@@ -20,6 +20,7 @@ const pages = [
   "CHANGELOG.md",
   ...filesIn(["docs", "spec", "test", "examples", "packages", "bench"], ".md").filter((page) => !page.includes("node_modules")),
 ]
+const sources = filesIn(["src", "properties", "bench", "test", "packages"], ".ts").filter((file) => !/\/(?:node_modules|dist)\//.test(file))
 
 const withoutCode = (text: string): string => text.replaceAll(/^```.*?^```/gms, "")
 
@@ -59,6 +60,10 @@ describe("documentation", () => {
     const linked = new Set(links.flatMap(({ page, target }) => (page === target ? [] : [target])))
     expect(pages.filter((page) => page !== "README.md" && !linked.has(page))).toEqual([])
   })
+
+  it("has pages of at most 400 lines", () => {
+    expect(pages.filter((page) => read(page).split("\n").length > 400)).toEqual([])
+  })
 })
 
 describe("docs/checking.md", () => {
@@ -94,5 +99,13 @@ describe("README.md", () => {
       expect(read(module).replaceAll(/\s+/g, " ")).toContain(`${name} == ${formula} `)
       for (const file of code.replaceAll("`", "").split(", ")) expect(read(file)).not.toBe("")
     }
+  })
+})
+
+describe("comments", () => {
+  it("begin with the thing that they describe, not with a question word", () => {
+    const question = /(?:\/\*\*[\s*]*|(?<!\/\/.*\n\s*)\/\/ )(?:what|who|whom|whose|whoever|whether|how|by which)\b.*/gi
+    const questions = sources.flatMap((file) => Array.from(read(file).matchAll(question), ([text]) => `${file}: ${text}`))
+    expect(questions).toEqual([])
   })
 })

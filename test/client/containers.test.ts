@@ -226,6 +226,9 @@ describe("an element of a queue", () => {
     await expect(world.until(taking)).rejects.toThrow("aborted")
     for (const data of ["two", "three"]) await world.until(queue(other, path).put(data))
     expect(await drain(world, other)).toEqual(["one", "two", "three"])
+    // A queue stays once another client than its creator has taken from it.
+    await world.until(world.pause(removalMs))
+    expect((await world.until(other.getChildren(path))).children).toEqual([])
   })
 
   it("gets its place back after an aborted take of the client that has created the queue", async () => {

@@ -112,6 +112,6 @@ describe("the rules for packets", () => {
   })
 
   it.each(found)("find the fault %s by the rule %s", async (mutant, rule) => {
-    expect(await firstSeed(async (seed) => (await violationIn(seed, mutant))?.startsWith(`${rule}: `) === true)).toBeDefined()
+    expect(await firstSeed(async (seed) => (await violationIn(seed, mutant))?.startsWith(`${rule}: `) === true, 1000)).toBeDefined()
   })
 })

@@ -1,8 +1,9 @@
 /** The database of a server with real files: recovery, disk tasks and errors. */
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs"
+import fs, { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs"
+import { syncBuiltinESMExports } from "node:module"
 import { join } from "node:path"
 import { gzipSync } from "node:zlib"
-import { describe, expect, it } from "vitest"
+import { describe, expect, it, onTestFinished, vi } from "vitest"
 import { format, type Zxid } from "../../../src/base/zxid.ts"
 import { openDatabase } from "../../../src/runtime/disk/database.ts"
 import { foldersOf } from "../../../src/runtime/disk/folders.ts"
@@ -290,4 +291,19 @@ describe("the disk tasks of a database", () => {
     expect(database.results.entries).toHaveLength(1)
     expect(existsSync(join(folder, "version-2/acceptedEpoch"))).toBe(false)
   })
+})
+
+it("fails without a result if the sync of the log fails", async () => {
+  const database = await openIn(newFolder())
+  database.submit({ _tag: "Append", txn: txn(1) })
+  await database.results.until((results) => lastLogged(results) === 1)
+  const syncs = vi.spyOn(fs, "fdatasync").mockImplementation((_, done) => done(new Error("EIO: i/o error, fdatasync")))
+  syncBuiltinESMExports()
+  onTestFinished(() => {
+    syncs.mockRestore()
+    syncBuiltinESMExports()
+  })
+  database.submit({ _tag: "Append", txn: txn(2) })
+  await expect(database.results.until((results) => lastLogged(results) === 2)).rejects.toThrow("EIO")
+  expect(lastLogged(database.results.entries)).toBe(1)
 })

@@ -81,5 +81,6 @@ it("a backup is restored through each server, or refused if others interfere", a
   await fc.assert(property, { numRuns: 30, seed: 1 })
   const kinds = [...results].map((result) => /^restored$|still differs|has lost its leader/.exec(result)?.[0] ?? result)
   expect(new Set(kinds)).toEqual(new Set(["restored", "still differs", "has lost its leader"]))
+  for (const result of results) expect(result).toMatch(/^restored$|repeat the command$/)
   await fc.assert(property, { numRuns: runs(200) })
 })

@@ -66,7 +66,7 @@ describe("a leader that gets SIGTERM while clients of all servers write", () => 
 })
 
 describe("a leader that gets SIGTERM twice while a follower hangs", () => {
-  it("names the follower, and does not wait for it", async () => {
+  it("names the follower, and ends", async () => {
     const { ensemble, leader } = await started(1000)
     const client = await clientOf(ensemble, leader)
     const [hanging = 0] = [1, 2, 3].filter((id) => id !== leader)

@@ -6,13 +6,13 @@ import { scenarioOf } from "../../../properties/campaign/walk/walk.ts"
 import { openSubject } from "../../../properties/host/subject.ts"
 import { machineWalk } from "../../../properties/subjects/server/campaign/walk.ts"
 import { moduleWith } from "../modules.ts"
-import { emptyTally, findings, playServers } from "./runs.ts"
+import { emptyTally, findings, playServers, rareSteps, seedWith } from "./runs.ts"
 
 /** True for a run with followers and a long schedule, whose steps can be compared. */
 const isComparable = (seed: number): boolean => {
   const { constants, phases } = scenarioOf(machineWalk, { mutant: undefined, only: undefined, validate: 0 }, seed)
   const isLong = phases.flat().some(({ choices }) => choices.length > 300)
-  return constants.voters === 3 && constants.apacheLeaders !== true && constants.hangs !== true && isLong
+  return constants.voters === 3 && constants.apacheLeaders !== true && isLong
 }
 
 const seeds = Array.from({ length: 200 }, (_, at) => at + 1)
@@ -52,6 +52,12 @@ export const server = { ...correct, step: (before, input) => {
 }
 
 describe("a correct server", () => {
+  it.each(Object.entries(rareSteps))("takes only steps of the specification if %s", async (_, isRare) => {
+    const tally = emptyTally()
+    expect(await playServers(await seedWith(isRare), tally, { validate: 1 })).toBeUndefined()
+    expect(tally.validatedSteps).toBeGreaterThan(0)
+  })
+
   it.each([
     ["of src", () => undefined],
     ["that shows its state", () => moduleWith("server", "serverPart()")],
@@ -81,9 +87,10 @@ describe("a follower that violates no property", () => {
     expect(finding).toMatchObject({ property: "Next", subject: file })
     expect(finding.events.length).toBeLessThan(finding.found)
     const difference = finding.difference?.join("\n") ?? ""
-    expect(difference).toMatch(new RegExp(`"action":"${action}"`))
+    const [, rejected] = new RegExp(`"action":"(${action})"`).exec(difference) ?? []
+    expect(rejected).toBeDefined()
     expect(difference).toMatch(/state of server \d before the event/)
-    expect(difference).toMatch(new RegExp(`the specification allows these steps:\n    ${action}`))
+    expect(difference).toContain(`the specification allows these steps:\n    ${rejected}`)
     expect(difference).toMatch(/\n {6}sent\.\d: /)
     expect(await findings.repeated(finding)).toEqual(finding)
   })

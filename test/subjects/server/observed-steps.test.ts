@@ -6,7 +6,7 @@ import { after } from "../../../properties/subjects/server/running.ts"
 import { first, protocol, stageOf } from "../../../properties/subjects/server/world.ts"
 import { zabEvent, zabStart } from "../../../src/trace/zab-steps.ts"
 import type { Input, StepResult } from "../../../src/zab/state.ts"
-import { serverRun } from "./runs.ts"
+import { rareSteps, seedWith, serverRun } from "./runs.ts"
 
 /** Repeats a run, and returns the steps that the state machine of Zab reports, by server. */
 const reportedIn = ({ constants, events }: Awaited<ReturnType<typeof serverRun>>): ReadonlyMap<number, readonly object[]> => {
@@ -37,14 +37,12 @@ const reportedIn = ({ constants, events }: Awaited<ReturnType<typeof serverRun>>
   return steps
 }
 
-/** In the last run, a learner refuses a TRUNC. */
-const seeds = [...Array.from({ length: 60 }, (_, at) => at + 1), 50086]
-
 it("has the same events in the traces of random runs", async () => {
-  for (const seed of seeds) {
+  const rare = await Promise.all(Object.values(rareSteps).map(seedWith))
+  for (const seed of [...Array.from({ length: 60 }, (_, at) => at + 1), ...rare]) {
     const run = await serverRun(seed)
-    // Inputs and outputs do not show the packets that a learner holds back, nor that a server that has withdrawn still has its role.
-    if (run.constants.apacheLeaders === true || run.constants.hangs === true) continue
+    // Inputs and outputs do not show the packets that a learner holds back.
+    if (run.constants.apacheLeaders === true) continue
     const traces = tracesOf(first(stageOf(settingOf(run.constants), protocol)), run.events)
     const observed = traces.map(
       ({ server, trace }) => [server, Array.from(trace.events(), ({ text }) => JSON.parse(text) as object)] as const,

@@ -38,7 +38,7 @@ it.each([
   ["EpochBeforeHistory", "AdoptsWithHistory"],
   ["AckBeforeLog", "AdoptsWithHistory"],
 ])("finds that the mutant %s breaks the rule %s", async (mutant, rule) => {
-  expect((await firstWrong(1000, mutant, rule))?.rule).toBe(rule)
+  expect((await firstWrong(100, mutant, rule))?.rule).toBe(rule)
 })
 
 /** A follower in epoch 2 that has logged and acknowledged one proposal, and these further steps: action, packet, and changes of the state. */

@@ -105,6 +105,19 @@ describe("the phase without faults", () => {
     expect(phase.world).not.toBe(world)
   })
 
+  it("begins with an open connection of the leader to each server, because a leader without a quorum can lose its last transaction", () => {
+    const worlds = Array.from({ length: 20 }, (_, at) => calm(afterFaults(at + 1)).world)
+    const world = worlds.find(({ servers }) => servers.length > 1) ?? expect.fail("no ensemble has several servers")
+    const isSettled = (one: World): boolean => {
+      let result = false
+      zabWalk.settle({ steps: 0, world: one, take: () => false, until: (holds) => ((result = holds(one)), false) })
+      return result
+    }
+    const leader = world.servers.findIndex(({ peer }) => peer?.role === "LEADING")
+    const cut = applyEvent(world, { _tag: "Cut", a: 0, b: Math.max(leader, 1) }).world
+    expect([world, cut].map(isSettled)).toEqual([true, false])
+  })
+
   it("reports an ensemble that never converges, because no quorum counts", () => {
     expect(calm(afterFaults(1, { ...protocol, zab: { ...zabRules, counts: () => false } })).violated).toEqual(["Converges"])
   })
