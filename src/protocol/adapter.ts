@@ -8,8 +8,8 @@ import type { Configuration, VersionedConfiguration } from "../server/membership
 import type { RoleSettings as ProcessRoleSettings } from "../server/roles.ts"
 import type { Rules } from "../server/rules.ts"
 import { type Draft, machineOf, steps } from "../server/server.ts"
-import type { Input as ProcessInput, Settings as ProcessSettings, State, StepResult } from "../server/state.ts"
-import type { Input as ZabInput, Recovered } from "../zab/state.ts"
+import type { Input as ProcessInput, Recovered, Settings as ProcessSettings, State, StepResult } from "../server/state.ts"
+import type { Input as ZabInput } from "../zab/state.ts"
 import { createZab, type Zab } from "../zab/zab.ts"
 
 /** Conclusions that a process draws itself, from connections, timers and transactions. */

@@ -8,10 +8,11 @@ import type { Zxid } from "../base/zxid.ts"
 import type { Notification } from "../election/notification.ts"
 import type { DiskTask } from "../zab/disk-task.ts"
 import type { Packet, Txn } from "../zab/packet.ts"
-import type { Output as ZabOutput, Recovered } from "../zab/state.ts"
+import type { Output as ZabOutput } from "../zab/state.ts"
 import type { Members } from "./membership.ts"
+import type { RepairTask } from "./repair.ts"
 import type { ServingMode } from "./roles.ts"
-import type { Input, Output, Server, Settings, State, Step, StepResult, TimerName } from "./state.ts"
+import type { Input, Output, Recovered, Server, Settings, State, Step, StepResult, TimerName } from "./state.ts"
 
 type OutputOf<Tag extends Output["_tag"]> = Extract<Output, { readonly _tag: Tag }>
 
@@ -44,7 +45,10 @@ export type Host = ZabHost & {
   membersChanged?(): void
   askStandalone?(question: OutputOf<"AskStandalone">): void
   awaitStandalone?(member: OutputOf<"AwaitStandalone">): void
+  requestTransaction?(): void
+  awaitIntact?(): void
   // The disk
+  repair?(task: RepairTask): void
   readLog?(request: OutputOf<"ReadLog">): void
   // The clock. The end of a timer is the input `timerEnd(timer)`.
   setTimer?(timer: Timer, afterMs: number, randomMs: number): void
@@ -104,6 +108,12 @@ export const execute = (host: Host, output: Output): void => {
       return host.askStandalone?.(output)
     case "AwaitStandalone":
       return host.awaitStandalone?.(output)
+    case "RequestTransaction":
+      return host.requestTransaction?.()
+    case "AwaitIntact":
+      return host.awaitIntact?.()
+    case "Repair":
+      return host.repair?.(output.task)
     case "ReadLog":
       return host.readLog?.(output)
     case "SetTimer":

@@ -6,11 +6,14 @@ import type * as Zxid from "../base/zxid.ts"
 import { type Rules as ElectionRules, rules as electionRules } from "../election/rules.ts"
 import { type Rules as ZabRules, rules as zabRules } from "../zab/rules.ts"
 import type { Input as ZabInput, State as ZabState } from "../zab/state.ts"
+import { repairRules, type RepairRules } from "./repair.ts"
 
 /** The decisions that a mutant can replace. */
 export type Rules = {
   readonly election: ElectionRules
   readonly zab: ZabRules
+  /** The decisions after a loss of files (default: those of the protocol). */
+  readonly repair?: RepairRules
   /** The zxid and the epoch in the vote with which the server proposes itself at the beginning of an election round. (Spec: InitialVote.) */
   readonly votedHistory: (zab: ZabState) => { readonly zxid: Zxid.Zxid; readonly peerEpoch: number }
   /**
@@ -28,6 +31,7 @@ export type Rules = {
 export const rules: Rules = {
   election: electionRules,
   zab: zabRules,
+  repair: repairRules,
   votedHistory: ({ processed, currentEpoch }) => ({ zxid: processed, peerEpoch: currentEpoch }),
   raisedEpoch: (_voted, epoch) => epoch,
   finishedTaskCount: (input) => {

@@ -7,7 +7,7 @@
  *      └──── leave ◄── disk is idle ┴────────────────────────────┘
  *
  * `take`, near the end of this file, handles each input. The functions before it add outputs in their final form and order, and ask voting.ts,
- * roles.ts, stalls.ts and membership.ts for decisions. A server stops serving clients at the moment at which its role ends. It leaves the role
+ * roles.ts, stalls.ts, repair.ts and membership.ts for decisions. A server stops serving clients at the moment at which its role ends. It leaves the role
  * only after the disk has finished all tasks, so that its next vote matches its disk.
  */
 import { assert } from "../base/assert.ts"
@@ -17,7 +17,7 @@ import { createElection, initial as electionInitial, type Input as ElectionInput
 import type { Notification } from "../election/notification.ts"
 import { nextZxid } from "../zab/leader.ts"
 import { arrival } from "../zab/arrival.ts"
-import { isFollowing } from "../zab/learner.ts"
+import { awaitsSynchronization, isFollowing } from "../zab/learner.ts"
 import type { Packet } from "../zab/packet.ts"
 import {
   type Action as ZabAction,
@@ -27,12 +27,12 @@ import {
   isSynchronized,
   lastKnown,
   type Output as ZabOutput,
-  type Recovered,
 } from "../zab/state.ts"
 import { isBeforeWindow } from "../zab/sync-decision.ts"
 import { createZab, type Zab } from "../zab/zab.ts"
 import * as Abstention from "./abstention.ts"
 import * as Membership from "./membership.ts"
+import * as Repair from "./repair.ts"
 import * as Roles from "./roles.ts"
 import { rules as protocol, type Rules } from "./rules.ts"
 import * as Stalls from "./stalls.ts"
@@ -43,6 +43,7 @@ import {
   electionTimer,
   type Input,
   type Output,
+  type Recovered,
   type Server,
   setTimer,
   type Settings,
@@ -105,7 +106,8 @@ const continueAbstention = (step: Draft): void => {
 
 /** Takes a step of the election. `renamed` is the name of a step that begins a round. */
 const elect = (step: Draft, input: ElectionInput, renamed?: Action): void => {
-  const before = step.state.election
+  const { election: before, repair } = step.state
+  if (Repair.isUnderRepair(repair) && Repair.ignores(repair, before, input)) return
   const { state: election, outputs, action: own } = step.parts.election(before, input)
   const action = renamed ?? own
   const isDecided = before.state === "LOOKING" && election.state !== "LOOKING"
@@ -130,7 +132,9 @@ const elect = (step: Draft, input: ElectionInput, renamed?: Action): void => {
 /** Starts an election round, in which the server first proposes itself with its last processed zxid. */
 const startRound = (step: Draft, action: Action): void => {
   assert(step.state.zab.role === "LOOKING", "a server votes only without a role")
-  elect(step, { _tag: "LookForLeader", ...step.parts.rules.votedHistory(step.state.zab) }, action)
+  const { repair, zab } = step.state
+  elect(step, { _tag: "LookForLeader", ...Repair.votedHistory(repair, step.parts.rules.votedHistory(zab)) }, action)
+  if (Repair.isUnderRepair(repair)) step.outputs.push(setTimer("repair", Repair.pollMs))
 }
 
 /** Passes the waiting votes to the election. */
@@ -149,6 +153,7 @@ const hearConfiguration = (step: Draft, from: ServerId, notification: Notificati
 /** Handles a notification: first the configuration in it, and then the vote. */
 const notified = (step: Draft, from: ServerId, notification: Notification): void => {
   hearConfiguration(step, from, notification)
+  if (step.state.repair !== undefined && isRemembered(step.state, from)) hearOfHistory(step, from, notification)
   const { state } = step
   if (isRemembered(state, from)) {
     update(step, { peers: Voting.withNotification(state.peers, from, notification) })
@@ -168,14 +173,108 @@ const notified = (step: Draft, from: ServerId, notification: Notification): void
 }
 
 /** Handles the end of the election's timer. Before the first role, other checks may have to end first. */
-const electionTimerEnded = (step: Draft): void =>
-  Voting.isDeciding(step.state) ? add(step, Voting.decisionDue(step.state)) : elect(step, { _tag: "TimerEnded" })
+const electionTimerEnded = (step: Draft): void => {
+  if (Repair.isUnderRepair(step.state.repair)) return
+  if (Repair.electsTooLittle(step.state)) return beginRepair(step)
+  return Voting.isDeciding(step.state) ? add(step, Voting.decisionDue(step.state)) : elect(step, { _tag: "TimerEnded" })
+}
 
 const standaloneFound = (step: Draft, zxids: Voting.Founding["newer"]): void => {
   // A notification has arrived in the meantime, and the timer of the election runs again.
   if (!step.state.founding.isDue) return
   const waits = Voting.answered(step.state, zxids)
   return waits === undefined ? elect(step, { _tag: "TimerEnded" }) : add(step, waits)
+}
+
+// The repair after a loss of files
+
+const repairRulesOf = ({ parts }: Pick<Draft, "parts">): Repair.RepairRules => parts.rules.repair ?? Repair.repairRules
+
+const clearLoss = (step: Draft): void => {
+  update(step, { unfinishedTasks: step.state.unfinishedTasks + 1 })
+  step.outputs.push({ _tag: "Repair", task: { _tag: "ClearLoss" } })
+}
+
+/** Takes back the vote of a server that has seemed to be new. */
+const beginRepair = (step: Draft): void => {
+  if (step.state.isReadOnly) step.outputs.push({ _tag: "StopServing" })
+  update(step, { repair: Repair.underRepair("possible"), isReadOnly: false })
+  startRound(step, "LookForLeader")
+}
+
+const hearOfHistory = (step: Draft, from: ServerId, notification: Notification): void => {
+  if (step.state.zab.role === "LOOKING" && Repair.revealsLoss(step.state.repair, notification)) beginRepair(step)
+  const { repair } = step.state
+  if (Repair.isUnderRepair(repair)) update(step, { repair: Repair.heardFrom(repair, from) })
+}
+
+/** Lets a server vote although no quorum of intact servers exists. */
+const stopWaiting = (step: Draft): void => {
+  update(step, { repair: Repair.unproven(Repair.shortageOf(step.state)) })
+  startRound(step, "LookForLeader")
+  startReadOnlyTimer(step)
+}
+
+/** Asks the others for their leader again, unless there is nobody left to wait for. */
+const poll = (step: Draft): void => {
+  const { repair: before, election } = step.state
+  if (!Repair.isUnderRepair(before) || election.state !== "LOOKING" || before.clearing !== undefined) return
+  const repair = Repair.polled(before, Repair.shortageOf(step.state))
+  if (repair.hopelessPolls >= Repair.settledPolls) return stopWaiting(step)
+  update(step, { repair })
+  if (repair.shortPolls > Repair.settledPolls) step.outputs.push({ _tag: "AwaitIntact" })
+  // A server whose own weight is a quorum cannot send its vote again within a round.
+  if (election.waiting) return startRound(step, "LookForLeader")
+  elect(step, { _tag: "TimerEnded" })
+  step.outputs.push(setTimer("repair", Repair.pollMs))
+}
+
+/** Gives up the missing servers. The server votes after it has promised an epoch that they cannot have used. */
+const continueRequested = (step: Draft): void => {
+  const { repair, zab, unfinishedTasks } = step.state
+  const shortage = Repair.shortageOf(step.state)
+  if (!Repair.isUnderRepair(repair) || repair.clearing !== undefined || shortage === undefined) return
+  update(step, { repair: { ...repair, clearing: "operator" }, unfinishedTasks: unfinishedTasks + 1 })
+  // In this order, a crash leaves either a server under repair, or one that has skipped the epochs.
+  addZabOutputs(step, [{ _tag: "Do", task: { _tag: "WriteAcceptedEpoch", epoch: Repair.epochToContinue(zab, shortage) } }], false)
+  clearLoss(step)
+}
+
+/** Handles a packet after Zab has done so: finds the first fresh transaction, and returns after its commit. */
+const continueRepair = (step: Draft, packet: Packet): void => {
+  const { repair: before, zab } = step.state
+  if (!Repair.isUnderRepair(before) || before.clearing !== undefined || zab.role !== "FOLLOWING") return
+  const repair = { ...before, freshAfter: before.freshAfter ?? Repair.lastProposalIn(zab, packet) }
+  const mayReturn = repairRulesOf(step).mayReturn(zab, repair.freshAfter)
+  update(step, { repair: mayReturn ? { ...repair, clearing: "return" } : repair })
+  if (mayReturn) clearLoss(step)
+  // A leader can drop a request, so each PING repeats it.
+  else if ((packet._tag === "UPTODATE" || packet._tag === "PING") && Repair.needsTransaction(repair, zab))
+    step.outputs.push({ _tag: "RequestTransaction" })
+}
+
+/** Lets a learner count again. Apache's leader drops a follower that skips an ACK, so all of them follow now. */
+const finishRepair = (step: Draft, { withheld }: Repair.UnderRepair): void => {
+  const { zab } = step.state
+  const hasServed = !isKeptFromClients(step.state)
+  update(step, { repair: undefined })
+  for (const zxid of withheld) addZabOutputs(step, [{ _tag: "Send", to: zab.leader, packet: { _tag: "ACK", zxid } }], true)
+  if (!hasServed && Roles.servesInRole(step.state)) step.outputs.push({ _tag: "Serve", mode: Roles.servingMode(zab), epoch: zab.epoch })
+}
+
+/** True for a participant under repair. Tools take a server that serves clients as the sign that the next one may be stopped. */
+const isKeptFromClients = ({ repair, zab: { settings } }: State): boolean =>
+  Repair.isUnderRepair(repair) && isVoter(settings.ensemble, settings.self)
+
+const lossCleared = (step: Draft): void => {
+  const { repair, unfinishedTasks, leaving } = step.state
+  assert(unfinishedTasks > 0, "the disk finishes only tasks that it was given")
+  update(step, { unfinishedTasks: unfinishedTasks - 1 })
+  if (Repair.isUnderRepair(repair)) {
+    if (repair.clearing === "operator") stopWaiting(step)
+    else finishRepair(step, repair)
+  }
+  if (leaving) leaveWhenDiskIsIdle(step)
 }
 
 // Roles
@@ -187,6 +286,7 @@ const takeRole = (step: Draft, isAppointed: boolean): void => {
   const { leader } = election.vote
   const leads = election.state === "LEADING"
   assert(leads === (leader === election.settings.self), "a server leads exactly if it has voted for itself")
+  assert(!leads || !Repair.isUnderRepair(step.state.repair), "a server under repair does not lead")
   update(step, { peers: Voting.withoutLearners(peers), isSuccessor: isAppointed, isReadOnly: false })
   step.outputs.push(leads ? { _tag: "AcceptLearners" } : { _tag: "Connect", leader })
   runZab(step, leads ? { _tag: "Lead" } : { _tag: "Follow", leader })
@@ -219,6 +319,8 @@ const leave = (step: Draft): void => {
   addZabOutputs(step, result.outputs, false)
   const looking = { zab: result.state, leaving: false, end: Roles.afterRole(end), next: undefined, held: undefined, isSuccessor: false }
   update(step, { ...looking, peers: Voting.withoutLearners(peers), isWithdrawn: false, stalls: Stalls.noStalls })
+  if (isEstablished(before)) update(step, { knownCommit: { zxid: before.processed, epoch: before.epoch, leader: before.leader } })
+  if (Repair.isUnderRepair(step.state.repair)) update(step, { repair: Repair.underRepair(step.state.repair.loss) })
   if (next !== undefined) step.state = Membership.withConfiguration(step.state, next)
   startRound(step, result.action)
   for (const event of applied) changeMembers(step, event)
@@ -291,8 +393,21 @@ const roleTimerEnded = (step: Draft): void => {
 
 // Zab
 
+/** Handles an output of a server that is not known to be intact. Returns true if the output must wait. */
+const isWithheld = (step: Draft, repair: Repair.Repair, output: ZabOutput): boolean => {
+  if (repair._tag === "Unproven" && output._tag === "Do") {
+    update(step, { repair: undefined })
+    clearLoss(step)
+  }
+  const zxid = Repair.acknowledgedBy(output)
+  if (repair._tag === "Unproven" || zxid === undefined) return false
+  update(step, { repair: { ...repair, withheld: [...repair.withheld, zxid] } })
+  return true
+}
+
 const addZabOutputs = (step: Draft, outputs: readonly ZabOutput[], isCommitted: boolean): void => {
   for (const output of outputs) {
+    if (step.state.repair !== undefined && isWithheld(step, step.state.repair, output)) continue
     step.outputs.push({ _tag: "Zab", output, isCommitted })
     if (output._tag === "Deliver" && output.successor !== undefined) nameSuccessor(step, output.successor)
   }
@@ -306,7 +421,8 @@ const serve = (step: Draft, members: Membership.Members | undefined): void => {
   assert(isEstablished(zab), "a server serves clients only in an established epoch")
   if (founding.isActive) update(step, { founding: { ...founding, isActive: false } })
   ;(step.moves ??= []).push({ action: "RaiseEpoch", state: step.state, received: undefined, outputs: [] })
-  if (!Roles.hasEnded(step.state)) step.outputs.push({ _tag: "Serve", mode: Roles.servingMode(zab), epoch: zab.epoch })
+  if (!Roles.hasEnded(step.state) && !isKeptFromClients(step.state))
+    step.outputs.push({ _tag: "Serve", mode: Roles.servingMode(zab), epoch: zab.epoch })
   step.outputs.push({ _tag: "Established", members })
 }
 
@@ -404,8 +520,16 @@ const resignsFor = (step: Draft, learner: ServerId, acceptedEpoch: number): bool
 
 /** Handles a packet in the form of the specification, and returns the action of Zab. */
 const hear = (step: Draft, from: ServerId, packet: Packet): ZabAction => {
-  const { zab } = step.state
+  const { zab, repair } = step.state
   if ("acceptedEpoch" in packet && resignsFor(step, from, packet.acceptedEpoch)) return "Ignore"
+  if (packet._tag === "LEADERINFO" && Repair.isUnderRepair(repair) && !Repair.isKnownAsEstablished(step.state, from, packet.epoch)) {
+    leaveLeader(step, `waits until the others have established epoch ${packet.epoch}`)
+    return "Ignore"
+  }
+  if ((packet._tag === "TRUNC" || packet._tag === "SNAP") && awaitsSynchronization(zab)) {
+    const why = Repair.reasonToSave(step.state, packet.zxid)
+    if (why !== undefined) step.outputs.push({ _tag: "Repair", task: { _tag: "SaveTree" }, why })
+  }
   if (packet._tag === "ACKEPOCH" && zab.role === "LEADING" && isBeforeWindow(zab, packet.lastZxid)) {
     step.outputs.push({ _tag: "ReadLog", learner: from, packet })
     return "Ignore"
@@ -427,7 +551,8 @@ const received = (step: Draft, from: ServerId, packet: Packet): void => {
   if ("wrong" in arrived) return addZabOutputs(step, [{ _tag: "Violation", from, violation: arrived.wrong }], false)
   if (arrived.held !== held) update(step, { held: arrived.held })
   // After a refused packet, the connection ends.
-  for (const one of arrived.packets) if (hear(step, from, one) === "Ignore") return
+  for (const one of arrived.packets) if (hear(step, from, one) === "Ignore") break
+  if (step.state.repair !== undefined) continueRepair(step, packet)
 }
 
 // Members
@@ -515,9 +640,11 @@ const timePassed = (step: Draft, timer: TimerName): void => {
     case "members":
       return members && Membership.phaseMs(members) !== undefined ? changeMembers(step, { _tag: "TimerEnded" }) : undefined
     case "readOnly":
-      if (election.state !== "LOOKING") return
+      if (election.state !== "LOOKING" || Repair.isUnderRepair(step.state.repair)) return
       update(step, { isReadOnly: true })
       return void step.outputs.push({ _tag: "Serve", mode: "read-only", epoch: zab.currentEpoch })
+    case "repair":
+      return poll(step)
     case "shutdown":
       if (shutdown === "synchronizing") return awaitFollowers(step)
       return shutdown === "waiting" ? readyToStop(step) : undefined
@@ -539,6 +666,10 @@ const take = (step: Draft, input: Input): void => {
     case "Truncated":
     case "SnapshotInstalled":
       return void runZab(step, input)
+    case "LossCleared":
+      return lossCleared(step)
+    case "ContinueRequested":
+      return continueRequested(step)
     case "TruncationImpossible":
       return leaving ? undefined : void runZab(step, input)
     case "LogRead": {
@@ -616,6 +747,8 @@ export const machineOf = <Given>(rules: Rules, zab: Zab, handle: (step: Draft, i
   return {
     start: (settings, recovered) => {
       const step = draftOf(initial(settings, recovered))
+      const repair = Repair.atStart(repairRulesOf(step).lossOf(recovered.loss))
+      if (repair !== undefined) update(step, { repair })
       startRound(step, "Start")
       startReadOnlyTimer(step)
       return resultOf(step)

@@ -13,12 +13,13 @@ import {
   actions as zabActions,
   type Input as ZabInput,
   type Output as ZabOutput,
-  type Recovered,
+  type Recovered as ZabRecovered,
   type Settings as ZabSettings,
   type State as ZabState,
 } from "../zab/state.ts"
 import type { HeldSnapshot } from "../zab/arrival.ts"
 import type { Configuration, ConfigurationReader, Members, VersionedConfiguration } from "./membership.ts"
+import type { KnownCommit, Loss, Repair, RepairResult, RepairTask } from "./repair.ts"
 import type { RoleEnd, RoleSettings, ServingMode, Shutdown } from "./roles.ts"
 import type { Stalls } from "./stalls.ts"
 import type { Founding, Peers } from "./voting.ts"
@@ -33,6 +34,9 @@ export type Settings = {
   /** Needed only if the members can change. */
   readonly reader?: ConfigurationReader
 }
+
+/** The content of the disk when a server starts. `loss` is missing if the files are complete. */
+export type Recovered = ZabRecovered & { readonly loss?: Loss | undefined }
 
 /** The state of a running server. */
 export type State = {
@@ -67,6 +71,10 @@ export type State = {
   readonly synchronizedLast: readonly ServerId[]
   /** The times for which this leader has waited without progress. */
   readonly stalls: Stalls
+  /** Missing if this server has everything that it has promised or acknowledged. */
+  readonly repair?: Repair | undefined
+  /** Missing until an established role has ended. */
+  readonly knownCommit?: KnownCommit | undefined
 }
 
 /**
@@ -78,8 +86,9 @@ export type State = {
  * - `members`: attempts to find a leader with the configuration of another server, and the pauses between them
  * - `readOnly`: the time without a leader after which read-only clients are served
  * - `shutdown`: the time for which a stopped leader waits for its followers
+ * - `repair`: the next poll of a server under repair
  */
-export const timerNames = ["role", "founding", "calls", "members", "readOnly", "shutdown"] as const
+export const timerNames = ["role", "founding", "calls", "members", "readOnly", "shutdown", "repair"] as const
 
 export type TimerName = (typeof timerNames)[number]
 
@@ -99,6 +108,9 @@ export type Input =
   | { readonly _tag: "Notified"; readonly notification: Extract<ElectionInput, { _tag: "Received" }> }
   /** The process must stop. It can end when the server answers with `ReadyToStop`. */
   | { readonly _tag: "StopRequested" }
+  /** An operator lets this server under repair vote, although intact servers are missing. */
+  | { readonly _tag: "ContinueRequested" }
+  | Extract<RepairResult, { _tag: "LossCleared" }>
   /** A timer of the output `SetTimer` has ended. */
   | { readonly _tag: "TimePassed"; readonly timer: TimerName }
   /**
@@ -176,6 +188,12 @@ export type Output =
   | { readonly _tag: "AskStandalone"; readonly servers: readonly ServerId[]; readonly withinMs: number }
   /** The election waits for a standalone server with newer data. This output is repeated, and must be logged. */
   | { readonly _tag: "AwaitStandalone"; readonly server: ServerId; readonly zxid: Zxid }
+  /** A task for the disk, in order with those of Zab. The input `LossCleared` follows `ClearLoss`. `why` is for the log. */
+  | { readonly _tag: "Repair"; readonly task: RepairTask; readonly why?: string }
+  /** Asks the leader for a transaction that changes nothing. */
+  | { readonly _tag: "RequestTransaction" }
+  /** This server is under repair, and finds no quorum of intact servers. This output is repeated; the operator must be told. */
+  | { readonly _tag: "AwaitIntact" }
   /** Reads from the log what a learner lacks. The next input about this learner is `LogRead`, with the same packet. */
   | { readonly _tag: "ReadLog"; readonly learner: ServerId; readonly packet: Extract<Packet, { readonly _tag: "ACKEPOCH" }> }
   /** Connects to the election port of another server, because this server's vote may have been lost with the last connection. */

@@ -1,6 +1,7 @@
 /** Texts about the steps of a server, for its log. */
 import { nobody } from "../base/ensemble.ts"
 import * as Zxid from "../base/zxid.ts"
+import { isUnderRepair } from "./repair.ts"
 import { participantsBehind } from "./roles.ts"
 import type { State, Step } from "./state.ts"
 
@@ -30,6 +31,12 @@ const shutdownLines = (state: State): readonly string[] => {
   return [lines[state.shutdown]]
 }
 
+const repairLines = (before: State | undefined, { repair }: State): readonly string[] => {
+  if (isUnderRepair(before?.repair) === isUnderRepair(repair)) return noLines
+  if (isUnderRepair(repair)) return ["is new or has lost files; counts for no quorum until it has the data of an established leader"]
+  return [repair === undefined ? "has the leader's data, and counts for quorums" : "votes, although the intact servers are no quorum"]
+}
+
 /** The states before and after each action of the election in a step, and before and after the rest of the step. */
 export const changesOf = ({ before, state, moves = [] }: Step): readonly (readonly [before: State | undefined, after: State])[] =>
   [...moves.map((move) => move.state), state].map((after, at) => [at === 0 ? before : moves[at - 1]?.state, after])
@@ -48,6 +55,7 @@ const linesOf = (before: State | undefined, state: State, reason: string | undef
     ...(state.abstainsMs > 0 && before?.abstainsMs === 0
       ? ["hears too few voters to lead, and abstains; check the links to the others"]
       : []),
+    ...repairLines(before, state),
     ...(before?.shutdown === state.shutdown ? noLines : shutdownLines(state)),
   ]
 }
@@ -61,6 +69,7 @@ export const isUsual = ({ before, state, moves }: Step): boolean =>
   before.zab.mode === state.zab.mode &&
   before.isWithdrawn === state.isWithdrawn &&
   before.abstainsMs === state.abstainsMs &&
+  before.repair === state.repair &&
   before.shutdown === state.shutdown
 
 /**

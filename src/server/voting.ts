@@ -67,12 +67,13 @@ export const withPeer = (peers: Peers, id: ServerId, change: Partial<Peer>): Pee
 /** Time for a voter to accept a better vote before this server sends it again, in ms. */
 export const answerWithinMs = 20
 
-const others = ({ settings: { ensemble, self } }: Election): readonly ServerId[] =>
+/** The voters except this server. */
+export const otherVoters = ({ settings: { ensemble, self } }: Election): readonly ServerId[] =>
   ensemble.voters.flatMap((position) => ensemble.members[position]?.id ?? []).filter((id) => id !== self)
 
 /** The voters from which no notification has arrived since this server started. */
 const unheard = (peers: Peers, election: Election): readonly ServerId[] =>
-  others(election).filter((id) => peerOf(peers, id).last === undefined)
+  otherVoters(election).filter((id) => peerOf(peers, id).last === undefined)
 
 /** Stores a notification. */
 export const withNotification = (peers: Peers, from: ServerId, notification: Notification): Peers => {
@@ -93,7 +94,7 @@ export const withoutLearners = (peers: Peers): Peers =>
 const hasAllVotes = (peers: Peers, election: Election): boolean =>
   election.state === "LOOKING" &&
   election.waiting &&
-  others(election).every((id) => {
+  otherVoters(election).every((id) => {
     const { last, connection } = peerOf(peers, id)
     return (last !== undefined && last.electionEpoch === election.clock && equal(last, election.vote)) || connection === "gone"
   })
@@ -102,7 +103,7 @@ const hasAllVotes = (peers: Peers, election: Election): boolean =>
 const behind = (peers: Peers, election: Election): readonly ServerId[] =>
   election.state !== "LOOKING" || election.waiting
     ? []
-    : others(election).filter((id) => {
+    : otherVoters(election).filter((id) => {
         const { last, isAnswered } = peerOf(peers, id)
         return !isAnswered && last?.state === "LOOKING" && last.electionEpoch === election.clock && beats(election.vote, last)
       })
@@ -283,7 +284,7 @@ export const foundingOf = (isActive: boolean): Founding => ({ isActive, starting
  * last zxid. A zxid of a later epoch shows that a quorum has its data.
  */
 const ahead = ({ founding, election, peers }: State): readonly Output[] =>
-  others(election).flatMap((server): Output[] => {
+  otherVoters(election).flatMap((server): Output[] => {
     const answer = founding.newer[server]
     const { last, history } = peerOf(peers, server)
     const zxid = last === undefined ? answer : history?.zxid

@@ -18,7 +18,7 @@ const knownOf = ({ last, isWaiting, isLearner, history, connection }: Peer, { za
 
 /**
  * A server as text, without the values on which no step of an exploration depends: the lengths of timers, the timers of a role that has ended
- * or of pauses that take no time, and the values for a shutdown, for stalls, for standalone members and for other members.
+ * or of pauses that take no time, and the values for a shutdown, for stalls, for saving a tree, for standalone members and for other members.
  */
 const textOf = (server: Server, { pauses }: Stage): string => {
   const { peer } = server
@@ -34,6 +34,7 @@ const textOf = (server: Server, { pauses }: Stage): string => {
       peers: Object.entries(peer.peers).map(([id, other]) => [id, knownOf(other, peer)]),
       synchronizedLast: 0,
       stalls: 0,
+      knownCommit: 0,
       founding: 0,
       members: 0,
       reader: 0,

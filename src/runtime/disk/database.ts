@@ -6,6 +6,8 @@ import { basename, dirname } from "node:path"
 import { crc32 } from "node:zlib"
 import { assert } from "../../base/assert.ts"
 import * as Zxid from "../../base/zxid.ts"
+import type { RepairResult, RepairTask } from "../../server/repair.ts"
+import type { Recovered } from "../../server/state.ts"
 import { type FileNames, type FileReading, type Refusal, refusalText, snapshotsIn, Unreadable } from "../../storage/directory.ts"
 import type { FileStep } from "../../storage/file-step.ts"
 import { appendAll, flush, type LogSettings, logWriter, roll, defaultLogSettings } from "../../storage/log-writer.ts"
@@ -22,7 +24,6 @@ import { nodeBytesOf } from "../../tree/limits.ts"
 import { type FrozenSnapshot, freeze } from "../../tree/snapshot.ts"
 import type { Txn } from "../../zab/packet.ts"
 import { emptySnapshot } from "../../zab/learner.ts"
-import type { Recovered } from "../../zab/state.ts"
 import type { DiskResult, DiskTask } from "../../zab/disk-task.ts"
 import { diskOver, type Folders } from "./file-steps.ts"
 import { readInParts } from "./file-reading.ts"
@@ -59,6 +60,8 @@ export type DatabaseOptions = {
   readonly waits?: FileWaits
   /** Called when a task is complete. */
   readonly done: (done: DiskResult) => void
+  /** Called when a task of a repair is complete. */
+  readonly repaired?: (result: RepairResult) => void
   /** Called once, when a disk operation fails. The database executes no tasks after that. */
   readonly failed: (why: string) => void
 }
@@ -76,7 +79,7 @@ export type Database = {
    */
   readonly deliver: (txn: Txn, isCommitted: boolean) => Applied
   /** Adds a task to the queue. */
-  readonly submit: (task: DiskTask) => void
+  readonly submit: (task: DiskTask | RepairTask) => void
   /**
    * Waits for the tasks in the queue, and then removes old snapshots and logs. Keeps the newest `retained` snapshots, and all logs that
    * these snapshots need. Returns the names of the removed files. Rejects if a file cannot be removed. The server can continue in this
@@ -145,6 +148,7 @@ export const openDatabase = async ({
   flushed = () => undefined,
   waits = fileWaits(),
   done,
+  repaired = () => undefined,
   failed,
 }: DatabaseOptions): Promise<Database> => {
   useNativeCrc(crc32)
@@ -187,7 +191,7 @@ export const openDatabase = async ({
     | { readonly _tag: "Roll"; readonly rolled: () => void }
     | { readonly _tag: "Purge"; readonly purge: () => Promise<void> }
     | { readonly _tag: "PlanTruncation"; readonly zxid: Zxid.Zxid; readonly planned: (plan: Truncation) => void }
-  const tasks: (DiskTask | InternalTask)[] = []
+  const tasks: (DiskTask | RepairTask | InternalTask)[] = []
   let waitingBytes = 0
   let processing: Promise<void> | undefined
   let closed = false
@@ -314,6 +318,11 @@ export const openDatabase = async ({
         if (task?._tag === "Roll") {
           await rollLog()
           task.rolled()
+          continue
+        }
+        if (task?._tag === "SaveTree") throw new Error("the tree cannot be saved")
+        if (task?._tag === "ClearLoss") {
+          if (!closed) repaired({ _tag: "LossCleared" })
           continue
         }
         if (task?._tag === "Purge") {

@@ -20,7 +20,7 @@ import { ownFolders } from "./ownership.ts"
 export class DiskError extends Data.TaggedError("DiskError")<{ readonly message: string }> {}
 
 /** Callbacks for completed and failed disk operations. `alone` is true for a standalone server. */
-export type DiskEvents = Pick<DatabaseOptions, "done" | "alone"> & { readonly failed: (error: DiskError) => void }
+export type DiskEvents = Pick<DatabaseOptions, "done" | "repaired" | "alone"> & { readonly failed: (error: DiskError) => void }
 
 /** Keeps the data folders locked and the database open until the scope closes. `random` returns numbers between 0 and 1. */
 export const openFiles = (
@@ -79,7 +79,7 @@ const openLocked = (
   { opened, flushed, snapshotTaken, clocks }: ServerStats,
   log: Log,
   waits: FileWaits,
-  { alone = false, done, failed }: DiskEvents,
+  { alone = false, done, repaired = () => undefined, failed }: DiskEvents,
 ): Effect.Effect<Database, DiskError, Scope.Scope> =>
   Effect.acquireRelease(
     Effect.tryPromise({
@@ -111,6 +111,7 @@ const openLocked = (
           flushed,
           waits,
           done,
+          repaired,
           failed: (why) => failed(new DiskError({ message: `disk operation failed: ${why}` })),
         })
         opened(clocks.elapsedMs() - beganMs)

@@ -92,6 +92,7 @@ export const open = Effect.fnUntraced(function* ({
       if (done._tag === "Truncated" || done._tag === "SnapshotInstalled")
         driver.feed({ _tag: "LogReplaced", configuration: reconfiguration.inTree() })
     },
+    repaired: (result) => (result._tag === "TreeSaved" ? eventLog.treeSaved(result.file) : driver.feed(result)),
     failed: (error) => Deferred.doneUnsafe(defect, Effect.fail(error)),
   })
   const tree = () => database.state().tree

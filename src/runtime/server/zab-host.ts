@@ -6,6 +6,7 @@ import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type { ServerId } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
+import { opCode } from "../../request/request.ts"
 import type { Host, ZabHost } from "../../server/executor.ts"
 import { senderOfClientTraffic } from "../../server/roles.ts"
 import type { Input, Output, State } from "../../server/state.ts"
@@ -14,6 +15,7 @@ import type { ServiceDependencies } from "../../service/dependencies.ts"
 import type { Applied } from "../../tree/apply.ts"
 import { withoutDigest } from "../../tree/txn-layout.ts"
 import type { WirePacket } from "../../wire/quorum-packet-contents.ts"
+import type { ForwardedRequest } from "../../wire/quorum-packet-data.ts"
 import { isFollowing } from "../../zab/learner.ts"
 import type { Packet, Txn } from "../../zab/packet.ts"
 import { lastKnown } from "../../zab/state.ts"
@@ -42,7 +44,8 @@ export type ZabHostOptions = {
 
 export type OpenZabHost = Pick<ServiceDependencies, "forward" | "revalidate" | "answerSync"> & {
   readonly connections: Connections
-  readonly host: ZabHost & Required<Pick<Host, "acceptLearners" | "connect" | "disconnect" | "dropFollower" | "readLog">>
+  readonly host: ZabHost &
+    Required<Pick<Host, "acceptLearners" | "connect" | "disconnect" | "dropFollower" | "readLog" | "repair" | "requestTransaction">>
   /** Must be called after every step. Continues to read from the leader once the disk has written enough. */
   readonly stepped: () => void
   /** Ignores later events. */
@@ -51,6 +54,18 @@ export type OpenZabHost = Pick<ServiceDependencies, "forward" | "revalidate" | "
 
 /** A learner stops reading from its leader while transactions of this many bytes wait for its disk. */
 const waitingBytesMax = 32 * 1024 * 1024
+
+/**
+ * A request that becomes a transaction with every leader, and changes nothing: it closes a session that never existed. The id of a real session
+ * has a time after the id of its server.
+ */
+const emptyWrite = (self: ServerId): ForwardedRequest => ({
+  sessionId: BigInt.asIntN(64, (BigInt(self) << 56n) | 1n),
+  cxid: 0,
+  opcode: opCode.closeSession,
+  request: new Uint8Array(0),
+  authinfo: null,
+})
 
 const maxZxid = (one: Zxid.Zxid, other: Zxid.Zxid = Zxid.zero): Zxid.Zxid => (Zxid.compare(one, other) > 0 ? one : other)
 
@@ -222,6 +237,8 @@ export const openZabHost = Effect.fnUntraced(function* (
         connections.look()
       },
       readLog: (request) => void readLog(request),
+      repair: database.submit,
+      requestTransaction: () => toLeader({ _tag: "REQUEST", body: emptyWrite(options.self) }),
     },
     stepped: resume,
     stop: () => {
