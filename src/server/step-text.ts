@@ -1,7 +1,7 @@
 /** Texts about the steps of a server, for its log. */
-import { nobody } from "../base/ensemble.ts"
+import { nobody, type ServerId } from "../base/ensemble.ts"
 import * as Zxid from "../base/zxid.ts"
-import { isUnderRepair } from "./repair.ts"
+import { isUnderRepair, shortageOf } from "./repair.ts"
 import { participantsBehind } from "./roles.ts"
 import type { State, Step } from "./state.ts"
 
@@ -18,11 +18,29 @@ export const roleText = ({ election: { state, vote, clock } }: Pick<State, "elec
 
 const noLines: readonly string[] = []
 
+const serversText = (ids: readonly ServerId[]): string => `server${ids.length === 1 ? "" : "s"} ${ids.join(", ")}`
+
+/** The state of a server under repair, as a clause. */
+export const repairText = "this server is new or has lost files, and counts for no quorum until it has the data of an established leader"
+
+/** Explains why the intact servers are no quorum, and what an operator can do; undefined if they are one. */
+export const shortageText = (state: State): string | undefined => {
+  const shortage = shortageOf(state)
+  if (shortage === undefined) return undefined
+  const { missing, lost, best } = shortage
+  const are = (ids: readonly ServerId[]): string => `${serversText(ids)} ${ids.length === 1 ? "is" : "are"}`
+  const who = `${are(lost)} under repair${missing.length === 0 ? "" : `, and ${are(missing)} missing`}`
+  const atRisk = best === undefined ? "all writes" : `the writes after ${Zxid.format(best.zxid)}, the last one of server ${best.leader},`
+  const remedy = missing.length === 0 ? "start the servers again with their complete files" : `start ${serversText(missing)}`
+  const without = missing.length === 0 ? "the lost files" : missing.length === 1 ? "it" : "them"
+  return `too few intact servers exist for a quorum: ${who}; without ${without}, ${atRisk} may be lost; ${remedy}, or accept this with \`zkServer.sh continue\` on ${serversText(lost)}`
+}
+
 /** Names the servers for which a stopped leader waits, or has waited in vain. */
 const shutdownLines = (state: State): readonly string[] => {
   const behind = state.zab.role === "LEADING" ? participantsBehind(state) : []
   if (state.shutdown === "none" || behind.length === 0) return noLines
-  const servers = `server${behind.length === 1 ? "" : "s"} ${behind.join(", ")}`
+  const servers = serversText(behind)
   const lines = {
     synchronizing: `continues to lead until ${servers} can follow`,
     waiting: `accepts no more writes, and waits until ${servers} can continue without this leader`,
@@ -33,7 +51,7 @@ const shutdownLines = (state: State): readonly string[] => {
 
 const repairLines = (before: State | undefined, { repair }: State): readonly string[] => {
   if (isUnderRepair(before?.repair) === isUnderRepair(repair)) return noLines
-  if (isUnderRepair(repair)) return ["is new or has lost files; counts for no quorum until it has the data of an established leader"]
+  if (isUnderRepair(repair)) return [repairText]
   return [repair === undefined ? "has the leader's data, and counts for quorums" : "votes, although the intact servers are no quorum"]
 }
 

@@ -14,6 +14,7 @@ import { readNamed } from "../../runtime/config/files.ts"
 import type { Environment } from "../../runtime/config/java-properties.ts"
 import { clientKeysIn } from "../../runtime/config/security-keys.ts"
 import type { TlsSettings } from "../../runtime/config/service-settings.ts"
+import { requestContinue } from "./continue.ts"
 import { type CommandContext, commandLine, startInBackground, stopInBackground } from "./control.ts"
 import { configFileOf } from "./script-paths.ts"
 import { startServer } from "./start.ts"
@@ -62,6 +63,11 @@ const controls: readonly { readonly name: string; readonly description: string; 
     name: "health",
     description: "Succeeds while the server runs and its disk does not hang, also without a leader",
     run: (file, context) => Effect.promise(() => printHealth(file, context)),
+  },
+  {
+    name: "continue",
+    description: "Lets a server that has lost its files vote, although intact servers are missing. This can lose acknowledged writes",
+    run: (file, context) => Effect.promise(() => continueServer(file, context)),
   },
   {
     name: "print-cmd",
@@ -178,4 +184,11 @@ const printHealth = async (file: string, { out, err, environment }: CommandConte
   if (hang !== undefined) return fail(hang)
   out("imok\n")
   return 0
+}
+
+const continueServer = async (file: string, context: CommandContext): Promise<number> => {
+  const found = await findClientAddress(file, context.environment)
+  if ("address" in found) return requestContinue(file, await askServer(found, context.environment), context)
+  for (const line of [...found, `${file}: names no port for clients`]) context.err(`${line}\n`)
+  return failed
 }

@@ -7,6 +7,8 @@ import type { AdministrationSettings } from "../config/service-settings.ts"
 import { lastZxid } from "../../tree/apply.ts"
 import { printable } from "../../base/printable.ts"
 import { format } from "../../base/zxid.ts"
+import { isUnderRepair } from "../../server/repair.ts"
+import { repairText, shortageText } from "../../server/step-text.ts"
 import { stallText } from "../disk/file-waits.ts"
 import { environment } from "./environment.ts"
 import { monitorEntries } from "./measurements.ts"
@@ -39,6 +41,14 @@ function* connectionLines({ service }: ServerStatus, isBrief: boolean): Generato
 const diskLine = (status: ServerStatus): string => {
   const stall = status.disk.stall()
   return stall === undefined ? "" : `Disk ${diskFailure(status) === undefined ? "stalls" : "hangs"}: ${stallText(stall)}\n`
+}
+
+/** The lines with which a server that serves no clients explains a repair: its own, or one that keeps the ensemble from electing a leader. */
+const repairLines = ({ ensemble }: ServerStatus): string => {
+  if (ensemble === null) return ""
+  const state = ensemble.state()
+  const shortage = shortageText(state)
+  return `${isUnderRepair(state.repair) ? `Repair: ${repairText}\n` : ""}${shortage === undefined ? "" : `Waiting: ${shortage}\n`}`
 }
 
 /** First lines of `srvr` and `stat`. */
@@ -186,6 +196,6 @@ export const fourLetterWord = (
   if (known === undefined) return undefined
   if (!isAllowed(word, status)) return `${word} is not executed because it is not in the whitelist.\n`
   const answer = (): WordAnswer =>
-    known.always === true || isServing(status) ? known.answer(status, rest) : `${notServing}\n${diskLine(status)}`
+    known.always === true || isServing(status) ? known.answer(status, rest) : `${notServing}\n${repairLines(status)}${diskLine(status)}`
   return (known.measures === true && isServing(status) ? status.disk.measure()?.then(answer) : undefined) ?? answer()
 }

@@ -17,6 +17,9 @@ export type DataFolders = { readonly dataDir: string; readonly dataLogDir: strin
  */
 export const initialize = "initialize"
 
+/** A file in dataDir with which `zkServer.sh continue` lets a server under repair vote. The server deletes it. */
+export const continueFile = "continue"
+
 /**
  * Finds data folders that ZooKeeper has created under a wrong name. ZooKeeper decodes every configuration file as ISO-8859-1, even if it is
  * in UTF-8. So for `dataDir=/données`, it creates the folder `/donnÃ©es`. Such a folder is used only if it has data and the folder with the

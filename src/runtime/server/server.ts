@@ -31,6 +31,7 @@ import type { Log } from "./log.ts"
 import { electionPortSettings, quorumPortSettings, stateMachineSettings } from "./part-settings.ts"
 import { reconfigurationOf } from "./reconfiguration.ts"
 import type { ServerError } from "./server-error.ts"
+import { openShortage } from "./shortage.ts"
 import { clientAddress, standaloneMembers } from "./standalone-members.ts"
 import { timersOf } from "./timers.ts"
 import { openTraceFile, tracingOf, zabTracingOf } from "./tracing.ts"
@@ -116,6 +117,14 @@ export const open = Effect.fnUntraced(function* ({
   )
   const standalone = standaloneMembers((id) => clientAddress(reconfiguration.members().servers, id, settings.service.clientPort.plain), log)
 
+  const awaitIntact = yield* openShortage({
+    dataDir: settings.dataDir,
+    hasLoss: database.recovered.loss !== undefined,
+    state: () => driver.state(),
+    feed: (input) => driver.feed(input),
+    log,
+  })
+
   const host = (): Host => ({
     ...zabHost.host,
     setTimer: timers.setTimer,
@@ -133,6 +142,7 @@ export const open = Effect.fnUntraced(function* ({
     },
     askStandalone: (question) => void standalone.ask(question).then((zxids) => driver.feed({ _tag: "StandaloneFound", zxids })),
     awaitStandalone: standalone.warn,
+    awaitIntact,
     serve: (mode, epoch) => {
       reconfiguration.begins(BigInt(clocks.wallMs()))
       service.serve(mode, epoch)
