@@ -36,7 +36,7 @@ CandidatesAreNew ==
     /\ \A l \in Server : \A h \in History :
           (IsCandidate(l) /\ Prefix(h, history[l]) /\ h # Empty) => EpochOf(h) < acceptedEpoch[l]
 
-\* A promise that can still count, or has counted, is on the disk of its server unless that is lost. [LostVotes, ForgetsPromise]
+\* A promise that can still count, or has counted, is on the disk of its server unless that is lost. [ForgetsPromise]
 PromisesRemembered ==
     /\ \A f, l \in Server : Supports(f, l) => f \in lost \/ acceptedEpoch[l] <= acceptedEpoch[f]
     /\ \A f \in Server : \A e \in Epoch : f \in electors[e] => f \in lost \/ e <= acceptedEpoch[f]
@@ -86,7 +86,7 @@ DisksComplete ==
 AcksComplete ==
     \A q \in Quorum : \A s \in Server : \A e \in Epoch : \A h \in History :
         (CanCommit(q, e, h) /\ h \in acked[s][e] /\ s \notin lost) => Prefix(h, history[s])
-\* ... and on the disk of each candidate that such a server supports.
+\* ... and on the disk of each candidate that such a server supports. [LostVotes]
 CandidatesComplete ==
     \A q \in Quorum : \A f, l \in Server : \A d \in Epoch : \A h \in History :
         (Supports(f, l) /\ d < acceptedEpoch[l] /\ h \in acked[f][d] /\ CanCommit(q, d, h)) => Prefix(h, history[l])
@@ -106,7 +106,8 @@ FactsAreOld ==
 \* The servers of q have acknowledged the transaction that candidate l has missed, and have not promised to it.
 Refuses(q, l) == \A s \in q : missed[l] \in acked[s][EpochOf(missed[l])] /\ s \notin supporters[l]
 
-\* A candidate with a forgotten promise lacks a committed transaction, whose quorum refuses it. [FollowerStaysCandidate, ResendsAfterReturn]
+\* A candidate with a forgotten promise lacks a committed transaction, whose quorum refuses it.
+\* [ReturnsBeforeCommit, FollowerStaysCandidate, ResendsAfterReturn]
 ForgottenAreRefused ==
     \A l \in Server :
         (IsCandidate(l) /\ missed[l] # Empty) =>

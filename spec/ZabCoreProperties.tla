@@ -1,8 +1,9 @@
 ------------------------- MODULE ZabCoreProperties -------------------------
 (***************************************************************************)
 (* The promises of ZabCore, and the parts of the invariant that do not     *)
-(* mention quorums. Modules ZabCoreProof and ReconfigurationProof prove    *)
-(* them: for voters that never change, and for voters that do.             *)
+(* mention quorums. Modules ZabCoreProof, ReconfigurationProof and         *)
+(* RepairProof prove the promises: for voters that never change, for       *)
+(* voters that do, and for servers that lose their disks.                  *)
 (***************************************************************************)
 EXTENDS ZabCore
 
@@ -44,8 +45,8 @@ Safety ==
     /\ ZxidsUnique
 -----------------------------------------------------------------------------
 (***************************************************************************)
-(* Parts of both invariants. Names in brackets are mutants that violate a  *)
-(* part; spec/proof.md lists them.                                         *)
+(* Parts of several invariants. Names in brackets are mutants that violate *)
+(* a part; spec/proof.md lists them.                                       *)
 (*                                                                         *)
 (* Promises.                                                               *)
 (***************************************************************************)

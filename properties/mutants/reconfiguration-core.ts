@@ -1,53 +1,16 @@
 /** The mutants of the proved rules for changes of the voters. Each one removes a rule of module ReconfigurationCore. */
-import { mutant, type SourceMutant } from "./edit.ts"
+import { adopts, commits, establishes, type History, type MutantWithRun, type Run, type Servers } from "./core-runs.ts"
+import { mutant } from "./edit.ts"
 
-type Servers = readonly number[]
-
-/** Each transaction has its epoch, and the voters that count from then on. */
-export type History = readonly (readonly [epoch: number, voters: Servers])[]
-
-/** An action with its first parameters. */
-export type Step = readonly [action: string, ...parameters: (number | { readonly quorum: Servers } | { readonly history: History })[]]
-
-/** A run with real sequences of transactions, and majorities as quorums. */
-export type ChangingRun = { readonly servers: number; readonly voters: Servers; readonly steps: readonly Step[] }
-
-export type ChangingMutant = SourceMutant & {
-  /** The changed step, and a conjunct of the invariant that it no longer preserves. */
-  readonly breaks: readonly [step: string, conjunct: string]
-  /** The property that is false after the run. */
-  readonly violates: "LeaderComplete" | "OneLeaderPerEpoch"
-  readonly run: ChangingRun
-}
-
-// In these parts of runs, the first server of a quorum is its leader.
-
-/** The leader gets the promises of the quorum, and adopts the epoch. */
-export const adopts = (epoch: number, quorum: Servers): readonly Step[] => [
-  ["DoChooseEpoch", quorum[0]!, epoch],
-  ...quorum.slice(1).map((server): Step => ["DoAcceptEpoch", server, quorum[0]!, epoch]),
-  ["DoAdoptEpoch", quorum[0]!, epoch, { quorum }],
-]
-
-/** The same, and the quorum establishes the epoch. It has the leader's history already. */
-export const establishes = (epoch: number, quorum: Servers): readonly Step[] => [
-  ...adopts(epoch, quorum),
-  ...quorum.slice(1).map((server): Step => ["DoTakeEpoch", server, epoch]),
-  ["DoEstablish", quorum[0]!, epoch, { quorum }],
-]
-
-/** The quorum logs proposals, and the leader commits. */
-export const commits = (epoch: number, quorum: Servers): readonly Step[] => [
-  ...quorum.slice(1).map((server): Step => ["DoLog", server, epoch]),
-  ["DoCommit", quorum[0]!, epoch, { quorum }],
-]
+/** A run with the voters at its start. */
+export type ChangingRun = Run & { readonly voters: Servers }
 
 /** The history in which one epoch has these voters, one after the other. */
 export const changes = (epoch: number, ...all: readonly Servers[]): { readonly history: History } => ({
   history: all.map((voters) => [epoch, voters]),
 })
 
-export const changingMutants: Readonly<Record<string, ChangingMutant>> = {
+export const changingMutants: Readonly<Record<string, MutantWithRun<ChangingRun>>> = {
   AnyConfiguration: {
     ...mutant("a candidate counts a quorum of any configuration")`
 ../spec/ReconfigurationCore.tla

@@ -58,7 +58,7 @@ const cvc5WithFewFacts: Solver = async (question) => {
 }
 
 describe.skipIf(!isInstalled && process.env["ZOOCHECK_CVC5"] !== "required")("cvc5", { timeout: 1_200_000 }, () => {
-  it.each(["ZabCoreProof", "ReconfigurationProof"])("confirms all formulas of %s", async (name) => {
+  it.each(["ZabCoreProof", "ReconfigurationProof", "RepairProof"])("confirms all formulas of %s", async (name) => {
     const { all, open } = await openObligations(await theoryOf(textOfModule(name)), cvc5WithFewFacts)
     expect(all.length).toBeGreaterThan(100)
     expect(open.map(({ step, conjunct }) => [step?.name, conjunct.name])).toEqual([])

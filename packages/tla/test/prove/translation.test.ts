@@ -135,6 +135,11 @@ it.each([
     { Server: 2, Epoch: 2, Quorum: 2, History: 3, Config: 2 },
     "DoChooseEpoch DoAcceptEpoch DoAdoptEpoch DoTakeEpoch DoEstablish Reconfigure DoLog DoCommit",
   ],
+  [
+    "RepairProof",
+    { Server: 2, Epoch: 2, Quorum: 2, History: 3 },
+    "DoChooseEpoch DoAcceptEpoch DoAdoptEpoch DoTakeEpoch DoEstablish LoseDisk DoPropose DoCommit Return",
+  ],
 ])("%s has the same formulas and steps in the logic and in TLA+", async (name, sizes, actions) => {
   const script = actions.split(" ")
   const text = textOfModule(name).replace("\nInv ==", `\n${name.endsWith("Proof") ? assumption : ""}Inv ==`)

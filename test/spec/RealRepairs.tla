@@ -1,0 +1,8 @@
+----------------------------- MODULE RealRepairs -----------------------------
+(* Values for the constants of module RepairProof: histories are sequences, and quorums are majorities. *)
+EXTENDS RepairProof, RealSequences
+
+Majorities == {q \in SUBSET Server : IsMajority(q, Server)}
+
+Assumptions == Types /\ Prefixes /\ Zxids /\ QuorumsIntersect
+=============================================================================
