@@ -161,7 +161,10 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     sent: (endpoint, bytes, sendLater) => {
       if (endpoint.local.address === visitorHost || endpoint.remote.address === visitorHost) return bytes
       claims.sent(endpoint, bytes)
-      if (isElectionPort(endpoint)) notifications.sent(world.now())
+      if (isElectionPort(endpoint)) {
+        notifications.sent(world.now())
+        packets.notified(endpoint, bytes)
+      }
       if (!isQuorumPort(endpoint)) return bytes
       const passed = translate?.(endpoint, bytes, sendLater) ?? bytes
       packets.sent(endpoint, passed, (packet, end) => {

@@ -39,14 +39,19 @@ export const wireChecks = ({ participants, reconfigures, skipsFlushes, acknowled
   })
   /** The connections by the endpoint of their caller. */
   const connections = new WeakMap<Endpoint, ObservedConnection>()
+  const connectionOf = (endpoint: Endpoint, port: "quorum" | "election"): ObservedConnection | undefined => {
+    const caller = endpoint.isCaller ? endpoint : endpoint.peer
+    if (caller === undefined) return undefined
+    const connection = connections.get(caller) ?? checker[port](idOf(caller.remote.address))
+    connections.set(caller, connection)
+    return connection
+  }
   return {
+    /** Must be called for all bytes on connections to election ports, because a server announces the loss of its files there. */
+    notified: (endpoint: Endpoint, bytes: Uint8Array): void => void connectionOf(endpoint, "election")?.read(endpoint.isCaller, bytes, 0),
     /** Must be called for all bytes that servers send on connections to quorum ports, in both directions. Calls `each` for each packet, with the position in the stream at its end. */
     sent: (endpoint: Endpoint, bytes: Uint8Array, each: (packet: WirePacket, end: number) => void): void => {
-      const caller = endpoint.isCaller ? endpoint : endpoint.peer
-      if (caller === undefined) return
-      const connection = connections.get(caller) ?? checker.quorum(idOf(caller.remote.address))
-      connections.set(caller, connection)
-      connection.read(endpoint.isCaller, bytes, 0, (message, end) => {
+      connectionOf(endpoint, "quorum")?.read(endpoint.isCaller, bytes, 0, (message, end) => {
         if (message._tag === "Packet") each(message.packet, end)
         return true
       })

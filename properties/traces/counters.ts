@@ -26,7 +26,7 @@ export const renamingOf = (file: string, lines: Iterable<Line>): Renaming => {
       texts.add(digits)
       const zxid = Zxid.parse(digits)
       const known = counters.get(zxid?.epoch ?? 0) ?? [0]
-      if (zxid === undefined || known.includes(zxid.counter)) continue
+      if (zxid === undefined || zxid.epoch < 0 || known.includes(zxid.counter)) continue
       if (known.length === counterLimit)
         throw new TraceError(
           file,
@@ -44,6 +44,7 @@ export const renamingOf = (file: string, lines: Iterable<Line>): Renaming => {
       return counterLimit * epoch + rank
     },
     zxid: (number) => {
+      if (number < 0) return Zxid.uninitialized
       const epoch = Math.floor(number / counterLimit)
       return { epoch, counter: counters.get(epoch)?.[number % counterLimit] ?? 0 }
     },

@@ -102,7 +102,7 @@ export const diagnose = async (
   const [best] = possible
     .slice(0, statesMax)
     .map((full) => {
-      const { position: _, ready: __, skipped: ___, repeated: ____, ...state } = full
+      const { position: _, ready: __, skipped: ___, repeated: ____, repair: _____, ...state } = full
       return { state, allowed: allowedIn(state) }
     })
     .toSorted((a, b) => rankOf(a.allowed[0]) - rankOf(b.allowed[0]))

@@ -57,6 +57,9 @@ export const among =
 /** The epoch or the leader of a vote. Long.MIN_VALUE, which observers send, is 0 in the specification. */
 export const orNobody = (key: string, value: unknown, top: number): number => (value === nobody ? 0 : wholeIn(key, value, top))
 
+/** The verdict on a server's files at its start. */
+export const lossIn = among("possible", "certain")
+
 export const zxidIn = (key: string, value: unknown): Zxid.Zxid => {
   const zxid = typeof value === "string" ? Zxid.parse(value) : undefined
   if (zxid === undefined) return wrong(key, "a zxid like 0x100000003 is expected", value)

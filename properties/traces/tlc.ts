@@ -31,6 +31,7 @@ const textsOf = (trace: TraceFile, missing: number): { readonly module: string; 
     // which violates the invariant NotAllowed.
     ...(missing > 0 ? ["INVARIANT NotAllowed"] : []),
     "CONSTANTS",
+    "  InitialVote <- OwnVote",
     ...Object.keys(constants).map((name) => `  ${name} <- Recorded${name}`),
     "  Trace <- RecordedTrace_",
     "",

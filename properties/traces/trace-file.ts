@@ -1,6 +1,7 @@
 /** Reads traces of elections: converts the header and the events to constants and records of module ElectionTrace. */
 import type { PlainData } from "../../packages/tla/src/index.ts"
-import { ownSteps, receiveActions } from "../../src/trace/event.ts"
+import * as Zxid from "../../src/base/zxid.ts"
+import { ownSteps, receiveActions, repairSteps } from "../../src/trace/event.ts"
 import { type Renaming, renamingOf } from "./counters.ts"
 import * as Read from "./fields.ts"
 import { type EventReader, type EventRecord, type Header, headerFields, membersIn, traceFrom, type TraceFile } from "./reading.ts"
@@ -14,10 +15,12 @@ const base = ["n", "at", "action"]
 const ofSteps = [...base, "server", "sent", "replaces", "after"]
 const fieldsOf: ReadonlyMap<string, ReadonlySet<string>> = new Map([
   ...[...receiveActions, receive].map((action) => [action, new Set([...ofSteps, "from", "notification"])] as const),
-  ...ownSteps.map((action) => [action, new Set(ofSteps)] as const),
+  ...[...ownSteps, ...repairSteps].map((action) => [action, new Set(ofSteps)] as const),
   ["Establish", new Set([...base, "leader", "followers", "after"])],
   ["Join", new Set([...base, "server", "leader", "after"])],
   ["Serve", new Set([...base, "server", "after"])],
+  ["LoseDisk", new Set([...base, "server", "loss", "after"])],
+  ["Return", new Set([...base, "server"])],
   ["Crash", new Set([...base, "server"])],
   ["Cut", new Set([...base, "a", "b"])],
   ["Heal", new Set([...base, "a", "b"])],
@@ -28,18 +31,23 @@ const epoch: Read.Reading = (key, value) => Read.wholeIn(key, value, Read.larges
 
 const receiptNames: ReadonlySet<string> = new Set([...receiveActions, receive])
 
+const ofRepair: ReadonlySet<string> = new Set(["LoseDisk", "Return", ...repairSteps])
+
+/** The zxid in the vote of a server under repair. The specification has -1 for it. */
+const withoutVote = Zxid.format(Zxid.uninitialized)
+
 /** Checks an event of an open trace, which contains only steps of one server. */
 const checkOpen = (observed: number, action: string, { from, notification, after }: Read.Fields, server: PlainData | undefined): void => {
   const need = (key: string, value: unknown, names: readonly string[], why: string): void => {
     const fields = Read.objectIn(key, value, null)
     for (const name of names) if (fields[name] === undefined) Read.wrong(`${key}.${name}`, why, undefined)
   }
-  if (action === "Serve")
+  if (action === "Serve" || action === "LoseDisk")
     need(
       "after",
       after,
       ["currentEpoch", "lastZxid", "processed", "synced"],
-      "a Serve event needs this value, because Zab may have changed it",
+      `a ${action} event needs this value, because ${action === "Serve" ? "Zab" : "the loss"} may have changed it`,
     )
   if (server !== observed)
     throw new Read.FieldError(`an open trace only contains steps of server ${observed}, but this is a step of another server`)
@@ -64,8 +72,8 @@ const eventReader = ({ servers, observed }: Header, renamed: Renaming): EventRea
   const state: Read.Reading = Read.among("LOOKING", "FOLLOWING", "LEADING", "OBSERVING")
   const vote = {
     leader: (key, value) => Read.orNobody(key, value, 2 ** 31 - 2),
-    zxid,
-    peerEpoch: ["epoch", (key, value) => Read.orNobody(key, value, Read.largestEpoch)],
+    zxid: (key, value) => (value === withoutVote ? -1 : zxid(key, value)),
+    peerEpoch: ["epoch", (key, value) => (value === -1 ? -1 : Read.orNobody(key, value, Read.largestEpoch))],
   } as const satisfies Parameters<typeof Read.recordOf>[0]
   const notification = Read.recordOf({ ...vote, state, electionEpoch: ["round", Read.wholeIn] })
   const table = Read.tableOf(servers, notification)
@@ -81,7 +89,7 @@ const eventReader = ({ servers, observed }: Header, renamed: Renaming): EventRea
     lastZxid: ["zxid", zxid],
     processed: zxid,
   })
-  const contents: Readonly<Record<string, Read.Reading>> = { notification, sent: table, replaces: serverSet, after }
+  const contents: Readonly<Record<string, Read.Reading>> = { notification, sent: table, replaces: serverSet, loss: Read.lossIn, after }
 
   /** The field `server` is the server that takes the step, the receiver of a lost notification, or the smaller id of a Cut or Heal. */
   const partiesIn = (action: string, fields: Read.Fields): EventRecord => {
@@ -102,9 +110,14 @@ const eventReader = ({ servers, observed }: Header, renamed: Renaming): EventRea
 
   return (value) => {
     const { action, fields } = Read.actionIn(value, fieldsOf)
-    const record: EventRecord = { action, ...partiesIn(action, fields), ...Read.convertedIn(fields, contents) }
+    const record: EventRecord = {
+      action,
+      ...partiesIn(action, fields),
+      ...Read.convertedIn(fields, contents, action === "LoseDisk" ? ["loss"] : []),
+    }
     if (observed !== null) checkOpen(observed, action, fields, record["server"])
     else if (action === "Serve") throw new Read.FieldError("a closed trace cannot contain 'Serve'; it has Establish and Join instead")
+    else if (ofRepair.has(action)) throw new Read.FieldError(`a closed trace cannot contain '${action}', because its servers lose no files`)
     return record
   }
 }

@@ -11,7 +11,7 @@
 (* them: before each event, all notifications sent by the server leave its *)
 (* wires, and the notification that the event received is put on a wire.   *)
 (***************************************************************************)
-EXTENDS Election
+EXTENDS Election, Integers
 
 CONSTANTS
     Trace,      \* the events, a sequence of records
@@ -24,9 +24,12 @@ VARIABLES
     \* In an open trace: TRUE when the environment has prepared that event.
     ready,
     \* The number of unrecorded steps before that event.
-    skipped
+    skipped,
+    \* The server of an open trace is "intact", or it may be new ("unproven"), or it is under repair with
+    \* a "possible" or a "certain" loss, or it votes although no quorum of intact servers exists ("resumed").
+    repair
 
-traceVars == <<position, ready, skipped>>
+traceVars == <<position, ready, skipped, repair>>
 
 \* TLC evaluates a definition once, but the replacement of a constant at each use.
 Events       == Trace
@@ -38,6 +41,20 @@ TraceInit ==
     /\ position = 1
     /\ ready = FALSE
     /\ skipped = 0
+    /\ repair = "intact"
+
+(***************************************************************************)
+(* The vote of a server for itself; it replaces InitialVote. Other servers *)
+(* ignore the zxid -1. Servers that may be new recognize each other by the *)
+(* epoch 0.                                                                *)
+(***************************************************************************)
+UnderRepair == repair \in {"possible", "certain"}
+
+OwnVote(s) ==
+    IF s \notin Voter THEN NoVote
+    ELSE [leader |-> s,
+          zxid   |-> IF UnderRepair THEN -1 ELSE processed[s],
+          epoch  |-> IF repair = "certain" THEN -1 ELSE IF repair \in {"unproven", "possible"} THEN 0 ELSE epoch[s]]
 
 (***************************************************************************)
 (* Comparison of a step's result with the recorded values. A record        *)
@@ -112,7 +129,9 @@ Answered(d, s, action) ==
 Received(d, s, action) ==
     /\ wire[s][d] # <<>>
     /\ Given("notification") => Fits(Note(d, s), Event.notification)
-    /\ \/ action = "HearProposal" /\ HearProposal(d, s)
+    \* A server that may be new begins its repair before it handles a vote that shows a history.
+    /\ repair = "unproven" /\ state[d] = Looking => Note(d, s).epoch = 0
+    /\ \/ action = "HearProposal" /\ ~UnderRepair /\ Note(d, s).zxid # -1 /\ HearProposal(d, s)
        \/ action = "HearOldProposal" /\ HearOldProposal(d, s)
        \/ action = "HearDecision" /\ HearDecision(d, s)
        \/ action = "Discard" /\ Discard(d, s)
@@ -134,6 +153,7 @@ StepOfServer(s) ==
           \/ Event.action = "LeaveLeader" /\ LeaveLeader(s)
           \/ Event.action = "LeaveOffice" /\ LeaveOffice(s)
           \/ Event.action = "Start" /\ Start(s)
+          \/ Event.action \in {"BeginRepair", "StopWaiting"} /\ state[s] = Looking /\ LookForLeader(s)
        /\ SentFits(s, Everybody(s))
 
 Followers(l) ==
@@ -159,7 +179,8 @@ Serve(s) ==
     /\ Open
     /\ state[s] # Looking
     /\ {"epoch", "zxid", "processed", "synced"} \subseteq DOMAIN Event.after
-    /\ Event.after.epoch >= epoch[s]
+    \* After a loss, epochs are only in memory.
+    /\ Event.after.epoch >= epoch[s] \/ (~Up(s) /\ (Given("loss") \/ repair # "intact"))
     /\ IF Up(s) THEN Event.after.synced \in {synced[s], Event.after.epoch}
                 ELSE Event.after.synced = 0 /\ Event.after.processed = Event.after.zxid
     /\ epoch' = [epoch EXCEPT ![s] = Event.after.epoch]
@@ -170,9 +191,18 @@ Serve(s) ==
                ELSE [vote EXCEPT ![s] = RaisedVote(s, Event.after.synced)]
     /\ UNCHANGED <<state, clock, received, outside, waiting, entitled, faults, wire, last, cut>>
 
+\* A server under repair returns only in an established epoch.
+Return(s) ==
+    /\ repair # "intact"
+    /\ state[s] \notin {"DOWN", Looking}
+    /\ UnderRepair => synced[s] # 0
+    /\ UNCHANGED vars
+
 Happened ==
     \/ StepOfServer(Event.server) /\ ModesFit(Event.server)
     \/ Event.action = "Serve" /\ Given("after") /\ Serve(Event.server)
+    \/ Event.action = "LoseDisk" /\ ~Up(Event.server) /\ Serve(Event.server)
+    \/ Event.action = "Return" /\ Return(Event.server)
     \/ StepOfOthers
 
 (***************************************************************************)
@@ -188,12 +218,24 @@ Deliver ==
           IF Arriving /\ d = Event.server /\ p = Event.from THEN <<Event.notification>> ELSE <<>>]]
     /\ UNCHANGED <<DiskVars, MemoryVars, faults, last, cut>>
 
+\* The kind of vote changes before the round in which the server sends it.
+ChangesVote ==
+    CASE Event.action = "BeginRepair" -> repair # "intact" /\ repair' = IF UnderRepair THEN repair ELSE "possible"
+      [] Event.action = "StopWaiting" -> UnderRepair /\ repair' = "resumed"
+      [] OTHER -> UNCHANGED repair
+
+RepairAfter ==
+    CASE Event.action = "LoseDisk" -> IF Event.loss = "certain" THEN "certain" ELSE "unproven"
+      [] Event.action = "Return" \/ (Event.action = "Serve" /\ ~Up(Event.server)) -> "intact"
+      [] OTHER -> repair
+
 Prepare ==
     /\ Open
     /\ ~ready
     /\ IF Event.action = "Start" /\ Up(Event.server) THEN Crash(Event.server)
        ELSE IF Event.action = "Crash" /\ ~Up(Event.server) THEN Start(Event.server)
        ELSE Deliver
+    /\ ChangesVote
     /\ ready' = TRUE
     /\ UNCHANGED <<position, skipped>>
 
@@ -201,6 +243,8 @@ Take ==
     /\ Open => ready
     /\ Happened
     /\ AfterFits(Event.server)
+    /\ UnderRepair => state'[Event.server] # "LEADING"
+    /\ repair' = RepairAfter
     /\ position' = position + 1
     /\ ready' = FALSE
     /\ skipped' = 0
@@ -209,7 +253,7 @@ Skip ==
     /\ skipped < Missing
     /\ Next
     /\ skipped' = skipped + 1
-    /\ UNCHANGED <<position, ready>>
+    /\ UNCHANGED <<position, ready, repair>>
 
 TraceNext == position <= Len(Trace) /\ (Prepare \/ Take \/ Skip)
 

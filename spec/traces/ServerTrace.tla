@@ -22,14 +22,15 @@ CONSTANT
 VARIABLES
     position,   \* the index of the next event
     ready,      \* TRUE when the environment has prepared that event
-    repeated    \* repeated[s]: the transactions that learner s has received in the tree and as proposals
+    repeated,   \* repeated[s]: the transactions that learner s has received in the tree and as proposals
+    repair      \* TRUE while the server is under repair
 
 \* TLC evaluates a definition once, but the replacement of a constant at each use.
 Events       == Trace
 Event        == Events[position]
 Given(field) == field \in DOMAIN Event
 
-TraceInit == Init /\ position = 1 /\ ready = FALSE /\ repeated = [s \in Server |-> <<>>]
+TraceInit == Init /\ position = 1 /\ ready = FALSE /\ repeated = [s \in Server |-> <<>>] /\ repair = FALSE
 
 (***************************************************************************)
 (* The environment.                                                        *)
@@ -80,11 +81,13 @@ Prepare ==
     /\ committed' = <<>>
     /\ faults' = [crash |-> 0, power |-> 0, cut |-> 0, leave |-> 0, txns |-> 0]
     /\ ready' = TRUE
-    /\ UNCHANGED <<accepted, current, snap, phase, epoch, mode, barred, processed, pending, commitQueue, told, cut, position, repeated>>
+    /\ UNCHANGED <<accepted, current, snap, phase, epoch, mode, barred, processed, pending, commitQueue, told, cut, position, repeated, repair>>
 
 (***************************************************************************)
 (* A start. The disk contains everything that was recorded as written. It  *)
-(* can also contain what the server was about to write.                    *)
+(* can also contain what the server was about to write. Any disk is        *)
+(* possible if the start reports a loss. The comparison with module        *)
+(* RepairCore judges a start that ends a repair.                           *)
 (***************************************************************************)
 Asks(task) == {i \in 1..Len(todo[Self]) : todo[Self][i].task = task}
 MayHave(old, new, task) == new = old \/ \E i \in Asks(task) : todo[Self][i].epoch = new
@@ -95,7 +98,7 @@ MayEnd(last) ==
 
 Start ==
     /\ Event.action = "Start"
-    /\ position > 1 =>
+    /\ position > 1 /\ ~Given("loss") /\ ~repair =>
           /\ MayHave(accepted[Self], Event.disk.accepted, "accept")
           /\ MayHave(current[Self], Event.disk.current, "current")
           /\ MayEnd(Event.disk.logged)
@@ -131,13 +134,16 @@ AfterFits ==
 
 PacketFits(packet, recorded) == \A field \in DOMAIN recorded : field \in DOMAIN packet /\ packet[field] = recorded[field]
 
+\* A server under repair withholds its acknowledgements of proposals.
+Sent(t) == IF repair THEN SelectSeq(channel'[Self][t], LAMBDA p : p.type # "ACK" \/ IsMarker(p.zxid)) ELSE channel'[Self][t]
+
 \* The servers that are not in `sent` have received nothing.
 SentFits ==
     Given("sent") =>
         \A t \in Server \ {Self} :
             LET recorded == IF t \in DOMAIN Event.sent THEN Event.sent[t] ELSE <<>>
-            IN  /\ Len(channel'[Self][t]) = Len(recorded)
-                /\ \A i \in 1..Len(recorded) : PacketFits(channel'[Self][t][i], recorded[i])
+            IN  /\ Len(Sent(t)) = Len(recorded)
+                /\ \A i \in 1..Len(recorded) : PacketFits(Sent(t)[i], recorded[i])
 
 (***************************************************************************)
 (* Apache's learners can acknowledge proposals before NEWLEADER, because   *)
@@ -184,6 +190,22 @@ UptodatesAndCommits(places) ==
         \o (IF places[s] \in {"SYNCING", "SYNCED"} THEN [i \in 1..Len(repeated[s]) |-> Commit(repeated[s][i].txn.zxid)] ELSE <<>>)]
 
 (***************************************************************************)
+(* The repair after a loss of files. The comparison with module RepairCore *)
+(* checks its conditions. The operator lets a server without a role        *)
+(* promise an epoch that the missing servers cannot have used.             *)
+(***************************************************************************)
+RepairAfter ==
+    CASE Event.action = "Start" -> Given("loss") /\ Event.loss = "certain"
+      [] Event.action = "BeginRepair" -> TRUE
+      [] Event.action \in {"StopWaiting", "Return"} -> FALSE
+      [] OTHER -> repair
+
+SkipEpochs ==
+    /\ repair /\ role[Self] = "LOOKING"
+    /\ todo' = [todo EXCEPT ![Self] = Append(@, AcceptTask(Event.epoch))]
+    /\ UNCHANGED <<diskVars, roleVars, treeVars, pending, commitQueue, at, told, channel, cut, faults, ghostVars>>
+
+(***************************************************************************)
 (* The step that an event names.                                           *)
 (***************************************************************************)
 Step ==
@@ -216,17 +238,19 @@ Step ==
     \/ Event.action = "LoseLearner" /\ LoseLearner(Self, Event.learner)
     \/ Event.action = "LeaveLeader" /\ LeaveLeader(Self)
     \/ Event.action = "LeaveOffice" /\ LeaveOffice(Self)
-    \/ Event.action = "Configure" /\ UNCHANGED vars
+    \/ Event.action = "SkipEpochs" /\ SkipEpochs
+    \/ Event.action \in {"Configure", "BeginRepair", "StopWaiting", "Return"} /\ UNCHANGED vars
 
 Happened ==
     /\ Start \/ (ready /\ Step)
     /\ AfterFits
     /\ SentFits
     /\ repeated' = [s \in Server |-> IF IsSync(channel'[Self][s]) THEN RepeatedIn(s, channel'[Self][s]) ELSE repeated[s]]
+    /\ repair' = RepairAfter
     /\ position' = position + 1
     /\ ready' = FALSE
 
 TraceNext == position <= Len(Trace) /\ (Prepare \/ Happened)
 
-TraceSpec == TraceInit /\ [][TraceNext]_<<vars, position, ready, repeated>>
+TraceSpec == TraceInit /\ [][TraceNext]_<<vars, position, ready, repeated, repair>>
 =============================================================================

@@ -96,7 +96,7 @@ export const isUnderRepair = (repair: Repair | undefined): repair is UnderRepair
 const certainEpoch = -1
 
 /** True for the notification of a server under repair, or of an Apache server without a database. */
-const isWithoutVote = ({ state, zxid }: Notification): boolean => state === "LOOKING" && Zxid.equal(zxid, Zxid.uninitialized)
+export const isWithoutVote = ({ state, zxid }: Notification): boolean => state === "LOOKING" && Zxid.equal(zxid, Zxid.uninitialized)
 
 /** The history in the server's own vote. With peerEpoch 0, servers that may be new recognize each other, also with restored data. */
 export const votedHistory = (repair: Repair | undefined, own: History): History => {
@@ -193,7 +193,7 @@ export const unproven = (shortage: Shortage | undefined): Unproven => ({
 })
 
 /** The number of epochs that an ensemble skips when it continues without a server, which may have used some of them. */
-const skippedEpochs = 1000
+export const skippedEpochs = 1000
 
 /** The epoch that a server promises before it continues without the missing servers. */
 export const epochToContinue = ({ acceptedEpoch, settings }: Zab, { best }: Shortage): number =>

@@ -2,6 +2,7 @@
  * The format of traces: a header, followed by one event for each step of the protocol. Actions have the names of the specification, and
  * fields have ZooKeeper's names. spec/traces/README.md describes the format. `npm run check:trace` checks a trace against the specification.
  */
+import type { Loss } from "../server/repair.ts"
 
 /** The name of the file format. An incompatible format needs another name. */
 export const traceFormat = "zoocheck/1"
@@ -55,12 +56,15 @@ export const receiveActions = [
 /** The other actions of a single server. Like the actions above, they can also send notifications. */
 export const ownSteps = ["Start", "Finalize", "Resend", "LeaveLeader", "LeaveOffice"] as const
 
+/** The steps in which a server begins a round with another kind of vote, because of a loss. Only in traces of a single server. */
+export const repairSteps = ["BeginRepair", "StopWaiting"] as const
+
 /** A step of one server. */
 export type ServerStep = {
   /** The number of the event, for people who read the trace. */
   readonly n?: number
   readonly server: number
-  readonly action: (typeof receiveActions)[number] | (typeof ownSteps)[number]
+  readonly action: (typeof receiveActions)[number] | (typeof ownSteps)[number] | (typeof repairSteps)[number]
   /** The notification that was received, and its sender. */
   readonly from?: number
   readonly notification?: TracedNotification
@@ -89,7 +93,10 @@ type WorldStep =
    * server.
    */
   | { readonly n?: number; readonly action: "Serve"; readonly server: number; readonly after: TracedServer }
-  | { readonly n?: number; readonly action: "Crash"; readonly server: number }
+  /** Replaces `Serve` before a start that reports a loss. */
+  | { readonly n?: number; readonly action: "LoseDisk"; readonly server: number; readonly loss: Loss; readonly after: TracedServer }
+  /** `Return`: the server is intact from now on. */
+  | { readonly n?: number; readonly action: "Crash" | "Return"; readonly server: number }
   | { readonly n?: number; readonly action: "Cut" | "Heal"; readonly a: number; readonly b: number }
   | { readonly n?: number; readonly action: "Lose"; readonly from: number; readonly to: number }
 
@@ -155,13 +162,26 @@ export type TracedZabServer = {
   readonly queue: number
 }
 
+type TracedSends = { readonly [receiver: string]: readonly TracedZabPacket[] }
+
+/** A change of the repair after a loss of files. It is no step of Zab. */
+export type RepairEvent =
+  | { readonly action: "BeginRepair" | "StopWaiting"; readonly server: number }
+  /** The operator lets the server continue without the missing servers. It promises `epoch` first. */
+  | { readonly action: "SkipEpochs"; readonly server: number; readonly epoch: number }
+  /** `sent` has the acknowledgements that the server has withheld. */
+  | { readonly action: "Return"; readonly server: number; readonly sent: TracedSends }
+
 export type ZabEvent =
+  | RepairEvent
   | {
       readonly action: "Start"
       readonly server: number
       readonly members: readonly TracedMember[]
       /** `base` is the zxid of the oldest snapshot. */
       readonly disk: { readonly acceptedEpoch: number; readonly currentEpoch: number; readonly logged: string; readonly base: string }
+      /** Missing if the files are complete. */
+      readonly loss?: Loss
     }
   /** The members with which the server counts quorums have changed. */
   | { readonly action: "Configure"; readonly server: number; readonly members: readonly TracedMember[] }
@@ -180,7 +200,9 @@ export type ZabEvent =
       readonly window?: readonly string[]
       /** The synchronized learners that may apply the transactions of a DIFF late. */
       readonly late?: readonly number[]
-      readonly sent?: { readonly [receiver: string]: readonly TracedZabPacket[] }
+      /** For a LEADERINFO to a server under repair: the epoch in the leader's last notification, if that has the state LEADING. */
+      readonly established?: number
+      readonly sent?: TracedSends
       readonly after: TracedZabServer
     }
 

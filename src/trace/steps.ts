@@ -1,6 +1,7 @@
 /** Converts the steps of a server to trace events. (Format: spec/traces/README.md.) */
 import type { ServerId } from "../base/ensemble.ts"
-import type { Step } from "../server/state.ts"
+import { isUnderRepair } from "../server/repair.ts"
+import type { ElectionMove, Recovered, Step } from "../server/state.ts"
 import type { TraceEvent } from "./event.ts"
 import { peerStateOf } from "./peer-state.ts"
 import { type Served, servedOf, serveEvent, stepEvent } from "./writing.ts"
@@ -11,10 +12,20 @@ import { type Served, servedOf, serveEvent, stepEvent } from "./writing.ts"
  */
 export const changesElection = ({ moves = [] }: Step): boolean => moves.some(({ action }) => action === "Appoint" || action === "Configure")
 
+/** The event with the state that a stopped server has recovered. */
+export const recoveredEvent = (server: ServerId, disk: Recovered): TraceEvent => {
+  const after = servedOf({ disk, processed: disk.lastZxid, synced: 0 })
+  return disk.loss === undefined ? serveEvent(server, after) : { action: "LoseDisk", server, loss: disk.loss, after }
+}
+
+/** All other rounds have the name of their cause, such as `Start`. */
+const actionOf = ({ action, state }: ElectionMove): string =>
+  action !== "LookForLeader" ? action : isUnderRepair(state.repair) ? "BeginRepair" : "StopWaiting"
+
 /** The events of a step, and the last written state of Zab as text. `written` is that text before the step. */
 export const eventsOf = (
   self: ServerId,
-  { before: first, moves = [] }: Step,
+  { before: first, state: last, moves = [] }: Step,
   written: string,
 ): { readonly events: readonly TraceEvent[]; readonly served: string } => {
   const events: TraceEvent[] = []
@@ -26,9 +37,19 @@ export const eventsOf = (
     if (text !== served) events.push(serveEvent(self, now))
     served = text
   }
-  for (const { action, state: moved, received, outputs } of moves) {
+  // A server under repair returns before it leaves its role in the same step. A new one makes its first promise after it has taken a role.
+  const returns = first?.repair !== undefined && last.repair === undefined
+  if (returns && isUnderRepair(first.repair)) events.push({ action: "Return", server: self })
+  for (const move of moves) {
+    const { action, state: moved, received, outputs } = move
     const after = peerStateOf(moved)
-    const event = stepEvent({ server: self, action, state: after, outputs, ...(received === undefined ? {} : { received }) })
+    const event = stepEvent({
+      server: self,
+      action: actionOf(move),
+      state: after,
+      outputs,
+      ...(received === undefined ? {} : { received }),
+    })
     if (action === "RaiseEpoch") serve(servedOf(after))
     else if (event !== undefined) {
       // The action can reset `synced`, the established epoch, to 0. So the trace contains the value from before it.
@@ -38,5 +59,6 @@ export const eventsOf = (
     }
     before = moved
   }
+  if (returns && !isUnderRepair(first.repair)) events.push({ action: "Return", server: self })
   return { events, served }
 }

@@ -7,6 +7,7 @@ import type { Table } from "../election/rules.ts"
 import {
   ownSteps,
   receiveActions,
+  repairSteps,
   type ServerStep,
   type TracedDisk,
   type TracedNotification,
@@ -62,7 +63,7 @@ const tracedSends = (outputs: readonly Output[]): TracedTable => {
   return sent
 }
 
-const stepNames: ReadonlySet<string> = new Set([...receiveActions, ...ownSteps])
+const stepNames: ReadonlySet<string> = new Set([...receiveActions, ...ownSteps, ...repairSteps])
 
 const isStep = (action: string): action is ServerStep["action"] => stepNames.has(action)
 

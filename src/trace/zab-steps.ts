@@ -1,9 +1,20 @@
 /** Converts the steps of Zab on one server to trace events. (Format: event.ts.) */
 import type { Ensemble, ServerId } from "../base/ensemble.ts"
 import { format, uninitialized } from "../base/zxid.ts"
+import { acknowledgedBy, isUnderRepair } from "../server/repair.ts"
+import type { Recovered, Step } from "../server/state.ts"
+import { peerOf } from "../server/voting.ts"
 import type { Packet } from "../zab/packet.ts"
-import type { Input, Output, Recovered, State, StepResult } from "../zab/state.ts"
-import { type TracedMember, type TracedZabPacket, type TracedZabServer, traceFormat, type ZabEvent, type ZabTraceHeader } from "./event.ts"
+import type { Input, Output, State, StepResult } from "../zab/state.ts"
+import {
+  type RepairEvent,
+  type TracedMember,
+  type TracedZabPacket,
+  type TracedZabServer,
+  traceFormat,
+  type ZabEvent,
+  type ZabTraceHeader,
+} from "./event.ts"
 
 /** The packet as the specification has it; undefined for packets that it does not have. */
 const tracedPacket = (packet: Packet): TracedZabPacket | undefined => {
@@ -80,11 +91,16 @@ const tracedServer = (state: State): TracedZabServer => ({
 export const zabHeader = (self: ServerId): ZabTraceHeader => ({ trace: traceFormat, protocol: "zab", observed: [self] })
 
 /** The event for a start with this disk. */
-export const zabStart = (self: ServerId, ensemble: Ensemble, { acceptedEpoch, currentEpoch, lastZxid, base }: Recovered): ZabEvent => ({
+export const zabStart = (
+  self: ServerId,
+  ensemble: Ensemble,
+  { acceptedEpoch, currentEpoch, lastZxid, base, loss }: Recovered,
+): ZabEvent => ({
   action: "Start",
   server: self,
   members: tracedMembers(ensemble),
   disk: { acceptedEpoch, currentEpoch, logged: format(lastZxid), base: format(base) },
+  ...(loss === undefined ? {} : { loss }),
 })
 
 /** The fields that describe an input. */
@@ -140,4 +156,34 @@ export const zabEvent = (before: State, input: Input, result: StepResult): ZabEv
     sent,
     after: tracedServer(result.state),
   }
+}
+
+/** A step of Zab within a step of the server. */
+export type ZabStep = { readonly before: State; readonly input: Input; readonly result: StepResult }
+
+const zabOutputsOf = ({ outputs }: Step): readonly Output[] => outputs.flatMap((output) => (output._tag === "Zab" ? [output.output] : []))
+
+/** The change of the repair in a step of a server. It comes before the steps of Zab. */
+export const repairEvent = (step: Step): RepairEvent | undefined => {
+  const { before, state } = step
+  if (before?.repair === undefined) return undefined
+  const server = state.zab.settings.self
+  if (!isUnderRepair(before.repair)) return isUnderRepair(state.repair) ? { action: "BeginRepair", server } : undefined
+  if (state.repair === undefined) return { action: "Return", server, sent: tracedSends(zabOutputsOf(step)) }
+  if (!isUnderRepair(state.repair)) return { action: "StopWaiting", server }
+  const [asked] = step.input?._tag === "ContinueRequested" ? zabOutputsOf(step) : []
+  return asked?._tag === "Do" && asked.task._tag === "WriteAcceptedEpoch"
+    ? { action: "SkipEpochs", server, epoch: asked.task.epoch }
+    : undefined
+}
+
+/** The event of a step of Zab, with only those acknowledgements that the server has really sent in `step`. */
+export const zabEventIn = (step: Step, { before, input, result }: ZabStep): ZabEvent | undefined => {
+  if (step.before?.repair === undefined) return zabEvent(before, input, result)
+  const sent = zabOutputsOf(step)
+  const outputs = result.outputs.filter((output) => acknowledgedBy(output) === undefined || sent.includes(output))
+  const event = zabEvent(before, input, { ...result, outputs })
+  if (event?.action !== "HearLeaderInfo" || !isUnderRepair(step.before.repair)) return event
+  const { last } = peerOf(step.before.peers, before.leader)
+  return last?.state === "LEADING" ? { ...event, established: last.peerEpoch } : event
 }

@@ -99,7 +99,7 @@ describe("an invalid event is refused", () => {
     [withEvent({ notification: [] }), "t.ndjson:3: 'notification' is []: an object is expected"],
     [withEvent({ notification: { state: "SLEEPING" } }), `'notification.state' is "SLEEPING": one of LOOKING`],
     [withEvent({ notification: { zxid: 5 } }), "'notification.zxid' is 5: a zxid like 0x100000003 is expected"],
-    [withEvent({ notification: { zxid: "0xffffffffffffffff" } }), "the epoch in the high half of a zxid is expected to be from 0 to"],
+    [withEvent({ notification: { zxid: "0xfffffffeffffffff" } }), "the epoch in the high half of a zxid is expected to be from 0 to"],
     [withEvent({ notification: { leader: -1 } }), "'notification.leader' is -1: a whole number from 0 to"],
     [
       withEvent({ notification: { electionEpoch: 1e10 } }),

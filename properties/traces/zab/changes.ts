@@ -1,5 +1,6 @@
 /** The rules for changes of the voters, and the constants of module ReconfigurationCore for real configurations. */
 import type { Ensemble, ServerId } from "../../../src/base/ensemble.ts"
+import { repairRules } from "../../subjects/zab/checks/core.ts"
 
 /** The conditions that module ReconfigurationCore adds to the actions of ZabCore. spec/properties.md explains them. */
 export const changeRules = ["CountsLastConfiguration", "ChangesAfterCommit", "ChangesKeepQuorums"] as const
@@ -10,7 +11,8 @@ export type ChangeRule = (typeof changeRules)[number]
 export const isChangeRule = (name: string): name is ChangeRule => changeRules.some((rule) => rule === name)
 
 /** The proved module that has this rule. */
-export const moduleOf = (rule: string): string => (isChangeRule(rule) ? "ReconfigurationCore" : "ZabCore")
+export const moduleOf = (rule: string): string =>
+  isChangeRule(rule) ? "ReconfigurationCore" : repairRules.some((one) => one === rule) ? "RepairCore" : "ZabCore"
 
 /**
  * The last configuration in each history of an ensemble. It follows from the proposals of the leaders alone, so it does not depend on the

@@ -3,21 +3,25 @@
  * this server and about facts, which never become false. So one server can be compared alone: a received packet counts as a fact, and a sent packet
  * must be true. If all servers pass, their ensemble takes only steps of ZabCore. A history is known by its last zxid.
  *
- * The steps of a leader are also compared with the conditions that module ReconfigurationCore adds.
+ * The steps of a leader are also compared with the conditions that module ReconfigurationCore adds, and those of a server under repair with
+ * module RepairCore.
  */
 import { type Ensemble, ensembleOf, isQuorum } from "../../../src/base/ensemble.ts"
-import type { TracedMember, TracedZabPacket, TracedZabServer, ZabEvent } from "../../../src/trace/event.ts"
-import type { CoreRule } from "../../subjects/zab/checks/core.ts"
+import type { Loss } from "../../../src/server/repair.ts"
+import type { RepairEvent, TracedMember, TracedZabPacket, TracedZabServer, ZabEvent } from "../../../src/trace/event.ts"
+import type { CoreRule, RepairRule } from "../../subjects/zab/checks/core.ts"
 import { areNear, type ChangeRule, type Configurations } from "./changes.ts"
 
 type Step = Extract<ZabEvent, { readonly after: unknown }>
-type Rule = CoreRule | ChangeRule
+type Start = Extract<ZabEvent, { readonly disk: unknown }>
+type Rule = CoreRule | ChangeRule | RepairRule
 type Broken = Rule | undefined
 
 const zxidIn = ({ zxid = "0" }: TracedZabPacket): bigint => BigInt(zxid)
 const epochOf = (zxid: bigint): number => Number(zxid >> 32n)
 const isMarker = (zxid: bigint): boolean => (zxid & 0xffff_ffffn) === 0n
 const later = (one: bigint, other: bigint): bigint => (one > other ? one : other)
+const acknowledgesProposal = (packet: TracedZabPacket): boolean => packet.type === "ACK" && !isMarker(zxidIn(packet))
 const beginsSync = ({ type }: TracedZabPacket): boolean => type === "DIFF" || type === "TRUNC" || type === "SNAP"
 
 /** The disk of the server. `logged` is the end of its history. */
@@ -32,6 +36,8 @@ type Role = {
   readonly adopt: (epoch: number) => Broken
   /** Compares the sent packets and the shown history. */
   readonly act: (step: Step) => Broken
+  /** Only for a learner: true if it has logged a committed transaction that was proposed after it connected. (Spec: Return.) */
+  readonly hasFreshCommit?: () => boolean
 }
 
 const wrongWrite = ({ logged: old }: Disk, logged: bigint): CoreRule => (logged < old ? "KeepsWhatCounts" : "WritesForItsLeader")
@@ -54,6 +60,8 @@ const learning = (disk: Disk): Role => {
   let known: { readonly base: bigint; heard: bigint; initial: bigint; committed: bigint } | undefined
   /** True until the disk has lost what the leader's history lacks. */
   let differs = true
+  /** The last transaction before UPTODATE. The leader sends UPTODATE as an answer, so it has proposed later ones after this process started. */
+  let freshAfter: bigint | undefined
   const hasInitial = (): boolean => known !== undefined && !differs && disk.logged >= known.initial
   const send = (packet: TracedZabPacket): Broken => {
     const zxid = zxidIn(packet)
@@ -81,6 +89,7 @@ const learning = (disk: Disk): Role => {
         if (type !== "PROPOSAL") known.committed = later(known.committed, zxid)
         if (type === "PROPOSAL" || type === "INFORM") known.heard = later(known.heard, zxid)
         if (epochOf(zxid) < epoch) known.initial = later(known.initial, zxid)
+        if (type === "UPTODATE") freshAfter = known.heard
       }
     },
     promise: (promised) => void (hasPromised = promised === epoch),
@@ -97,6 +106,8 @@ const learning = (disk: Disk): Role => {
     act: ({ sent = {}, after }) =>
       firstBroken(Object.values(sent).flat(), send) ??
       (after.phase === "BROADCAST" && BigInt(after.processed) > (known?.committed ?? 0n) ? "ShowsCommitted" : undefined),
+    hasFreshCommit: () =>
+      freshAfter !== undefined && disk.current === epoch && disk.logged > freshAfter && (known?.committed ?? 0n) > freshAfter,
   }
 }
 
@@ -224,6 +235,17 @@ const membersOf = (members: readonly (Pick<TracedMember, "id" | "role"> & Partia
   ensembleOf(members.map(({ id, role, weight = 1, group = 0 }) => ({ id, role, weight, group })))
 
 /**
+ * The broken rule if a server under repair does something that can count for a quorum. Its answers in discovery and synchronization count for
+ * nothing if the epoch is established. (Spec: the steps of module RepairCore that need `\notin lost`.)
+ */
+const countsWhileLost = ({ action, packet, established, sent = {} }: Step): Broken =>
+  action === "Lead" ||
+  (action === "HearLeaderInfo" && established !== packet?.epoch) ||
+  Object.values(sent).some((packets) => packets.some(acknowledgesProposal))
+    ? "LostCountsForNothing"
+    : undefined
+
+/**
  * Follows the trace of one server, which begins with `Start`. The result for each event is the first rule that it breaks. The servers of an ensemble
  * can share `configurations`, if their events are compared in the order in which they happen.
  */
@@ -231,6 +253,12 @@ export const coreOfServer = (configurations?: Configurations): ((event: ZabEvent
   let ensemble: Ensemble | undefined
   const disk: Disk = { accepted: 0, current: 0, logged: 0n }
   let role = looking(disk)
+  /** The loss of a server under repair. Undefined for a server that may be new, because the first promise of a new server counts. */
+  let repair: Loss | undefined
+  /** True if the operator lets the server under repair continue without the missing servers. */
+  let isReleased = false
+  /** The server before its loss. Its files can come back, such as a volume that was not mounted. */
+  let beforeLoss: { readonly disk: Disk; readonly role: Role } | undefined
 
   const store = (files: Pick<TracedZabServer, "acceptedEpoch" | "currentEpoch" | "logged">, action: string): Broken => {
     const { acceptedEpoch, currentEpoch } = files
@@ -246,27 +274,81 @@ export const coreOfServer = (configurations?: Configurations): ((event: ZabEvent
     return written ?? adopted
   }
 
+  const endRepair = (): void => {
+    repair = undefined
+    isReleased = false
+    beforeLoss = undefined
+  }
+
+  /** Compares the files at a start without a loss. A server under repair may have cleared its loss just before it stopped. */
+  const restart = (files: Start["disk"]): Broken => {
+    if (repair === undefined) return store(files, "Start")
+    const hasFiles = store(files, "Start") === undefined && (isReleased || role.hasFreshCommit?.() === true)
+    if (hasFiles) return undefined
+    if (beforeLoss === undefined) return "ReturnsAfterFreshCommit"
+    Object.assign(disk, beforeLoss.disk)
+    ;({ role } = beforeLoss)
+    return store(files, "Start") && "ReturnsAfterFreshCommit"
+  }
+
+  /** (Spec: LoseDisk, if the start reports a loss.) */
+  const start = ({ disk: files, loss }: Start, isFirst: boolean): Broken => {
+    const broken = isFirst || loss !== undefined ? undefined : restart(files)
+    if (loss === undefined) endRepair()
+    else if (!isFirst) beforeLoss ??= { disk: { ...disk }, role }
+    repair = loss === "certain" ? loss : undefined
+    isReleased = false
+    Object.assign(disk, { accepted: files.acceptedEpoch, current: files.currentEpoch, logged: BigInt(files.logged) })
+    role = looking(disk)
+    return broken
+  }
+
+  /** `StopWaiting` and `SkipEpochs` are the exits for an ensemble without a quorum of intact servers, which the proof does not cover. */
+  const changeRepair = (event: RepairEvent): Broken => {
+    switch (event.action) {
+      case "BeginRepair":
+        repair ??= "possible"
+        return undefined
+      case "SkipEpochs":
+        isReleased = true
+        return undefined
+      case "StopWaiting": {
+        const mayStop = repair === "possible" || isReleased
+        endRepair()
+        return mayStop ? undefined : "LostCountsForNothing"
+      }
+      case "Return": {
+        if (role.hasFreshCommit?.() !== true) return "ReturnsAfterFreshCommit"
+        endRepair()
+        const acknowledged = Object.values(event.sent).flat()
+        return acknowledged.some((packet) => zxidIn(packet) > disk.logged) ? "CommitsWithQuorum" : undefined
+      }
+    }
+  }
+
   return (event) => {
     if ("members" in event) {
       const isFirst = ensemble === undefined
       ensemble = membersOf(event.members)
-      if (!("disk" in event)) return undefined
-      const broken = store(event.disk, event.action)
-      role = looking(disk)
-      return isFirst ? undefined : broken
+      return "disk" in event ? start(event, isFirst) : undefined
     }
+    if (!("after" in event)) return changeRepair(event)
+    if (repair === undefined && event.action === "WriteAcceptedEpoch") beforeLoss = undefined
     const { action, server, from, packet, after } = event
     if (action === "Follow") role = learning(disk)
     else if (action === "Lead") role = leading(disk, server, () => ensemble!, configurations)
     if (from !== undefined && packet !== undefined) role.hear(from, packet)
-    const broken = store(after, action) ?? role.act(event)
+    const broken = (repair && countsWhileLost(event)) ?? store(after, action) ?? role.act(event)
     if (after.role === "LOOKING") role = looking(disk)
     return broken
   }
 }
 
+const withoutSends: ReadonlySet<string | undefined> = new Set(["BeginRepair", "StopWaiting", "SkipEpochs"])
+
 const isComplete = (event: Partial<Step>): boolean =>
   "members" in event ||
+  (event.action === "Return" ? event.sent !== undefined : withoutSends.has(event.action)) ||
   (event.sent !== undefined &&
     Object.values(event.sent).every((packets) => packets.every((packet) => Object.keys(packet).length > 1 || packet.type === "UPTODATE")) &&
     ["acceptedEpoch", "currentEpoch", "logged", "role", "phase", "processed"].every((field) => field in (event.after ?? {})))

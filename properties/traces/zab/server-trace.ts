@@ -66,13 +66,19 @@ const causes: ReadonlyMap<string, readonly string[]> = new Map<string, readonly 
   ["LeaveOffice", []],
 ])
 
+/** The fields that only the comparison with the proved modules reads. */
+const forCore: Readonly<Record<string, readonly string[]>> = { Propose: ["change"], HearLeaderInfo: ["established"] }
+
 const base = ["n", "at", "action", "server"]
 const fieldsOf: ReadonlyMap<string, ReadonlySet<string>> = new Map<string, ReadonlySet<string>>([
-  ["Start", new Set([...base, "members", "disk"])],
+  ["Start", new Set([...base, "members", "disk", "loss"])],
+  ["BeginRepair", new Set(base)],
+  ["StopWaiting", new Set(base)],
+  ["SkipEpochs", new Set([...base, "epoch"])],
+  ["Return", new Set([...base, "sent"])],
   ["Configure", new Set([...base, "members"])],
   ...[...causes].map(
-    ([action, keys]) =>
-      [action, new Set([...base, ...keys, ...(action === "Propose" ? ["change"] : []), "window", "late", "sent", "after"])] as const,
+    ([action, keys]) => [action, new Set([...base, ...keys, ...(forCore[action] ?? []), "window", "late", "sent", "after"])] as const,
   ),
 ])
 
@@ -100,7 +106,14 @@ const eventReader = (servers: readonly number[], self: number): EventReader => {
   return (value) => {
     const { action, fields } = Read.actionIn(value, fieldsOf)
     if (fields["server"] !== self) Read.wrong("server", `the server ${self}, which has recorded the trace, is expected`, fields["server"])
-    if (action === "Start") return { action, server: self, disk: disk("disk", fields["disk"]) }
+    if (action === "Start") return { action, server: self, ...Read.convertedIn(fields, { disk, loss: Read.lossIn }, ["disk"]) }
+    if (action === "SkipEpochs") return { action, server: self, epoch: epoch("epoch", fields["epoch"]) }
+    if (action === "Return") {
+      // The acknowledgements belong to earlier steps of the specification.
+      Read.convertedIn(fields, readings)
+      return { action, server: self }
+    }
+    if (fields["established"] !== undefined) epoch("established", fields["established"])
     if (fields["change"] !== undefined) checkChange("change", fields["change"])
     return { action, server: self, ...Read.convertedIn(fields, readings, causes.get(action)) }
   }

@@ -49,7 +49,8 @@ export type Checker = {
 /** Creates the checks of one ensemble. */
 export const wireChecker = (options: CheckerOptions): Checker => {
   const counts: Counts = { packets: 0, notifications: 0 }
-  const terms = termsOf(options)
+  // Module WireTrace has no step for a loss.
+  const terms = termsOf({ ...options, onLoss: () => options.recorder?.stop(true) })
   const shared = { ...options, counts, terms, transactions: transactionsSeen() }
   return {
     quorum: (server, isPartial) => observedQuorum(server, shared, isPartial),
@@ -60,14 +61,14 @@ export const wireChecker = (options: CheckerOptions): Checker => {
   }
 }
 
-// Reads a connection to an election port. Checks only the format of the notifications, because servers repeat old votes.
+// Reads a connection to an election port. Checks only the format of the notifications, because servers repeat old votes. A vote can announce a loss.
 
-type Options = Pick<CheckerOptions, "onViolation" | "onUnreadable" | "onNotification" | "accepts"> & { readonly counts: Counts }
+type Options = Pick<CheckerOptions, "onViolation" | "onUnreadable" | "onNotification" | "accepts"> & Pick<Shared, "counts" | "terms">
 
 /** Creates the observer of a new connection to the election port of `called`. */
 const observedElection = (
   called: ServerId,
-  { counts, accepts, onViolation, onUnreadable, onNotification }: Options,
+  { counts, terms, accepts, onViolation, onUnreadable, onNotification }: Options,
 ): ObservedConnection => {
   const readers = { caller: electionReader(true), called: electionReader(false) }
   const isReadable = { caller: true, called: true }
@@ -99,7 +100,10 @@ const observedElection = (
         if (notification._tag === "Refused") return report(notification.detail, "unreadable notification")
         const { from, to } = ends()
         last.add(`${nameOf(from)} to ${nameOf(to)}: ${notificationText(notification.value)}`)
-        if (from !== undefined) onNotification?.(from, notification.value)
+        if (from !== undefined) {
+          terms.notifies(from, notification.value)
+          onNotification?.(from, notification.value)
+        }
         gate?.({ _tag: "Notification", notification: notification.value, from, to }, end, () => undefined)
       })
       if (unreadable === undefined) return true

@@ -137,6 +137,10 @@ export const quorumConnection = (
   /** The proposals that the learner has received and not acknowledged. */
   const unacknowledged = proposalQueue()
   let acknowledgedTo = 0
+  /** True while the learner is under repair. Its answers then count for no quorum. */
+  let isLost = false
+  /** The last transaction before UPTODATE. The commit of a later one ends a repair. */
+  let freshAfter = Number.POSITIVE_INFINITY
   let syncs = 0
   /** The number of unanswered requests for each session. A client can reconnect before the first answer. */
   const revalidations = new Map<bigint, number>()
@@ -154,6 +158,14 @@ export const quorumConnection = (
     return found ?? transactions.check(zxid, payload)
   }
 
+  const committed = (zxid: number): Problem | undefined => {
+    if (isLost && learner !== undefined && zxid > freshAfter) {
+      isLost = false
+      terms.returns(learner)
+    }
+    return term === undefined ? undefined : terms.commits(term, zxid)
+  }
+
   const commits = (zxid: number): Problem | undefined => {
     const first = uncommitted.first()
     if (first !== zxid) {
@@ -164,7 +176,7 @@ export const quorumConnection = (
     }
     uncommitted.removeTo(zxid)
     committedEnd = Math.max(committedEnd, zxid)
-    return term === undefined ? undefined : terms.commits(term, zxid)
+    return committed(zxid)
   }
 
   const acknowledges = (zxid: number): Problem | undefined => {
@@ -184,6 +196,7 @@ export const quorumConnection = (
     unacknowledged.removeTo(zxid)
     acknowledgedTo = Math.max(acknowledgedTo, zxid)
     if (learner !== undefined) terms.logs(learner, zxid)
+    if (isLost) return problem("repair-quorum", `it acknowledges ${zxidText(zxid)}, but is under repair`)
     return isEarly
       ? problem("ack-early", `it acknowledges ${zxidText(zxid)} before NEWLEADER, so the leader can ignore its ACK of NEWLEADER`)
       : undefined
@@ -230,7 +243,10 @@ export const quorumConnection = (
             : epoch === accepted && packet.epoch !== -1
               ? unlessAccepted("epoch-accepted", `it promises epoch ${epoch} again as if it were new, so it can count for two leaders`)
               : undefined
-        return found ?? (learner === undefined ? undefined : terms.promises(learner, epoch, packet.epoch, end))
+        if (found !== undefined || learner === undefined) return found
+        const forgotten = terms.promises(learner, epoch, packet.epoch, end)
+        isLost = terms.isLost(learner)
+        return forgotten
       }
       case "DIFF":
       case "TRUNC":
@@ -248,7 +264,7 @@ export const quorumConnection = (
       case "INFORM":
       case "INFORMANDACTIVATE": {
         const zxid = numberOf(packet.txn.zxid)
-        return proposes(zxid, packet.txn.payload) ?? (term === undefined ? undefined : terms.commits(term, zxid))
+        return proposes(zxid, packet.txn.payload) ?? committed(zxid)
       }
       case "COMMIT":
       case "COMMITANDACTIVATE":
@@ -261,6 +277,7 @@ export const quorumConnection = (
       case "ACK":
         return acknowledges(numberOf(packet.zxid))
       case "UPTODATE":
+        freshAfter = end
         return term === undefined ? undefined : terms.establishes(term)
       case "SYNC":
         syncs -= 1
@@ -306,7 +323,7 @@ export const quorumConnection = (
           terms.introduced(leader, learner, packet.acceptedEpoch)
           break
         case "ACKEPOCH":
-          if (packet.epoch !== -1) term?.promised.add(learner)
+          if (packet.epoch !== -1 && !isLost) term?.promised.add(learner)
           break
         case "TRUNC":
         case "SNAP":
@@ -317,8 +334,8 @@ export const quorumConnection = (
           break
         case "ACK": {
           const zxid = numberOf(packet.zxid)
-          if (isMarker(zxid)) term?.adopted.add(learner)
-          else term?.acknowledged.set(learner, Math.max(zxid, term.acknowledged.get(learner) ?? 0))
+          if (!isMarker(zxid)) term?.acknowledged.set(learner, Math.max(zxid, term.acknowledged.get(learner) ?? 0))
+          else if (!isLost) term?.adopted.add(learner)
           break
         }
         case "REQUEST":

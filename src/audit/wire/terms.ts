@@ -5,6 +5,8 @@
  */
 import { type Ensemble, isQuorum, type ServerId } from "../../base/ensemble.ts"
 import { firstCounter } from "../../base/zxid.ts"
+import type { Notification } from "../../election/notification.ts"
+import { isWithoutVote, skippedEpochs } from "../../server/repair.ts"
 import { epochOf, zxidText } from "../live/clients/history.ts"
 import { type Problem, problem, problemExcept, type WireRule } from "./violation.ts"
 
@@ -47,6 +49,12 @@ type Disk = {
   logged: number
   /** True if a leader has replaced or truncated the history, and the server has not adopted the epoch of this leader. */
   isReplaced: boolean
+  /** True from a vote with zxid -1 until the next synchronization. The server may then report less than before. */
+  mayHaveLost: boolean
+  /** True if the server has last looked for a leader with such a vote. Servers repeat old votes, so this alone proves no loss. */
+  isWithoutVote: boolean
+  /** True if the server is under repair: it votes with zxid -1, and has reported less than before, or no epoch. */
+  isLost: boolean
 }
 
 /** The learners of a leader. */
@@ -71,6 +79,8 @@ type TermsOptions = {
   readonly accepts?: ReadonlySet<WireRule> | undefined
   /** Called when a leader's epoch is established. */
   readonly onLeader?: ((leader: ServerId, epoch: number) => void) | undefined
+  /** Called when a server has less than before, or has skipped epochs, after a vote with zxid -1. */
+  readonly onLoss?: (() => void) | undefined
 }
 
 /** The facts about an ensemble. Functions that check something return the problem, if there is one. */
@@ -80,6 +90,12 @@ export type Terms = {
   readonly hasEnsemble: () => boolean
   /** The next connections of a server can bypass the audit. */
   readonly forgets: (server: ServerId) => void
+  /** A server sends a notification. */
+  readonly notifies: (server: ServerId, notification: Notification) => void
+  /** True for a server under repair, which counts for no quorum. (Spec: lost in module RepairCore.) */
+  readonly isLost: (server: ServerId) => boolean
+  /** A server under repair gets the commit of a transaction that was proposed after it connected. */
+  readonly returns: (server: ServerId) => void
   /** A learner reports its accepted epoch. */
   readonly reports: (learner: ServerId, accepted: number) => Problem | undefined
   /** FOLLOWERINFO or OBSERVERINFO has arrived. */
@@ -107,7 +123,7 @@ export type Terms = {
 }
 
 /** Creates the facts about an ensemble that was not observed yet. */
-export const termsOf = ({ ensemble: given, isObserved, accepts, onLeader }: TermsOptions): Terms => {
+export const termsOf = ({ ensemble: given, isObserved, accepts, onLeader, onLoss }: TermsOptions): Terms => {
   const unlessAccepted = problemExcept(accepts)
   let ensemble = given
   const disks = new Map<ServerId, Disk>()
@@ -123,7 +139,7 @@ export const termsOf = ({ ensemble: given, isObserved, accepts, onLeader }: Term
   const diskOf = (server: ServerId): Disk => {
     const known = disks.get(server)
     if (known !== undefined) return known
-    const disk = { accepted: 0, current: 0, logged: 0, isReplaced: false }
+    const disk = { accepted: 0, current: 0, logged: 0, isReplaced: false, mayHaveLost: false, isWithoutVote: false, isLost: false }
     disks.set(server, disk)
     return disk
   }
@@ -131,6 +147,36 @@ export const termsOf = ({ ensemble: given, isObserved, accepts, onLeader }: Term
     const disk = diskOf(server)
     disk.logged = 0
     disk.isReplaced = true
+  }
+  /** The problem of a server that has less than before. If the server has announced a loss, its earlier reports are forgotten instead. */
+  const unlessLost = (server: ServerId, found: Problem | undefined, accepted: number): Problem | undefined => {
+    const disk = diskOf(server)
+    if (found === undefined || !disk.mayHaveLost) return found
+    Object.assign(disk, { accepted, current: 0, isLost: disk.isWithoutVote })
+    replaceHistory(server)
+    onLoss?.()
+    return undefined
+  }
+  /** Notes the epoch of a server that may have voted again by the operator's command. */
+  const reaches = (disk: Disk, epoch: number): void => {
+    if (disk.mayHaveLost && !disk.isWithoutVote && epoch >= skippedEpochs) onLoss?.()
+    disk.accepted = Math.max(disk.accepted, epoch)
+  }
+  /** The problem of a learner that reports a shorter history, or an earlier currentEpoch, than it must have. */
+  const historyProblem = (learner: ServerId, current: number, last: number): Problem | undefined => {
+    const disk = diskOf(learner)
+    if (current >= 0 && current < disk.current)
+      return problem("epoch-decreases", `it reports currentEpoch ${current}, but has followed a leader of epoch ${disk.current}`)
+    const expected = inherited.get(current) ?? 0
+    if (last < expected && !disk.isReplaced)
+      return problem(
+        "epoch-history",
+        `it reports currentEpoch ${current}, but not ${zxidText(expected)}, which the leader of this epoch had before`,
+      )
+    // A learner whose disk cannot make a truncation reports an empty history, to get a snapshot. It has promised the epoch before.
+    if (last < disk.logged && isObserved(learner) && !(current < 0 && last === 0))
+      return problem("logged-kept", `its last transaction is ${zxidText(last)}, but it has acknowledged ${zxidText(disk.logged)}`)
+    return undefined
   }
   const learnersOf = (leader: ServerId): Learners => {
     const known = learners.get(leader)
@@ -167,14 +213,28 @@ export const termsOf = ({ ensemble: given, isObserved, accepts, onLeader }: Term
     forgets: (server) => {
       // A leader may truncate its log on such a connection.
       replaceHistory(server)
+      diskOf(server).isLost = false
       for (const { introduced } of learners.values()) introduced.delete(server)
     },
+    notifies: (server, notification) => {
+      if (notification.state !== "LOOKING") return
+      const disk = diskOf(server)
+      disk.isWithoutVote = isWithoutVote(notification)
+      if (disk.isWithoutVote) disk.mayHaveLost = true
+      // The server has returned, or no quorum of intact servers exists.
+      else disk.isLost = false
+    },
+    isLost: (server) => diskOf(server).isLost,
+    returns: (server) => void (diskOf(server).isLost = false),
     reports: (learner, accepted) => {
       const disk = diskOf(learner)
-      if (accepted < disk.accepted)
-        return problem("epoch-decreases", `it reports acceptedEpoch ${accepted}, but has promised epoch ${disk.accepted} before`)
-      disk.accepted = accepted
-      return undefined
+      if (accepted === 0 && disk.isWithoutVote) disk.isLost = true
+      const found =
+        accepted < disk.accepted
+          ? problem("epoch-decreases", `it reports acceptedEpoch ${accepted}, but has promised epoch ${disk.accepted} before`)
+          : undefined
+      reaches(disk, accepted)
+      return unlessLost(learner, found, accepted)
     },
     introduced: (leader, learner, accepted) => void learnersOf(leader).introduced.set(learner, accepted),
     proposes: (leader, epoch) => {
@@ -197,29 +257,21 @@ export const termsOf = ({ ensemble: given, isObserved, accepts, onLeader }: Term
       }
       terms.set(key, term)
       const disk = diskOf(leader)
-      const own =
+      const lower =
         epoch > disk.accepted
           ? undefined
           : unlessAccepted("epoch-decreases", `it proposes epoch ${epoch}, but has promised epoch ${disk.accepted} before`)
-      disk.accepted = Math.max(disk.accepted, epoch)
+      reaches(disk, epoch)
+      const own =
+        unlessLost(leader, lower, epoch) ??
+        (disk.isLost ? unlessAccepted("repair-quorum", `it proposes epoch ${epoch}, but is under repair`) : undefined)
       const has = (server: ServerId): boolean => (introduced.get(server) ?? epoch) < epoch
       return { term, problem: own ?? quorumProblem(term, has, `reported an accepted epoch below ${epoch}`) }
     },
     promises: (learner, epoch, current, last) => {
       const disk = diskOf(learner)
       disk.accepted = Math.max(disk.accepted, epoch)
-      if (current >= 0 && current < disk.current)
-        return problem("epoch-decreases", `it reports currentEpoch ${current}, but has followed a leader of epoch ${disk.current}`)
-      const expected = inherited.get(current) ?? 0
-      if (last < expected && !disk.isReplaced)
-        return problem(
-          "epoch-history",
-          `it reports currentEpoch ${current}, but not ${zxidText(expected)}, which the leader of this epoch had before`,
-        )
-      // A learner whose disk cannot make a truncation reports an empty history, to get a snapshot. It has promised the epoch before.
-      if (last < disk.logged && isObserved(learner) && !(current < 0 && last === 0))
-        return problem("logged-kept", `its last transaction is ${zxidText(last)}, but it has acknowledged ${zxidText(disk.logged)}`)
-      return undefined
+      return unlessLost(learner, historyProblem(learner, current, last), epoch)
     },
     synchronizes: (term) => quorumProblem(term, (server) => term.promised.has(server), `promised epoch ${term.epoch}`),
     leads: (term, last) => {
@@ -240,6 +292,7 @@ export const termsOf = ({ ensemble: given, isObserved, accepts, onLeader }: Term
       // After a synchronization without transactions, the position is only the beginning of an epoch.
       disk.logged = isMarker(last) ? 0 : last
       disk.isReplaced = false
+      disk.mayHaveLost = false
     },
     establishes: (term) => {
       const found = quorumProblem(term, (server) => term.adopted.has(server), `acknowledged NEWLEADER of epoch ${term.epoch}`)

@@ -32,6 +32,10 @@ export const wireRules = {
     property: "PacketsAreLegal",
   },
   "ack-known": { promise: "a learner acknowledges only what it has received", property: "AckIsSound" },
+  "repair-quorum": {
+    promise: "a server under repair does not lead, and acknowledges proposals only after the commit of a new one",
+    property: "CommittedIsDurable",
+  },
   "answer-requested": { promise: "a leader answers only requests that the learner has sent", property: "PacketsAreLegal" },
 } as const satisfies Readonly<Record<string, Rule>>
 

@@ -163,6 +163,7 @@ export const open = Effect.fnUntraced(function* ({
     host,
     onStep: (step) => {
       tracing?.record(step)
+      zabTracing?.record(step)
       eventLog.step(step)
       updateMetrics(step)
       zabHost.stepped()

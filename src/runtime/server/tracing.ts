@@ -5,12 +5,11 @@ import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type { Ensemble, ServerId } from "../../base/ensemble.ts"
-import type { Step } from "../../server/state.ts"
+import type { Recovered, Step } from "../../server/state.ts"
 import type { TraceEvent, TraceHeader, ZabEvent, ZabTraceHeader } from "../../trace/event.ts"
-import { changesElection, eventsOf } from "../../trace/steps.ts"
-import { servedOf, serveEvent, traceHeader, traceLine } from "../../trace/writing.ts"
-import { tracedMembers, zabEvent, zabHeader, zabStart } from "../../trace/zab-steps.ts"
-import type { Recovered } from "../../zab/state.ts"
+import { changesElection, eventsOf, recoveredEvent } from "../../trace/steps.ts"
+import { traceHeader, traceLine } from "../../trace/writing.ts"
+import { repairEvent, tracedMembers, zabEventIn, zabHeader, zabStart, type ZabStep } from "../../trace/zab-steps.ts"
 import type { Zab } from "../../zab/zab.ts"
 import type { Log } from "./log.ts"
 
@@ -168,8 +167,8 @@ export const tracingOf = (trace: TraceFile, self: ServerId, ensemble: () => Ense
     // For the protocol, a server that was stopped is the same as one that has crashed.
     begin: (disk) =>
       trace.begin(traceHeader({ ensemble: traced, observed: self, disks: [{ id: self, disk }] }), {
-        first: [],
-        again: [{ action: "Crash", server: self }, serveEvent(self, servedOf({ disk, processed: disk.lastZxid, synced: 0 }))],
+        first: disk.loss === undefined ? [] : [recoveredEvent(self, disk)],
+        again: [{ action: "Crash", server: self }, recoveredEvent(self, disk)],
       }),
     record: (step) => {
       if (ended) return
@@ -190,32 +189,42 @@ export const tracingOf = (trace: TraceFile, self: ServerId, ensemble: () => Ense
 type ZabTracing = {
   /** Writes the header and the recovered state. */
   readonly begin: (recovered: Recovered, ensemble: Ensemble) => Effect.Effect<void, TraceFileError>
-  /** The same state machine, which writes each step before its outputs are executed. */
+  /** The same state machine, which keeps its steps for `record`. */
   readonly around: (zab: Zab) => Zab
+  /** Writes the steps of Zab within a step of the server. Must be called before its outputs are executed. */
+  readonly record: (step: Step) => void
 }
 
 /** Traces Zab on one server. The trace continues when the members change. */
 export const zabTracingOf = (trace: TraceFile, self: ServerId): ZabTracing => {
   let traced: Ensemble | undefined
+  const steps: ZabStep[] = []
+  const configure = (ensemble: Ensemble): void => {
+    const members = tracedMembers(ensemble)
+    if (traced === undefined || !isDeepStrictEqual(members, tracedMembers(traced)))
+      trace.write({ action: "Configure", server: self, members })
+    traced = ensemble
+  }
   return {
     begin: (recovered, ensemble) => {
       traced = ensemble
       const start = [zabStart(self, ensemble, recovered)]
       return trace.begin(zabHeader(self), { first: start, again: start })
     },
-    around: (zab) => (state, input) => {
-      const result = zab(state, input)
-      const event = zabEvent(state, input, result)
-      if (event === undefined) return result
-      const { ensemble } = state.settings
-      if (ensemble !== traced) {
-        const members = tracedMembers(ensemble)
-        if (traced === undefined || !isDeepStrictEqual(members, tracedMembers(traced)))
-          trace.write({ action: "Configure", server: self, members })
-        traced = ensemble
-      }
-      trace.write(event)
+    around: (zab) => (before, input) => {
+      const result = zab(before, input)
+      steps.push({ before, input, result })
       return result
+    },
+    record: (step) => {
+      const change = repairEvent(step)
+      if (change !== undefined) trace.write(change)
+      for (const one of steps.splice(0)) {
+        const event = zabEventIn(step, one)
+        if (event === undefined) continue
+        if (one.before.settings.ensemble !== traced) configure(one.before.settings.ensemble)
+        trace.write(event)
+      }
     },
   }
 }

@@ -1,11 +1,12 @@
 /** Each rule finds the packet that breaks it, and accepts correct packets. */
 import { describe, expect, it } from "vitest"
 import { majority } from "../../../src/base/ensemble.ts"
+import { uninitialized } from "../../../src/base/zxid.ts"
 import { wireChecker } from "../../../src/audit/wire/checker.ts"
 import { transactionsSeen } from "../../../src/audit/wire/transactions.ts"
 import { type WireRule, wireRules, type WireViolation } from "../../../src/audit/wire/violation.ts"
 import { encodePacket } from "../../../src/wire/quorum-packet-contents.ts"
-import { between, joining, joiningLate, type Line, txn, violationsIn } from "./conversation.ts"
+import { between, joining, joiningLate, type Line, txn, violationsIn, type Vote } from "./conversation.ts"
 
 const empty = { epoch: 0, counter: 0 }
 const first = between(3, 1)
@@ -32,7 +33,34 @@ const observing: readonly Line[] = joining(3, 1, 1, empty).map((line) =>
       : line,
 )
 
-const correct: Readonly<Record<string, readonly Line[]>> = {
+const withoutVote: Vote = { voter: 1, zxid: uninitialized }
+
+/** Server 1 has lost its disk, gets the data again, and then a new proposal. */
+const repairing = [
+  ...committed,
+  withoutVote,
+  ...joining(3, 1, 1, empty).slice(0, 4),
+  first.proposal(1, 1),
+  first.commit(1, 1),
+  ...joining(3, 1, 1, empty).slice(4),
+  first.proposal(1, 2),
+  second.proposal(1, 2),
+]
+
+/** Server 1 has lost its disk, and promises epoch 2 to server 2. */
+const lostPromises = [other.info(0), other.epoch(2), other.promise(0, empty)]
+
+const correct: Readonly<Record<string, readonly (Line | Vote)[]>> = {
+  "a server that returns after the loss of its disk": [...repairing, second.ack(1, 2), first.commit(1, 2), first.ack(1, 2)],
+  "a server that loses its logs": [...committed, withoutVote, first.info(1), first.epoch(1), first.promise(-1, { epoch: 1, counter: 0 })],
+  "a lost server that votes again, without a quorum of intact ones": [
+    ...start,
+    withoutVote,
+    { voter: 1, zxid: empty },
+    ...lostPromises,
+    other.diff(0, 0),
+  ],
+  "a repeated vote of a server that has returned": [...committed, withoutVote, ...successor(1), other.proposal(2, 1), other.ack(2, 1)],
   "a write": committed,
   "an observer, which gets a proposal only in its synchronization": [
     ...committed,
@@ -138,7 +166,11 @@ const synchronizing: readonly Line[] = [
 ]
 
 /** The last packet of each list breaks the rule. */
-const wrong: readonly (readonly [rule: keyof typeof wireRules, name: string, lines: readonly Line[]])[] = [
+const wrong: readonly (readonly [rule: keyof typeof wireRules, name: string, lines: readonly (Line | Vote)[]])[] = [
+  ["repair-quorum", "an ACK before the commit of a new transaction", [...repairing, first.ack(1, 2)]],
+  ["repair-quorum", "a leader under repair", [...repairing, between(1, 2).info(1), between(1, 2).epoch(2)]],
+  ["epoch-quorum", "a promise of a server under repair that counts", [...start, withoutVote, ...lostPromises, other.diff(0, 0)]],
+  ["epoch-decreases", "a second loss without a vote that announces it", [...repairing, first.info(0)]],
   ["packet-legal", "UPTODATE before the ACK of NEWLEADER", [...joining(3, 1, 1, empty).slice(0, 5), first.uptodate]],
   ["packet-legal", "a request before UPTODATE", [...joining(3, 1, 1, empty).slice(0, 5), first.learns({ _tag: "REQUEST", body: sync })]],
   ["packet-legal", "INFORM to a follower", [...start, first.leads({ _tag: "INFORM", txn: txn(1, 1) })]],

@@ -3,10 +3,16 @@ import { majority } from "../../../src/base/ensemble.ts"
 import type { Zxid } from "../../../src/base/zxid.ts"
 import { wireChecker } from "../../../src/audit/wire/checker.ts"
 import type { WireRule, WireViolation } from "../../../src/audit/wire/violation.ts"
+import { notificationOf } from "../../../src/election/vote.ts"
+import { encodeHandshake } from "../../../src/wire/handshake.ts"
+import { encodeNotification, frame } from "../../../src/wire/notification.ts"
 import { encodePacket, type WirePacket } from "../../../src/wire/quorum-packet-contents.ts"
 
 /** A packet on the connection between a leader and a learner. */
 export type Line = { readonly leader: number; readonly learner: number; readonly isFromLearner: boolean; readonly packet: WirePacket }
+
+/** A server looks for a leader, and votes for itself with this zxid. */
+export type Vote = { readonly voter: number; readonly zxid: Zxid }
 
 /** A transaction without content: only the fields of its header that the wire format requires. */
 export const txn = (epoch: number, counter: number, content = ""): { readonly zxid: Zxid; readonly payload: Uint8Array } => {
@@ -64,8 +70,14 @@ export const joiningLate = (leader: number, learner: number, epoch: number, { ep
 /** A snapshot on the wire: no sessions, no ACLs, the path "/" after the last node, and the signature. */
 const emptyTree = new Uint8Array([...new Uint8Array(8), 0, 0, 0, 1, ...Buffer.from("/"), 0, 0, 0, 10, ...Buffer.from("BenWasHere")])
 
+const voteBytes = ({ voter, zxid }: Vote): Uint8Array =>
+  Buffer.concat([
+    encodeHandshake({ layout: "id", sid: voter, addresses: [] }),
+    frame(encodeNotification(notificationOf("LOOKING", { leader: voter, zxid, peerEpoch: 0 }, 1, ""))),
+  ])
+
 /** Lets the audit read these packets of an ensemble with three participants. Each pair of servers has one connection. */
-export const violationsIn = (lines: readonly Line[], accepts?: ReadonlySet<WireRule>): readonly WireViolation[] => {
+export const violationsIn = (lines: readonly (Line | Vote)[], accepts?: ReadonlySet<WireRule>): readonly WireViolation[] => {
   const violations: WireViolation[] = []
   const checker = wireChecker({
     ensemble: majority([1, 2, 3]),
@@ -74,7 +86,12 @@ export const violationsIn = (lines: readonly Line[], accepts?: ReadonlySet<WireR
     onViolation: (violation) => void violations.push(violation),
   })
   const connections = new Map<string, ReturnType<typeof checker.quorum>>()
-  for (const { leader, learner, isFromLearner, packet } of lines) {
+  for (const line of lines) {
+    if ("voter" in line) {
+      checker.election(3).read(true, voteBytes(line), 0)
+      continue
+    }
+    const { leader, learner, isFromLearner, packet } = line
     const key = `${leader} ${learner}`
     const isNew = packet._tag === "FOLLOWERINFO" || packet._tag === "OBSERVERINFO" || !connections.has(key)
     const connection = isNew ? checker.quorum(leader) : connections.get(key)

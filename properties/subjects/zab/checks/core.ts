@@ -24,6 +24,11 @@ export const coreRules = [
 
 export type CoreRule = (typeof coreRules)[number]
 
+/** The conditions that module RepairCore adds. */
+export const repairRules = ["LostCountsForNothing", "ReturnsAfterFreshCommit"] as const
+
+export type RepairRule = (typeof repairRules)[number]
+
 /** The facts about one epoch. (Spec: the variables of module ZabCore with these names.) */
 type Epoch = {
   /** The servers that promised the epoch to a candidate, as bits. */
