@@ -29,6 +29,8 @@ export type File = {
   durableCuts: number
   /** The number of changes that have become durable. */
   durableChanges: number
+  /** A byte that one process reads inverted. */
+  flipped?: { readonly reader: object; readonly at: number }
   mode: number
   modifiedAtMs: number
 }

@@ -75,7 +75,7 @@ const victimIn = ({ random, ensemble: { members } }: Options): SimulatedMember |
   )
 
 /** A fault of a running server. */
-const ofServer = (name: string, start: (victim: SimulatedMember, options: Options) => EndFault): SimulatedFault => ({
+export const ofServer = (name: string, start: (victim: SimulatedMember, options: Options) => EndFault): SimulatedFault => ({
   name,
   start: (options) => {
     const victim = victimIn(options)

@@ -157,6 +157,14 @@ export const fileTree = () => {
       if (node._tag === "Folder" && node.written.size > 0) throw systemError("ENOTEMPTY", call, path)
       changeNames(folder, [[name, undefined]])
     },
+    link: (from: string, to: string): void => {
+      const source = placeOf(from, "link")
+      const node = source.folder.written.get(source.name)
+      if (node === undefined) throw systemError("ENOENT", "link", from)
+      const { folder, name } = placeOf(to, "link")
+      if (folder.written.has(name)) throw systemError("EEXIST", "link", to)
+      changeNames(folder, [[name, node]])
+    },
     rename: (from: string, to: string): void => {
       const source = placeOf(from, "rename")
       const node = source.folder.written.get(source.name)

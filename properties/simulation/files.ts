@@ -126,8 +126,12 @@ export const filesOf = (world: World, tree: FileTree) => {
     const one = openOf(process, descriptor, "read")
     enter("read", one.path, process)
     const position = at ?? one.position
-    const found = bytesOf(fileOf(one, "read")).subarray(position, position + length)
+    const file = fileOf(one, "read")
+    const found = bytesOf(file).subarray(position, position + length)
     into.set(found, from)
+    const flippedAt = file.flipped?.reader === process ? file.flipped.at - position : -1
+    const flipped = found[flippedAt]
+    if (flipped !== undefined) into[from + flippedAt] = flipped ^ 0xff
     if (at === undefined || at === null) one.position += found.length
     return found.length
   }
@@ -282,6 +286,11 @@ export const filesOf = (world: World, tree: FileTree) => {
         return handleOf(process, await later("open", path, () => open(process, path, flags)))
       },
       rename: (from: string, to: string) => later("rename", from, () => enter("rename", from) && tree.rename(from, to)),
+      link: (from: string, to: string) => later("link", from, () => enter("link", from) && tree.link(from, to)),
+      copyFile: (from: string, to: string) => {
+        const process = world.enterCall()
+        return later("write", to, () => writeAll(process, to, readAll(process, from)))
+      },
       unlink: (path: string) => later("unlink", path, () => enter("unlink", path) && tree.remove(path, "unlink")),
       rm: (path: string, options?: { readonly force?: boolean }) => later("unlink", path, () => remove(path, options)),
       truncate: (path: string, size = 0) =>

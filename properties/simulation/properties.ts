@@ -34,6 +34,7 @@ const general = {
   BackupsAreExact: /^the backup of server /,
   BackupsAreRestored: /^server \d+ does not restore |^after the restore of /,
   ReportsSucceed: /^server \d+ answers \//,
+  NoFalseAlarm: /^server \d+ reports damage /,
 } as const
 
 /** If all transactions are known, these guarantees of `zoocheck audit live` follow from the others. */

@@ -37,12 +37,13 @@ import { packetLog } from "./packet-log.ts"
 import { failedOutcome, type Outcome, type Plan } from "./plan.ts"
 import { stalledFollowers, stopProblems, writeProbe } from "./progress.ts"
 import { quorumTraffic } from "./quorum-traffic.ts"
+import { falseAlarms, flippedByte } from "./scrubbing.ts"
 import { stabilityProblems } from "./stability.ts"
 import { tlsChange } from "./tls-change.ts"
 import { visitorHost } from "./visits.ts"
 import { wireChecks } from "./wire-checks.ts"
 import { timeLimitsOf } from "./settings.ts"
-import { shapeOf } from "./shape.ts"
+import { flipName, shapeOf } from "./shape.ts"
 import { type SimulatedProcess, worldOf } from "./world.ts"
 
 /** A run, and a counter that increases while the run continues. The memory of the counter is shared between threads. */
@@ -186,6 +187,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     ...simulatedFaults(simulation, tickTimeMs),
     ...(hasLongFaults ? longFaults : []),
     ...(apacheLearners === undefined ? [] : [lateData(tickTimeMs)]),
+    ...(certainFault === flipName ? [flippedByte(simulation)] : []),
     ...(shape.membersAtFirst === undefined ? [] : [memberFault(tree, shape.membersAtFirst)]),
   ]
   const growth = standalone && growthOf(simulation, { participants: shape.participants, shrinks: standalone === "shrunk", faults })
@@ -281,6 +283,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     ...leaderProblems(log),
     ...silenceProblems(log),
     ...refusalProblems(log),
+    ...falseAlarms(log),
     ...(credentials?.wrong ?? []),
     ...(operator?.wrong ?? []),
     ...stabilityProblems(log, ensemble?.troubles.all ?? [], {

@@ -34,6 +34,7 @@ export const leftOut: Readonly<Record<string, RegExp>> = {
   "the condition `credentials` decides the SASL of clients": /^(?!quorum).*sasl|^superUser$|^java\.security/i,
   "the clients of a run connect again too often": /^connection_throttle_/,
   "the condition `administration` decides it": /^(?:admin|metricsProvider)\./,
+  "the condition `scrubbing` decides it": /^scrub\./,
   "it has the same effect as globalOutstandingLimit": /^request_throttle_max_requests$/,
 }
 

@@ -160,6 +160,9 @@ const highCounterIn = (random: Random): number => (random.chance(0.5) ? 2 ** 31 
 /** The name of a fault in which ACKs arrive after the learner has reconnected. */
 export const lateDataName = "late data of a follower"
 
+/** The name of a fault in which a running server reads a wrong byte in a file. */
+export const flipName = "flipped byte"
+
 const apacheLearnersIn = (random: Random, { participants }: Shape): readonly number[] =>
   Array.from({ length: participants }, (_, index) => index + 1).filter(() => random.chance(0.7))
 
@@ -254,6 +257,13 @@ const replacing: readonly (readonly [Condition, (random: Random, shape: Shape) =
   ],
   // Long faults with busy clients would take most of the campaign's time.
   ["outages", (_, { tickTimeMs }) => ({ hasHangs: true, hangsLong: true, faultKinds: 0, clients: 2, pauseMs: 2 * tickTimeMs })],
+  [
+    "scrubbing",
+    (random, { tickTimeMs, settings }) => ({
+      settings: [...settings, `scrub.intervalMs=${random.skewed(tickTimeMs / 4, 5 * tickTimeMs)}`],
+      ...(random.chance(0.7) && { certainFault: flipName }),
+    }),
+  ],
 ]
 
 type Drawing = Omit<Plan, "seconds" | "leftOut" | "skipsSyncs">

@@ -25,6 +25,7 @@ const conditions = {
   pauses: "clients with leases are paused until their sessions expire, while servers have no faults",
   hangs: "disks also hang, and links also fail in one direction or between random pairs",
   outages: "all faults are hangs and partial partitions, and last long enough to show if writes continue",
+  scrubbing: "servers check their files every few ticks, and bytes of these files flip",
 } as const
 
 export type Condition = keyof typeof conditions
@@ -44,6 +45,7 @@ const available: Readonly<Record<Subject, readonly Condition[]>> = {
     "administration",
     "pauses",
     "outages",
+    "scrubbing",
   ],
   service: ["counters", "acknowledgements", "acl", "settings", "tls", "amounts", "standalone", "credentials", "minority", "administration"],
   soak: ["counters", "acknowledgements", "settings", "recipes", "tls", "amounts", "credentials", "minority", "races", "administration"],
@@ -64,6 +66,7 @@ const furtherShares: { readonly [condition in Condition]?: number } = {
   administration: 0.15,
   pauses: 0,
   outages: 0,
+  scrubbing: 0,
 }
 
 /** The share of all runs with the condition `hangs`. */

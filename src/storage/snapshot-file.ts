@@ -234,3 +234,13 @@ export function* reachOf(name: SnapshotName, unknown = name.zxid): FileReading<Z
     throw error
   }
 }
+
+/** Checks the last seal of a snapshot, which covers all its bytes, without parsing the nodes. Returns the defect as a clause. */
+export function* checksumDefect(name: SnapshotName): FileReading<string | undefined> {
+  try {
+    return (yield* readSeals(contentOf(name))) === undefined ? "the checksum does not match the bytes of the file" : undefined
+  } catch (error) {
+    if (error instanceof Unreadable) return error.message
+    throw error
+  }
+}

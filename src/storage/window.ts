@@ -2,7 +2,7 @@
 import * as Zxid from "../base/zxid.ts"
 import { fileInput, type FileNames, type FileReading, logsAfter, logsIn, snapshotsIn } from "./directory.ts"
 import { inLog } from "./file-step.ts"
-import { adjacent } from "./log-entry.ts"
+import { adjacent, headerBytes, linkOf, readMark } from "./log-entry.ts"
 import { scanEntries } from "./log-scan.ts"
 
 // The most recent transactions. If they include every transaction that a follower lacks, the leader sends the missing ones from memory.
@@ -83,7 +83,13 @@ export function* missingTxns(
   let txns: LoggedTxn[] = []
   let bytesRead = 0
   for (const { name } of logsAfter(learner, logsIn(log.names))) {
-    yield* scanEntries(fileInput(inLog(name)), (epoch, counter, from, to, bytes) => {
+    const input = fileInput(inLog(name))
+    yield* input.load(0, headerBytes)
+    // Only the link shows that a lost or damaged log contained the end of an epoch.
+    const link = input.bytes.length < headerBytes ? 0 : readMark(input.view).link
+    const before = txns.at(-1)?.zxid
+    if (link !== 0 && before !== undefined && link !== linkOf(before)) txns = []
+    const { why } = yield* scanEntries(input, (epoch, counter, from, to, bytes) => {
       const zxid = { epoch, counter }
       const last = txns.at(-1)?.zxid
       const isOld = Zxid.compare(zxid, learner) <= 0
@@ -97,7 +103,10 @@ export function* missingTxns(
       return bytesRead <= bytesMax
     })
     if (bytesRead > bytesMax) return undefined
+    if (why._tag === "Damaged") txns = []
   }
-  const first = txns[0]?.zxid
-  return first !== undefined && Zxid.compare(first, learner) <= 0 ? txns : undefined
+  const [first, last] = [txns[0]?.zxid, txns.at(-1)?.zxid]
+  // A snapshot after the last transaction shows that the newest log is missing.
+  if (first === undefined || last === undefined || snapshots.some(({ zxid }) => Zxid.compare(zxid, last) > 0)) return undefined
+  return Zxid.compare(first, learner) <= 0 ? txns : undefined
 }

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest"
 import type { Zxid } from "../../src/base/zxid.ts"
 import { logName, readFiles, snapshotName } from "../../src/storage/directory.ts"
-import { headerBytes, logHeader, writeEntry } from "../../src/storage/log-entry.ts"
+import { headerBytes, linkOf, logHeader, writeEntry } from "../../src/storage/log-entry.ts"
 import { missingTxns } from "../../src/storage/window.ts"
 import { createOf } from "../runtime/disk/folder.ts"
 
@@ -51,6 +51,22 @@ describe("the transactions that a learner lacks", () => {
     expect(missing(before, zxid(1, 2))).toEqual(["1.2", "3.1"])
     for (const label of [zxid(1, 4), zxid(2, 7)])
       expect(missing(new Map(logs).set(snapshotName(label), new Uint8Array()), zxid(1, 2))).toBeUndefined()
+  })
+
+  it("are unknown if a log was lost or damaged at the end of an epoch", () => {
+    const linked = (last: Zxid) => {
+      const logs = filesWith([zxid(1, 1), zxid(1, 2)], [zxid(2, 1)])
+      logs.get(logName(zxid(2, 1)))?.set(logHeader(linkOf(last)))
+      return logs
+    }
+    expect(missing(linked(zxid(1, 2)), zxid(1, 1))).toEqual(["1.1", "1.2", "2.1"])
+    expect(missing(linked(zxid(1, 4)), zxid(1, 1))).toBeUndefined()
+    // In the other cases, the leader would continue with the transactions in its memory, which can begin with 2.1.
+    const lost = new Map(filesWith([zxid(1, 1), zxid(1, 2)])).set(snapshotName(zxid(2, 7)), new Uint8Array())
+    expect(missing(lost, zxid(1, 1))).toBeUndefined()
+    const damaged = filesWith([zxid(1, 1), zxid(1, 2), zxid(2, 1)])
+    damaged.get(logName(zxid(1, 1)))?.set([0xff], headerBytes + bytesOf(zxid(1, 1)).length + 30)
+    expect(missing(damaged, zxid(1, 1))).toBeUndefined()
   })
 
   it("end before an entry that is still being written", () => {

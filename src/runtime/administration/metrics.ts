@@ -72,6 +72,8 @@ export const counters = {
   commit_count: "Transactions that were committed while this server led.",
   stale_sessions_expired: "Sessions that this server has expired.",
   revalidate_count: "Questions of learners to this leader about sessions that clients resume.",
+  scrub_pass_count: "Completed checks of the newest snapshot and the logs after it. ZooKeeper has no such metric.",
+  scrub_damaged_files_count: "Damaged, unreadable or missing files that these checks have found. ZooKeeper has no such metric.",
 } as const
 
 /** Metrics with minimum, maximum, mean and median of many measurements. */

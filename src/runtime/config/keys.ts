@@ -84,6 +84,7 @@ const propertyKeys = [
   "snapSizeLimitInKb",
   "txnLogSizeLimitInKb",
   "preAllocSize",
+  "scrub.intervalMs",
   "datadir.autocreate",
   "snapshot.trust.empty",
   "maxCnxns",

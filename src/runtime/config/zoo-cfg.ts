@@ -48,6 +48,8 @@ export type ServerSettings = {
   readonly createsDatabase: boolean
   /** True if a log without a snapshot may begin with the first transaction of any epoch. */
   readonly trustsEmpty: boolean
+  /** The time between two checks of the files; 0 for never. */
+  readonly scrubIntervalMs: number
   /** True if clients may change the members while the ensemble runs. */
   readonly reconfigEnabled: boolean
   readonly log: LogSettings
@@ -281,6 +283,7 @@ const readServerSettings = (
     snapSizeLimitBytes: get("snapSizeLimitInKb", sizeLimit, 4_194_304) * 1024,
     logSizeLimitBytes: get("txnLogSizeLimitInKb", sizeLimit, 0) * 1024,
     preallocBytes: get("preAllocSize", property({ what: "KiB", from: 0, to: preAllocSizeMax }), 65_536) * 1024,
+    scrubIntervalMs: get("scrub.intervalMs", int({ what: "milliseconds, or 0 for never,", from: 0, to: maxInt }), 86_400_000),
     createsFolders: get("datadir.autocreate", flag(true), true),
     createsDatabase: get("db.autocreate", flag(true), true),
     trustsEmpty: get("snapshot.trust.empty", flag(false), false),

@@ -8,7 +8,15 @@ import { assert } from "../../base/assert.ts"
 import * as Zxid from "../../base/zxid.ts"
 import type { RepairResult, RepairTask } from "../../server/repair.ts"
 import type { Recovered } from "../../server/state.ts"
-import { type FileNames, type FileReading, type Refusal, refusalText, snapshotsIn, Unreadable } from "../../storage/directory.ts"
+import {
+  type FileNames,
+  type FileReading,
+  type Refusal,
+  refusalText,
+  snapshotName,
+  snapshotsIn,
+  Unreadable,
+} from "../../storage/directory.ts"
 import type { FileStep } from "../../storage/file-step.ts"
 import { appendAll, flush, type LogSettings, logWriter, roll, defaultLogSettings } from "../../storage/log-writer.ts"
 import { applyChecked, type ReplayedTree, snapshotPartBytes as defaultSnapshotPartBytes, treeReplica } from "../../storage/replica.ts"
@@ -30,6 +38,7 @@ import { readInParts } from "./file-reading.ts"
 import { fileWaits, type FileWaits } from "./file-waits.ts"
 import { makeFolder, readFolders } from "./folders.ts"
 import { purgeFolders } from "./purging.ts"
+import type { ScrubbedFiles } from "./scrubbing.ts"
 import { isFull, type SnapshotInterval, snapshotsOf } from "./snapshots.ts"
 
 export type DatabaseOptions = {
@@ -87,6 +96,7 @@ export type Database = {
    */
   readonly purge: (retained: number) => Promise<readonly string[]>
   readonly waits: FileWaits
+  readonly scrubbed: ScrubbedFiles
   /** The bytes of transactions that wait to be logged. */
   readonly waitingBytes: () => number
   /**
@@ -179,6 +189,7 @@ export const openDatabase = async ({
   await disk.run(first.steps)
   let { state, epochs } = first
   let writer = logWriter(first.last, logSettings)
+  let lastSnapshot = first.snapshot
 
   /**
    * The zxid of the oldest snapshot. The log cannot be truncated to an earlier zxid. For a later zxid, `planTruncation` decides if a
@@ -189,7 +200,7 @@ export const openDatabase = async ({
   /** Tasks that do not come from Zab. */
   type InternalTask =
     | { readonly _tag: "Roll"; readonly rolled: () => void }
-    | { readonly _tag: "Purge"; readonly purge: () => Promise<void> }
+    | { readonly _tag: "Exclusive"; readonly work: () => Promise<void> }
     | { readonly _tag: "PlanTruncation"; readonly zxid: Zxid.Zxid; readonly planned: (plan: Truncation) => void }
   const tasks: (DiskTask | RepairTask | InternalTask)[] = []
   let waitingBytes = 0
@@ -260,6 +271,7 @@ export const openDatabase = async ({
     await disk.run(left.steps)
     state = left.state
     writer = logWriter(left.last, logSettings)
+    lastSnapshot = left.snapshot
     return { _tag: "Truncated", lastZxid: left.last, window: windowOf(left) }
   }
 
@@ -269,6 +281,7 @@ export const openDatabase = async ({
     await disk.run(install(await names(), zxid, replica.save(received).body))
     state = received
     writer = logWriter(zxid, logSettings)
+    lastSnapshot = zxid
     return { _tag: "SnapshotInstalled", zxid }
   }
 
@@ -325,8 +338,8 @@ export const openDatabase = async ({
           if (!closed) repaired({ _tag: "LossCleared" })
           continue
         }
-        if (task?._tag === "Purge") {
-          await task.purge()
+        if (task?._tag === "Exclusive") {
+          await task.work()
           continue
         }
         const finished = task === undefined ? await log(txns) : await execute(task)
@@ -345,6 +358,11 @@ export const openDatabase = async ({
     processing ??= endOfTurn().then(processQueue)
   }
 
+  const exclusively = <A>(work: () => Promise<A>): Promise<A> =>
+    new Promise((resolve, reject) => {
+      if (!closed) push({ _tag: "Exclusive", work: () => work().then(resolve, reject) })
+    })
+
   const snapshots = snapshotsOf({
     folders,
     waits,
@@ -353,7 +371,10 @@ export const openDatabase = async ({
     tree: () => state.tree,
     roll: (rolled) => push({ _tag: "Roll", rolled }),
     log: () => writer,
-    taken: snapshotTaken,
+    taken: (label, tookMs) => {
+      lastSnapshot = label
+      snapshotTaken(snapshotName(label), tookMs)
+    },
     omitted: snapshotOmitted,
     failed: (error) => fail(error),
   })
@@ -380,14 +401,25 @@ export const openDatabase = async ({
       if (task._tag === "Append") waitingBytes += bytesOf(task.txn).length
       push(task)
     },
-    purge: (retained) =>
-      new Promise((resolve, reject) => {
-        if (closed || hasFailed) resolve([])
-        else push({ _tag: "Purge", purge: () => purgeFolders(folders, retained, waits).then(resolve, reject) })
-      }),
+    purge: (retained) => (closed || hasFailed ? Promise.resolve([]) : exclusively(() => purgeFolders(folders, retained, waits))),
+    scrubbed: {
+      folders,
+      waits,
+      tree: () => state.tree,
+      flushed: () => writer.flushed,
+      snapshot: () => lastSnapshot,
+      exclusively,
+      // After a failed sync, the log must not be used any more.
+      roll: () =>
+        rollLog().catch((error: unknown) => {
+          fail(error)
+          throw error
+        }),
+      writeSnapshot: snapshots.beginNow,
+    },
     waits,
     waitingBytes: () => waitingBytes,
-    takeSnapshot: snapshots.beginNow,
+    takeSnapshot: () => void snapshots.beginNow(),
     snapshot: (ending) => freeze(state.tree, defaultSnapshotPartBytes, ending),
     truncationProblem: (zxid) =>
       new Promise((resolve) => {

@@ -31,7 +31,7 @@ export type SnapshotsOptions = {
   /** The state of the log, which contains the last durable zxid. */
   readonly log: () => LogWriter
   /** Called when a snapshot is complete. */
-  readonly taken: (name: string, tookMs: number) => void
+  readonly taken: (label: Zxid.Zxid, tookMs: number) => void
   /** Called with the system's error when the disk has no space for a snapshot. The next snapshot is written after the usual interval. */
   readonly omitted: (why: string) => void
   /** Called when a disk operation fails for another reason. */
@@ -44,8 +44,11 @@ export type Snapshots = {
    * transaction is committed, because a snapshot must contain only committed transactions.
    */
   readonly applied: (isCommitted: boolean, bytes: number) => void
-  /** Begins a snapshot now, unless one is being written. All transactions in the tree must be committed. */
-  readonly beginNow: () => void
+  /**
+   * Begins a snapshot now, unless one is being written. Resolves with the zxid of the complete snapshot, or with undefined if there is none.
+   * All transactions in the tree must be committed.
+   */
+  readonly beginNow: () => Promise<Zxid.Zxid | undefined>
   /** Must be called when logged transactions have become durable. A snapshot may wait for them. */
   readonly flushed: () => void
   /** Abandons the current snapshot and removes its file. */
@@ -85,7 +88,7 @@ export const snapshotsOf = ({
   const disk = diskOver(folders, waits)
   let { txns: txnsLeft, bytes: bytesLeft } = interval()
   let closed = false
-  let current: (Current & { readonly ended: Promise<void> }) | undefined
+  let current: (Current & { readonly ended: Promise<Zxid.Zxid | undefined> }) | undefined
   let wake = (): void => undefined
 
   /** Waits until `condition` returns true. Checks the condition again after each `wake`. Returns false if the snapshot was abandoned. */
@@ -99,8 +102,8 @@ export const snapshotsOf = ({
 
   const remove = (label: Zxid.Zxid): Promise<void> => disk.run([unlink(inData(temporaryName(snapshotName(label))))])
 
-  /** Writes a snapshot of a tree. Returns its name, or undefined if it was abandoned. */
-  const writeTree = async (source: Tree, { zxid: label, chunks }: Snapshot, isAbandoned: () => boolean): Promise<string | undefined> => {
+  /** Writes a snapshot of a tree. Returns its zxid, or undefined if it was abandoned. */
+  const writeTree = async (source: Tree, { zxid: label, chunks }: Snapshot, isAbandoned: () => boolean): Promise<Zxid.Zxid | undefined> => {
     const begun = beginSnapshot(label)
     let { writer } = begun
     await disk.run(begun.steps)
@@ -115,17 +118,17 @@ export const snapshotsOf = ({
     const digest = { zxid: through, version: digestVersion, value: digestOf(source) }
     if (await until(() => Zxid.compare(log().flushed, through) >= 0, isAbandoned)) {
       await disk.run(endSnapshot(writer, through, digest, log()))
-      return snapshotName(label)
+      return label
     }
     await remove(label)
     return undefined
   }
 
   /**
-   * Writes a snapshot. Returns its name, or undefined if there is none. On a full disk, the server continues without it: the log still
+   * Writes a snapshot. Returns its zxid, or undefined if there is none. On a full disk, the server continues without it: the log still
    * contains all transactions, and the removal of the incomplete file leaves space for more.
    */
-  const write = async (one: Current): Promise<string | undefined> => {
+  const write = async (one: Current): Promise<Zxid.Zxid | undefined> => {
     const isAbandoned = (): boolean => one.abandoned || closed
     let isRolled = false
     roll(() => {
@@ -154,11 +157,15 @@ export const snapshotsOf = ({
     const one: Current = { abandoned: false, full: undefined }
     const begunAtMs = performance.now()
     const ended = write(one)
-      .then((name) => {
-        if (name !== undefined) taken(name, performance.now() - begunAtMs)
+      .then((label) => {
+        if (label !== undefined) taken(label, performance.now() - begunAtMs)
         else if (one.full !== undefined) omitted(one.full)
+        return label
       })
-      .catch(failed)
+      .catch((error: unknown) => {
+        failed(error)
+        return undefined
+      })
       .finally(() => {
         current = undefined
       })
@@ -179,8 +186,9 @@ export const snapshotsOf = ({
       if (!isCommitted) void abandon()
       else if ((txnsLeft <= 0 || bytesLeft <= 0) && current === undefined && !closed) begin()
     },
-    beginNow: () => {
+    beginNow: async () => {
       if (current === undefined && !closed) begin()
+      return current?.ended
     },
     flushed: () => wake(),
     abandon,

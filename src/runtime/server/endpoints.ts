@@ -1,4 +1,4 @@
-/** Opens the client ports and the AdminServer, and starts the regular removal of old snapshots. */
+/** Opens the client ports and the AdminServer, and starts the regular removal of old snapshots and the check of the files. */
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type { Service } from "../../service/service.ts"
@@ -21,6 +21,7 @@ import type { Database } from "../disk/database.ts"
 import { openAutopurge } from "../disk/autopurge.ts"
 import { folderMeter } from "../disk/folder-sizes.ts"
 import { foldersOf } from "../disk/folders.ts"
+import { openScrubbing } from "../disk/scrubbing.ts"
 import { backupsOf } from "./backups.ts"
 import { accessSettingsOf } from "./clients.ts"
 import { type Log, logRejections } from "./log.ts"
@@ -55,14 +56,14 @@ const securityOf = Effect.fnUntraced(function* ({ clientPort, tls, authenticatio
   } satisfies ClientPort.Security
 })
 
-/** Keeps the ports open and the removal of snapshots active until the scope closes. */
+/** Keeps the ports open and the care of the files active until the scope closes. */
 export const openEndpoints = Effect.fnUntraced(function* ({
   status: given,
   service,
   database,
   log,
 }: EndpointOptions): Effect.fn.Return<ClientPort.ClientPort, EndpointError, Scope.Scope> {
-  const { service: settings, dataDir, dataLogDir } = given.config.settings
+  const { service: settings, dataDir, dataLogDir, scrubIntervalMs } = given.config.settings
   // Undefined until both client ports are open. A four-letter word can arrive at the first port before the second one is open.
   let counters: ClientPort.ClientPort["counters"] | undefined
   const status: ServerStatus = {
@@ -100,5 +101,12 @@ export const openEndpoints = Effect.fnUntraced(function* ({
   })
   yield* openAdministration(status, log, backups)
   yield* openAutopurge(settings.purge, database, log)
+  yield* openScrubbing({
+    files: database.scrubbed,
+    intervalMs: scrubIntervalMs,
+    isActive: () => isServing(status) && service.status.mode() !== "read-only" && status.ensemble?.state().repair === undefined,
+    metrics: given.stats.metrics,
+    log: (level, text) => log(level, text, "Database"),
+  })
   return port
 })

@@ -1,5 +1,5 @@
 /** Standalone servers in this process, with real files and ports. */
-import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs"
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
@@ -53,6 +53,21 @@ const start = async ({ file }: Configured): Promise<Running> => {
 }
 
 describe("a standalone server", () => {
+  it("finds and counts a damaged log while it runs, and restarts with all its data", async () => {
+    const configured = await configure(["scrub.intervalMs=5", "preAllocSize=8"])
+    const { stop } = await start(configured)
+    await using client = await connect(configured.clients)
+    await client.create("/kept")
+    const log = join(configured.dataDir, "version-2", "log.1")
+    writeFileSync(log, readFileSync(log).subarray(0, 40).fill(0xff, 30), { flag: "r+" })
+    await expect.poll(() => existsSync(log), { timeout: 60_000 }).toBe(false)
+    const metrics = await (await fetch(`${configured.admin}/commands/monitor`)).json()
+    expect(metrics).toMatchObject({ scrub_damaged_files_count: 1, scrub_pass_count: expect.any(Number) })
+    await stop()
+    await start(configured)
+    expect((await client.getChildren("/")).children).toContain("kept")
+  })
+
   it("masks the passwords of a configuration in UTF-16 at the AdminServer", async () => {
     const configured = await configure(["ssl.trustStore.password=geheim"], "utf16le")
     await start(configured)
