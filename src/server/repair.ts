@@ -68,11 +68,13 @@ export type RepairRules = {
   readonly mayReturn: (zab: Zab, freshAfter: Zxid.Zxid | undefined) => boolean
 }
 
+/** The decisions of the protocol. */
 export const repairRules: RepairRules = {
   lossOf: (found) => found,
   mayReturn: ({ processed }, freshAfter) => freshAfter !== undefined && Zxid.compare(processed, freshAfter) > 0,
 }
 
+/** The state of a server under repair that has no leader. */
 export const underRepair = (loss: Loss): UnderRepair => ({
   _tag: "UnderRepair",
   loss,
@@ -88,6 +90,7 @@ export const underRepair = (loss: Loss): UnderRepair => ({
 export const atStart = (loss: Loss | undefined): Repair | undefined =>
   loss === "possible" ? { _tag: "Unproven", atLeast: undefined } : loss && underRepair(loss)
 
+/** True while a server counts for no quorum. */
 export const isUnderRepair = (repair: Repair | undefined): repair is UnderRepair => repair?._tag === "UnderRepair"
 
 // The election
