@@ -640,7 +640,9 @@ const timePassed = (step: Draft, timer: TimerName): void => {
     case "members":
       return members && Membership.phaseMs(members) !== undefined ? changeMembers(step, { _tag: "TimerEnded" }) : undefined
     case "readOnly":
-      if (election.state !== "LOOKING" || Repair.isUnderRepair(step.state.repair)) return
+      if (election.state !== "LOOKING") return
+      // The tree may be empty, or lack changes that clients have seen.
+      if (Repair.isUnderRepair(step.state.repair)) return
       update(step, { isReadOnly: true })
       return void step.outputs.push({ _tag: "Serve", mode: "read-only", epoch: zab.currentEpoch })
     case "repair":
