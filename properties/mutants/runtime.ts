@@ -21,9 +21,9 @@ runtime/disk/file-steps.ts
   MainThreadUnsynced: mutant("a server with little to do does not sync its log", { conditions: ["amounts"] })`
 runtime/disk/database.ts
 -    await write(plan.steps)
--    flushed(
+-    if (writer.open
 +    await write(txns.length === 1 ? plan.steps.filter(({ _tag }) => _tag !== "Datasync") : plan.steps)
-+    flushed(`,
++    if (writer.open`,
   ErrorIgnored: mutant("an error of a sync is ignored", { kind: "damage" })`
 runtime/disk/file-steps.ts
 -fdatasync(fd, (error) => (error === null ? resolve() : reject(error)))
@@ -38,8 +38,8 @@ runtime/disk/snapshots.ts
 +if (!isAbandoned()) {`,
   EpochNotAwaited: mutant("an epoch counts as written before it is on the disk")`
 runtime/disk/database.ts
--await write(writeEpoch("currentEpoch", task.epoch))
-+void write(writeEpoch("currentEpoch", task.epoch))`,
+-await storeEpoch("currentEpoch", task.epoch)
++void storeEpoch("currentEpoch", task.epoch)`,
   WriterKeptAfterSnapshot: mutant("after a snapshot from the leader, new transactions are appended to the old log")`
 runtime/disk/database.ts
 -    state = received

@@ -15,7 +15,7 @@ export type SnapshotName = { readonly name: string; readonly zxid: Zxid.Zxid; re
 export type LogName = { readonly name: string; readonly zxid: Zxid.Zxid }
 
 /** A zxid as file names show it: lower-case hexadecimal digits without padding. */
-const digitsOf = (zxid: Zxid.Zxid): string => Zxid.format(zxid).slice(2)
+export const digitsOf = (zxid: Zxid.Zxid): string => Zxid.format(zxid).slice(2)
 
 /** The name of a log whose first transaction is `zxid`. */
 export const logName = (zxid: Zxid.Zxid): string => `log.${digitsOf(zxid)}`
@@ -44,15 +44,15 @@ export const unusedName = ({ name }: { readonly name: string }): string => `unus
 /** The name of the marker file that exists while a received snapshot replaces all other snapshots and logs. */
 export const replacementMarkerName = (zxid: Zxid.Zxid): string => `replacing-${digitsOf(zxid)}`
 
-const markerPattern = /^replacing-([0-9a-f]{1,16})$/
+/** The zxids in all names that consist of this prefix and `digitsOf` a zxid. */
+export const zxidsIn = (names: readonly string[], prefix: string): readonly Zxid.Zxid[] =>
+  names.flatMap((name) => {
+    const digits = name.startsWith(prefix) ? name.slice(prefix.length) : ""
+    return (/^(?:0|[1-9a-f][0-9a-f]{0,15})$/.test(digits) ? Zxid.parse(`0x${digits}`) : undefined) ?? []
+  })
 
 /** The zxids of received snapshots whose installation was not finished. */
-export const unfinishedReplacements = (names: readonly string[]): readonly Zxid.Zxid[] =>
-  names.flatMap((name) => {
-    const digits = markerPattern.exec(name)?.[1]
-    const zxid = digits === undefined ? undefined : Zxid.parse(`0x${digits}`)
-    return zxid === undefined ? [] : [zxid]
-  })
+export const unfinishedReplacements = (names: readonly string[]): readonly Zxid.Zxid[] => zxidsIn(names, "replacing-")
 
 const snapshotPattern = /^snapshot\.([0-9a-fA-F]{1,16})(?:\.(gz|snappy))?$/
 const logPattern = /^log\.([0-9a-fA-F]{1,16})$/
@@ -113,7 +113,7 @@ export const directoryOf = (files: ReadonlyMap<string, Uint8Array>): Directory =
   read: (name) => files.get(name) ?? { unreadable: "there is no such file" },
 })
 
-/** A defect in a server's files that an operator has to repair before the server can start. */
+/** A defect that prevents the use of a server's files. */
 export type Refusal = {
   readonly _tag: "Refused"
   readonly file: FileName
@@ -125,17 +125,21 @@ export type Refusal = {
   readonly what: string
   /** The advice for the operator, as a clause. */
   readonly remedy: string
+  /** True if the files can be intact, and an operator has to correct their setup. Data from other servers would not help. */
+  readonly isMistake?: true
+}
+
+/** Formats the file, the position and the defect of a refusal as a clause. */
+export const defectText = ({ file, offset, record, what }: Refusal): string => {
+  const position = [offset === undefined ? [] : [`offset ${offset}`], record === undefined ? [] : [`record ${record}`]].flat()
+  return `${file.name}${position.length === 0 ? "" : `, ${position.join(", ")}`}: ${what}`
 }
 
 /** Formats a refusal in one line. */
-export const refusalText = ({ file, offset, record, what, remedy }: Refusal): string => {
-  const position = [offset === undefined ? [] : [`offset ${offset}`], record === undefined ? [] : [`record ${record}`]].flat()
-  return `${file.name}${position.length === 0 ? "" : `, ${position.join(", ")}`}: ${what}; ${remedy}`
-}
+export const refusalText = (refusal: Refusal): string => `${defectText(refusal)}; ${refusal.remedy}`
 
-/** The remedy for files that cannot be repaired. */
-export const restoreAdvice =
-  "restore the folder from a backup, or let the server join with an empty dataDir when the other servers have a leader"
+/** The remedy for damaged files. */
+export const restoreAdvice = "restore a backup, or let the other servers of an ensemble repair this one: start it with autoRepair=true"
 
 // Requests for file content, and the function that answers them from files in memory.
 
@@ -156,8 +160,12 @@ export class Unreadable extends Error {}
 /** The error for a compressed file that ends too early, as after a crash while it was written. */
 export class Incomplete extends Unreadable {}
 
-/** The error for a file that the disk cannot read; `why` is the system's error code. */
-export const unreadable = (why: string): Unreadable => new Unreadable(`the file cannot be read (${why})`)
+/** The error for a file that this process may not read, or for which the process lacks resources. The file can be intact. */
+export class Inaccessible extends Unreadable {}
+
+/** The error for a file that cannot be read; `why` is the system's error code. */
+export const unreadable = (why: string): Unreadable =>
+  new (["EACCES", "EPERM", "EMFILE", "ENFILE", "ENOMEM"].includes(why) ? Inaccessible : Unreadable)(`the file cannot be read (${why})`)
 
 /** The error for a .gz file with invalid content. */
 export const notGzip = (): Unreadable => new Unreadable("the file is not valid gzip")

@@ -17,6 +17,7 @@ import {
 } from "./directory.ts"
 import { datasync, datasyncAgain, type FileStep, inData, inLog, rename, replaceFile, syncDirectory, unlink } from "./file-step.ts"
 import { headerBytes } from "./log-entry.ts"
+import { recordLog, recordName, recordsIn } from "./log-record.ts"
 import { seal } from "./log-writer.ts"
 import { createEpochFiles, type EpochFile, numberBytesMax, writeEpoch } from "./number-file.ts"
 import type { Epochs, EpochsOnDisk } from "./recovery-rules.ts"
@@ -38,7 +39,10 @@ export type RecoveryResult = {
   /** The name of the received snapshot that replaces all other data; undefined if there is none. */
   readonly replacement: string | undefined
   readonly onDisk: EpochsOnDisk
-  readonly epochs: Epochs
+  /** The epochs to write; undefined to leave the epoch files as they are. */
+  readonly epochs: Epochs | undefined
+  /** The first zxid of the log to record as the newest one; undefined to leave the record as it is. */
+  readonly record: Zxid.Zxid | undefined
   /** A snapshot to write if recovery has used none, or if the state of a standalone server contains changes that its log lacks. */
   readonly written: NewSnapshot | undefined
   /**
@@ -55,12 +59,13 @@ export type RecoveryResult = {
  * gone.
  */
 export const removeReplaced = ({ data, log }: FileNames, kept: string): readonly FileStep[] => {
-  const snapshots = snapshotsIn(data.names).filter(({ name }) => name !== kept)
+  const snapshots = snapshotsIn(data.names).map(({ name }) => name)
+  const replaced = [...snapshots.filter((name) => name !== kept), ...recordsIn(data.names).map(recordName)]
   const logs = logsIn(log.names)
   return [
-    ...snapshots.map(({ name }) => unlink(inData(name))),
+    ...replaced.map((name) => unlink(inData(name))),
     ...logs.map(({ name }) => unlink(inLog(name))),
-    ...(snapshots.length > 0 ? [syncDirectory("data")] : []),
+    ...(replaced.length > 0 ? [syncDirectory("data")] : []),
     ...(logs.length > 0 ? [syncDirectory("log")] : []),
   ]
 }
@@ -111,7 +116,7 @@ const flushedLogs = (read: readonly ReadLog[], names: readonly string[]): readon
 
 /** Returns the disk steps that complete a recovery. */
 export const recoverySteps = (found: RecoveryResult): readonly FileStep[] => {
-  const { directories, read, snapshot, checkpoint, invalid, replacement, onDisk, epochs, written, leftOver } = found
+  const { directories, read, snapshot, checkpoint, invalid, replacement, onDisk, epochs, record, written, leftOver } = found
   return [
     ...(snapshot === undefined ? [] : [datasync(inData(snapshot.name))]),
     ...(checkpoint === undefined ? [] : snapshotSteps(checkpoint)),
@@ -124,7 +129,8 @@ export const recoverySteps = (found: RecoveryResult): readonly FileStep[] => {
     ...(replacement === undefined ? removal(leftOver.filter(isMark)) : removeReplaced(directories, replacement)),
     // Write a snapshot if there is none, because a log without a snapshot cannot be distinguished from a log whose snapshot was lost.
     ...(written === undefined ? [] : snapshotSteps(written)),
-    ...epochSteps(onDisk, epochs),
+    ...(record === undefined ? [] : recordLog(directories.data.names, record)),
+    ...(epochs === undefined ? [] : epochSteps(onDisk, epochs)),
     ...removal(leftOver.filter((name) => !isRewritten(name, found) && (replacement !== undefined || !isMark(name)))),
   ]
 }
@@ -161,5 +167,5 @@ const epochSteps = ({ accepted, current, temporary }: EpochsOnDisk, epochs: Epoc
 /** True for an unfinished file that earlier steps have rewritten and renamed. */
 const isRewritten = (name: string, { written, checkpoint, onDisk, epochs }: RecoveryResult): boolean =>
   [written, checkpoint].some((snapshot) => snapshot !== undefined && name === temporaryName(snapshotName(snapshot.label))) ||
-  (onDisk.current !== epochs.current && name === temporaryName("currentEpoch")) ||
-  (onDisk.accepted !== epochs.accepted && name === temporaryName("acceptedEpoch"))
+  (epochs !== undefined && onDisk.current !== epochs.current && name === temporaryName("currentEpoch")) ||
+  (epochs !== undefined && onDisk.accepted !== epochs.accepted && name === temporaryName("acceptedEpoch"))

@@ -10,11 +10,13 @@
  * - A newest log without transactions or a complete header is skipped: a crash has interrupted its creation.
  * - Transactions that occur twice are applied once, and logs whose names are out of order in the order of their transactions (log-order.ts).
  * - A damaged snapshot is skipped if an older one and the logs certainly contain all its transactions (recovery-base.ts).
- * - Epoch files that are damaged, missing or contradictory are corrected (recovery-rules.ts).
+ * - If epoch files are damaged, missing or contradictory, the epochs follow from the other files (recovery-rules.ts). A standalone server
+ *   corrects the files. A member leaves them as they are, and reports a loss (loss.ts).
+ * - If the newest log is missing (log-record.ts), a standalone server is refused, and a member reports a loss.
  * - An empty server of an ensemble whose epoch files show that it had data is refused. It could become leader, and the others would delete their data.
  *
- * Some losses leave files that look correct, so no server can detect them alone: a missing newest log; a lost or zeroed last batch; another digit in
- * an epoch file; in ZooKeeper's logs, damage that looks like an interrupted write; missing logs between a snapshot from the beginning of an
+ * Some losses leave files that look correct, so no server can detect them alone: a newest log that is missing together with its record; a lost or
+ * zeroed last batch; another digit in an epoch file, unless the other files contradict it; in ZooKeeper's logs, damage that looks like an interrupted write; missing logs between a snapshot from the beginning of an
  * epoch and a log of a later epoch; and in files of ZooKeeper 3.4 and 3.5, a missing log before the first transaction of an epoch.
  */
 import * as Zxid from "../base/zxid.ts"
@@ -24,6 +26,7 @@ import {
   type FileNames,
   type FileReading,
   type Gunzip,
+  Inaccessible,
   isTemporary,
   type LogName,
   logsIn,
@@ -37,6 +40,7 @@ import {
   Unreadable,
 } from "./directory.ts"
 import { type FileStep, inData, inLog } from "./file-step.ts"
+import { missingLog, newestLogOf } from "./log-record.ts"
 import { scanEntries } from "./log-scan.ts"
 import { numberBytesMax, readEpoch } from "./number-file.ts"
 import { isPartial, newestBase, refused } from "./recovery-base.ts"
@@ -91,6 +95,14 @@ export type RecoverySettings = {
 /** The default settings. They contain no function that decompresses .gz snapshots. */
 export const defaultRecovery: RecoverySettings = { gunzip: () => undefined, window: defaultWindow, alone: false, rules: recoveryRules }
 
+/** The signs that a member may lack data or promises, although it can use its files. */
+export type LossSigns = {
+  /** The refusal for the newest log, if this log is missing. The loss is then certain. */
+  readonly missing: Refusal | undefined
+  /** The defects of the epoch files, as a clause. Undefined if both are missing, or show that the server has never promised an epoch. */
+  readonly epochDefect: string | undefined
+}
+
 /** The recovered data of a server. */
 export type Recovered<S> = {
   readonly _tag: "Recovered"
@@ -105,6 +117,10 @@ export type Recovered<S> = {
   /** The most recent transactions up to `last`, without a gap. They come from the logs after the snapshot. */
   readonly recent: readonly LoggedTxn[]
   readonly epochs: Epochs
+  /** The first zxid of the newest log; undefined if no log has transactions. */
+  readonly newestLog: Zxid.Zxid | undefined
+  /** Undefined for a standalone server, and for a member whose files prove that it has forgotten nothing. */
+  readonly loss: LossSigns | undefined
   /** Problems that did not prevent the recovery. */
   readonly notes: readonly Note[]
   /**
@@ -147,8 +163,15 @@ function* epochIn({ data }: FileNames, file: string): FileReading<{ readonly epo
   return read._tag === "Number" ? { epoch: read.value } : { epoch: undefined, defect: `${file}: ${read.what}` }
 }
 
-/** The epochs in the files, the epochs to continue with, and a note if the files are damaged or inconsistent. */
-type FoundEpochs = { readonly onDisk: EpochsOnDisk; readonly epochs: Epochs; readonly notes: readonly Note[] }
+/** The epochs in the files, the epochs to continue with, and a clause if the files are damaged or inconsistent. */
+type FoundEpochs = { readonly onDisk: EpochsOnDisk; readonly epochs: Epochs; readonly defect: string | undefined }
+
+/** The note for defects of the epoch files. */
+const epochsNote = (defect: string, { accepted, current }: Epochs, alone: boolean): Note => {
+  const next = alone ? "" : "; the server may have forgotten a promise, so it needs a repair if the ensemble has had a leader"
+  const what = `${defect}: continuing with acceptedEpoch ${accepted} and currentEpoch ${current}${next}`
+  return { file: "the epochs", offset: undefined, what, isAssumption: true }
+}
 
 /**
  * Reads the epochs of a server whose last transaction is of `lastEpoch`. `isLost` is true for a standalone server that has neither
@@ -165,27 +188,20 @@ function* epochsFrom(directories: FileNames, rules: RecoveryRules, lastEpoch: nu
   const decided = rules.epochs(isLost ? { ...onDisk, current: undefined } : onDisk, Math.max(0, lastEpoch))
   if (decided._tag === "Wrong") return refused(inData("currentEpoch"), decided.what, decided.remedy)
   const defects = [accepted.defect, current.defect, decided.defect].filter((defect) => defect !== undefined)
-  const { epochs } = decided
-  const what = `${defects.join("; ")}: continuing with acceptedEpoch ${epochs.accepted} and currentEpoch ${epochs.current}`
-  return { onDisk, epochs, notes: defects.length === 0 ? [] : [{ file: "the epochs", offset: undefined, what, isAssumption: true }] }
+  return { onDisk, epochs: decided.epochs, defect: defects.length === 0 ? undefined : defects.join("; ") }
 }
 
 /** True once a received snapshot has its final name. Until then a file of that name is an older snapshot. */
 const isInstalled = (names: readonly string[], name: string): boolean => names.includes(name) && !names.includes(temporaryName(name))
 
-/**
- * Recovers a server from its data folders. Yields requests for the content of files.
- * (Spec: Start in module Recovery, Restart in module Sessions.)
- */
-export function* recovery<S>(
+/** Recovers a server from files that are in the right folders. */
+function* fromFiles<S>(
   directories: FileNames,
   replica: Replica<S>,
   settings: Omit<RecoverySettings, "gunzip">,
 ): FileReading<Recovered<S> | Refusal> {
   const { data, log } = directories
   const { rules } = settings
-  const misplaced = misplacedFile(directories)
-  if (misplaced !== undefined) return misplaced
   const present = snapshotsIn(data.names)
   // Once a received snapshot has its final name, it is the only valid file: the others belong to another history.
   const replacing = unfinishedReplacements(data.names).find((label) => isInstalled(data.names, snapshotName(label)))
@@ -195,6 +211,9 @@ export function* recovery<S>(
   const base = yield* newestBase({ snapshots, logs, replica, rules, window: settings.window })
   if (base._tag === "Refused") return base
   const { state, snapshot, reach } = base
+  const newestLog = newestLogOf(logs, base.read, base.last)
+  const missing = replacement === undefined ? missingLog(data.names, newestLog, base.last) : undefined
+  if (missing !== undefined && settings.alone) return missing
   const isEmpty = snapshot === undefined && base.replayed === 0 && present.length === 0
   if (isEmpty && !settings.alone) {
     // With the epoch of its lost data, an empty server could win an election, and the others would remove their data.
@@ -210,7 +229,11 @@ export function* recovery<S>(
   const last = isRelabelled ? reach : base.last
   const found = yield* epochsFrom(directories, rules, last.epoch, isEmpty && settings.alone)
   if ("_tag" in found) return found
-  const { onDisk, epochs } = found
+  const { onDisk, epochs, defect } = found
+  const hasEpochFiles = defect === undefined && (onDisk.accepted !== undefined || onDisk.current !== undefined)
+  const isIntact = settings.alone || (missing === undefined && hasEpochFiles && epochs.accepted > 0)
+  // Valid epoch files would hide the loss from the next start, unless they contain no promise.
+  const writesEpochs = isIntact || (defect === undefined && epochs.accepted === 0)
 
   if (snapshot !== undefined) yield* readEarlierLogs(logs, snapshot.zxid, replica, state)
   const messages = replica.finish(state)
@@ -227,9 +250,11 @@ export function* recovery<S>(
     snapshot: isRelabelled ? reach : snapshot?.zxid,
     recent: isRelabelled ? [] : base.recent,
     epochs,
+    newestLog,
+    loss: isIntact ? undefined : { missing, epochDefect: defect },
     notes: [
       ...base.notes,
-      ...found.notes,
+      ...(defect === undefined ? [] : [epochsNote(defect, epochs, settings.alone)]),
       ...messages.map((what) => ({ file: "the tree", offset: undefined, what })),
       ...leftOver.map((file) => ({ file, offset: undefined, what: "was left by a write that a crash interrupted" })),
     ],
@@ -241,11 +266,41 @@ export function* recovery<S>(
       invalid: base.invalid,
       replacement,
       onDisk,
-      epochs,
+      epochs: writesEpochs ? epochs : undefined,
+      record: missing === undefined ? newestLog : undefined,
       written: isRelabelled ? { label: reach, save: () => replica.save(state) } : first,
       leftOver,
     }),
   }
+}
+
+/**
+ * Recovers a server from its data folders. Yields requests for the content of files.
+ * (Spec: Start in module Recovery, Restart in module Sessions.)
+ */
+export function* recovery<S>(
+  directories: FileNames,
+  replica: Replica<S>,
+  settings: Omit<RecoverySettings, "gunzip">,
+): FileReading<Recovered<S> | Refusal> {
+  const misplaced = misplacedFile(directories)
+  if (misplaced !== undefined) return { ...misplaced, isMistake: true }
+  // A refusal can name another file than the inaccessible one that has caused it. So this loop watches all answers.
+  const reading = fromFiles(directories, replica, settings)
+  let isMistake = false
+  let step = reading.next()
+  while (step.done !== true) {
+    let bytes
+    try {
+      bytes = yield step.value
+    } catch (error) {
+      isMistake ||= error instanceof Inaccessible
+      step = reading.throw(error)
+      continue
+    }
+    step = reading.next(bytes)
+  }
+  return isMistake && step.value._tag === "Refused" ? { ...step.value, isMistake } : step.value
 }
 
 /** Recovers a server from files in memory. */

@@ -57,7 +57,7 @@ export type Replaying<S> = Logs & {
 const markOf = (bytes: Uint8Array): LogMark =>
   bytes.length < headerBytes ? noMark : readMark(new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength))
 
-type Wrong = Pick<Refusal, "offset" | "record" | "what" | "remedy">
+type Wrong = Pick<Refusal, "offset" | "record" | "what" | "remedy" | "isMistake">
 
 /** The progress of a replay across logs. */
 type Progress = {
@@ -199,6 +199,7 @@ export function* replay<S>(replaying: Replaying<S>, state: S, label: Zxid.Zxid):
       record: undefined,
       what: "the file has changed while it was read",
       remedy: "stop the program that writes to it",
+      isMistake: true,
     })
   const { last, ends, replayed, notes, read } = progress
   const isReordered = order.isReordered || read.some(({ name, first }) => first !== undefined && name !== logName(first))

@@ -2,7 +2,7 @@
 import { assert } from "../base/assert.ts"
 import * as Zxid from "../base/zxid.ts"
 import { type FileNames, replacementMarkerName, snapshotName, temporaryName } from "./directory.ts"
-import { create, datasync, type FileStep, inData, rename, syncDirectory, unlink, writeAt, writePart } from "./file-step.ts"
+import { create, datasync, type FileName, type FileStep, inData, rename, syncDirectory, unlink, writeAt, writePart } from "./file-step.ts"
 import type { LogWriter } from "./log-writer.ts"
 import { removeReplaced } from "./recovery-steps.ts"
 import { type SnapshotDigest, snapshotHeader, snapshotParts, type SnapshotSum, snapshotTrailer, summed } from "./snapshot-frame.ts"
@@ -58,6 +58,24 @@ export const endSnapshot = (
   ]
 }
 
+/** The steps that write a complete snapshot file durably. Reads the body part by part, so that only one part is in memory. */
+function* writeWhole(file: FileName, body: Iterable<Uint8Array>, digest: SnapshotDigest | undefined): Generator<FileStep, void, undefined> {
+  yield create(file)
+  let offset = 0
+  for (const part of snapshotParts(body, digest)) {
+    yield* writePart(file, offset, part)
+    offset += part.length
+  }
+  yield datasync(file)
+}
+
+/** The steps that save a snapshot in dataDir under a name that recovery ignores. */
+export function* saveAs(name: string, body: Iterable<Uint8Array>, digest: SnapshotDigest): Generator<FileStep, void, undefined> {
+  const temporary = inData(temporaryName(name))
+  yield* writeWhole(temporary, body, digest)
+  yield* [rename(temporary, name), syncDirectory("data")]
+}
+
 // Installs a snapshot from the leader in place of all other data of a server (SNAP). (Apache: Learner.syncWithLeader, which leaves the log
 // as it is, ZOOKEEPER-2832.)
 //
@@ -67,21 +85,12 @@ export const endSnapshot = (
 // exists, because the rename is not done yet. A file with the final name would not prove that the rename is done, because an older snapshot
 // can have the same name.
 
-/**
- * The steps that install a snapshot with the zxid `label`. Reads the body part by part, so that only one part is in memory.
- * (Spec: Snap in module Recovery.)
- */
+/** The steps that install a snapshot with the zxid `label`. (Spec: Snap in module Recovery.) */
 export function* install(directories: FileNames, label: Zxid.Zxid, body: Iterable<Uint8Array>): Generator<FileStep, void, undefined> {
   const name = snapshotName(label)
   const [temporary, marker] = [inData(temporaryName(name)), inData(replacementMarkerName(label))]
-  yield create(temporary)
-  let offset = 0
-  for (const part of snapshotParts(body, undefined)) {
-    yield* writePart(temporary, offset, part)
-    offset += part.length
-  }
+  yield* writeWhole(temporary, body, undefined)
   yield* [
-    datasync(temporary),
     syncDirectory("data"),
     create(marker),
     syncDirectory("data"),

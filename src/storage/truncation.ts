@@ -21,6 +21,7 @@ import {
 import { datasync, type FileStep, inData, inLog, syncDirectory, truncateTo, unlink } from "./file-step.ts"
 import { headerBytes, linkOf, readMark } from "./log-entry.ts"
 import { areSeparate, latest } from "./log-order.ts"
+import { recordLog } from "./log-record.ts"
 import { scanEntries } from "./log-scan.ts"
 import { reachOf } from "./snapshot-file.ts"
 
@@ -64,18 +65,17 @@ function* cutOf(
 /**
  * The steps that remove all transactions after `zxid` from the logs. Removes later files first, from the newest to the oldest,
  * and makes each removal durable before the next, so that a crash never leaves a gap. Then truncates the file that contains
- * `zxid`.
+ * `zxid`. Before all of this, records that file as the newest log.
  */
 function* cutLogs(
-  { log }: FileNames,
+  { data, log }: FileNames,
   zxid: Zxid.Zxid,
 ): FileReading<{ readonly steps: readonly FileStep[]; readonly last: Zxid.Zxid | undefined } | Refusal> {
   const logs = logsIn(log.names)
   const later = logs.filter((one) => Zxid.compare(one.zxid, zxid) > 0).toReversed()
   const removal = later.flatMap(({ name }) => [unlink(inLog(name)), syncDirectory("log")])
-  let last: Zxid.Zxid | undefined
   // Search the file that should contain `zxid`. If it has no entries, search older files.
-  for (const { name } of logs.filter((one) => Zxid.compare(one.zxid, zxid) <= 0).toReversed()) {
+  for (const { name, zxid: first } of logs.filter((one) => Zxid.compare(one.zxid, zxid) <= 0).toReversed()) {
     const file = inLog(name)
     let cut
     try {
@@ -85,11 +85,12 @@ function* cutLogs(
       return { _tag: "Refused", file, offset: undefined, record: undefined, what: error.message, remedy: "repair the disk" }
     }
     if ("what" in cut) return { _tag: "Refused", file, ...cut, remedy: `a crash cannot cause this; ${restoreAdvice}` }
-    last = cut.last
-    if (cut.cutsOff) return { steps: [...removal, truncateTo(file, cut.at), datasync(file)], last }
-    if (last !== undefined) break
+    const { last, cutsOff } = cut
+    if (last === undefined && !cutsOff) continue
+    const record = recordLog(data.names, last === undefined ? undefined : first)
+    return { steps: [...record, ...removal, ...(cutsOff ? [truncateTo(file, cut.at), datasync(file)] : [])], last }
   }
-  return { steps: removal, last }
+  return { steps: [...recordLog(data.names, undefined), ...removal], last: undefined }
 }
 
 /** The link in the header of a log; 0 if it has none, or cannot be read. */

@@ -78,7 +78,7 @@ describe("repeated transactions in a log", () => {
   it("are rejected if they are different", () => {
     const found = recover(folder({ 1: [txn(1), txn(2), txn(1, 9), txn(3)] }), replica)
     expect(found._tag === "Refused" && refusalText(found)).toMatch(
-      /^log\.100000001, offset \d+, record 3: it also contains a different transaction with the zxid 0x100000001; restore the folder/,
+      /^log\.100000001, offset \d+, record 3: it also contains a different transaction with the zxid 0x100000001; restore a backup/,
     )
   })
 

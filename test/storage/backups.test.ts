@@ -142,10 +142,11 @@ describe("recovery from a backup of an ensemble", () => {
       expect(format(found.last)).toBe("0x200000018")
       expect(found.epochs).toEqual(text === "9" ? { accepted: 9, current: 9 } : { accepted: 2, current: 2 })
       const written = afterRecovery(restored, found)
-      expect([written.get("acceptedEpoch"), written.get("currentEpoch")]).toEqual([
-        numberBytes(found.epochs.accepted),
-        numberBytes(found.epochs.current),
-      ])
+      // A member keeps invalid files, so that its next start also finds that it may have forgotten a promise.
+      expect([written.get("acceptedEpoch"), written.get("currentEpoch")]).toEqual(
+        alone ? [numberBytes(found.epochs.accepted), numberBytes(found.epochs.current)] : [bytes, bytes],
+      )
+      expect(found.loss !== undefined).toBe(!alone && text !== "9")
     }
   })
 })

@@ -106,7 +106,7 @@ it("an unreadable snapshot of a new epoch can contain transactions that the logs
     return found._tag === "Refused" ? refusalText(found) : "it starts"
   }
   expect(startWith(undefined, true)).toMatch(
-    /^snapshot\.500000000: .*; the older snapshot\.0 and the logs contain only transactions up to 0x400000002; restore the folder/,
+    /^snapshot\.500000000: .*; the older snapshot\.0 and the logs contain only transactions up to 0x400000002; restore a backup/,
   )
   for (const next of [5, 6].map((later) => ({ epoch: later, counter: 1 }))) {
     expect(startWith(next, true)).toBe("it starts")

@@ -154,7 +154,7 @@ describe("recovery of damaged files", () => {
 
   it("rejects a log with a wrong magic number", () => {
     expect(refusalOf(withFiles(files, { "log.68": changed(log, 0) }))).toBe(
-      'log.68, offset 0, record 1: the file begins with 0x4a4b4c47 instead of 0x5a4b4c47 ("ZKLG"); a crash cannot cause this; restore the folder from a backup, or let the server join with an empty dataDir when the other servers have a leader',
+      'log.68, offset 0, record 1: the file begins with 0x4a4b4c47 instead of 0x5a4b4c47 ("ZKLG"); a crash cannot cause this; restore a backup, or let the other servers of an ensemble repair this one: start it with autoRepair=true',
     )
   })
 

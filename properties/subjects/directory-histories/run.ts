@@ -65,6 +65,7 @@ const ownRun = async ({ run, recovered, epoch, next, acknowledged }: Task): Prom
     failed: (why) => fail(new Error(why)),
   })
   if (isMember) {
+    database.submit({ _tag: "ClearLoss" })
     database.submit({ _tag: "WriteAcceptedEpoch", epoch })
     database.submit({ _tag: "WriteCurrentEpoch", epoch })
     await until(() => tasks === 2)

@@ -134,7 +134,7 @@ const explainedByCrash =
   /: was left by a write that a crash interrupted$|: the rest was being written when the server crashed, and is ignored$/
 
 /** Matches the notes in which a database reports assumptions that the files do not prove. */
-const assumption = /: continuing with acceptedEpoch \d+ and currentEpoch \d+$| can be missing$/
+const assumption = /: continuing with acceptedEpoch \d+ and currentEpoch \d+| can be missing$/
 
 const violated = (property: Property, what: string): Verdict => ({ _tag: "Violated", violation: { property, what } })
 

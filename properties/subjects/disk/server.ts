@@ -317,6 +317,7 @@ export const serverRun = ({ random, root }: Machine, { script, from, before }: R
     last = database.recovered.lastZxid
     accepted = settled(database.recovered.acceptedEpoch)
     current = settled(database.recovered.currentEpoch)
+    database.submit({ _tag: "ClearLoss" })
     for (const [index, task] of script.entries()) {
       if (index < from) continue
       operation = index

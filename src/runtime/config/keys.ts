@@ -73,6 +73,7 @@ const fileKeys = [
 
 /** The keys that can also be set with the Java property `zookeeper.KEY`. */
 const propertyKeys = [
+  "autoRepair",
   "electionPortBindRetry",
   "cnxTimeout",
   "quorumCnxnTimeoutMs",

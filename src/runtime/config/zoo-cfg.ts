@@ -50,6 +50,8 @@ export type ServerSettings = {
   readonly trustsEmpty: boolean
   /** The time between two checks of the files; 0 for never. */
   readonly scrubIntervalMs: number
+  /** True if a member with damaged or missing files starts, and gets the data from the other servers. */
+  readonly autoRepair: boolean
   /** True if clients may change the members while the ensemble runs. */
   readonly reconfigEnabled: boolean
   readonly log: LogSettings
@@ -287,6 +289,7 @@ const readServerSettings = (
     createsFolders: get("datadir.autocreate", flag(true), true),
     createsDatabase: get("db.autocreate", flag(true), true),
     trustsEmpty: get("snapshot.trust.empty", flag(false), false),
+    autoRepair: get("autoRepair", boolean, true),
     reconfigEnabled: get("reconfigEnabled", boolean, false),
     log: readLogSettings({ get, isGiven, warn, ...reading }),
     service: readServiceSettings({ get, isGiven, warn, ...reading }, tickTimeMs, systemProperties),

@@ -2,29 +2,22 @@
  * The tree of one server in memory, and its files on disk. Recovers the tree at the start, applies transactions to it, and executes disk
  * tasks in order. All transactions that wait to be logged are written and synced together. (Apache: ZKDatabase, SyncRequestProcessor.)
  */
-import { basename, dirname } from "node:path"
 import { crc32 } from "node:zlib"
 import { assert } from "../../base/assert.ts"
 import * as Zxid from "../../base/zxid.ts"
 import type { RepairResult, RepairTask } from "../../server/repair.ts"
 import type { Recovered } from "../../server/state.ts"
-import {
-  type FileNames,
-  type FileReading,
-  type Refusal,
-  refusalText,
-  snapshotName,
-  snapshotsIn,
-  Unreadable,
-} from "../../storage/directory.ts"
+import { type FileNames, type FileReading, type Refusal, snapshotName, snapshotsIn, Unreadable } from "../../storage/directory.ts"
 import type { FileStep } from "../../storage/file-step.ts"
+import { forgetLogs, recordLog } from "../../storage/log-record.ts"
 import { appendAll, flush, type LogSettings, logWriter, roll, defaultLogSettings } from "../../storage/log-writer.ts"
 import { applyChecked, type ReplayedTree, snapshotPartBytes as defaultSnapshotPartBytes, treeReplica } from "../../storage/replica.ts"
 import { install } from "../../storage/snapshot-writing.ts"
 import { type LoggedTxn, missingTxns } from "../../storage/window.ts"
-import { writeEpoch } from "../../storage/number-file.ts"
+import { type EpochFile, writeEpoch } from "../../storage/number-file.ts"
 import { type Recovered as Found, recovery } from "../../storage/recovery.ts"
 import { recoveryRules, trustingRules } from "../../storage/recovery-rules.ts"
+import type { Note } from "../../storage/replay.ts"
 import { planTruncation, type Truncation } from "../../storage/truncation.ts"
 import { type Applied, emptyApplied } from "../../tree/apply.ts"
 import { useNativeCrc } from "../../tree/crc32.ts"
@@ -39,6 +32,7 @@ import { fileWaits, type FileWaits } from "./file-waits.ts"
 import { makeFolder, readFolders } from "./folders.ts"
 import { purgeFolders } from "./purging.ts"
 import type { ScrubbedFiles } from "./scrubbing.ts"
+import { certainDefect, defectIn, repairOf, saveDiscarded, usableData } from "./repair.ts"
 import { isFull, type SnapshotInterval, snapshotsOf } from "./snapshots.ts"
 
 export type DatabaseOptions = {
@@ -48,6 +42,8 @@ export type DatabaseOptions = {
   readonly logSettings?: LogSettings
   /** True for a standalone server. */
   readonly alone?: boolean
+  /** True if other servers can replace damaged files and missing logs. Otherwise, such files are refused. */
+  readonly repairs?: boolean
   /** If true, a log without a snapshot may begin with the first transaction of any epoch (`snapshot.trust.empty`). */
   readonly trustsEmpty?: boolean
   /**
@@ -78,6 +74,8 @@ export type DatabaseOptions = {
 export type Database = {
   /** The epochs and transactions that were on the disk at the start. */
   readonly recovered: Recovered
+  /** The reason for `recovered.loss`, as a clause. */
+  readonly loss: string | undefined
   /** A line for each file, or part of a file, that recovery has ignored or corrected. */
   readonly notes: readonly string[]
   /** The current tree. */
@@ -104,7 +102,7 @@ export type Database = {
    * ends with the bytes of `ending`.
    */
   readonly snapshot: (ending?: Uint8Array) => FrozenSnapshot
-  /** Begins a periodic snapshot now, unless one is being written. All transactions in the tree must be committed. */
+  /** Begins a periodic snapshot now, unless one is being written, or a repair has not begun yet. All transactions in the tree must be committed. */
   readonly takeSnapshot: () => void
   /**
    * Waits for the tasks in the queue. Then returns the reason why the log cannot be truncated after this zxid, or undefined if that is
@@ -129,6 +127,8 @@ const endOfTurn = (): Promise<void> => new Promise((resolve) => void setImmediat
 /** The bytes of a transaction. Zab does not know their type, because it never reads them. */
 const bytesOf = (txn: Txn): Uint8Array => txn.payload as Uint8Array
 
+const noteText = ({ file, offset, what }: Note): string => `${file}${offset === undefined ? "" : `, offset ${offset}`}: ${what}`
+
 const asTxn = ({ zxid, bytes }: LoggedTxn): Txn => ({ zxid, payload: bytes })
 
 /**
@@ -140,16 +140,49 @@ const snapshotSizeFactor = 0.33
 /** The transactions that a learner lacks are sent in one turn of the event loop, so their size is limited. A snapshot is sent in parts. */
 const missingBytesMax = 64 * 1024 * 1024
 
+const windowOf = ({ recent }: Found<ReplayedTree>): readonly Txn[] => recent.map(asTxn)
+
+type RecoveryOptions = Pick<DatabaseOptions, "windowSize" | "alone" | "repairs" | "trustsEmpty">
+
+/** Recovers the files at the start. Returns the result, and functions that read and change the files later. */
+const recoverFolders = async (
+  folders: Folders,
+  waits: FileWaits,
+  { windowSize, alone = false, repairs = false, trustsEmpty = false }: RecoveryOptions,
+) => {
+  const disk = diskOver(folders, waits)
+  const names = (): Promise<FileNames> => readFolders(folders, waits)
+  /** Runs a function of src/storage on the files that exist now. */
+  const readFiles = async <A>(reading: (names: FileNames) => FileReading<A>): Promise<A> =>
+    readInParts(folders, reading(await names()), { waits })
+
+  const refusedFor = (refusal: Refusal): FilesRefused => new FilesRefused(`${defectIn(folders, refusal)}; ${refusal.remedy}`)
+  const rules = trustsEmpty ? trustingRules : recoveryRules
+  const recover = (): Promise<Found<ReplayedTree> | Refusal> =>
+    readFiles((files) => recovery(files, treeReplica(), { rules, alone, window: windowSize }))
+  const read = async (): Promise<Found<ReplayedTree>> => {
+    const found = await recover()
+    if (found._tag === "Refused") throw refusedFor(found)
+    return found
+  }
+
+  for (const folder of [folders.data, folders.log]) makeFolder(folder)
+  const onDisk = await recover()
+  const defect = certainDefect(onDisk)
+  if (defect !== undefined && (alone || !repairs || defect.isMistake === true)) throw refusedFor(defect)
+  const repair = repairOf({ folders, disk, names, read }, onDisk)
+  const first = usableData(onDisk)
+  await disk.run(first.steps)
+  return { disk, names, readFiles, refusedFor, read, repair, first }
+}
+
 /**
  * Opens the files of a server. Completes file operations that a crash has interrupted.
- * @throws FilesRefused if the files are damaged or inconsistent, or the system's error if they cannot be read or written
+ * @throws FilesRefused if the files cannot be used or repaired, or the system's error if they cannot be read or written
  */
 export const openDatabase = async ({
   folders,
-  windowSize,
   logSettings = defaultLogSettings,
-  alone = false,
-  trustsEmpty = false,
   snapshotInterval = () => ({ txns: Infinity, bytes: Infinity }),
   snapshotPartBytes = defaultSnapshotPartBytes,
   logSizeLimitBytes = 0,
@@ -160,33 +193,12 @@ export const openDatabase = async ({
   done,
   repaired = () => undefined,
   failed,
+  ...options
 }: DatabaseOptions): Promise<Database> => {
   useNativeCrc(crc32)
   const replica = treeReplica()
   const applied = emptyApplied()
-  const disk = diskOver(folders, waits)
-  const names = (): Promise<FileNames> => readFolders(folders, waits)
-  /** Runs a function of src/storage on the files that exist now. */
-  const readFiles = async <A>(reading: (names: FileNames) => FileReading<A>): Promise<A> =>
-    readInParts(folders, reading(await names()), { waits })
-
-  const refusedFor = (refusal: Refusal): FilesRefused => {
-    const folder = folders[refusal.file.folder]
-    // A refusal can also concern the folder itself.
-    const parent = refusal.file.name === basename(folder) ? dirname(folder) : folder
-    return new FilesRefused(`${parent}/${refusalText(refusal)}`)
-  }
-  const rules = trustsEmpty ? trustingRules : recoveryRules
-  const read = async (): Promise<Found<ReplayedTree>> => {
-    const found = await readFiles((files) => recovery(files, replica, { rules, alone, window: windowSize }))
-    if (found._tag === "Refused") throw refusedFor(found)
-    return found
-  }
-  const windowOf = ({ recent }: Found<ReplayedTree>): readonly Txn[] => recent.map(asTxn)
-
-  for (const folder of [folders.data, folders.log]) makeFolder(folder)
-  const first = await read()
-  await disk.run(first.steps)
+  const { disk, names, readFiles, refusedFor, read, repair, first } = await recoverFolders(folders, waits, options)
   let { state, epochs } = first
   let writer = logWriter(first.last, logSettings)
   let lastSnapshot = first.snapshot
@@ -195,7 +207,7 @@ export const openDatabase = async ({
    * The zxid of the oldest snapshot. The log cannot be truncated to an earlier zxid. For a later zxid, `planTruncation` decides if a
    * truncation is possible.
    */
-  const base = snapshotsIn((await names()).data.names).at(-1)?.zxid ?? Zxid.zero
+  const base = (repair.hasDamagedFiles() ? undefined : snapshotsIn((await names()).data.names).at(-1)?.zxid) ?? Zxid.zero
 
   /** Tasks that do not come from Zab. */
   type InternalTask =
@@ -217,25 +229,42 @@ export const openDatabase = async ({
   }
 
   /**
-   * Executes steps that write to a log or an epoch file. If the disk is full, a snapshot in progress has probably taken the last space. Then
-   * abandons the snapshot, and executes all steps again. This also writes the bytes again whose sync has failed.
+   * Runs an operation that writes to a log or an epoch file. If the disk is full, a snapshot in progress has probably taken the last space.
+   * Then abandons the snapshot, and runs the whole operation again. This also writes the bytes again whose sync has failed.
    */
-  const write = async (steps: readonly FileStep[]): Promise<void> => {
+  const withSpace = async (operation: () => Promise<void>): Promise<void> => {
     try {
-      await disk.run(steps)
+      await operation()
     } catch (error) {
       if (!isFull(error)) throw error
       await snapshots.makeSpace(error.message)
-      await disk.run(steps)
+      await operation()
     }
+  }
+
+  const write = (steps: readonly FileStep[]): Promise<void> => withSpace(() => disk.run(steps))
+
+  /** Records the first zxid of a new log. The steps depend on the present files, so a full disk requires new steps. */
+  const record = (zxid: Zxid.Zxid | undefined): Promise<void> =>
+    withSpace(async () => disk.run(recordLog((await names()).data.names, zxid)))
+
+  const executeRepair = async (task: RepairTask): Promise<RepairResult> => {
+    if (task._tag === "ClearLoss") {
+      await withSpace(() => repair.finish(epochs))
+      return { _tag: "LossCleared" }
+    }
+    await snapshots.abandon()
+    return { _tag: "TreeSaved", file: await saveDiscarded({ folders, disk, names }, state.tree) }
   }
 
   /** Appends transactions to the log, and makes them durable with one `fdatasync`. */
   const log = async (txns: readonly Txn[]): Promise<DiskResult> => {
+    if (repair.isUntouched()) await repair.begin()
     const plan = flush(appendAll(writer, txns.map(bytesOf)))
     const bytes = txns.reduce((sum, txn) => sum + bytesOf(txn).length, 0)
     const begunAtMs = performance.now()
     await write(plan.steps)
+    if (writer.open === undefined) await record(txns[0]?.zxid)
     flushed(performance.now() - begunAtMs, txns.length)
     writer = plan.writer
     waitingBytes -= bytes
@@ -248,6 +277,7 @@ export const openDatabase = async ({
   let lastPlan: { readonly zxid: Zxid.Zxid; readonly plan: Truncation } | undefined
 
   const truncationPlan = async (zxid: Zxid.Zxid): Promise<Truncation> => {
+    if (repair.hasDamagedFiles()) return { _tag: "Unreachable", what: "the files are damaged" }
     await snapshots.abandon()
     if (lastPlan === undefined || !Zxid.equal(lastPlan.zxid, zxid))
       lastPlan = { zxid, plan: await readFiles((files) => planTruncation(files, zxid)) }
@@ -255,6 +285,9 @@ export const openDatabase = async ({
   }
 
   const truncate = async (zxid: Zxid.Zxid): Promise<DiskResult> => {
+    // The beginning of a repair changes files.
+    if (repair.isUntouched()) lastPlan = undefined
+    await repair.begin()
     const plan = await truncationPlan(zxid)
     lastPlan = undefined
     if (plan._tag === "Refused") throw refusedFor(plan)
@@ -266,7 +299,7 @@ export const openDatabase = async ({
     const left = await read()
     // If an epoch file is damaged, recovery can continue with an older epoch. That would be unsafe here, because this server has already
     // sent the newer epoch to other servers.
-    if (left.epochs.accepted !== epochs.accepted || left.epochs.current !== epochs.current)
+    if (!repair.isNeeded() && (left.epochs.accepted !== epochs.accepted || left.epochs.current !== epochs.current))
       throw new FilesRefused(`${folders.data}: the files acceptedEpoch and currentEpoch do not contain the last written epochs`)
     await disk.run(left.steps)
     state = left.state
@@ -277,6 +310,7 @@ export const openDatabase = async ({
 
   const installSnapshot = async (zxid: Zxid.Zxid, content: unknown): Promise<DiskResult> => {
     const received = content === emptySnapshot ? replica.empty() : (content as ReplayedTree)
+    await repair.begin()
     await snapshots.abandon()
     await disk.run(install(await names(), zxid, replica.save(received).body))
     state = received
@@ -291,14 +325,18 @@ export const openDatabase = async ({
     writer = plan.writer
   }
 
+  const storeEpoch = async (file: EpochFile, epoch: number): Promise<void> => {
+    if (!repair.isNeeded()) await write(writeEpoch(file, epoch))
+  }
+
   const execute = async (task: DiskTask): Promise<DiskResult> => {
     switch (task._tag) {
       case "WriteAcceptedEpoch":
-        await write(writeEpoch("acceptedEpoch", task.epoch))
+        await storeEpoch("acceptedEpoch", task.epoch)
         epochs = { ...epochs, accepted: task.epoch }
         return { _tag: "AcceptedEpochWritten", epoch: task.epoch }
       case "WriteCurrentEpoch":
-        await write(writeEpoch("currentEpoch", task.epoch))
+        await storeEpoch("currentEpoch", task.epoch)
         epochs = { ...epochs, current: task.epoch }
         return { _tag: "CurrentEpochWritten", epoch: task.epoch }
       case "Append":
@@ -329,17 +367,18 @@ export const openDatabase = async ({
         }
         if (task?._tag !== "Truncate") lastPlan = undefined
         if (task?._tag === "Roll") {
+          await repair.begin()
           await rollLog()
           task.rolled()
           continue
         }
-        if (task?._tag === "SaveTree") throw new Error("the tree cannot be saved")
-        if (task?._tag === "ClearLoss") {
-          if (!closed) repaired({ _tag: "LossCleared" })
-          continue
-        }
         if (task?._tag === "Exclusive") {
           await task.work()
+          continue
+        }
+        if (task?._tag === "ClearLoss" || task?._tag === "SaveTree") {
+          const result = await executeRepair(task)
+          if (!closed) repaired(result)
           continue
         }
         const finished = task === undefined ? await log(txns) : await execute(task)
@@ -386,8 +425,10 @@ export const openDatabase = async ({
       lastZxid: first.last,
       base,
       window: windowOf(first),
+      loss: repair.found?.loss,
     },
-    notes: first.notes.map(({ file, offset, what }) => `${file}${offset === undefined ? "" : `, offset ${offset}`}: ${what}`),
+    loss: repair.found?.why,
+    notes: [...first.notes.map(noteText), ...repair.warnings],
     state: () => state,
     deliver: (txn, isCommitted) => {
       const bytes = bytesOf(txn)
@@ -401,7 +442,8 @@ export const openDatabase = async ({
       if (task._tag === "Append") waitingBytes += bytesOf(task.txn).length
       push(task)
     },
-    purge: (retained) => (closed || hasFailed ? Promise.resolve([]) : exclusively(() => purgeFolders(folders, retained, waits))),
+    purge: (retained) =>
+      closed || hasFailed || repair.hasDamagedFiles() ? Promise.resolve([]) : exclusively(() => purgeFolders(folders, retained, waits)),
     scrubbed: {
       folders,
       waits,
@@ -416,10 +458,13 @@ export const openDatabase = async ({
           throw error
         }),
       writeSnapshot: snapshots.beginNow,
+      forgetLogs: async (last) => disk.run(forgetLogs((await names()).data.names, last)),
     },
     waits,
     waitingBytes: () => waitingBytes,
-    takeSnapshot: () => void snapshots.beginNow(),
+    takeSnapshot: () => {
+      if (!repair.isUntouched()) void snapshots.beginNow()
+    },
     snapshot: (ending) => freeze(state.tree, defaultSnapshotPartBytes, ending),
     truncationProblem: (zxid) =>
       new Promise((resolve) => {
@@ -428,7 +473,7 @@ export const openDatabase = async ({
       }),
     missingTxns: async (learner) => {
       const bytesMax = Math.min(nodeBytesOf(state.tree) * snapshotSizeFactor, missingBytesMax)
-      if (waits.stall() !== undefined) return undefined
+      if (waits.stall() !== undefined || repair.hasDamagedFiles()) return undefined
       try {
         const txns = await waits.unlessStalled(readFiles((files) => missingTxns(files, learner, bytesMax)))
         return txns?.map(asTxn)

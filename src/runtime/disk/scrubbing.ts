@@ -50,6 +50,8 @@ export type ScrubbedFiles = {
    * transactions in the tree must be committed.
    */
   readonly writeSnapshot: () => Promise<Zxid.Zxid | undefined>
+  /** Lets the next start do without the ended logs up to `last`, which a snapshot has replaced. Must be called within `exclusively`. */
+  readonly forgetLogs: (last: Zxid.Zxid) => Promise<void>
 }
 
 export type ScrubbingOptions = {
@@ -200,6 +202,10 @@ const passOf = ({ files, isActive, metrics, log }: ScrubbingOptions, sleep: (ms:
     if (!known.isKept && file?.name === snapshotName(lastZxid(view.tree))) await keepSnapshot(file.name, view)
     known.isKept = true
     await writeSnapshot(view)
+    await files.exclusively(async () => {
+      requireUnchanged(view)
+      await files.forgetLogs(view.flushed)
+    })
     await setLogsAside(view)
     known = undefined
     log("INFO", "the next start needs no damaged file")

@@ -20,7 +20,11 @@ import { ownFolders } from "./ownership.ts"
 export class DiskError extends Data.TaggedError("DiskError")<{ readonly message: string }> {}
 
 /** Callbacks for completed and failed disk operations. `alone` is true for a standalone server. */
-export type DiskEvents = Pick<DatabaseOptions, "done" | "repaired" | "alone"> & { readonly failed: (error: DiskError) => void }
+export type DiskEvents = Pick<DatabaseOptions, "done" | "repaired" | "alone"> & {
+  /** True if the ensemble has another voter, from which this server can get lost data. */
+  readonly hasOtherVoters?: boolean
+  readonly failed: (error: DiskError) => void
+}
 
 /** Keeps the data folders locked and the database open until the scope closes. `random` returns numbers between 0 and 1. */
 export const openFiles = (
@@ -74,12 +78,12 @@ const removeInitialize = (dataDir: string, log: Log): void => {
 
 /** Opens the database in locked folders. */
 const openLocked = (
-  { dataDir, dataLogDir, preallocBytes, snapCount, snapSizeLimitBytes, logSizeLimitBytes, trustsEmpty }: ServerSettings,
+  { dataDir, dataLogDir, preallocBytes, snapCount, snapSizeLimitBytes, logSizeLimitBytes, trustsEmpty, autoRepair }: ServerSettings,
   random: () => number,
   { opened, flushed, snapshotTaken, clocks }: ServerStats,
   log: Log,
   waits: FileWaits,
-  { alone = false, done, repaired = () => undefined, failed }: DiskEvents,
+  { alone = false, hasOtherVoters = false, done, repaired = () => undefined, failed }: DiskEvents,
 ): Effect.Effect<Database, DiskError, Scope.Scope> =>
   Effect.acquireRelease(
     Effect.tryPromise({
@@ -88,6 +92,7 @@ const openLocked = (
         const database = await openDatabase({
           folders: foldersOf(dataDir, dataLogDir),
           alone,
+          repairs: autoRepair && hasOtherVoters,
           trustsEmpty,
           windowSize: defaultWindow,
           logSettings: { ...defaultLogSettings, preallocBytes },

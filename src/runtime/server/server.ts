@@ -88,6 +88,7 @@ export const open = Effect.fnUntraced(function* ({
   let started = false
 
   const database = yield* openFiles(settings, () => random.nextDoubleUnsafe(), stats, log, {
+    hasOtherVoters: settings.servers.some(({ id, role }) => id !== own.id && role === "participant"),
     done: (done) => {
       driver.feed(done)
       if (done._tag === "Truncated" || done._tag === "SnapshotInstalled")

@@ -38,6 +38,7 @@ describe("parseZooCfg", () => {
       createsDatabase: true,
       trustsEmpty: false,
       scrubIntervalMs: 86_400_000,
+      autoRepair: true,
       log: { console: "INFO", file: "OFF", folder: null, name: null, bytesMax: 256 * 1024 * 1024, keptFiles: 20, audit: null },
       tickTimeMs: 2000,
       initLimitTicks: 10,

@@ -10,7 +10,7 @@ import { foldersOf } from "../../../src/runtime/disk/folders.ts"
 import { arrivingSnapshot, signature } from "../../../src/runtime/server/incoming.ts"
 import { nodeCount } from "../../../src/tree/content.ts"
 import { filesOf, recorded } from "../../storage/golden-data.ts"
-import { createOf, lastLogged, newFolder, openIn, txn, write } from "./folder.ts"
+import { createOf, lastLogged, newFolder, openAsFound, openIn, txn, write } from "./folder.ts"
 
 /** Creates a dataDir with the files of a recorded one. */
 const restored = (name: string, without: readonly string[] = []): string => {
@@ -44,9 +44,9 @@ const arrivedIn = (pieces: readonly Uint8Array[], label: Zxid) => {
 describe("opening a database", () => {
   it("in an empty folder starts with epoch 0 and creates the first files", async () => {
     const folder = newFolder()
-    const { recovered, notes } = await openIn(folder)
+    const { recovered, notes } = await openAsFound(folder)
     const zero = { epoch: 0, counter: 0 }
-    expect(recovered).toEqual({ currentEpoch: 0, acceptedEpoch: 0, lastZxid: zero, base: zero, window: [] })
+    expect(recovered).toEqual({ currentEpoch: 0, acceptedEpoch: 0, lastZxid: zero, base: zero, window: [], loss: "possible" })
     expect(notes).toEqual([])
     expect(readdirSync(join(folder, "version-2")).toSorted()).toEqual(["acceptedEpoch", "currentEpoch", "snapshot.0"])
   })
@@ -98,7 +98,7 @@ describe("opening a database", () => {
 
   it("fails with the file and the reason if a log is missing or damaged", async () => {
     expect(await openError(restored("stage-A/node1", ["log.100000001"]))).toMatch(
-      /^version-2\/log\.100000011.*: .*0x100000011.*; restore the folder from a backup, or let the server join with an empty dataDir when the other servers have a leader$/,
+      /^version-2\/log\.100000011.*: .*0x100000011.*; restore a backup, or let the other servers of an ensemble repair this one: start it with autoRepair=true$/,
     )
     const folder = restored("stage-A/node2")
     const log = readFileSync(join(folder, "version-2/log.100000001"))
@@ -143,10 +143,10 @@ describe("opening a database", () => {
     ],
   ]
   for (const [name, files, defect, [accepted, current]] of epochs)
-    it(`repairs epoch files with ${name}, and reports that`, async () => {
+    it(`repairs epoch files with ${name} on a standalone server, and reports that`, async () => {
       const folder = restored("stage-A/node2")
       write(folder, files)
-      const { notes, close } = await openIn(folder)
+      const { notes, close } = await openIn(folder, { alone: true })
       expect(notes).toEqual([`the epochs: ${defect}: ${remedy} ${accepted} and currentEpoch ${current}`])
       await close()
       const left = ["acceptedEpoch", "currentEpoch"].map((file) => readFileSync(join(folder, "version-2", file), "utf8"))

@@ -9,6 +9,7 @@ import { foldersOf } from "../../../src/runtime/disk/folders.ts"
 import { digestOf } from "../../../src/tree/apply.ts"
 import { openAcl } from "../../../src/tree/acl.ts"
 import { encodeTxn } from "../../../src/tree/txn-codec.ts"
+import type { RepairResult } from "../../../src/server/repair.ts"
 import type { Txn } from "../../../src/zab/packet.ts"
 import type { DiskResult } from "../../../src/zab/disk-task.ts"
 import { type Journal, journal } from "../election-port/journal.ts"
@@ -48,6 +49,7 @@ export const txn = (counter: number, bytes = 0): Txn => createOf({ epoch: 1, cou
 /** A database with its recorded results. */
 export type Opened = Database & {
   readonly results: Journal<DiskResult>
+  readonly repairs: Journal<RepairResult>
   readonly failures: readonly string[]
   readonly snapshots: readonly string[]
   /** Waits until the database has written a snapshot. */
@@ -55,9 +57,10 @@ export type Opened = Database & {
   readonly digest: () => bigint
 }
 
-/** Opens the database of a dataDir, and closes it after the test. */
-export const openIn = async (dataDir: string, options: Partial<DatabaseOptions> = {}): Promise<Opened> => {
+/** Opens the database of a dataDir, and closes it after the test. A loss remains. */
+export const openAsFound = async (dataDir: string, options: Partial<DatabaseOptions> = {}): Promise<Opened> => {
   const results = journal<DiskResult>()
+  const repairs = journal<RepairResult>()
   const failures: string[] = []
   const snapshots = journal<string>()
   const database = await openDatabase({
@@ -65,10 +68,12 @@ export const openIn = async (dataDir: string, options: Partial<DatabaseOptions> 
     windowSize: 500,
     logSettings: { preallocBytes: 0, marks: true },
     done: results.add,
+    repaired: repairs.add,
     failed: (reason) => {
       failures.push(reason)
       snapshots.fail(new Error(reason))
       results.fail(new Error(reason))
+      repairs.fail(new Error(reason))
     },
     snapshotTaken: snapshots.add,
     ...options,
@@ -77,11 +82,21 @@ export const openIn = async (dataDir: string, options: Partial<DatabaseOptions> 
   return {
     ...database,
     results,
+    repairs,
     failures,
     snapshots: snapshots.entries,
     written: () => snapshots.until((taken) => taken.length > 0),
     digest: () => digestOf(database.state().tree),
   }
+}
+
+/** Opens the database of a dataDir, and clears a loss, as a new member does before its first promise. */
+export const openIn = async (dataDir: string, options: Partial<DatabaseOptions> = {}): Promise<Opened> => {
+  const database = await openAsFound(dataDir, options)
+  if (database.recovered.loss === undefined) return database
+  database.submit({ _tag: "ClearLoss" })
+  await database.repairs.until((results) => results.length === 1)
+  return { ...database, recovered: { ...database.recovered, loss: undefined } }
 }
 
 /** The counter of the last durable transaction. */

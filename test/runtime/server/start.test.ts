@@ -70,8 +70,9 @@ describe("a trace", () => {
     await three.start(3, file(3))
     await three.untilFollowing(2)
     for (const id of [1, 2]) {
-      const [header, first, ...rest] = linesOf(file(id))
+      const [header, loss, first, ...rest] = linesOf(file(id))
       expect(header).toMatchObject({ trace: "zoocheck/1", protocol: "election", observed: [id] })
+      expect(loss).toMatchObject({ server: id, action: "LoseDisk" })
       expect(first).toMatchObject({ server: id, action: "Start", after: { state: "LOOKING", clock: 1 } })
       const actions = rest.map(({ action }) => action)
       expect(actions.filter((action) => action === "LeaveLeader")).toHaveLength(1)
@@ -104,7 +105,7 @@ describe("a trace", () => {
     writeFileSync(file, '{"trace":"zoo')
     await one.start(1, file)
     await one.untilFollowing(1)
-    expect(linesOf(file).map(({ trace, action }) => trace ?? action)).toEqual(["zoocheck/1", "Start", "Finalize"])
+    expect(linesOf(file).map(({ trace, action }) => trace ?? action)).toEqual(["zoocheck/1", "LoseDisk", "Start", "Finalize", "Return"])
   })
 
   it("is not written into the trace of another server or into any other file", async () => {
