@@ -17,6 +17,7 @@ import type { ServerError } from "../../../src/runtime/server/server-error.ts"
 import type { State } from "../../../src/server/state.ts"
 import { openAcl } from "../../../src/tree/acl.ts"
 import { encodeTxn } from "../../../src/tree/txn-codec.ts"
+import type { RepairTask } from "../../../src/server/repair.ts"
 import type { DiskTask } from "../../../src/zab/disk-task.ts"
 import { freePorts } from "../../../properties/processes/real/ports.ts"
 import { journal } from "../election-port/journal.ts"
@@ -55,7 +56,8 @@ export const txnOf = (zxid: Zxid): Uint8Array =>
 
 /** Writes existing data into the folders of a server. */
 export const writePast = async (dataDir: string, { currentEpoch, acceptedEpoch, zxids }: Past): Promise<void> => {
-  const tasks: readonly DiskTask[] = [
+  const tasks: readonly (DiskTask | RepairTask)[] = [
+    { _tag: "ClearLoss" },
     { _tag: "WriteAcceptedEpoch", epoch: acceptedEpoch },
     ...zxids.map((zxid): DiskTask => ({ _tag: "Append", txn: { zxid, payload: txnOf(zxid) } })),
     { _tag: "WriteCurrentEpoch", epoch: currentEpoch },
