@@ -3,7 +3,7 @@ import { existsSync, readdirSync, statSync } from "node:fs"
 import { availableParallelism } from "node:os"
 import { dirname, join, resolve } from "node:path"
 import { Worker } from "node:worker_threads"
-import type { Ensemble } from "../base/ensemble.ts"
+import { type Ensemble, isVoter } from "../base/ensemble.ts"
 import { readBytes, readNamed, textOf } from "../runtime/config/files.ts"
 import { isMembershipKey, membersIn, readMembership } from "../runtime/config/membership.ts"
 import { parseProperties } from "../runtime/config/properties.ts"
@@ -12,6 +12,7 @@ import { readInParts } from "../runtime/disk/file-reading.ts"
 import type { Folders } from "../runtime/disk/file-steps.ts"
 import { foldersOf, namesIn } from "../runtime/disk/folders.ts"
 import { type FileNames, type FileReading, logsIn, snapshotsIn } from "../storage/directory.ts"
+import { recordsIn } from "../storage/log-record.ts"
 import { readMyId } from "../storage/number-file.ts"
 import { NotAudited } from "./not-audited.ts"
 import type { ServerFacts } from "./server-facts.ts"
@@ -36,6 +37,8 @@ export type Source = {
   readonly id: number | undefined
   /** True for a member of an ensemble, false for a standalone server; undefined if the configuration is unknown. */
   readonly isMember: boolean | undefined
+  /** False if the configuration lets zoocheck refuse damaged files, instead of waiting for a repair. */
+  readonly repairs?: boolean
   /** Undefined if only the data directory is known. */
   readonly configuration?: ConfigurationFacts | undefined
   /** Lists the files in version-2 of dataDir and of dataLogDir. */
@@ -55,6 +58,13 @@ export type Source = {
 
 /** The files of a server, and the facts that the audit has collected about them. */
 export type Server = { readonly source: Source; readonly facts: ServerFacts }
+
+/** True if the logs of a server can be in a dataLogDir that the audit does not know. */
+export const mayHaveLogFolder = ({ logs: { logs }, names }: ServerFacts, { configuration }: Source): boolean =>
+  logs.length === 0 && configuration === undefined && names.data === names.log
+
+/** True if a recorded log is missing, but probably only because nobody has named its folder. */
+export const lacksLogFolder = (server: ServerFacts, source: Source): boolean => server.isRecorded && mayHaveLogFolder(server, source)
 
 // Finds the files of a server, from its data directory or its zoo.cfg.
 
@@ -109,6 +119,7 @@ const foldersIn = (path: string, logPath: string | undefined): Found => {
 type Configured = Found & {
   readonly dataDir: string
   readonly isMember: boolean
+  readonly autoRepair: boolean
   readonly configuration: ConfigurationFacts
 }
 
@@ -133,6 +144,7 @@ const readConfiguration = (path: string, logPath: string | undefined): Configure
     problem: undefined,
     dataDir,
     isMember: (membership?.servers.length ?? 0) > 1,
+    autoRepair: valueOf("autoRepair")?.toLowerCase() !== "false",
     configuration: {
       path: members.file,
       version: members.version,
@@ -167,27 +179,32 @@ const locate = (
   progress: (step: string) => void,
 ): FoundServer & { readonly problem: string | undefined } => {
   const isFolder = attempt(path, () => statSync(path)).isDirectory()
-  const { folders, problem, dataDir, isMember, configuration } = isFolder
-    ? { ...foldersIn(path, logPath), dataDir: path, isMember: undefined, configuration: undefined }
+  const { folders, problem, dataDir, isMember, autoRepair, configuration } = isFolder
+    ? { ...foldersIn(path, logPath), dataDir: path, isMember: undefined, autoRepair: true, configuration: undefined }
     : readConfiguration(path, logPath)
   const isSameFolder = resolve(folders.data) === resolve(folders.log)
   const list = (): FileNames => {
     // An operator can have moved version-2 away. If the data directory is also missing, its disk is probably not mounted.
     const isMoved = !existsSync(folders.data) && existsSync(dirname(folders.data))
-    const namesOf = (folder: string): FileNames["data"] =>
-      isMoved && !existsSync(folder) ? { names: [] } : attempt(folder, () => namesIn(folder))
-    const data = namesOf(folders.data)
-    return { data, log: isSameFolder ? data : namesOf(folders.log) }
+    const namesOf = (folder: string, mayBeGone: boolean): FileNames["data"] =>
+      mayBeGone && !existsSync(folder) ? { names: [] } : attempt(folder, () => namesIn(folder))
+    const data = namesOf(folders.data, isMoved)
+    // With the record of the newest log, a rule reports the loss of the logs.
+    return { data, log: isSameFolder ? data : namesOf(folders.log, isMoved || recordsIn(data.names).length > 0) }
   }
+  const id = idIn(dataDir)
+  const ensemble = configuration?.ensemble
+  const hasOtherVoters = ensemble?.members.some((member) => member.id !== id && isVoter(ensemble, member.id)) ?? true
   const { data, log } = list()
   return {
     problem: problem ?? (data.names.length + log.names.length === 0 ? `${folders.data}: the folder is empty` : undefined),
-    ensemble: isMember === true ? configuration?.ensemble : undefined,
+    ensemble: isMember === true ? ensemble : undefined,
     source: {
       configuration,
       name: dataDir,
-      id: idIn(dataDir),
+      id,
       isMember,
+      repairs: autoRepair && hasOtherVoters,
       list,
       fileVersions: () => attempt(folders.data, () => fileVersionsOf(folders)),
       pathOf: (name, folder = name.startsWith("log.") ? "log" : "data") => join(name === "myid" ? dataDir : folders[folder], name),

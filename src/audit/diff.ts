@@ -13,6 +13,7 @@ import {
   type SnapshotName,
   snapshotsIn,
 } from "../storage/directory.ts"
+import { discardedSnapshot } from "../storage/loss.ts"
 import { recovery } from "../storage/recovery.ts"
 import { newestBase } from "../storage/recovery-base.ts"
 import { recoveryRules } from "../storage/recovery-rules.ts"
@@ -236,7 +237,7 @@ const inDirectory = async (path: string, { at, logPath, progress }: TreeOptions)
 
 const inSnapshot = async (path: string): Promise<FoundTree> => {
   const folder = dirname(path)
-  const [name] = snapshotsIn([basename(path)])
+  const name = snapshotsIn([basename(path)])[0] ?? discardedSnapshot(basename(path))
   if (name === undefined)
     throw new NotAudited(`${path}: the name of a snapshot is snapshot.<zxid>, with .gz or .snappy if it is compressed`)
   const read = await readInParts({ data: folder, log: folder }, readSnapshotFile(name, treeReplica().load))
@@ -249,7 +250,7 @@ const kindOf = (path: string): "folder" | "file" | undefined => {
   return stat?.isDirectory() === true ? "folder" : stat === undefined ? undefined : "file"
 }
 
-const isSnapshot = (path: string): boolean => kindOf(path) === "file" && basename(path).startsWith("snapshot")
+const isSnapshot = (path: string): boolean => kindOf(path) === "file" && /^(?:discarded-)?snapshot/.test(basename(path))
 
 /** True for the path of a data directory or a zoo.cfg. */
 const isServer = (target: string): boolean => kindOf(target) !== undefined && !isSnapshot(target)

@@ -6,6 +6,8 @@ import type { Shared } from "./common-state.ts"
 import type { Server } from "./data-folders.ts"
 import type { Facts } from "./facts.ts"
 import { historyOf } from "./history-comparison.ts"
+import { allMembers } from "./members.ts"
+import type { Repairs } from "./repair.ts"
 import { type Release, releases } from "./server-facts.ts"
 import { startWithBuffer } from "./start.ts"
 
@@ -17,8 +19,9 @@ type Range = { readonly server: number; readonly after: Zxid.Zxid; readonly last
  * jute.maxbuffer that their files need. They are identified by their positions in `Facts.servers`.
  */
 export type Outcome = {
+  /** The servers that start and vote. */
   readonly starting: readonly number[]
-  /** Undefined if fewer than a quorum start. */
+  /** Undefined if fewer than a quorum vote. */
   readonly leader: number | undefined
   /** The leader if all servers have the default of jute.maxbuffer. */
   readonly defaultLeader: number | undefined
@@ -46,6 +49,7 @@ type ElectionFacts = {
    * transaction of that server.
    */
   readonly shared: Shared
+  readonly repairs: Repairs
 }
 
 /**
@@ -107,15 +111,22 @@ const removalsBy = (facts: ElectionFacts, leader: number): readonly Removal[] =>
 const lostIn = (removals: readonly Removal[]): Removal | undefined =>
   removals.filter(({ isAcknowledged }) => isAcknowledged).toSorted((a, b) => Zxid.compare(b.last, a.last))[0]
 
-/** Predicts the election between servers that all run this release. */
-const outcomeOf = (facts: ElectionFacts, release: Release): Outcome => {
-  const { servers, ids, ensemble, shared } = facts
-  const votes = servers.flatMap(({ facts: { starts } }, position) => {
+/** The votes of the servers. `isDefault` is true if a server starts with the default of jute.maxbuffer. */
+const votesWith = ({ servers, ids, repairs }: ElectionFacts, release: Release) => {
+  if (release === "zoocheck") return repairs.votes.map((vote) => ({ ...vote, isDefault: true }))
+  return servers.flatMap(({ facts: { starts } }, position) => {
     const start = startWithBuffer(starts[release])
     if (start._tag === "Refuses") return []
     const isDefault = starts[release]._tag === "Starts"
     return [{ position, leader: ids[position] ?? -1, zxid: start.last, peerEpoch: start.epochs.current, isDefault }]
   })
+}
+
+/** Predicts the election between servers that all run this release. */
+const outcomeOf = (given: ElectionFacts, release: Release): Outcome => {
+  const facts = release === "zoocheck" ? { ...given, ensemble: given.repairs.ensemble } : given
+  const { ensemble, shared, repairs } = facts
+  const votes = votesWith(facts, release)
   const starting = votes.map(({ position }) => position)
   const suffice = (voters: typeof votes): boolean =>
     isQuorum(ensemble, (member) => voters.some(({ leader }) => leader === ensemble.members[member]?.id))
@@ -127,7 +138,9 @@ const outcomeOf = (facts: ElectionFacts, release: Release): Outcome => {
     return { starting, leader: undefined, defaultLeader, lost: undefined, endangered: undefined, removed: [], revived: undefined }
   const removals = removalsBy(facts, best.position)
   // Another server leads if the servers with better votes do not start, and the remaining servers are a quorum.
-  const possible = others.filter((other) => suffice(votes.filter((vote) => !beats(vote, other))))
+  // Servers under repair wait for all others before they vote.
+  const needsAll = release === "zoocheck" && repairs.shortage !== undefined
+  const possible = others.filter((other) => !needsAll && suffice(votes.filter((vote) => !beats(vote, other))))
   const [own, known] = [shared(best.position, best.position), acknowledgedIn(facts, best.position)]
   return {
     starting,
@@ -149,16 +162,6 @@ export const predict = (facts: ElectionFacts): Readonly<Record<Release, Outcome>
 
 // Finds the servers that have every transaction that clients can have been told about. An election without these servers can remove such
 // transactions.
-
-/** All members, including those whose files were not audited. */
-export const allMembers = (facts: Facts): Ensemble => {
-  const { ensemble, ids } = absentMembers(facts)
-  return ids.length > 0 ? ensemble : facts.ensemble
-}
-
-/** True if these servers are a quorum. */
-export const areQuorum = (ensemble: Ensemble, voters: readonly number[]): boolean =>
-  isQuorum(ensemble, (position) => voters.includes(ensemble.members[position]?.id ?? -1))
 
 /**
  * The ids of the intact servers that have every transaction that a quorum may have. Only such transactions can have been acknowledged to a
@@ -186,17 +189,3 @@ export const canElectWithout = (facts: Facts, ids: readonly number[]): boolean =
 /** The positions of the servers that would start with an empty tree, although others have transactions. */
 export const emptyServers = ({ servers }: Facts): ReadonlySet<number> =>
   new Set(servers.flatMap(({ facts: { state } }, position) => (state !== undefined && Zxid.equal(state.last, Zxid.zero) ? [position] : [])))
-
-// Finds the members of an ensemble whose files were not audited.
-
-/** True if a configuration or the tree of a server names the members of the ensemble. */
-export const areMembersKnown = ({ servers }: Facts): boolean =>
-  servers.some(({ source, facts: { state } }) => source.configuration?.ensemble !== undefined || state?.membership !== undefined)
-
-/** The members that a configuration or the tree names, but whose files were not audited. */
-export const absentMembers = ({ servers, ids, ensemble }: Facts): { readonly ensemble: Ensemble; readonly ids: readonly number[] } => {
-  const stored = servers.flatMap(({ facts: { state } }) => state?.membership ?? []).toSorted((a, b) => Number(b.version - a.version))[0]
-  const absentFrom = ({ members }: Ensemble): readonly number[] => members.flatMap(({ id }) => (ids.includes(id) ? [] : [id]))
-  const known = absentFrom(ensemble).length > 0 || stored === undefined ? ensemble : stored.ensemble
-  return { ensemble: known, ids: servers.every(({ source: { id } }) => id !== undefined) ? absentFrom(known) : [] }
-}

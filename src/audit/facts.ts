@@ -5,6 +5,7 @@ import { type CommonState, compareStates } from "./common-state.ts"
 import { type Server, type Source, threadCount } from "./data-folders.ts"
 import { type Outcome, predict } from "./election.ts"
 import { compareHistories, type Comparison, historyOf } from "./history-comparison.ts"
+import { predictRepairs, type Repairs } from "./repair.ts"
 import { judge } from "./rule.ts"
 import { rules } from "./rules/index.ts"
 import { readServer, type Release } from "./server-facts.ts"
@@ -25,6 +26,8 @@ export type Facts = {
    * The predicted result of the next election, for zoocheck and for several releases of Apache ZooKeeper; undefined for a single server.
    */
   readonly outcomes: Readonly<Record<Release, Outcome>> | undefined
+  /** The servers that zoocheck would repair, and the votes of the others. */
+  readonly repairs: Repairs
 }
 
 export type CollectOptions = {
@@ -45,21 +48,19 @@ const readSettled = async (source: Source, isMember: boolean | undefined): Promi
   for (let attempt = 1; ; attempt += 1) {
     const before = source.fileVersions()
     const facts = await (source.readInThread?.(isMember) ?? source.read(readServer(source.list(), isMember)))
-    const server = { source, facts }
+    const isRefused = facts.loss?.kind === "certain" && source.repairs === false
+    const server = { source, facts: isRefused ? { ...facts, loss: undefined } : facts }
     const isSettled = source.fileVersions() === before || attempt === attemptsMax
     if (isSettled || judge(rules, factsOfOne(server)).every(({ severity }) => severity === "note")) return server
   }
 }
 
 /** The facts about one server, without a comparison with others. */
-const factsOfOne = (server: Server): Facts => ({
-  servers: [server],
-  ids: [1],
-  ensemble: majority([1]),
-  pairs: [],
-  common: undefined,
-  outcomes: undefined,
-})
+const factsOfOne = (server: Server, ids = [1], ensemble = majority(ids)): Facts => {
+  const audited = { servers: [server], ids, ensemble }
+  // One directory does not show whether the other members are a quorum.
+  return { ...audited, pairs: [], common: undefined, outcomes: undefined, repairs: { ...predictRepairs(audited), shortage: undefined } }
+}
 
 /**
  * Reads several servers, by default one after the other. If each server has a thread of its own, reads several at the same time, as far as
@@ -91,7 +92,7 @@ export const collect = async (
   const hasIds = new Set(sources.map(({ id }) => id)).size === sources.length && sources.every(({ id }) => id !== undefined)
   const ids = sources.map(({ id }, position) => (hasIds && id !== undefined ? id : position + 1))
   const members = ensemble !== undefined && hasIds ? ensemble : majority(ids)
-  if (!isEnsemble) return { servers, ids, ensemble: members, pairs: [], common: undefined, outcomes: undefined }
+  if (!isEnsemble && servers[0] !== undefined) return factsOfOne(servers[0], ids, members)
 
   const pairs: Pair[] = []
   for (const [first, one] of servers.entries())
@@ -109,12 +110,13 @@ export const collect = async (
   const synchronized = (one: number, other: number): Zxid.Zxid =>
     one === other ? lastOf(one) : (pairOf(one, other)?.lastShared ?? Zxid.zero)
   progress("comparing the trees")
+  const audited = { servers, ids, ensemble: members }
+  const repairs = predictRepairs(audited)
   return {
-    servers,
-    ids,
-    ensemble: members,
+    ...audited,
+    repairs,
     pairs,
     common: await compareStates(servers, shared),
-    outcomes: predict({ servers, ids, ensemble: members, shared: synchronized }),
+    outcomes: predict({ ...audited, repairs, shared: synchronized }),
   }
 }

@@ -4,7 +4,7 @@ import type { Cause } from "./causes.ts"
 import type { DiffReport, SubtreeDifference } from "./diff.ts"
 import type { FileReport, FindingReport, Report, ServerReport, StartReport } from "./report.ts"
 import { counted } from "./rule.ts"
-import type { Release } from "./server-facts.ts"
+import { type Release, releases } from "./server-facts.ts"
 import { timeText, type Transaction } from "./transactions.ts"
 
 // Formats the report of an audit as text.
@@ -37,23 +37,33 @@ const startText = (start: StartReport): string => {
   return start.missing === null ? `at ${start.last}` : `at ${start.last}, incomplete`
 }
 
-const startLines = ({ servers, leaders }: Report): readonly string[] => {
-  const releases = Object.keys(servers[0]?.starts ?? {}) as Release[]
+/**
+ * The table of the next start. `corner` is the heading of its first column. `cell` formats a start with the present files. The row
+ * for earlier versions of zoocheck is left out if it equals that for this version.
+ */
+const startRows = ({ servers, leaders }: Report, corner: string, cell: (start: StartReport) => string): readonly (readonly string[])[] => {
   const isEnsemble = servers.length > 1
-  const head = ["next start with", ...servers.map(({ id }) => `server ${id}`), ...(isEnsemble ? ["leader"] : [])]
-  const rows = releases.map((release) => [
-    release,
-    ...servers.map(({ starts }) => startText(starts[release])),
+  const cellOf = ({ starts, loss, awaitsRepair }: ServerReport, release: Release): string => {
+    if (release !== "zoocheck" || loss === null) return cell(starts[release])
+    if (awaitsRepair) return "awaits repair"
+    return isEnsemble ? cell(starts[release]) : `${cell(starts[release])}, or awaits repair`
+  }
+  const cellsOf = (release: Release): readonly string[] => [
+    ...servers.map((server) => cellOf(server, release)),
     ...(isEnsemble ? [leaders[release] == null ? "none" : `server ${leaders[release]}`] : []),
-  ])
-  return columns([head, ...rows])
+  ]
+  const shown = releases.filter((release) => release !== "earlier zoocheck" || cellsOf(release).join() !== cellsOf("zoocheck").join())
+  return [
+    [corner, ...servers.map(({ id }) => `server ${id}`), ...(isEnsemble ? ["leader"] : [])],
+    ...shown.map((release) => [release, ...cellsOf(release)]),
+  ]
 }
 
 /** The lines of a report. The last line is its summary. */
 export const reportLines = (report: Report): readonly string[] => [
   ...columns(report.servers.map(serverLine)),
   "",
-  ...startLines(report),
+  ...columns(startRows(report, "next start with", startText)),
   "",
   ...report.findings.flatMap((finding) => [...findingLines(finding), ""]),
   report.summary,
@@ -99,9 +109,8 @@ const startCell = (start: StartReport): string =>
     ? `<code>${start.last}</code>${start.missing === null ? "" : `, without ${escaped(start.missing)}`}`
     : `refuses: ${escaped(start.reason)}`
 
-const overview = ({ servers, leaders }: Report): string => {
-  const releases = Object.keys(servers[0]?.starts ?? {}) as Release[]
-  const rows = servers.map(({ id, folder, writtenBy, last, nodes, sessions }) => [
+const overview = (report: Report): string => {
+  const rows = report.servers.map(({ id, folder, writtenBy, last, nodes, sessions }) => [
     `server ${id}`,
     `<code>${escaped(folder)}</code>`,
     writtenBy,
@@ -109,15 +118,10 @@ const overview = ({ servers, leaders }: Report): string => {
     nodes === null ? "" : nodes.toLocaleString("en-US"),
     sessions === null ? "" : sessions.toLocaleString("en-US"),
   ])
-  const starts = releases.map((release) => [
-    release,
-    ...servers.map(({ starts: all }) => startCell(all[release])),
-    ...(servers.length > 1 ? [leaders[release] == null ? "none" : `server ${leaders[release]}`] : []),
-  ])
   return `<h2>Servers</h2>
 ${tableOf([["server", "directory", "written by", "last transaction", "nodes", "sessions"], ...rows])}
 <h2>Next start</h2>
-${tableOf([["release", ...servers.map(({ id }) => `server ${id}`), ...(servers.length > 1 ? ["leader"] : [])], ...starts])}`
+${tableOf(startRows(report, "release", startCell))}`
 }
 
 const barHeight = 14

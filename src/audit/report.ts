@@ -1,12 +1,14 @@
 /** The result of an audit as plain data: the format of `--json`, which later versions only extend. */
 import * as Zxid from "../base/zxid.ts"
+import type { Loss } from "../server/repair.ts"
 import type { Server } from "./data-folders.ts"
-import { absentMembers, allMembers, areMembersKnown, areQuorum, canElectWithout, withAllAcknowledged } from "./election.ts"
 import type { Facts } from "./facts.ts"
-import { counted, type Finding, judge, type Rule, serverList, type Severity } from "./rule.ts"
+import type { Shortage } from "./repair.ts"
+import { judge, type Rule, type Severity } from "./rule.ts"
 import { rules as allRules } from "./rules/index.ts"
 import { type Release, releases } from "./server-facts.ts"
 import type { Start } from "./start.ts"
+import { summaryOf } from "./summary.ts"
 
 /**
  * A log or snapshot. In a log, `first` and `last` are the first and the last transaction. For a snapshot, `first` is the zxid in its name,
@@ -21,7 +23,7 @@ export type FileReport = {
   readonly lastMs: number | null
 }
 
-/** The predicted start of a server. */
+/** The predicted start of a server with its present files. */
 export type StartReport =
   | { readonly starts: true; readonly last: string; readonly currentEpoch: number; readonly missing: string | null }
   | { readonly starts: false; readonly file: string | null; readonly reason: string }
@@ -37,6 +39,21 @@ export type ServerReport = {
   readonly snapshots: readonly FileReport[]
   readonly logs: readonly FileReport[]
   readonly starts: Readonly<Record<Release, StartReport>>
+  /**
+   * The verdict of zoocheck on a member. `possible`: the files look as at a first start or after a restore. `certain`: they are damaged, or
+   * logs are missing; `starts` has the reason. Null if the member is intact or refuses to start, and for a standalone server.
+   */
+  readonly loss: Loss | null
+  /** True if the server runs with zoocheck, but counts for no quorum until a leader has repaired it. */
+  readonly awaitsRepair: boolean
+}
+
+/** The state of an ensemble of zoocheck whose intact servers are no quorum. */
+export type ShortageReport = Pick<Shortage, "intact" | "underRepair" | "missing" | "endsByItself" | "continueOn"> & {
+  /** The last transaction that remains without the missing servers; null if too few servers remain for a quorum. */
+  readonly kept: string | null
+  /** The newest transaction after `kept` that has existed, according to the audited files; null if they show none. */
+  readonly lostUpTo: string | null
 }
 
 export type FindingReport = {
@@ -63,6 +80,8 @@ export type Report = {
   readonly servers: readonly ServerReport[]
   /** The ids of the leaders of the next election, by release; null if there is none. Empty for a single server. */
   readonly leaders: Partial<Readonly<Record<Release, number | null>>>
+  /** Null if the intact servers are a quorum, if no server awaits a repair, and for a single server. */
+  readonly shortage: ShortageReport | null
   readonly findings: readonly FindingReport[]
 }
 
@@ -71,7 +90,7 @@ const startReport = (start: Start): StartReport =>
     ? { starts: true, last: Zxid.format(start.last), currentEpoch: start.epochs.current, missing: start.missing ?? null }
     : { starts: false, file: start.file ?? null, reason: start.what }
 
-const serverReport = ({ source, facts }: Server, id: number): ServerReport => ({
+const serverReport = ({ source, facts }: Server, id: number, awaitsRepair: boolean): ServerReport => ({
   id,
   folder: source.name,
   writtenBy: facts.writtenBy,
@@ -93,22 +112,35 @@ const serverReport = ({ source, facts }: Server, id: number): ServerReport => ({
     lastMs: last === undefined ? null : lastMs,
   })),
   starts: Object.fromEntries(releases.map((release) => [release, startReport(facts.starts[release])])) as Record<Release, StartReport>,
+  loss: facts.loss?.kind ?? null,
+  awaitsRepair,
+})
+
+const shortageReport = ({ intact, underRepair, missing, endsByItself, continueOn, winner, known }: Shortage): ShortageReport => ({
+  intact,
+  underRepair,
+  missing,
+  endsByItself,
+  continueOn,
+  kept: winner === undefined ? null : Zxid.format(winner.zxid),
+  lostUpTo: known === undefined ? null : Zxid.format(known),
 })
 
 /** Applies the rules to the facts, and creates the report. */
 export const reportOf = (facts: Facts, rules: readonly Rule[] = allRules): Report => {
-  const { servers, ids, outcomes } = facts
+  const { servers, ids, outcomes, repairs } = facts
   const findings = judge(rules, facts)
   const has = (severity: Severity): boolean => findings.some((finding) => finding.severity === severity)
   return {
     version: 1,
     verdict: has("undecided") ? "undecided" : has("error") || has("warning") ? "findings" : "consistent",
     summary: summaryOf(facts, findings),
-    servers: servers.map((server, position) => serverReport(server, ids[position] ?? 0)),
+    servers: servers.map((server, position) => serverReport(server, ids[position] ?? 0, repairs.underRepair.includes(position))),
     leaders:
       outcomes === undefined
         ? {}
         : Object.fromEntries(releases.map((release) => [release, ids[outcomes[release].defaultLeader ?? -1] ?? null])),
+    shortage: repairs.shortage === undefined ? null : shortageReport(repairs.shortage),
     findings: findings.map(({ rule, severity, property, server, file, folder, offset, zxid, what, consequence, action }) => ({
       rule,
       severity,
@@ -127,80 +159,3 @@ export const reportOf = (facts: Facts, rules: readonly Rule[] = allRules): Repor
 
 /** The exit code of a report: 0 without errors and warnings, 1 with errors or warnings, 2 if the files cannot be judged. */
 export const exitCodeOf = ({ verdict }: Report): number => ({ consistent: 0, findings: 1, undecided: 2 })[verdict]
-
-// Summarizes an audit in one sentence.
-
-const placeText = ({ servers }: Facts, { server, file, folder }: Finding): string => {
-  const source = servers[server ?? -1]?.source
-  if (source === undefined) return ""
-  return `${file === undefined ? source.name : source.pathOf(file, folder)}: `
-}
-
-/** The ids of the intact servers, of the others, and of those that have every acknowledged transaction. */
-type Groups = { readonly good: readonly number[]; readonly bad: readonly number[]; readonly complete: readonly number[] }
-
-/**
- * Tells an operator how to replace the data of some servers without losing transactions. A server with an empty directory votes as well, so
- * it must not start before the intact servers have a leader.
- */
-const replacement = (facts: Facts, { good, bad, complete }: Groups, errors: readonly [Finding, ...Finding[]]): string => {
-  const have = (ids: readonly number[]): string => `${serverList(ids)} ${ids.length === 1 ? "has" : "have"}`
-  if (canElectWithout(facts, complete))
-    return `Copy version-2 of ${serverList(complete.slice(0, 1))} to ${serverList(bad)} before you start any server: only ${have(complete)} everything that was acknowledged, and the others could elect a leader without ${complete.length === 1 ? "it" : "them"}.`
-  // Most servers have the same tree, but it is not certain that theirs is the right one.
-  const reason = errors.some(({ rule }) => rule === "trees-differ")
-    ? `, because ${have(good)} another tree: ${placeText(facts, errors[0])}${errors[0].what}`
-    : `; ${have(complete)} everything that was acknowledged`
-  return `Start ${serverList(good)} first. When they have a leader, replace the data of ${serverList(bad)}${reason}.`
-}
-
-/** Tells an operator how to repair the servers. */
-const errorSummary = (facts: Facts, errors: readonly [Finding, ...Finding[]]): string => {
-  const { servers, ids } = facts
-  const isAlone = servers.length === 1
-  const textOf = (error: Finding): string => `${placeText(facts, error)}${error.what}`
-  const correction = (error: Finding): string =>
-    `Correct this, and run the audit again before you start the server${isAlone ? "" : "s"}: ${textOf(error)}.`
-  const damaged = new Set(errors.filter(({ remedy }) => remedy === "replace").map(({ server }) => server))
-  const undamaged = errors.find(({ server, remedy }) => remedy === undefined || (remedy === "correct" && !damaged.has(server)))
-  if (undamaged !== undefined) return correction(undamaged)
-
-  const text = textOf(errors[0])
-  const good = ids.filter((_, position) => !damaged.has(position))
-  const complete = withAllAcknowledged(facts, damaged)
-  if (!damaged.has(undefined) && areQuorum(allMembers(facts), good) && complete.length > 0)
-    return replacement(facts, { good, bad: ids.filter((id) => !good.includes(id)), complete }, errors)
-  // An error with the remedy `correct` can be the cause of the others: for example, a log with a wrong name also looks like missing
-  // transactions.
-  const correctable = errors.find(({ remedy }) => remedy === "correct")
-  if (correctable !== undefined) return correction(correctable)
-  if (isAlone)
-    return servers[0]?.facts.isMember === true
-      ? `Replace the data of this server when the others have a leader, or restore a backup: ${text}.`
-      : `Restore a backup, or save the data with zoocheck audit rescue: ${text}.`
-  const others = absentMembers(facts)
-  if (others.ids.length > 0 && areQuorum(others.ensemble, [...good, ...others.ids]))
-    return `Also audit the data of ${serverList(others.ids)}, because too few of the audited servers are intact: ${text}.`
-  if (!areMembersKnown(facts))
-    return `Too few servers are intact. If the ensemble has other members, audit their data as well. Otherwise save the data of these servers with zoocheck audit rescue before you start them: ${text}.`
-  return `Too few servers are intact. Save their data with zoocheck audit rescue before you start them: ${text}.`
-}
-
-/** Summarizes the findings for an operator, with the most important action if one is necessary. */
-const summaryOf = (facts: Facts, findings: readonly Finding[]): string => {
-  const { servers, ids, common, outcomes } = facts
-  const [first] = findings
-  const isAlone = servers.length === 1
-  if (first?.severity === "undecided") return `Undecided: ${placeText(facts, first)}${first.what}.`
-  const [error, ...errors] = findings.filter(({ severity }) => severity === "error")
-  if (error !== undefined) return errorSummary(facts, [error, ...errors])
-  const upTo = isAlone ? servers[0]?.facts.state?.last : common?.at
-  const consistency = upTo === undefined ? "consistent" : `consistent up to ${Zxid.format(upTo)}`
-  if (first?.severity === "warning")
-    return `The files are ${consistency}, with ${counted(findings.filter(({ severity }) => severity === "warning").length, "warning")}: ${placeText(facts, first)}${first.what}.`
-  if (isAlone && upTo !== undefined && Zxid.equal(upTo, Zxid.zero))
-    return "The files contain no transactions, so the server would start with an empty tree."
-  if (isAlone) return `The files are ${consistency}, and the server can start.`
-  const leader = outcomes?.[servers[0]?.facts.writtenBy === "zoocheck" ? "zoocheck" : "Apache 3.9.4"].leader
-  return `The ${servers.length} servers are ${consistency}, and can start${leader === undefined ? "" : `; server ${ids[leader] ?? 0} would lead`}.`
-}

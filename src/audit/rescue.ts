@@ -322,8 +322,10 @@ const laterSnapshots = (snapshots: ServerFacts["snapshots"], last: Zxid.Zxid) =>
     .filter(({ label }) => Zxid.compare(label, last) > 0)
     .map(({ name, label }) => ({ label, text: `${name}, a later snapshot that cannot be used` }))
 
+const missingText = ({ refusal }: NonNullable<ServerFacts["missingLog"]>): string => `lost its newest log, ${refusal.file.name}`
+
 /** Describes the transactions after `last` in the files of one server. */
-const lostIn = ({ logs, snapshots }: ServerFacts, last: Zxid.Zxid): readonly string[] => {
+const lostIn = ({ logs, snapshots, missingLog }: ServerFacts, last: Zxid.Zxid): readonly string[] => {
   const isLater = (zxid: Zxid.Zxid): boolean => Zxid.compare(zxid, last) > 0
   return [
     ...logs.segments
@@ -335,11 +337,12 @@ const lostIn = ({ logs, snapshots }: ServerFacts, last: Zxid.Zxid): readonly str
       ),
     ...logs.logs.flatMap((log) => afterDamage(log, last) ?? []),
     ...laterSnapshots(snapshots, last).flatMap(({ label, text }) => (Zxid.isMarker(label) ? [] : [text])),
+    ...(missingLog !== undefined && isLater(missingLog.first) ? [missingText(missingLog)] : []),
   ]
 }
 
 /** Lists the files of one server that may have contained transactions after `last`, and the reasons why this is unknown. */
-const unknownIn = ({ logs, snapshots }: ServerFacts, last: Zxid.Zxid): readonly string[] => [
+const unknownIn = ({ logs, snapshots, missingLog }: ServerFacts, last: Zxid.Zxid): readonly string[] => [
   ...logs.logs.flatMap((log, index) => {
     if (endsBefore(last, logs.logs[index + 1])) return []
     if (log.unreadable !== undefined) return [`${log.name}, but ${log.unreadable}`]
@@ -348,6 +351,7 @@ const unknownIn = ({ logs, snapshots }: ServerFacts, last: Zxid.Zxid): readonly 
   }),
   // A server takes such a snapshot at the beginning of an epoch, before the first transaction.
   ...laterSnapshots(snapshots, last).flatMap(({ label, text }) => (Zxid.isMarker(label) ? [text] : [])),
+  ...(missingLog !== undefined && Zxid.compare(missingLog.first, last) <= 0 ? [missingText(missingLog)] : []),
 ]
 
 /** Describes the transactions after `last` that exist in the files, but could not be saved. */

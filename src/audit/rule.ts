@@ -50,7 +50,7 @@ export const judge = (rules: readonly Rule[], facts: Facts): readonly Finding[] 
     )
     .sort((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity))
 
-/** The action for files that cannot be repaired. */
+/** The action for files that cannot be corrected, if the server does not repair itself. */
 export const replaceData =
   "In an ensemble, start the intact servers first, and wait until they have a leader. Only then move version-2 away and start this server: it gets all data from the leader. Without a leader, use `zoocheck audit rescue`, or restore a backup."
 
@@ -59,9 +59,6 @@ export const replaceOutsider = "When the other servers have a leader, replace th
 
 /** The action for files that the audit could not read. */
 export const readWithPermission = "Run the audit as a user with permission to read the file. If the disk is broken, replace it."
-
-/** The action for damage that the disk or another program has caused. */
-export const checkDisk = `Check the disk. ${replaceData}`
 
 /** Applies a check for a single server to all servers. */
 export const forEachServer =

@@ -1,23 +1,26 @@
 /** Collects the facts about the files of one server: logs, snapshots, epochs, the recovered tree, and the predicted next start. */
 import * as Zxid from "../base/zxid.ts"
 import type { Membership } from "../runtime/config/membership.ts"
+import { certainDefect, lossOf, usableData } from "../runtime/disk/repair.ts"
 import { membershipOfTree } from "../runtime/server/members.ts"
+import type { Loss } from "../server/repair.ts"
 import {
   fileInput,
   type FileNames,
   type FileReading,
   isTemporary,
   logsIn,
+  type Refusal,
   refusalText,
   snapshotsIn,
   unfinishedReplacements,
   Unreadable,
 } from "../storage/directory.ts"
 import { inData } from "../storage/file-step.ts"
-import { noMark } from "../storage/log-entry.ts"
+import { recordName, recordsIn } from "../storage/log-record.ts"
 import { type NumberRead, numberBytesMax, readEpoch } from "../storage/number-file.ts"
-import { recovery } from "../storage/recovery.ts"
-import { recoveryRules } from "../storage/recovery-rules.ts"
+import { type Recovered, recovery } from "../storage/recovery.ts"
+import { type Epochs, recoveryRules } from "../storage/recovery-rules.ts"
 import { type ReplayedTree, type Replica, treeReplica } from "../storage/replica.ts"
 import { nodeCount } from "../tree/content.ts"
 import { fingerprintOf } from "../tree/difference.ts"
@@ -41,8 +44,8 @@ export type StateFacts = {
   readonly membership: Pick<Membership, "ensemble" | "version"> | undefined
 }
 
-/** The implementations and releases whose start is predicted. */
-export const releases = ["zoocheck", ...apacheReleases] as const
+/** The implementations and releases whose start is predicted. Earlier versions of zoocheck repair no server, and miss no newest log. */
+export const releases = ["zoocheck", "earlier zoocheck", ...apacheReleases] as const
 export type Release = (typeof releases)[number]
 
 /** The facts about one server. */
@@ -59,8 +62,14 @@ export type ServerFacts = {
   readonly state: StateFacts | undefined
   /** The predicted next start with each release. */
   readonly starts: Readonly<Record<Release, Start>>
+  /** The verdict of zoocheck on a member that may have lost files, and the data that it then uses; undefined for all other servers. */
+  readonly loss: { readonly kind: Loss; readonly last: Zxid.Zxid; readonly epochs: Epochs } | undefined
+  /** The refusal for the newest log, with its first transaction, if this log is missing and the other files are usable. */
+  readonly missingLog: { readonly refusal: Refusal; readonly first: Zxid.Zxid } | undefined
   /** The implementation that wrote the newest log. */
   readonly writtenBy: "zoocheck" | "Apache"
+  /** True if dataDir has a record of the newest log. So a version of zoocheck that repairs servers has used the files last. */
+  readonly isRecorded: boolean
   /** Files left over from interrupted writes. */
   readonly leftOver: readonly string[]
   readonly isMember: boolean
@@ -104,23 +113,44 @@ const stateOf = ({ tree }: ReplayedTree, last: Zxid.Zxid): StateFacts => ({
     })),
 })
 
+type Found = Recovered<ReplayedTree> | Refusal
+
+const refusedStart = (refusal: Refusal): Start => ({ _tag: "Refuses", file: refusal.file.name, what: refusalText(refusal) })
+
+const startAfter = (found: Found): Start => {
+  if (found._tag === "Refused") return refusedStart(found)
+  const { last, epochs, notes } = found
+  return { _tag: "Starts", last, epochs, missing: notes.find(({ isAssumption, file }) => isAssumption && file !== "the epochs")?.what }
+}
+
+const withoutRecords = ({ data, log }: FileNames): FileNames => {
+  const records = recordsIn(data.names).map(recordName)
+  const others = { names: data.names.filter((name) => !records.includes(name)) }
+  return { data: others, log: log === data ? others : log }
+}
+
 /** Predicts the start of zoocheck: runs its recovery without writing to the files. */
-function* zoocheckStart(
-  names: FileNames,
-  isMember: boolean,
-): FileReading<{ readonly start: Start; readonly state: StateFacts | undefined; readonly digests: readonly DigestFacts[] }> {
+function* zoocheckStart(names: FileNames, isMember: boolean) {
   let state: StateFacts | undefined
   const replica = reporting(treeReplica(), (found) => {
     state = stateOf(found, { epoch: found.tree.zxidHigh, counter: found.tree.zxidLow >>> 0 })
   })
-  const found = yield* recovery(names, replica, { window: 0, alone: !isMember, rules: recoveryRules })
-  if (found._tag === "Refused") return { start: { _tag: "Refuses", file: found.file.name, what: refusalText(found) }, state, digests: [] }
-  const { last, epochs, notes } = found
-  const { count, first } = found.state.differing
+  const settings = { window: 0, alone: !isMember, rules: recoveryRules }
+  const found = yield* recovery(names, replica, settings)
+  const [first] = recordsIn(names.data.names)
+  // Earlier versions do not notice a missing newest log. For a standalone server, it looks like any other refusal.
+  const mayLackLog = first !== undefined && (found._tag === "Refused" ? !isMember : found.loss?.missing !== undefined)
+  const earlier = mayLackLog ? yield* recovery(withoutRecords(names), replica, settings) : found
+  const defect = certainDefect(found)
+  const kind = isMember && defect?.isMistake !== true ? lossOf(found) : undefined
+  const { last, epochs } = usableData(found)
+  const { count, first: differing } = usableData(earlier).state.differing
   return {
-    start: { _tag: "Starts", last, epochs, missing: notes.find(({ isAssumption, file }) => isAssumption && file !== "the epochs")?.what },
-    state: state === undefined ? undefined : { ...state, last },
-    digests: first === undefined ? [] : [{ first, count }],
+    starts: { zoocheck: defect === undefined ? startAfter(found) : refusedStart(defect), "earlier zoocheck": startAfter(earlier) },
+    loss: kind && { kind, last, epochs },
+    missingLog: defect !== undefined && first !== undefined && earlier._tag === "Recovered" ? { refusal: defect, first } : undefined,
+    state: state === undefined || earlier._tag === "Refused" ? state : { ...state, last: earlier.last },
+    digests: differing === undefined ? [] : [{ first: differing, count }],
   }
 }
 
@@ -132,7 +162,7 @@ export function* readServer(names: FileNames, isMember?: boolean): FileReading<S
   const logNames = logsIn(names.log.names)
   const logs = yield* readLogs(logNames)
   const { snapshots, digests } = yield* readSnapshots(snapshotsIn(names.data.names), logNames, treeReplica())
-  const zoocheck = yield* zoocheckStart(names, isInEnsemble)
+  const { starts, digests: differing, ...verdict } = yield* zoocheckStart(names, isInEnsemble)
   const hidden = yield* findHidden(names, snapshots)
   // A running server writes acceptedEpoch, then currentEpoch, and then transactions of this epoch. The audit reads in the opposite order,
   // so it never reads an epoch that is older than what it has already read.
@@ -141,13 +171,17 @@ export function* readServer(names: FileNames, isMember?: boolean): FileReading<S
   const epochs: EpochFacts = { accepted: yield* readNumber(names, "acceptedEpoch"), current, currentTemporary }
   const facts = { names, logs, hidden, snapshots, epochs, isMember: isInEnsemble }
   const apache = apacheReleases.map((release) => [release, apacheStart(facts, release)] as const)
-  const { mark } = logs.logs.findLast(({ end }) => end.records > 0)?.end ?? { mark: noMark }
+  const newest = logs.logs.findLast(({ end }) => end.records > 0)
+  const [recorded] = recordsIn(names.data.names)
+  // Other programs leave the record as it is when they begin a new log.
+  const isRecorded = recorded !== undefined && Zxid.compare(recorded, newest?.first?.zxid ?? Zxid.zero) >= 0
   return {
     ...facts,
-    digests: [...digests, ...zoocheck.digests],
-    state: zoocheck.state,
-    starts: { zoocheck: zoocheck.start, ...(Object.fromEntries(apache) as Record<ApacheRelease, Start>) },
-    writtenBy: mark.isOwn ? "zoocheck" : "Apache",
+    digests: [...digests, ...differing],
+    ...verdict,
+    starts: { ...starts, ...(Object.fromEntries(apache) as Record<ApacheRelease, Start>) },
+    writtenBy: (newest?.end.mark.isOwn ?? isRecorded) ? "zoocheck" : "Apache",
+    isRecorded,
     leftOver: names.data.names.filter((name) => isTemporary(name) || unfinishedReplacements([name]).length > 0),
   }
 }

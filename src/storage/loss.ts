@@ -3,7 +3,16 @@
  * the server has no valid epoch files until it is repaired, so each start finds the loss again.
  */
 import type * as Zxid from "../base/zxid.ts"
-import { type FileNames, isTemporary, logsIn, snapshotName, snapshotsIn, temporaryName, unfinishedReplacements } from "./directory.ts"
+import {
+  type FileNames,
+  isTemporary,
+  logsIn,
+  type SnapshotName,
+  snapshotName,
+  snapshotsIn,
+  temporaryName,
+  unfinishedReplacements,
+} from "./directory.ts"
 import { type FileName, type FileStep, inData, inLog, rename, syncDirectory, unlink } from "./file-step.ts"
 import { recordName, recordsIn } from "./log-record.ts"
 import { epochFiles } from "./number-file.ts"
@@ -18,12 +27,14 @@ const durably = (steps: readonly FileStep[]): readonly FileStep[] => (steps.leng
 export const removeEpochFiles = ({ data }: FileNames): readonly FileStep[] =>
   durably(epochFilesIn(data.names).map((name) => unlink(inData(name))))
 
+const movedPattern = /^damaged-(\d{1,15})-/
+
+/** True for a file that a repair has moved aside. A temporary file remains one, and the next start removes it. */
+export const isMovedAside = (name: string): boolean => movedPattern.test(name) && !isTemporary(name)
+
 /** Returns a function that renames a file to `damaged-N-NAME`. N is higher than in all existing names, so no file is replaced. */
 const moverFor = ({ data, log }: FileNames): ((file: FileName) => FileStep) => {
-  const number = [...data.names, ...log.names].reduce(
-    (most, name) => Math.max(most, Number(/^damaged-(\d{1,15})-/.exec(name)?.[1] ?? 0)),
-    0,
-  )
+  const number = [...data.names, ...log.names].reduce((most, name) => Math.max(most, Number(movedPattern.exec(name)?.[1] ?? 0)), 0)
   return (file) => rename(file, `damaged-${number + 1}-${file.name}`)
 }
 
@@ -57,4 +68,10 @@ export const discardedName = (names: readonly string[], zxid: Zxid.Zxid): string
   let name = first
   for (let number = 2; names.includes(name); number += 1) name = `${first}-${number}`
   return name
+}
+
+/** The snapshot in a file that `discardedName` has named; undefined for all other files. */
+export const discardedSnapshot = (name: string): SnapshotName | undefined => {
+  const [snapshot] = snapshotsIn(/^discarded-([^-]+)(?:-\d+)?$/.exec(name)?.slice(1) ?? [])
+  return snapshot && { ...snapshot, name }
 }

@@ -1,8 +1,9 @@
 /** All kinds of damage to the transaction logs, snapshots and epoch files of one server. */
 import { compare } from "../../../src/base/zxid.ts"
 import { adler32 } from "../../../src/storage/adler32.ts"
-import { snapshotName, snapshotsIn } from "../../../src/storage/directory.ts"
+import { logName, snapshotName, snapshotsIn } from "../../../src/storage/directory.ts"
 import { adjacent, endMark, entryHeadBytes, headerBytes, zxidOf } from "../../../src/storage/log-entry.ts"
+import { recordsIn } from "../../../src/storage/log-record.ts"
 import { numberBytes } from "../../../src/storage/number-file.ts"
 import { txnType } from "../../../src/tree/txn.ts"
 import {
@@ -58,8 +59,7 @@ const middle = ({ entries }: Log, pick: Pick): { readonly at: number; readonly t
 
 /**
  * Finds a log that the next start needs: the first log that begins after the newest snapshot and is followed by a log of the same epoch.
- * This is never the newest log. If the newest log is missing, the audit cannot notice that, because the files look as they did before the
- * log was created.
+ * This is never the newest log, whose loss only its record shows.
  */
 const neededLog = (files: Files): Log | undefined => {
   const label = snapshots(files)[0]?.zxid
@@ -82,6 +82,14 @@ const inNeededLog =
     const last = log?.entries.at(-1)
     const end = last && log?.entries.find(({ txn }) => compare(zxidOf(txn), zxidOf(last.txn)) === 0)?.at
     return log === undefined || end === undefined ? undefined : withFiles(files, { [log.name]: change(log, end) })
+  }
+
+/** Changes the newest log, if zoocheck has recorded it. Undefined content removes the log. */
+const inRecordedLog =
+  (change: (log: Log) => Uint8Array | undefined): Damaging =>
+  (files) => {
+    const [log, [recorded]] = [logs(files).at(-1), recordsIn([...files.keys()])]
+    return recorded === undefined || log?.name !== logName(recorded) ? undefined : withFiles(files, { [log.name]: change(log) })
   }
 
 /** Offsets in a transaction: of the low half of its time, of its type, and of the path of a create. */
@@ -149,6 +157,11 @@ const logDamages = [
   }),
   ...reported(["log-gap", "log-damaged", "digest-differs", "start-refused"], {
     "the end of a log that is needed is full of zeros": inNeededLog(({ bytes }, end) => bytes.slice().fill(0, end)),
+  }),
+  // Recovery can notice the loss before it looks at the record: a snapshot may need the log. Without any log, the folder may be the wrong one.
+  ...reported(["log-lost", "log-missing", "start-refused"], {
+    "the recorded newest log is missing": inRecordedLog(() => undefined),
+    "the recorded newest log is empty": inRecordedLog(() => new Uint8Array()),
   }),
   ...reported(["log-name"], {
     "a log is renamed": ofLog(1, ({ name, bytes }) => ({ [name]: undefined, [`${name}f`]: bytes })),

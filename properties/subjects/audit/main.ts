@@ -44,7 +44,9 @@ const wrongResultFor = async (threads: Threads<HistoryRunner>, seed: number, tri
     const damaged = apply(files, (limit) => random.between(0, Math.max(0, limit - 1)))
     if (damaged === undefined) continue
     tried.set(name, (tried.get(name) ?? 0) + 1)
-    const { findings } = await audit(damaged)
+    const { findings, verdict, servers } = await audit(damaged)
+    if (verdict === "consistent" && servers.some(({ awaitsRepair }) => awaitsRepair))
+      return `${name}: the server awaits a repair, without a finding`
     if (!findings.some(({ rule }) => rules.includes(rule)))
       return `${name}: expected ${rules.join(" or ")}, and found ${findings.map(({ rule }) => rule).join(", ") || "nothing"}`
   }

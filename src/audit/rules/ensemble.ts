@@ -1,24 +1,18 @@
 /** Rules for several servers together. */
 import { isQuorum } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
+import { lossText, repairsItself, shortageAction, shortageText, startAll, capitalized, toStartFirst, usedReleases } from "../advice.ts"
 import { canRecover } from "../common-state.ts"
-import { absentMembers, areMembersKnown, canElectWithout, emptyServers, withAllAcknowledged } from "../election.ts"
+import { lacksLogFolder } from "../data-folders.ts"
+import { canElectWithout, emptyServers, withAllAcknowledged } from "../election.ts"
 import type { Facts } from "../facts.ts"
 import { historyOf } from "../history-comparison.ts"
+import { absentMembers, areMembersKnown } from "../members.ts"
 import { type Problem, replaceOutsider, type Rule, serverList } from "../rule.ts"
-import { type Release, releases } from "../server-facts.ts"
 import { isCut } from "./logs.ts"
-import { ownReleases } from "./servers.ts"
 import { differenceText } from "./snapshots.ts"
 
 const nameOf = ({ ids }: Pick<Facts, "ids">, position: number): string => `server ${ids[position] ?? position + 1}`
-
-/**
- * The releases that the ensemble may be running: zoocheck if it wrote the files of a server, and the releases of Apache ZooKeeper in
- * `releases` if Apache ZooKeeper wrote the files of a server.
- */
-const usedReleases = ({ servers }: Facts): readonly Release[] =>
-  releases.filter((release) => servers.some(({ facts }) => ownReleases(facts).includes(release)))
 
 type Divergence = {
   readonly server: number
@@ -62,8 +56,9 @@ const areAllKnown = (facts: Facts): boolean =>
   areMembersKnown(facts) &&
   absentMembers(facts).ids.length === 0 &&
   facts.servers.every(
-    ({ source, facts: { logs } }, server) =>
+    ({ source, facts: { logs, missingLog } }, server) =>
       source.id !== undefined &&
+      missingLog === undefined &&
       !emptyServers(facts).has(server) &&
       logs.logs.every((log) => log.unreadable === undefined && log.end.why._tag !== "Damaged" && !isCut(log, logs)),
   )
@@ -88,6 +83,27 @@ const endangeredByEmpty = (facts: Facts): readonly Problem[] => {
       "An empty server votes as well. So the others can elect a leader that lacks these transactions, and then all servers remove them.",
     action: `Copy version-2 of ${serverList(complete.slice(0, 1))} to this server before you start any server. If the other servers already have a leader, just start this server.`,
   }))
+}
+
+/** Finds a quorum of servers of zoocheck that cannot tell that they are no new ensemble. */
+const endangeredByNew = (facts: Facts): readonly Problem[] => {
+  const first = toStartFirst(facts)
+  if (first.length === 0) return []
+  return [
+    {
+      what: "the servers without data or without valid epoch files are a quorum",
+      consequence: `If they do not reach ${serverList(first)}, they begin a new ensemble, which can lack acknowledged transactions.`,
+      action: `${capitalized(startAll(facts))}.`,
+    },
+  ]
+}
+
+/** Reports that the servers of zoocheck wait for intact servers. */
+const waitingForIntact = (facts: Facts): readonly Problem[] => {
+  const { shortage } = facts.repairs
+  return shortage === undefined
+    ? []
+    : [{ what: shortageText(shortage), consequence: lossText(shortage), action: shortageAction(facts, shortage) }]
 }
 
 export const ensembleRules: readonly Rule[] = [
@@ -199,7 +215,8 @@ export const ensembleRules: readonly Rule[] = [
     remedy: "replace",
     check: (facts) => {
       const endangered = usedReleases(facts).flatMap((release) => facts.outcomes?.[release].endangered ?? [])[0]
-      if (endangered === undefined) return endangeredByEmpty(facts)
+      if (repairsItself(facts) && toStartFirst(facts).length > 0) return endangeredByNew(facts)
+      if (endangered === undefined) return repairsItself(facts) ? [] : endangeredByEmpty(facts)
       const { leader, after, last } = endangered
       return [
         {
@@ -222,7 +239,10 @@ export const ensembleRules: readonly Rule[] = [
       const { ensemble, ids, outcomes } = facts
       const isGiven = isQuorum(ensemble, (position) => ids.includes(ensemble.members[position]?.id ?? -1))
       const used = usedReleases(facts)
-      if (!isGiven || outcomes === undefined || used.some((release) => outcomes[release].leader !== undefined)) return []
+      if (facts.servers.some(({ facts: server, source }) => lacksLogFolder(server, source))) return []
+      if (repairsItself(facts) && facts.repairs.shortage !== undefined) return waitingForIntact(facts)
+      if (!isGiven || outcomes === undefined || used.some((release) => outcomes[release].leader !== undefined))
+        return used.includes("zoocheck") && facts.repairs.shortage?.endsByItself === false ? waitingForIntact(facts) : []
       return [
         {
           what: "too few servers would start for a quorum",
@@ -231,6 +251,26 @@ export const ensembleRules: readonly Rule[] = [
         },
       ]
     },
+  },
+  {
+    id: "repair-needed",
+    severity: "note",
+    property: "CommittedIsDurable",
+    check: (facts) =>
+      (usedReleases(facts).includes("zoocheck") ? facts.repairs.underRepair : []).flatMap((server) => {
+        const { loss, isRecorded = false } = facts.servers[server]?.facts ?? {}
+        // Other rules report the reason for a certain loss.
+        if (loss?.kind !== "possible") return []
+        const reason = Zxid.equal(loss.last, Zxid.zero) ? "has no data" : "has no valid epoch files"
+        return [
+          {
+            server,
+            what: `${nameOf(facts, server)} ${reason}: it is new, restored or under repair, or it has lost files`,
+            consequence: `With this version of zoocheck, it counts for no quorum until a leader has repaired it.${isRecorded ? "" : " Apache ZooKeeper and earlier versions vote at once, and can elect a leader that lacks acknowledged transactions."}`,
+            action: isRecorded ? "Nothing." : "If it runs one of these, start it only when the other servers have a leader.",
+          },
+        ]
+      }),
   },
   {
     id: "tail-removed",

@@ -2,9 +2,11 @@
 import * as Zxid from "../../base/zxid.ts"
 import { logName } from "../../storage/directory.ts"
 import { adjacent, isNextInEpoch } from "../../storage/log-entry.ts"
+import { capitalized, newData, repairOr } from "../advice.ts"
+import { lacksLogFolder, mayHaveLogFolder } from "../data-folders.ts"
 import type { Jump } from "../history-hashes.ts"
 import type { LogFacts, LogsFacts } from "../log-facts.ts"
-import { checkDisk, counted, forEachServer, readWithPermission, replaceData, type Rule } from "../rule.ts"
+import { counted, forEachServer, readWithPermission, replaceData, type Rule } from "../rule.ts"
 import type { ServerFacts } from "../server-facts.ts"
 import { apacheRecordBytesMax, isLoss } from "../start.ts"
 
@@ -90,6 +92,8 @@ const lacksLogs = ({ logs: { logs }, snapshots, isMember }: ServerFacts): boolea
   return logs.length === 0 && new Set(labels.map(Zxid.format)).size > 1
 }
 
+const checkDisk = (server: ServerFacts): string => `Check the disk. ${newData(server)}`
+
 const nameLogFolder = "If zoo.cfg sets dataLogDir, name this folder with --log."
 
 export const logRules: readonly Rule[] = [
@@ -134,17 +138,24 @@ export const logRules: readonly Rule[] = [
     id: "log-missing",
     severity: "undecided",
     property: "NoGaps",
-    check: forEachServer((server) =>
-      !lacksLogs(server)
-        ? []
-        : [
-            {
-              what: "there are snapshots, but no logs",
-              consequence: "The transactions between these snapshots and after them are unknown.",
-              action: `${nameLogFolder} Otherwise copy the missing logs into the folder.`,
-            },
-          ],
-    ),
+    check: forEachServer((server, source) => {
+      if (lacksLogFolder(server, source))
+        return [
+          {
+            what: "the server has written logs, but this folder has none",
+            consequence: "The logs are in another folder, or they are lost.",
+            action: `${nameLogFolder} Otherwise name the zoo.cfg instead of the directory.`,
+          },
+        ]
+      if (!lacksLogs(server) || server.missingLog !== undefined) return []
+      return [
+        {
+          what: "there are snapshots, but no logs",
+          consequence: "The transactions between these snapshots and after them are unknown.",
+          action: `${nameLogFolder} Otherwise copy the missing logs into the folder.`,
+        },
+      ]
+    }),
   },
   {
     id: "record-unknown",
@@ -169,16 +180,16 @@ export const logRules: readonly Rule[] = [
     severity: "error",
     property: "Restartable",
     remedy: "replace",
-    check: forEachServer(({ logs }) =>
-      logs.logs.flatMap(({ name, end: { why } }) =>
+    check: forEachServer((server) =>
+      server.logs.logs.flatMap(({ name, end: { why } }) =>
         why._tag === "Damaged" && why.part === "magic"
           ? [
               {
                 file: name,
                 offset: 0,
                 what: `this is not a transaction log: ${why.what}`,
-                consequence: "Servers refuse to start.",
-                action: checkDisk,
+                consequence: "Servers refuse these files.",
+                action: checkDisk(server),
               },
             ]
           : [],
@@ -190,8 +201,8 @@ export const logRules: readonly Rule[] = [
     severity: "error",
     property: "AckedIsDurable",
     remedy: "replace",
-    check: forEachServer(({ logs }) =>
-      logs.logs.flatMap((log) => {
+    check: forEachServer((server) =>
+      server.logs.logs.flatMap((log) => {
         const { name, end } = log
         if (end.why._tag !== "Damaged" || end.why.part === "magic") return []
         return [
@@ -199,8 +210,8 @@ export const logRules: readonly Rule[] = [
             file: name,
             offset: end.offset,
             what: `${end.why.what}${afterDamageText(log)}`,
-            consequence: "A crash cannot cause this. The server refuses to start, or starts without the transactions from here on.",
-            action: end.why.part === "rest" ? `If the file is a copy, copy it again. ${checkDisk}` : checkDisk,
+            consequence: "A crash cannot cause this. The server refuses these files, or starts without the transactions from here on.",
+            action: end.why.part === "rest" ? `If the file is a copy, copy it again. ${checkDisk(server)}` : checkDisk(server),
           },
         ]
       }),
@@ -211,8 +222,8 @@ export const logRules: readonly Rule[] = [
     severity: "error",
     property: "RecoveryIsPrefix",
     remedy: "replace",
-    check: forEachServer(({ logs }) =>
-      logs.unreadable
+    check: forEachServer((server) =>
+      server.logs.unreadable
         .filter(({ isUnknownType }) => !isUnknownType)
         .map(({ file, offset, zxid, what }) => ({
           file,
@@ -220,8 +231,8 @@ export const logRules: readonly Rule[] = [
           zxid: Zxid.format(zxid),
           what: `the checksum of a transaction is valid, but ${what}`,
           consequence:
-            "A program has written wrong data; the disk cannot cause this. zoocheck refuses to start. Apache ZooKeeper may start without the transaction.",
-          action: replaceData,
+            "A program has written wrong data; the disk cannot cause this. zoocheck refuses these files. Apache ZooKeeper may start without the transaction.",
+          action: newData(server),
         })),
     ),
   },
@@ -257,24 +268,48 @@ export const logRules: readonly Rule[] = [
         ...placeOf(jump),
         what: jumpText(jump, baseOf(facts)),
         consequence:
-          "zoocheck refuses to start. Most versions of Apache ZooKeeper start without these transactions, and their trees differ from those of the other servers.",
-        action: `Copy the missing log into the folder if it still exists. ${replaceData}`,
+          "zoocheck refuses these files. Most versions of Apache ZooKeeper start without these transactions, and their trees differ from those of the other servers.",
+        action: `Copy the missing log into the folder if it still exists. ${newData(facts)}`,
       })),
     ),
+  },
+  {
+    id: "log-lost",
+    severity: "error",
+    property: "AckedIsDurable",
+    remedy: "replace",
+    check: forEachServer((server, source) => {
+      if (server.missingLog === undefined || lacksLogFolder(server, source)) return []
+      const { refusal, first } = server.missingLog
+      const use = server.loss === undefined ? "refuses to start" : "does not let the server vote"
+      const otherwise = server.isMember ? replaceData : "Without the logs, restore a backup, or save the rest with `zoocheck audit rescue`."
+      return [
+        {
+          file: refusal.file.name,
+          zxid: Zxid.format(first),
+          what: refusal.what,
+          consequence: `zoocheck ${use}. Apache ZooKeeper and earlier versions of zoocheck start without these transactions.`,
+          action:
+            server.loss === undefined
+              ? `${capitalized(refusal.remedy)}. ${otherwise}`
+              : `Check dataLogDir and its volume, and bring the logs back if you can. ${repairOr(server, otherwise)}`,
+        },
+      ]
+    }),
   },
   {
     id: "log-order",
     severity: "error",
     property: "NoGaps",
     remedy: "replace",
-    check: forEachServer(({ logs }) =>
-      logs.jumps
+    check: forEachServer((server) =>
+      server.logs.jumps
         .filter(({ kind }) => kind === "different")
         .map((jump) => ({
           ...placeOf(jump),
           what: `two different transactions have the zxid ${Zxid.format(jump.zxid)}`,
           consequence: "One of them comes from another server. A server that applies it has a wrong tree.",
-          action: `Remove the logs of other servers from the folder. ${replaceData}`,
+          action: `Remove the logs of other servers from the folder. ${newData(server)}`,
         })),
     ),
   },
@@ -336,12 +371,8 @@ export const logRules: readonly Rule[] = [
     id: "log-none",
     severity: "note",
     property: "NoGaps",
-    check: forEachServer((server, { configuration }) =>
-      server.logs.logs.length > 0 ||
-      server.snapshots.length === 0 ||
-      lacksLogs(server) ||
-      configuration !== undefined ||
-      server.names.data !== server.names.log
+    check: forEachServer((server, source) =>
+      !mayHaveLogFolder(server, source) || server.snapshots.length === 0 || lacksLogs(server) || server.isRecorded
         ? []
         : [
             {

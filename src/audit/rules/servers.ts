@@ -2,21 +2,13 @@
 import type { Ensemble } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
 import { logsIn, snapshotsIn } from "../../storage/directory.ts"
-import { forEachServer, replaceData, type Rule } from "../rule.ts"
-import { type Release, releases, type ServerFacts } from "../server-facts.ts"
+import { discardedSnapshot, isMovedAside } from "../../storage/loss.ts"
+import { newData, ownReleases, repairOr } from "../advice.ts"
+import { counted, forEachServer, type Rule } from "../rule.ts"
+import type { ServerFacts } from "../server-facts.ts"
 import { startWithBuffer } from "../start.ts"
 
 // Rules for the epochs, the sessions and the next start of one server.
-
-/**
- * The releases that the server may be running: zoocheck if it wrote the files, otherwise all releases of Apache ZooKeeper in `releases`.
- * Apache ZooKeeper 3.8.0 never writes a create2 into a multi, so if the logs contain such a multi, a later release has written the files.
- */
-export const ownReleases = ({ writtenBy, logs: { create2InMulti } }: ServerFacts): readonly Release[] =>
-  releases.filter((release) => {
-    if (release === "Apache 3.8.0" && create2InMulti !== undefined) return false
-    return (release === "zoocheck") === (writtenBy === "zoocheck")
-  })
 
 const valueIn = (read: ServerFacts["epochs"]["current"]): number | undefined => (read?._tag === "Number" ? read.value : undefined)
 
@@ -35,8 +27,9 @@ const misplaced = ({ names: { data, log } }: ServerFacts): readonly { readonly n
 
 /** The files whose defects other rules report. */
 const filesOfOtherRules = (facts: ServerFacts): ReadonlySet<string> => {
-  const { logs, epochs } = facts
+  const { logs, epochs, missingLog } = facts
   return new Set([
+    ...(missingLog === undefined ? [] : [missingLog.refusal.file.name]),
     ...misplaced(facts).map(({ name }) => name),
     ...logs.logs.filter(({ end, unreadable }) => end.why._tag === "Damaged" || unreadable !== undefined).map(({ name }) => name),
     ...logs.unreadable.map(({ file }) => file),
@@ -69,11 +62,11 @@ export const serverRules: readonly Rule[] = [
     severity: "error",
     property: "EpochsAreSane",
     remedy: "correct",
-    check: forEachServer(({ epochs: { accepted, current } }) =>
+    check: forEachServer((facts) =>
       (
         [
-          ["acceptedEpoch", accepted],
-          ["currentEpoch", current],
+          ["acceptedEpoch", facts.epochs.accepted],
+          ["currentEpoch", facts.epochs.current],
         ] as const
       ).flatMap(([file, read]) =>
         read?._tag === "Wrong"
@@ -82,8 +75,10 @@ export const serverRules: readonly Rule[] = [
                 file,
                 what: `${file} is invalid: ${read.what}`,
                 consequence: "Apache ZooKeeper refuses to start. zoocheck derives the epoch from its other files.",
-                action:
+                action: repairOr(
+                  facts,
                   "Write the epoch of the last transaction into the file, as a decimal number. In the hexadecimal zxid, the epoch is the part before the last eight digits.",
+                ),
               },
             ]
           : [],
@@ -95,7 +90,8 @@ export const serverRules: readonly Rule[] = [
     severity: "error",
     property: "Restartable",
     remedy: "correct",
-    check: forEachServer(({ epochs, state, isMember, writtenBy }) => {
+    check: forEachServer((facts) => {
+      const { epochs, state, isMember, writtenBy } = facts
       const [accepted, current] = [valueIn(epochs.accepted), valueIn(epochs.current)]
       if (!isMember || state === undefined || current === undefined || state.last.epoch <= current) return []
       // A crash can leave such files, and the next start corrects them. Apache ZooKeeper can correct them only if currentEpoch.tmp exists.
@@ -106,8 +102,11 @@ export const serverRules: readonly Rule[] = [
           file: "currentEpoch",
           zxid: Zxid.format(state.last),
           what: `currentEpoch is ${current}, but the last transaction, ${Zxid.format(state.last)}, has the epoch ${state.last.epoch}`,
-          consequence: "Apache ZooKeeper refuses to start (ZOOKEEPER-2354). zoocheck corrects the file.",
-          action: `If the files are a copy of a running server, copy them again. If the other servers have a leader, replace the data of this server. Otherwise write ${state.last.epoch} into currentEpoch, and into acceptedEpoch if that is lower.`,
+          consequence: "Apache ZooKeeper refuses to start (ZOOKEEPER-2354). zoocheck derives the epoch from the log.",
+          action: repairOr(
+            facts,
+            `If the files are a copy of a running server, copy them again. If the other servers have a leader, replace the data of this server. Otherwise write ${state.last.epoch} into currentEpoch, and into acceptedEpoch if that is lower.`,
+          ),
         },
       ]
     }),
@@ -117,8 +116,8 @@ export const serverRules: readonly Rule[] = [
     severity: "error",
     property: "EpochsAreSane",
     remedy: "correct",
-    check: forEachServer(({ epochs }) => {
-      const [accepted, current] = [valueIn(epochs.accepted), valueIn(epochs.current)]
+    check: forEachServer((facts) => {
+      const [accepted, current] = [valueIn(facts.epochs.accepted), valueIn(facts.epochs.current)]
       if (accepted === undefined || current === undefined || accepted >= current) return []
       return [
         {
@@ -126,7 +125,7 @@ export const serverRules: readonly Rule[] = [
           what: `acceptedEpoch ${accepted} is below currentEpoch ${current}`,
           consequence:
             "One of the two files is outdated. Apache ZooKeeper refuses to start. zoocheck uses the highest epoch in its files as acceptedEpoch, and the epoch of the last transaction as currentEpoch.",
-          action: `Write ${current} into acceptedEpoch.`,
+          action: repairOr(facts, `Write ${current} into acceptedEpoch.`),
         },
       ]
     }),
@@ -135,7 +134,9 @@ export const serverRules: readonly Rule[] = [
     id: "epoch-missing",
     severity: "warning",
     property: "EpochsAreSane",
-    check: forEachServer(({ epochs: { accepted, current }, isMember, leftOver }) => {
+    check: forEachServer((facts) => {
+      const { epochs, isMember, leftOver } = facts
+      const { accepted, current } = epochs
       const file = accepted === undefined ? "acceptedEpoch" : "currentEpoch"
       if (!isMember || (accepted === undefined) === (current === undefined) || leftOver.includes(`${file}.tmp`)) return []
       return [
@@ -143,9 +144,8 @@ export const serverRules: readonly Rule[] = [
           file,
           what: `${file} is missing, but the other epoch file exists`,
           consequence:
-            "The server derives the missing epoch from its other files. If the result is too low, the server may follow an outdated leader.",
-          action:
-            "If the files are a copy, also copy the missing file. Otherwise replace the data of this server when the others have a leader.",
+            "The server derives the missing epoch from its other files. If the result is too low, a server that is not repaired may follow an outdated leader.",
+          action: `If the files are a copy, also copy the missing file. ${repairOr(facts, "Replace the data of this server when the others have a leader.")}`,
         },
       ]
     }),
@@ -182,9 +182,9 @@ export const serverRules: readonly Rule[] = [
           ...(refusal.file === undefined ? {} : { file: refusal.file }),
           what: refusal.what,
           consequence: someReleaseStarts
-            ? "zoocheck refuses to start. Apache ZooKeeper starts without the missing transactions."
-            : "The server does not start.",
-          action: replaceData,
+            ? "zoocheck refuses these files. Apache ZooKeeper starts without the missing transactions."
+            : "The server cannot start with these files.",
+          action: newData(facts),
         },
       ]
     }),
@@ -221,6 +221,46 @@ export const serverRules: readonly Rule[] = [
         consequence: "The server was killed during the write, or is writing now. The next start completes or removes the file.",
         action: "Nothing.",
       })),
+    ),
+  },
+  {
+    id: "files-set-aside",
+    severity: "note",
+    property: "AckedIsDurable",
+    check: forEachServer(({ names }) =>
+      (names.data === names.log ? (["data"] as const) : (["data", "log"] as const)).flatMap((folder) => {
+        const [file, ...others] = names[folder].names.filter(isMovedAside).toSorted()
+        if (file === undefined) return []
+        return [
+          {
+            file,
+            folder,
+            what: `a repair has set ${counted(others.length + 1, "file")} aside as damaged-N-*`,
+            consequence: "These are the files that the server had before the repair. No server reads or deletes them.",
+            action: "Delete them when you no longer need them.",
+          },
+        ]
+      }),
+    ),
+  },
+  {
+    id: "tree-discarded",
+    severity: "note",
+    property: "CommittedIsDurable",
+    check: forEachServer(({ names }, source) =>
+      names.data.names.toSorted().flatMap((file) => {
+        const zxid = discardedSnapshot(file)?.zxid
+        if (zxid === undefined) return []
+        return [
+          {
+            file,
+            zxid: Zxid.format(zxid),
+            what: `the server has saved its tree after ${Zxid.format(zxid)}, because a leader with another history replaced it`,
+            consequence: "The file can contain acknowledged writes that the ensemble has lost. No server reads or deletes it.",
+            action: `See the differences with \`zoocheck audit diff ${source.pathOf(file)} ${source.configuration === undefined ? source.name : "zoo.cfg"}\`. Delete the file when you no longer need it.`,
+          },
+        ]
+      }),
     ),
   },
 ]

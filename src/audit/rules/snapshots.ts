@@ -1,5 +1,6 @@
 /** Rules for snapshots, and for the trees that are recovered from snapshots and logs. */
 import * as Zxid from "../../base/zxid.ts"
+import { newData, repairOr } from "../advice.ts"
 import { counted, forEachServer, readWithPermission, replaceData, type Rule } from "../rule.ts"
 import type { Difference, SnapshotFacts } from "../snapshot-facts.ts"
 
@@ -46,9 +47,10 @@ export const snapshotRules: readonly Rule[] = [
     id: "snapshot-missing",
     severity: "undecided",
     property: "RecoveryIsPrefix",
-    check: forEachServer(({ snapshots, state, logs: { logs } }) => {
+    check: forEachServer((server) => {
+      const { snapshots, state } = server
       if (state !== undefined || snapshots.some((one) => one.state === "usable")) return []
-      const [first] = logs
+      const [first] = server.logs.logs
       return [
         {
           ...(first === undefined ? {} : { file: first.name }),
@@ -58,9 +60,9 @@ export const snapshotRules: readonly Rule[] = [
               : `there is no usable snapshot, and the logs begin with ${Zxid.format(first.label)}`,
           consequence:
             first === undefined
-              ? "The tree cannot be recovered from these files. zoocheck refuses to start. Apache ZooKeeper can start with an empty tree."
-              : "The tree cannot be recovered from these files, so servers refuse to start, and the audit cannot check the tree.",
-          action: `If the files are a copy, also copy the snapshots. ${replaceData}`,
+              ? "The tree cannot be recovered from these files. zoocheck refuses them. Apache ZooKeeper can start with an empty tree."
+              : "The tree cannot be recovered from these files, so servers refuse them, and the audit cannot check the tree.",
+          action: `If the files are a copy, also copy the snapshots. ${newData(server)}`,
         },
       ]
     }),
@@ -69,15 +71,17 @@ export const snapshotRules: readonly Rule[] = [
     id: "snapshot-none",
     severity: "warning",
     property: "Restartable",
-    check: forEachServer(({ snapshots, state, logs: { logs } }) =>
-      state === undefined || logs.length === 0 || snapshots.some((one) => one.state === "usable")
+    check: forEachServer((server) =>
+      server.state === undefined || server.logs.logs.length === 0 || server.snapshots.some((one) => one.state === "usable")
         ? []
         : [
             {
               what: "there is no usable snapshot, but the logs are complete from the first transaction on",
               consequence: "zoocheck starts with the logs alone. Apache ZooKeeper refuses to start.",
-              action:
+              action: repairOr(
+                server,
                 "Copy the newest snapshot into the folder. If there never was a snapshot, set snapshot.trust.empty=true for one start.",
+              ),
             },
           ],
     ),

@@ -78,12 +78,17 @@ export const usableData = (found: Found): Recovered<ReplayedTree> =>
         steps: [],
       }
 
+/** The verdict on the files of a member; undefined if they are intact. */
+export const lossOf = (found: Found): Loss | undefined =>
+  certainDefect(found) === undefined ? usableData(found).loss && "possible" : "certain"
+
 const lossIn = (folders: Folders, found: Found): Repair["found"] => {
-  const defect = certainDefect(found)
-  if (defect !== undefined) return { loss: "certain", why: defectIn(folders, defect) }
-  if (found._tag === "Refused" || found.loss === undefined) return undefined
-  const usual = Zxid.equal(found.last, Zxid.zero) ? "there is no data" : "no epoch file shows that an ensemble has written this data"
-  return { loss: "possible", why: `${folders.data}: ${found.loss.epochDefect ?? usual}` }
+  const [loss, defect] = [lossOf(found), certainDefect(found)]
+  if (loss === undefined) return undefined
+  if (defect !== undefined) return { loss, why: defectIn(folders, defect) }
+  const { last, loss: signs } = usableData(found)
+  const usual = Zxid.equal(last, Zxid.zero) ? "there is no data" : "no epoch file shows that an ensemble has written this data"
+  return { loss, why: `${folders.data}: ${signs?.epochDefect ?? usual}` }
 }
 
 const warningFor = (folders: Folders, defect: Refusal, isDamaged: boolean): string => {

@@ -44,7 +44,7 @@ describe("zoocheck audit data", () => {
     expect(report).toMatchObject({
       version: 1,
       verdict: "findings",
-      servers: [{ id: 1 }, { id: 2, starts: { zoocheck: { starts: false } } }, { id: 3 }],
+      servers: [{ id: 1 }, { id: 2, starts: { zoocheck: { starts: false } }, loss: "certain", awaitsRepair: true }, { id: 3 }],
       leaders: { zoocheck: 3, "Apache 3.8.0": 3 },
     })
     expect(report.findings[0]).toMatchObject({ rule: "log-damaged", severity: "error", server: 2, path: log, offset: 995 })
@@ -112,6 +112,23 @@ describe("zoocheck audit data", () => {
       status: 2,
       stderr: `${logs}: there are more log directories than data directories\n`,
     })
+  })
+
+  it("reports a lost dataLogDir of a member, and reads autoRepair", async () => {
+    const folder = copyOf("ensemble-data/stage-B/node2")
+    for (const name of ["log.100000001", "log.200000001"]) rmSync(join(folder, "version-2", name))
+    const config = join(newFolder(), "zoo.cfg")
+    const members = [1, 2, 3].map((id) => `server.${id}=zk${id}:2888:3888\n`).join("")
+    const resultWith = async (lines: string) => {
+      writeFileSync(config, `dataDir=${folder}\ndataLogDir=${join(newFolder(), "gone")}\n${members}${lines}`)
+      const { status, stdout } = await audit([config])
+      return [status, /rule (.*)/.exec(stdout)?.[1], /^zoocheck +(.*)/m.exec(stdout)?.[1]]
+    }
+    // Without the record, nothing shows that the folder has ever existed.
+    expect(await resultWith("")).toEqual([2, undefined, undefined])
+    writeFileSync(join(folder, "version-2", "newest-log-200000001"), "")
+    expect(await resultWith("")).toEqual([1, "log-lost", "awaits repair"])
+    expect(await resultWith("autoRepair=false\n")).toEqual([1, "log-lost", "refuses"])
   })
 
   it("ends quietly, and not with 0, if its output is closed", () => {

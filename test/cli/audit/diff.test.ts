@@ -1,5 +1,5 @@
 /** `zoocheck audit diff` on recorded directories and snapshots. */
-import { readdirSync, renameSync, rmSync } from "node:fs"
+import { copyFileSync, readdirSync, renameSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
 import { compareFound, type DiffReport, type FoundTree } from "../../../src/audit/diff.ts"
@@ -22,6 +22,15 @@ describe("zoocheck audit diff", () => {
     expect(await diff(node(2), node(3))).toMatchObject({ status: 0, stdout: expect.stringContaining("The trees are equal.") as unknown })
     expect(await diff(node(1), node(3), { at: "0x20000000c" })).toMatchObject({ status: 0 })
     expect(await diff("standalone-data", "compressed-snapshots/snapshot.83.snappy")).toMatchObject({ status: 0 })
+  })
+
+  it.each(["discarded-snapshot.24", "discarded-snapshot.24-2"])("reads %s", async (name) => {
+    const [snapshot, first] = [join(golden, "standalone-data/version-2/snapshot.24"), join(newFolder(), name)]
+    copyFileSync(snapshot, first)
+    expect(await diff("", "", { first, second: snapshot })).toMatchObject({
+      status: 0,
+      stdout: expect.stringContaining(`${name} at 0x24`) as unknown,
+    })
   })
 
   it("names the transactions that caused the differences", async () => {

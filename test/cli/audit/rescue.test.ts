@@ -184,6 +184,15 @@ describe("zoocheck audit rescue", () => {
     )
   })
 
+  it("reports a missing newest log", async () => {
+    const [one = "", other = ""] = [2, 1].map((id) => copyOf(`ensemble-data/stage-B/node${id}`))
+    rmSync(join(one, "version-2", "log.200000001"))
+    writeFileSync(join(one, "version-2", "newest-log-200000001"), "")
+    const lost = "lost: server 2 has lost its newest log, log.200000001."
+    expect(lastLine(await rescue([one], newFolder()))).toContain(`up to 0x100000031; later transactions are ${lost}`)
+    expect(lastLine(await rescue([one, other], newFolder()))).toContain(`up to 0x20000000c; later transactions may be ${lost}`)
+  })
+
   it("ends with 2 if the new folder cannot be created", async () => {
     const file = join(newFolder(), "file")
     writeFileSync(file, "")
