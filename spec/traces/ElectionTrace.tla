@@ -130,7 +130,7 @@ Received(d, s, action) ==
     /\ wire[s][d] # <<>>
     /\ Given("notification") => Fits(Note(d, s), Event.notification)
     \* A server that may be new begins its repair before it handles a vote that shows a history.
-    /\ repair = "unproven" /\ state[d] = Looking => Note(d, s).epoch = 0
+    /\ repair = "unproven" => Note(d, s).epoch = 0
     /\ \/ action = "HearProposal" /\ ~UnderRepair /\ Note(d, s).zxid # -1 /\ HearProposal(d, s)
        \/ action = "HearOldProposal" /\ HearOldProposal(d, s)
        \/ action = "HearDecision" /\ HearDecision(d, s)
@@ -202,6 +202,7 @@ Happened ==
     \/ StepOfServer(Event.server) /\ ModesFit(Event.server)
     \/ Event.action = "Serve" /\ Given("after") /\ Serve(Event.server)
     \/ Event.action = "LoseDisk" /\ ~Up(Event.server) /\ Serve(Event.server)
+    \/ Event.action = "BeginRepair" /\ state[Event.server] \notin {"DOWN", Looking} /\ UNCHANGED vars
     \/ Event.action = "Return" /\ Return(Event.server)
     \/ StepOfOthers
 
@@ -243,7 +244,7 @@ Take ==
     /\ Open => ready
     /\ Happened
     /\ AfterFits(Event.server)
-    /\ UnderRepair => state'[Event.server] # "LEADING"
+    /\ UnderRepair /\ Event.action # "BeginRepair" => state'[Event.server] # "LEADING"
     /\ repair' = RepairAfter
     /\ position' = position + 1
     /\ ready' = FALSE

@@ -195,15 +195,19 @@ const clearLoss = (step: Draft): void => {
   step.outputs.push({ _tag: "Repair", task: { _tag: "ClearLoss" } })
 }
 
-/** Takes back the vote of a server that has seemed to be new. */
+/**
+ * Takes back the vote of a server that has seemed to be new. It may have a role already: the others repeat their last notifications on a new
+ * connection, and these can be the votes that have founded the ensemble.
+ */
 const beginRepair = (step: Draft): void => {
   if (step.state.isReadOnly) step.outputs.push({ _tag: "StopServing" })
   update(step, { repair: Repair.underRepair("possible"), isReadOnly: false })
-  startRound(step, "LookForLeader")
+  if (step.state.zab.role === "LOOKING") startRound(step, "LookForLeader")
+  else resign(step, "resigned: another member has a history that this server lacks")
 }
 
 const hearOfHistory = (step: Draft, from: ServerId, notification: Notification): void => {
-  if (step.state.zab.role === "LOOKING" && Repair.revealsLoss(step.state.repair, notification)) beginRepair(step)
+  if (Repair.revealsLoss(step.state.repair, notification)) beginRepair(step)
   const { repair } = step.state
   if (Repair.isUnderRepair(repair)) update(step, { repair: Repair.heardFrom(repair, from) })
 }

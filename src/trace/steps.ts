@@ -40,6 +40,9 @@ export const eventsOf = (
   // A server under repair returns before it leaves its role in the same step. A new one makes its first promise after it has taken a role.
   const returns = first?.repair !== undefined && last.repair === undefined
   if (returns && isUnderRepair(first.repair)) events.push({ action: "Return", server: self })
+  // In a role, a repair begins without a round.
+  if (first?.repair?._tag === "Unproven" && first.zab.role !== "LOOKING" && isUnderRepair(last.repair))
+    events.push({ action: "BeginRepair", server: self })
   for (const move of moves) {
     const { action, state: moved, received, outputs } = move
     const after = peerStateOf(moved)

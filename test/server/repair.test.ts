@@ -84,6 +84,18 @@ describe("a server that may be new", () => {
     expect(new Set(votesIn(heard).map((vote) => vote.zxid))).toEqual(new Set([uninitialized]))
   })
 
+  it("begins its repair also in a role that old votes have given it", () => {
+    const elected = (leader: number): State => {
+      const founded = [1, 3].map((from) => hears(from, says("LOOKING", { leader, peerEpoch: 0, zxid: zero }, 1)))
+      return run(started("possible"), ...founded, timerEnded).state
+    }
+    const following = run(elected(3), ...follow(3, 1), received(3, { _tag: "LEADERINFO", epoch: 1, protocolVersion: 0x1_0000 }))
+    expect([following.state.zab.epoch, following.state.repair?._tag]).toEqual([1, "UnderRepair"])
+    expect(elected(2).zab.role).toBe("LEADING")
+    const resigned = run(elected(2), ...looks(3, 1, at(1, 3)))
+    expect([resigned.state.zab.role, resigned.state.repair?._tag]).toEqual(["LOOKING", "UnderRepair"])
+  })
+
   it("ignores the history of a stranger", () => {
     expect(run(started("possible"), ...looks(9, 1, at(1, 3))).state.repair?._tag).toBe("Unproven")
   })

@@ -101,6 +101,11 @@ const continues: readonly Input[] = [...looks(1, 3, at(3, 4)), { _tag: "Continue
 describe("the traces of a server are allowed if it", () => {
   it.each<readonly [string, readonly Life[], string]>([
     ["founds an ensemble", [[possible, ...looks(1, 0, at(0, 5)), { _tag: "TimerEnded" }, ...promises(1), cleared]], "Return"],
+    [
+      "follows by old votes, and then hears of the history",
+      [[possible, ...looks(1, 0, at(0, 5)), { _tag: "TimerEnded" }, ...commitsFresh, cleared]],
+      "BeginRepair",
+    ],
     ["loses its disk, and returns", repaired, "Return"],
     [
       "has damaged files, and loses its leader while it returns",
