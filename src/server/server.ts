@@ -82,9 +82,13 @@ const remember = (step: Draft, id: ServerId, change: Partial<Voting.Peer>): void
 
 // The election
 
-/** Starts the timer of the election. It is shorter than `usualMs` if there is nothing to wait for. */
-const startElectionTimer = (step: Draft, usualMs: number): void => {
+/**
+ * Starts the timer of the election. It is shorter than `usualMs` if there is nothing to wait for. The poll of a server under repair can only
+ * shorten it: polls never stop, so the timer would never end.
+ */
+const startElectionTimer = (step: Draft, usualMs: number, isPoll = false): void => {
   const { peers, afterMs } = Voting.timerLength(step.state.peers, step.state.election, usualMs)
+  if (isPoll && afterMs === usualMs) return
   if (peers !== step.state.peers) update(step, { peers })
   step.outputs.push(electionTimer(afterMs))
   add(step, Voting.electionTimerSet(step.state))
@@ -115,9 +119,10 @@ const elect = (step: Draft, input: ElectionInput, renamed?: Action): void => {
   if (election !== before) reviewAbstention(step, before, input)
   name(step, action)
   if (isDecided && step.state.isReadOnly) step.outputs.push({ _tag: "StopServing" })
+  const isPoll = election === before && input._tag === "Received" && Repair.isWithoutVote(input.notification)
   let isPutBack = false
   for (const output of outputs) {
-    if (output._tag === "SetTimer") startElectionTimer(step, output.afterMs)
+    if (output._tag === "SetTimer") startElectionTimer(step, output.afterMs, isPoll)
     else if (output._tag === "PutBack") isPutBack = true
     else if (output._tag !== "Send" || step.state.abstainsMs === 0) step.outputs.push({ _tag: "Election", output })
   }

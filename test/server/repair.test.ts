@@ -7,6 +7,7 @@ import type { Loss } from "../../src/server/repair.ts"
 import { server } from "../../src/server/server.ts"
 import type { Input, Recovered, State } from "../../src/server/state.ts"
 import { shortageText } from "../../src/server/step-text.ts"
+import { answerWithinMs } from "../../src/server/voting.ts"
 import { says, settingsOf, three } from "../election/conversation.ts"
 import { at, logged, received, run, type Run, tags } from "./leading.ts"
 import { lost, roleSettings } from "./role-settings.ts"
@@ -98,6 +99,24 @@ describe("a server that may be new", () => {
 
   it("ignores the history of a stranger", () => {
     expect(run(started("possible"), ...looks(9, 1, at(1, 3))).state.repair?._tag).toBe("Unproven")
+  })
+})
+
+describe("an intact server that looks for a leader", () => {
+  const polls = (round: number): readonly Input[] => looks(3, 0, uninitialized, round)
+  const intact = started(undefined, { ...empty, currentEpoch: 1, acceptedEpoch: 1, lastZxid: at(1, 3) })
+  const timersIn = ({ outputs }: Run): readonly number[] =>
+    outputs.flatMap((one) => (one._tag === "Election" && one.output._tag === "SetTimer" ? [one.output.afterMs] : []))
+
+  it.each([
+    ["sends its vote again", looks(1, 1, at(1, 2), 9)],
+    ["ends the election", looks(1, 1, at(1, 4), 9)],
+  ])("%s in time, however often a server under repair polls", (_, heard) => {
+    expect(timersIn(run(run(intact, ...heard).state, ...polls(1)))).toEqual([])
+  })
+
+  it("answers a poll in its own round soon", () => {
+    expect(timersIn(run(intact, ...polls(1)))).toEqual([answerWithinMs])
   })
 })
 
