@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { gunzipSync } from "node:zlib"
-import { oneDirectory, refusalText } from "../../src/storage/directory.ts"
+import { type Directory, refusalText } from "../../src/storage/directory.ts"
 import { defaultRecovery, recover } from "../../src/storage/recovery.ts"
 import { treeReplica } from "../../src/storage/replica.ts"
 import { lastZxid } from "../../src/tree/apply.ts"
@@ -12,14 +12,19 @@ import type { Tree } from "../../src/tree/tree.ts"
 import { type Node, numberOf, zxidText } from "../../src/audit/live/clients/history.ts"
 import { sessionText } from "../../src/audit/live/clients/recorder.ts"
 import type { LastTree } from "../../src/audit/live/judging/evidence.ts"
+import type { Member } from "./ensemble.ts"
 
-/** Returns the tree that a server recovers from its folder version-2, or the reason why it refuses to start or warns. */
-export const treeOf = (folder: string): Tree | { readonly refused: string } => {
-  const directory = {
-    names: readdirSync(folder),
-    read: (name: string) => new Uint8Array(readFileSync(join(folder, name))),
-  }
-  const found = recover(oneDirectory(directory), treeReplica(), {
+type Folders = Pick<Member, "folder" | "logFolder">
+
+const directoryAt = (folder: string): Directory => ({
+  names: readdirSync(folder),
+  read: (name) => new Uint8Array(readFileSync(join(folder, name))),
+})
+
+/** Returns the tree that a server recovers from its folders version-2, or the reason why it refuses to start or warns. */
+export const treeOf = (folder: string, logFolder = folder): Tree | { readonly refused: string } => {
+  const data = directoryAt(folder)
+  const found = recover({ data, log: logFolder === folder ? data : directoryAt(logFolder) }, treeReplica(), {
     ...defaultRecovery,
     gunzip: (bytes: Uint8Array) => new Uint8Array(gunzipSync(bytes)),
   })
@@ -29,9 +34,11 @@ export const treeOf = (folder: string): Tree | { readonly refused: string } => {
 }
 
 /** True if the files of running servers end with the same transaction. False if a server deletes a file while it is read. */
-export const haveLoggedTheSame = (members: readonly { readonly folder: string }[]): boolean => {
+export const haveLoggedTheSame = (members: readonly Folders[]): boolean => {
   try {
-    const zxids = members.map(({ folder }) => treeOf(folder)).map((tree) => ("refused" in tree ? undefined : numberOf(lastZxid(tree))))
+    const zxids = members
+      .map(({ folder, logFolder }) => treeOf(folder, logFolder))
+      .map((tree) => ("refused" in tree ? undefined : numberOf(lastZxid(tree))))
     return zxids.every((zxid) => zxid !== undefined && zxid === zxids[0])
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error
@@ -72,12 +79,12 @@ const differences = (one: Tree, other: Tree): string => {
 
 /** The tree of the first server that starts, and an error for each server that does not start or has a different tree. */
 export const lastTree = (
-  members: readonly { readonly id: number; readonly folder: string }[],
+  members: readonly (Folders & { readonly id: number })[],
 ): { readonly last: LastTree | undefined; readonly wrong: readonly string[] } => {
   const wrong: string[] = []
   let first: (ReturnType<typeof lastTreeOf> & { readonly id: number; readonly tree: Tree }) | undefined
-  for (const { id, folder } of members) {
-    const tree = treeOf(folder)
+  for (const { id, folder, logFolder } of members) {
+    const tree = treeOf(folder, logFolder)
     if ("refused" in tree) {
       wrong.push(`server ${id} does not start with its files: ${tree.refused}`)
       continue

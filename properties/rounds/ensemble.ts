@@ -56,6 +56,8 @@ export type Member = {
   readonly clientPort: number
   /** The folder version-2 in its dataDir. */
   readonly folder: string
+  /** The folder version-2 in its dataLogDir, if that is another one. */
+  readonly logFolder?: string
   /** Removes some unflushed bytes of the stopped server. Returns the number of bytes that a power loss could take. */
   readonly losePower: (random: Random) => number
 }

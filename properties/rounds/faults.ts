@@ -169,7 +169,7 @@ const startFault = async (kind: FaultKind, options: FaultsOptions): Promise<EndF
     "full disk": () => {
       const victim = pick(alive.filter(({ isOurs }) => isOurs))
       if (victim === undefined) return undefined
-      const bytes = Math.max(512, newestLogBytes(victim.folder) - 65_536 + random.between(0, 70_000))
+      const bytes = Math.max(512, newestLogBytes(victim.logFolder ?? victim.folder) - 65_536 + random.between(0, 70_000))
       // The server continues if it has not written anything beyond the limit.
       return victim.process.limitFiles(bytes) ? () => restart(victim, options, "full") : undefined
     },

@@ -35,8 +35,10 @@ const update = ({ durable, changedDurably }: Folder, history: History): void => 
 /** True if all bytes of a file are durable. */
 const isComplete = ({ written, durable }: File): boolean => durable.size === written.size && durable.size > 0
 
-/** Creates the functions that examine the durable state of all disks in a simulation. */
-export const durabilityOf = (tree: FileTree) => {
+/** Creates the functions that examine the durable state of all disks in a simulation. `logFolderOf` gets the folder in dataDir. */
+export const durabilityOf = (tree: FileTree, logFolderOf = (path: string): string => path) => {
+  /** The logs and snapshots that were in each folder before a loss. */
+  const former = new Map<string, readonly HistoryFile[]>()
   const indexes = new WeakMap<File, LogIndex>()
   const histories = new WeakMap<Folder, History>()
 
@@ -68,18 +70,28 @@ export const durabilityOf = (tree: FileTree) => {
     return zxids
   }
 
+  const contains = ({ file, through }: HistoryFile, zxid: number): boolean =>
+    through === undefined ? zxidsIn(file).has(zxid) : through >= zxid && isComplete(file)
+  const foldersOf = (path: string): readonly Folder[] => [...new Set([logFolderOf(path), path])].flatMap((one) => folderAt(one) ?? [])
+  const historyOf = (folder: Folder): readonly HistoryFile[] => {
+    const history = histories.get(folder) ?? { files: [], read: 0 }
+    histories.set(folder, history)
+    update(folder, history)
+    return history.files
+  }
+  const isIn = (folder: Folder, { name, file }: HistoryFile): boolean => folder.durable.get(name) === file
+
   return {
-    /** True if no power loss can remove the transaction with this zxid from a folder with logs and snapshots. */
-    holds: (path: string, zxid: number): boolean => {
-      const folder = folderAt(path)
-      if (folder === undefined) return false
-      const history = histories.get(folder) ?? { files: [], read: 0 }
-      histories.set(folder, history)
-      update(folder, history)
-      const holding = ({ name, file, through }: HistoryFile): boolean =>
-        (through === undefined ? zxidsIn(file).has(zxid) : through >= zxid && isComplete(file)) && folder.durable.get(name) === file
-      return history.files.findLast(holding) !== undefined
+    /** True if no power loss can remove the transaction with this zxid from the logs and snapshots of the server with this folder. */
+    holds: (path: string, zxid: number): boolean =>
+      foldersOf(path).some((folder) => historyOf(folder).findLast((one) => contains(one, zxid) && isIn(folder, one)) !== undefined),
+    /** Must be called before the server with this folder loses files. */
+    remember: (path: string): void => {
+      const present = foldersOf(path).flatMap((folder) => historyOf(folder).filter((one) => isIn(folder, one)))
+      former.set(path, [...(former.get(path) ?? []), ...present])
     },
+    /** True if the transaction was durable on this server before a loss. */
+    heldBeforeLoss: (path: string, zxid: number): boolean => former.get(path)?.some((one) => contains(one, zxid)) === true,
     /** The epoch in a file, or 0 if the file may be missing or invalid after a power loss. */
     epochIn: (path: string, name: EpochFile): number => {
       const node = folderAt(path)?.durable.get(name)

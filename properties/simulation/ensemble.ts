@@ -31,12 +31,19 @@ export type SimulatedServer = ServerProcess & {
   readonly crash: (why: string) => void
 }
 
-export type SimulatedMember = Member & { readonly machine: Machine; readonly process: SimulatedServer }
+export type SimulatedMember = Member & { readonly machine: Machine; readonly process: SimulatedServer; readonly logFolder: string }
+
+/** Callbacks for the start of a server's process, and for each line of its log. */
+export type Listener = {
+  readonly started?: (member: SimulatedMember) => void
+  readonly logged: (member: SimulatedMember, line: string) => void
+}
 
 export type SimulatedEnsemble = Omit<Ensemble, "members"> & {
   readonly members: readonly SimulatedMember[]
   /** The log lines of all servers and the faults, with their simulated times. */
   readonly entries: readonly LogEntry[]
+  readonly listeners: Set<Listener>
   /** The faulty times of servers and links. Faults that do not use the functions of the ensemble must add theirs. */
   readonly troubles: Troubles
   /** The calls of the file system that running members have made in their main threads. */
@@ -69,6 +76,9 @@ export const idOf = (host: string): number => Number(host.split(".").at(-1))
 
 /** The folder with the logs, snapshots and epochs of a server. */
 export const folderOf = (host: string): string => `/${host}/data/version-2`
+
+/** The folder with the logs of a server that has a separate dataLogDir. */
+export const logFolderOf = (host: string): string => `/${host}/datalog/version-2`
 
 /** True for the name of a link between two servers. */
 export const isBetweenServers = (link: string): boolean => /^10\.\S+-10\./.test(link)
@@ -115,6 +125,7 @@ const serverProcessOf = (
   { world, tree }: Simulation,
   machine: Machine,
   config: string,
+  onStart: () => void,
   onLine: (line: string) => void,
   onUnexpectedEnd: (code: number | string) => void,
   onBlockingCall: (call: string, path: string) => void,
@@ -161,6 +172,7 @@ const serverProcessOf = (
       isExpected = false
       isLoaded = false
       startedAtMs = world.now()
+      onStart()
       setTrouble("down", false)
       tree.diskOf(machine.host).fileBytesMax = Number.POSITIVE_INFINITY
       gone = new Promise((resolve) => {
@@ -217,7 +229,7 @@ const serverProcessOf = (
   }
 }
 
-export type SimulatedOptions = EnsembleOptions & { readonly [name in "membersAtFirst" | "tls"]?: Shape[name] | undefined } & {
+export type SimulatedOptions = EnsembleOptions & { readonly [name in "membersAtFirst" | "tls" | "hasLogDir"]?: Shape[name] | undefined } & {
   /** Lines for zoo.cfg. */
   readonly settings: readonly string[]
 }
@@ -234,6 +246,7 @@ export const openSimulated = (
     settings,
     membersAtFirst = Number.POSITIVE_INFINITY,
     tls,
+    hasLogDir = false,
   }: SimulatedOptions,
 ): SimulatedEnsemble => {
   const { world, tree, network } = simulation
@@ -241,6 +254,7 @@ export const openSimulated = (
   const ids = Array.from({ length: participants + observers }, (_, index) => index + 1)
   const log: string[] = []
   const entries: LogEntry[] = []
+  const listeners = new Set<Listener>()
   const unexpectedEnds: string[] = []
   const blockingCalls: string[] = []
   const troubles = troublesOf(world.now)
@@ -262,9 +276,10 @@ export const openSimulated = (
     if (tls !== undefined) writeStores(folder, machine.host)
     if (tls === "always") secured.push(...tlsLines(folder, lastStep))
     const logging = settings.includes(logFileLine) ? logFileLines(`${folder}/logs`) : []
+    const folders = [`dataDir=${folder}/data`, ...(hasLogDir ? [`dataLogDir=${folder}/datalog`] : [])]
     writeFileSync(
       `${folder}/zoo.cfg`,
-      [...commonSettings, ...settings, ...secured, ...logging, ...changing, `dataDir=${folder}/data`, ...lines, ""].join("\n"),
+      [...commonSettings, ...settings, ...secured, ...logging, ...changing, ...folders, ...lines, ""].join("\n"),
     )
     tree.syncAll(machine.host)
     tree.diskOf(machine.host).skipsSyncs = skipsFlushes
@@ -272,26 +287,32 @@ export const openSimulated = (
       simulation,
       machine,
       `${folder}/zoo.cfg`,
+      () => {
+        for (const { started } of listeners) started?.(member)
+      },
       (line) => {
         log.push(`${id}: ${line}`)
         entries.push({ atMs: world.now(), server: id, text: line })
+        for (const { logged } of listeners) logged(member, line)
       },
       (code) => void unexpectedEnds.push(`server ${id} has ended with ${code}`),
       (call, path) => void blockingCalls.push(`MainThreadIsFree: server ${id} waits in its main thread for ${call} of ${path}`),
       (cause, isActive) => troubles.set([id], cause, isActive),
     )
-    return {
+    const member: SimulatedMember = {
       id,
       process,
       machine,
       isOurs: true,
       clientPort: firstClientPort + id,
       folder: folderOf(machine.host),
+      logFolder: (hasLogDir ? logFolderOf : folderOf)(machine.host),
       losePower: (random) => {
         network.losePower(machine)
         return tree.losePower(machine.host, random)
       },
     }
+    return member
   })
 
   const proxies = Array.from({ length: clientGroups }, (_, group) =>
@@ -340,6 +361,7 @@ export const openSimulated = (
     },
     log,
     entries,
+    listeners,
     troubles,
     blockingCalls,
     note: (text) => void entries.push({ atMs: world.now(), server: undefined, text }),

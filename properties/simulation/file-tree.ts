@@ -130,12 +130,12 @@ export const fileTree = () => {
     /** Reads a file as an operator does, without a system call of a process. */
     text: (path: string): string => Buffer.from(bytesOf(fileAt(path, "open"))).toString(),
     /** Gives a file new content at once, which a power loss cannot undo. Unless `isInPlace` is true, the path then leads to another file. */
-    replace: (path: string, text: string, atMs: number, isInPlace = false): void => {
+    replace: (path: string, content: string | Uint8Array, atMs: number, isInPlace = false): void => {
       const { folder, name } = placeOf(path, "open")
       const former = folder.written.get(name)
       const file = isInPlace && former?._tag === "File" ? former : newFile(0o644, atMs)
       truncate(file, 0, atMs)
-      write(file, 0, Buffer.from(text), atMs)
+      write(file, 0, Buffer.from(content), atMs)
       changeNames(folder, [[name, file]])
       for (const node of [file, folder]) beginSync(node)()
     },

@@ -9,6 +9,7 @@ import { pick } from "../campaign/ensembles.ts"
 import type { Stage, StageSteps } from "../rounds/round.ts"
 import type { SimulatedEnsemble, SimulatedMember, Simulation } from "./ensemble.ts"
 import { faultsAmong, isOfOneServer, type SimulatedFault } from "./faults.ts"
+import { repairLines } from "./repairs.ts"
 import { someOf } from "./shape.ts"
 
 type Steps = StageSteps<SimulatedEnsemble>
@@ -23,7 +24,7 @@ const togetherMs = 2000
 const absentMaxMs = 10_000
 
 /** Waits until the condition holds. Returns false after the time limit. */
-const until = async (isMet: () => boolean | Promise<boolean>): Promise<boolean> => {
+export const until = async (isMet: () => boolean | Promise<boolean>): Promise<boolean> => {
   for (const untilMs = performance.now() + stepMaxMs; performance.now() < untilMs; await sleep(100)) if (await isMet()) return true
   return false
 }
@@ -33,7 +34,7 @@ const waits = / runs in standalone mode at /
 const begins = / - LOOKING leader=\S+ round=1 /
 
 /** True if the log of a server has such a line since its last start. */
-const hasLogged = ({ entries }: SimulatedEnsemble, { id, process }: SimulatedMember, line: RegExp): boolean =>
+export const hasLogged = ({ entries }: SimulatedEnsemble, { id, process }: SimulatedMember, line: RegExp): boolean =>
   entries.some(({ server, atMs, text }) => server === id && atMs >= process.startedAtMs() && line.test(text))
 
 const zxidOf = async ({ clientPort }: SimulatedMember): Promise<number> => (await statusOf(clientPort))?.zxid ?? 0
@@ -136,7 +137,14 @@ export const growthOf = ({ world, tree }: Simulation, { participants, shrinks, f
     await startWithin(steps, others, absentMaxMs)
     await disturb(1, ofServers, others)
     const voters = others.filter(({ id }) => id <= participants)
-    const silent = (): SimulatedMember | undefined => voters.find((member) => !hasLogged(ensemble, member, waits))
+    // Emptied servers beside one with its former data are under repair. If they prevent a quorum, they report the standalone server as missing.
+    const missing = new RegExp(`, and server ${kept.id} is missing;`)
+    const silent = (): SimulatedMember | undefined => {
+      const intact = voters.filter((member) => !hasLogged(ensemble, member, repairLines["repairs begun"]))
+      return 2 * intact.length > participants
+        ? intact.find((member) => !hasLogged(ensemble, member, waits))
+        : voters.find((member) => !intact.includes(member) && !hasLogged(ensemble, member, missing))
+    }
     if (!(await until(() => aloneNow() === undefined || silent() === undefined)))
       wrong.push(`NewServersWait: server ${silent()?.id} does not report the standalone server ${kept.id} within ${stepMaxMs / 1000} s`)
     // From now on, the new servers have only old answers of the standalone server, which continues to write, fails, or stays away.

@@ -139,7 +139,7 @@ export const hangFaults = (
 }
 
 /** Drops the packets from one server to another unless `passes` returns true, whichever of them has opened the connection. */
-const setDirections = (ensemble: SimulatedEnsemble, passes: (from: number, to: number) => boolean): EndFault => {
+export const setDirections = (ensemble: SimulatedEnsemble, passes: (from: number, to: number) => boolean): EndFault => {
   const changed = ensemble.members.flatMap(({ id: from }) =>
     ensemble.members.flatMap(({ id: to }) => (from === to || (passes(from, to) && passes(to, from)) ? [] : [[from, to] as const])),
   )

@@ -11,6 +11,7 @@ import { numberOf, zxidText } from "../../src/audit/live/clients/history.ts"
 import type { Durability } from "./durability.ts"
 import type { Endpoint } from "./network.ts"
 import { idOf } from "./ensemble.ts"
+import type { Repairs } from "./repairs.ts"
 
 export type QuorumTrafficOptions = {
   readonly durability: Durability
@@ -18,6 +19,8 @@ export type QuorumTrafficOptions = {
   readonly folderOf: (host: string) => string
   /** The folders of the participants; undefined if they change during the run. The packets then show who they are. */
   readonly participants: () => readonly string[] | undefined
+  /** Undefined before the ensemble exists. */
+  readonly repairs: () => Pick<Repairs, "isUnderRepair" | "isUnproven" | "isEstablished"> | undefined
   /** Called with each wrong claim as soon as a server makes it. */
   readonly found?: (what: string) => void
 }
@@ -31,9 +34,11 @@ const hostPattern = /^server\.\d+=([^:]+):\d+:\d+:participant/gm
 const counters = 2 ** 32
 
 /** Creates the checks of one ensemble. */
-export const quorumTraffic = ({ durability, folderOf, participants, found }: QuorumTrafficOptions) => {
+export const quorumTraffic = ({ durability, folderOf, participants, repairs, found }: QuorumTrafficOptions) => {
   /** The leaders' endpoints on which UPTODATE was sent. */
   const serving = new WeakSet<Endpoint>()
+  /** The epoch that a leader has sent on each of its endpoints. */
+  const offered = new WeakMap<Endpoint, number>()
   const wrong = new Map<string, string>()
   /** The newest transaction that was checked for durability on a majority. Earlier transactions are not checked any more. */
   let committed = 0
@@ -69,7 +74,8 @@ export const quorumTraffic = ({ durability, folderOf, participants, found }: Quo
   const isOnMajority = (folders: readonly string[], zxid: number): boolean => {
     let count = 0
     return folders.some((folder) => {
-      if (durability.holds(folder, zxid)) count += 1
+      // A follower can lose its files while its ACK is on the way.
+      if (durability.holds(folder, zxid) || durability.heldBeforeLoss(folder, zxid)) count += 1
       return count > folders.length / 2
     })
   }
@@ -83,10 +89,23 @@ export const quorumTraffic = ({ durability, folderOf, participants, found }: Quo
     return `but this transaction is durable on ${count} of ${first.length} participants`
   }
 
+  /** A server under repair keeps its epochs in memory, so none of its answers may count for a quorum. */
+  const repairProblem = ({ peer }: Endpoint, folder: string, packet: WirePacket): string | undefined => {
+    if (packet._tag === "LEADERINFO" || (packet._tag === "ACK" && packet.zxid.counter > 0)) return "but it is under repair"
+    if (packet._tag !== "ACKEPOCH") return undefined
+    const epoch = (peer && offered.get(peer)) ?? 0
+    if (repairs()?.isEstablished(epoch) !== true) return `but it is under repair, and epoch ${epoch} is not established`
+    return packet.lastZxid.counter > 0 ? txnProblem(folder, numberOf(packet.lastZxid)) : undefined
+  }
+
   /** Describes a claim that is not true. */
   const problemOf = (endpoint: Endpoint, folder: string, packet: WirePacket): string | undefined => {
+    const id = idOf(endpoint.process.machine.host)
+    if (repairs()?.isUnderRepair(id) === true) return repairProblem(endpoint, folder, packet)
     switch (packet._tag) {
       case "FOLLOWERINFO":
+        // Such a server can have data without epoch files. It writes them before its first promise.
+        if (repairs()?.isUnproven(id) === true) return undefined
         return epochProblem(folder, "acceptedEpoch", packet.acceptedEpoch)
       case "LEADERINFO":
         return epochProblem(folder, "acceptedEpoch", packet.epoch)
@@ -123,6 +142,7 @@ export const quorumTraffic = ({ durability, folderOf, participants, found }: Quo
     /** Must be called for all packets between leaders and learners. */
     sent: (endpoint: Endpoint, packet: WirePacket): void => {
       const { host } = endpoint.process.machine
+      if (packet._tag === "LEADERINFO") offered.set(endpoint, packet.epoch)
       const why = wrong.has(host) ? undefined : problemOf(endpoint, folderOf(host), packet)
       if (why === undefined) return
       const what = `server ${idOf(host)} sends ${packetText(packet)} to server ${idOf(endpoint.remote.address)}, ${why}`

@@ -30,6 +30,7 @@ import type { EnterWorld } from "./install.ts"
 import { durabilityOf } from "./durability.ts"
 import { endlessProblem, leaderProblems, type LogEntry, notificationCount, refusalProblems, silenceProblems } from "./judging.ts"
 import { checkLimits } from "./limits.ts"
+import { loseOf, lossFaults } from "./losses.ts"
 import { memberFault } from "./member-faults.ts"
 import { minorityFaults } from "./minority-faults.ts"
 import { networkOf } from "./network.ts"
@@ -38,12 +39,14 @@ import { failedOutcome, type Outcome, type Plan } from "./plan.ts"
 import { stalledFollowers, stopProblems, writeProbe } from "./progress.ts"
 import { quorumTraffic } from "./quorum-traffic.ts"
 import { falseAlarms, flippedByte } from "./scrubbing.ts"
+import { type Repairs, repairsOf } from "./repairs.ts"
 import { stabilityProblems } from "./stability.ts"
 import { tlsChange } from "./tls-change.ts"
 import { visitorHost } from "./visits.ts"
 import { wireChecks } from "./wire-checks.ts"
 import { timeLimitsOf } from "./settings.ts"
 import { flipName, shapeOf } from "./shape.ts"
+import { shortagesOf } from "./shortages.ts"
 import { type SimulatedProcess, worldOf } from "./world.ts"
 
 /** A run, and a counter that increases while the run continues. The memory of the counter is shared between threads. */
@@ -87,6 +90,7 @@ const lineOf = ({ atMs, server, text }: LogEntry): string =>
 const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: (hasFaults: boolean) => void): Promise<Outcome> => {
   const { seed, seconds, leftOut, skipsSyncs } = plan
   let ensemble: SimulatedEnsemble | undefined
+  let repairs: Repairs | undefined
   let round: Round | undefined
   let population: Population | undefined
   const {
@@ -107,6 +111,9 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     changesCredentials = false,
     sparesQuorum = false,
     hasOperator = false,
+    hasLosses = false,
+    hasShortages = false,
+    hasLogDir = false,
     ...shape
   } = shapeOf(plan)
   setConstants(constants, firstCounter)
@@ -123,8 +130,9 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
   // ZabCore has no steps for a member that writes in standalone mode, or whose files an operator removes.
   const wrongSteps = standalone === "shrunk" ? () => [] : compareWithCore(world, seed, shape)
   const tree = fileTree()
+  const durability = durabilityOf(tree, (path) => ensemble?.members.find(({ folder }) => folder === path)?.logFolder ?? path)
   const traffic = quorumTraffic({
-    durability: durabilityOf(tree),
+    durability,
     folderOf,
     // The participants at the time of a write are known only if they never change.
     participants: (): readonly string[] | undefined => {
@@ -132,6 +140,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
       if (alone !== undefined) return [alone.folder]
       return shape.reconfigures ? undefined : ensemble?.members.slice(0, shape.participants).map(({ folder }) => folder)
     },
+    repairs: () => repairs,
     found: (what) => ensemble?.note(what),
   })
   const notifications = notificationCount()
@@ -140,6 +149,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     reconfigures: shape.reconfigures || standalone === "shrunk",
     skipsFlushes: skipsSyncs,
     acknowledgesEarly: apacheLearners !== undefined,
+    isUnderRepair: (id) => repairs?.isUnderRepair(id) === true,
   })
   const latencies = new Random(seed * 10_000 + 2)
   const recorded = plan.isRecorded === true ? packetLog(world.now, () => ensemble?.entries.length ?? 0) : undefined
@@ -149,7 +159,8 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     apacheAcknowledgements({
       random: new Random(seed * 10_000 + 5),
       now: world.now,
-      isLikeApache: (host) => apacheLearners.some((id) => host === hostOf(id)),
+      // Apache's servers have no repair.
+      isLikeApache: (host) => apacheLearners.some((id) => host === hostOf(id) && repairs?.isUnderRepair(id) !== true),
       found: (what) => void early.push(`a packet breaks the rule packet-legal: ${what}`),
     })
   const timeLimits = timeLimitsOf(shape.settings, tickTimeMs)
@@ -181,7 +192,8 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
   })
   enterWorld(world, tree, network)
   const simulation = { world, tree, network }
-  const kinds = shape.reconfigures ? [...changingKinds, ...faultKinds.filter((kind) => !changingKinds.includes(kind))] : faultKinds
+  const kinds =
+    shape.reconfigures && !hasLosses ? [...changingKinds, ...faultKinds.filter((kind) => !changingKinds.includes(kind))] : faultKinds
   const faults: readonly SimulatedFault[] = [
     ...faultsOf(kinds),
     ...simulatedFaults(simulation, tickTimeMs),
@@ -205,6 +217,9 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
   const drawn = sparesQuorum
     ? minorityFaults([...faults, ...hangs], shape.participants, tickTimeMs)
     : [...drawFaults(new Random(seed), faults, shape.faultKinds), ...faults.filter(({ name }) => name === certainFault), ...hangs]
+  const lose = loseOf(simulation, durability, () => repairs!)
+  const losses = hasLosses && !sparesQuorum ? lossFaults({ ...shape, lose, repairs: () => repairs!, tickTimeMs, others: faults }) : []
+  const shortages = hasShortages ? shortagesOf(simulation, { ...shape, lose, continues: packets.acceptLostCommits }) : undefined
   const operator = hasOperator ? operatorOf(new Random(seed * 10_000 + 9200)) : undefined
   let lastingFaults = 0
   const clientMachine = world.machineAt("clients")
@@ -229,7 +244,8 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
       skipsFlushes: skipsSyncs,
       open: async (options) => {
         const settings = [...shape.settings, ...(hasOperator ? administrationLines : []), `tickTime=${tickTimeMs}`]
-        ensemble = openSimulated(simulation, { ...options, settings, membersAtFirst: shape.membersAtFirst, tls })
+        ensemble = openSimulated(simulation, { ...options, settings, membersAtFirst: shape.membersAtFirst, tls, hasLogDir })
+        repairs = repairsOf(tree, ensemble)
         credentials?.install(ensemble)
         void operator?.begin(ensemble)
         const opened = ensemble
@@ -237,11 +253,18 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
         return ensemble
       },
       opening: growth?.opening,
-      closing: operator?.closing(drawn),
+      closing: shortages ?? operator?.closing(drawn),
       ...(hasRecipes && { startClients: (options) => recipePopulation({ ...options, processes, conditions: plan.conditions }) }),
       ...(serviceClients && { startClients: (options) => servicePopulation({ ...options, ...serviceClients }) }),
       ...((checkedLimits ?? credentials) && { checkServers }),
-      faults: [...drawn, ...(tls === "switched on" ? [tlsChange()] : []), ...(credentials?.faults ?? [])],
+      // With many other kinds of faults, losses would be rare.
+      faults: [
+        ...drawn,
+        ...losses,
+        ...(drawn.length > 10 ? [...losses, ...losses] : []),
+        ...(tls === "switched on" ? [tlsChange()] : []),
+        ...(credentials?.faults ?? []),
+      ],
       acknowledged: traffic.acknowledged,
       afterEffectMs: afterEffectTicks * tickTimeMs,
       beforeRemoval: ({ members }) => advanceClocks(members.map(({ machine }) => machine)),
@@ -277,6 +300,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     ...notifications.wrong(),
     ...claims.wrong(),
     ...followers.wrong(),
+    ...(repairs?.wrong() ?? []),
     ...(probe?.wrong() ?? []),
     ...(ensemble?.blockingCalls.slice(0, 1) ?? []),
     ...stopProblems(log, ensemble?.troubles.all ?? [], timeLimits),
@@ -299,7 +323,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     ...failedOutcome(""),
     ...ofClients,
     wrong,
-    counts: Object.fromEntries(counts),
+    counts: Object.fromEntries([...counts, ...(repairs?.counts ?? [])]),
     faults: log.filter(({ text }) => text.startsWith("fault ")).length,
     fingerprint: world.fingerprint(),
     steps: world.events(),

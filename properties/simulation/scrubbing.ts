@@ -26,13 +26,15 @@ export const flippedByte = ({ tree }: Simulation): SimulatedFault =>
     return () => undefined
   })
 
-/** Finds reports of damage in files without a flipped byte. Other faults can make a file unreadable. */
+/** Finds reports of damage in files without a flipped byte. Other faults can make a file unreadable, or remove or change it. */
 export const falseAlarms = (log: readonly LogEntry[]): readonly string[] => {
   const flipped = new Set<string | undefined>()
+  const lost = new Set<number | undefined>()
   return log.flatMap(({ server, text }) => {
     if (server === undefined) flipped.add(/^a byte of (\S+) flips$/.exec(text)?.[1])
+    if (server === undefined) lost.add(Number(/^server (\d+) loses /.exec(text)?.[1]))
     const [, path, what = ""] = / - WARN .*? - (\/[^:,]+)(.*); replacing the damaged data/.exec(text) ?? []
-    const isFalse = path !== undefined && !flipped.has(path) && !what.includes("cannot be read (EIO)")
+    const isFalse = path !== undefined && !flipped.has(path) && !lost.has(server) && !what.includes("cannot be read (EIO)")
     return isFalse ? [`server ${server} reports damage in intact files: ${path}${what}`] : []
   })
 }

@@ -24,7 +24,7 @@ export const leftOut: Readonly<Record<string, RegExp>> = {
   "the campaign decides it": /^(?:tickTime|localSessions\w+|.*\.superDigest)$/,
   "the simulation writes the members into zoo.cfg itself, and knows the addresses of their ports":
     /^(?:dynamicConfigFile|version|clientPort|clientPortAddress)$/,
-  "all files of a simulated server are in one folder, which does not exist before its first start":
+  "the simulation decides the folders, which do not exist before the first start":
     /^(?:dataDir|dataLogDir|datadir\.autocreate|db\.autocreate)$/,
   "the checks read the log on the standard output, at the level INFO": /^(?:console\.|(?:audit)?log\.threshold)/,
   "the simulation adds it to `audit.enable`": /^(?:root\.logger|log\.(?:dir|file)|auditlog\.file)$/,

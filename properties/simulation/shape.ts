@@ -9,7 +9,7 @@ import { type Constants, lowConstantsIn } from "./constants.ts"
 import type { Limits } from "./limits.ts"
 import type { Plan } from "./plan.ts"
 import { type Drawn, drawSettings, furtherChoices, linesOf, loginLine, usualChoices } from "./settings.ts"
-import type { Condition, Subject } from "./subject.ts"
+import { type Condition, sizeConditions, type Subject } from "./subject.ts"
 
 /** The servers, clients and faults of a run. */
 export type Shape = Required<
@@ -60,6 +60,12 @@ export type Shape = Required<
   readonly sparesQuorum?: boolean
   /** True if an operator reads reports and backups, and restores a backup at the end. */
   readonly hasOperator?: boolean
+  /** True if a minority of the servers lose files. */
+  readonly hasLosses?: boolean
+  /** True if too few servers are intact at the end. */
+  readonly hasShortages?: boolean
+  /** True if dataLogDir is another folder than dataDir. */
+  readonly hasLogDir?: boolean
 }
 
 const sizes = [
@@ -264,13 +270,24 @@ const replacing: readonly (readonly [Condition, (random: Random, shape: Shape) =
       ...(random.chance(0.7) && { certainFault: flipName }),
     }),
   ],
+  // The conditions `pauses` and `outages` allow no other faults.
+  ["losses", (random, { faultKinds, standalone }) => ({ hasLosses: faultKinds > 0, hasLogDir: !standalone && random.chance(0.4) })],
+  ["shortages", () => ({ hasShortages: true, hasOperator: false, reconfigures: false })],
 ]
+
+/** The servers of a run whose conditions select them. Losses have other effects with each number of voters, so these are equally frequent. */
+const sizeIn = (random: Random, conditions: readonly Condition[]): Partial<Shape> => {
+  const all = [3, 4, 5]
+  const selected = all.filter((_, at) => conditions.includes(sizeConditions[at]!))
+  if (selected.length === 0 && !conditions.includes("losses") && !conditions.includes("shortages")) return {}
+  return { participants: pick(random, selected.length === 0 ? all : selected), observers: random.chance(0.25) ? 1 : 0 }
+}
 
 type Drawing = Omit<Plan, "seconds" | "leftOut" | "skipsSyncs">
 
 const firstShapeOf = ({ seed, subject = "server", tickTimeMs, conditions = [] }: Drawing): Shape => {
   const random = new Random(seed * 10_000 + 4)
-  const ofSubject = shapes[subject](new Random(seed), tickTimeMs)
+  const ofSubject = { ...shapes[subject](new Random(seed), tickTimeMs), ...sizeIn(new Random(seed * 10_000 + 9400), conditions) }
   const withRecipes = { ...ofSubject, ...recipesShape(new Random(seed * 10_000 + 9), ofSubject) }
   const hasRecipes = conditions.includes("recipes") || conditions.includes("pauses")
   const usual = conditions.includes("races") ? racesShape(withRecipes) : hasRecipes ? withRecipes : ofSubject

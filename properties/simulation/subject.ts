@@ -26,6 +26,11 @@ const conditions = {
   hangs: "disks also hang, and links also fail in one direction or between random pairs",
   outages: "all faults are hangs and partial partitions, and last long enough to show if writes continue",
   scrubbing: "servers check their files every few ticks, and bytes of these files flip",
+  losses: "a minority of the servers lose files, or bytes in them change, also during a repair",
+  shortages: "at the end, too few servers are intact: first all are present, and then an operator continues without the leader",
+  three: "three servers vote",
+  four: "four servers vote",
+  five: "five servers vote",
 } as const
 
 export type Condition = keyof typeof conditions
@@ -46,14 +51,35 @@ const available: Readonly<Record<Subject, readonly Condition[]>> = {
     "pauses",
     "outages",
     "scrubbing",
+    "losses",
+    "shortages",
   ],
   service: ["counters", "acknowledgements", "acl", "settings", "tls", "amounts", "standalone", "credentials", "minority", "administration"],
-  soak: ["counters", "acknowledgements", "settings", "recipes", "tls", "amounts", "credentials", "minority", "races", "administration"],
+  soak: [
+    "counters",
+    "acknowledgements",
+    "settings",
+    "recipes",
+    "tls",
+    "amounts",
+    "credentials",
+    "minority",
+    "races",
+    "administration",
+    "losses",
+  ],
   members: ["counters", "acknowledgements", "amounts"],
 }
 
+/** The conditions that select three, four or five voters. Without them, each run draws this number. */
+export const sizeConditions = ["three", "four", "five"] as const
+
 /** The conditions that a campaign can use. */
-export const conditionsOf = (subject: Subject): readonly Condition[] => [...available[subject], "hangs"]
+export const conditionsOf = (subject: Subject): readonly Condition[] => [
+  ...available[subject],
+  "hangs",
+  ...(subject === "members" ? [] : sizeConditions),
+]
 
 /** The probability of each condition in a run that has another one. */
 const furtherShare = 0.3
@@ -67,6 +93,8 @@ const furtherShares: { readonly [condition in Condition]?: number } = {
   pauses: 0,
   outages: 0,
   scrubbing: 0,
+  losses: 0.15,
+  shortages: 0,
 }
 
 /** The share of all runs with the condition `hangs`. */

@@ -16,13 +16,15 @@ export type WireChecksOptions = {
   readonly skipsFlushes: boolean
   /** True if learners acknowledge proposals before NEWLEADER, as Apache's do. */
   readonly acknowledgesEarly: boolean
+  readonly isUnderRepair: (id: number) => boolean
 }
 
 const allRules = Object.keys(wireRules) as readonly WireRule[]
 const diskRules: readonly WireRule[] = ["logged-kept", "committed-kept", "epoch-decreases"]
+const lossRules: readonly WireRule[] = ["logged-kept", "epoch-decreases", "epoch-history"]
 
 /** Creates the checks of one run. */
-export const wireChecks = ({ participants, reconfigures, skipsFlushes, acknowledgesEarly }: WireChecksOptions) => {
+export const wireChecks = ({ participants, reconfigures, skipsFlushes, acknowledgesEarly, isUnderRepair }: WireChecksOptions) => {
   const wrong: string[] = []
   const accepted = allRules.filter(
     (rule) =>
@@ -30,12 +32,17 @@ export const wireChecks = ({ participants, reconfigures, skipsFlushes, acknowled
       (skipsFlushes && diskRules.includes(rule)) ||
       (acknowledgesEarly && rule === "ack-early"),
   )
+  const accepts = new Set(accepted)
   const checker = wireChecker({
     ensemble: majority(Array.from({ length: participants }, (_, index) => index + 1)),
     isObserved: () => true,
-    accepts: new Set(accepted),
-    onViolation: ({ from, to, packet, what, rule }) =>
-      void wrong.push(`a packet breaks the rule ${rule}: ${from} sends ${packet} to ${to}: ${what}`),
+    accepts,
+    onViolation: ({ from, to, packet, what, rule }) => {
+      const id = Number(from.split(" ").at(-1))
+      // An observer has no vote with which it could announce its loss.
+      if (id > participants && isUnderRepair(id) && lossRules.includes(rule)) return
+      wrong.push(`a packet breaks the rule ${rule}: ${from} sends ${packet} to ${to}: ${what}`)
+    },
   })
   /** The connections by the endpoint of their caller. */
   const connections = new WeakMap<Endpoint, ObservedConnection>()
@@ -56,6 +63,8 @@ export const wireChecks = ({ participants, reconfigures, skipsFlushes, acknowled
         return true
       })
     },
+    /** Must be called when an operator gives up committed transactions. */
+    acceptLostCommits: (): void => void accepts.add("committed-kept"),
     /** The violations, one line each. */
     wrong,
   }

@@ -4,7 +4,7 @@ import { encodeTxn } from "../../src/tree/txn-codec.ts"
 import type { WirePacket } from "../../src/wire/quorum-packet-contents.ts"
 import type { Durability } from "../../properties/simulation/durability.ts"
 import type { Endpoint } from "../../properties/simulation/network.ts"
-import { quorumTraffic } from "../../properties/simulation/quorum-traffic.ts"
+import { quorumTraffic, type QuorumTrafficOptions } from "../../properties/simulation/quorum-traffic.ts"
 
 const zxid = { epoch: 1, counter: 5 }
 const [leader, learner] = ["10.0.0.1", "10.0.0.2"]
@@ -14,11 +14,13 @@ const problemsAfter = (
   sent: readonly { readonly from: string; readonly packet: WirePacket }[],
   durable: Partial<Durability>,
   participants: readonly string[] | null = [leader, learner, "10.0.0.3"],
+  repairs?: ReturnType<QuorumTrafficOptions["repairs"]>,
 ): readonly string[] => {
   const traffic = quorumTraffic({
-    durability: { holds: () => true, epochIn: () => 1, ...durable },
+    durability: { holds: () => true, epochIn: () => 1, remember: () => undefined, heldBeforeLoss: () => false, ...durable },
     folderOf: (host) => host,
     participants: () => participants ?? undefined,
+    repairs: () => repairs,
   })
   const endpoints = new Map(
     [leader, learner].map((host) => {
@@ -26,6 +28,7 @@ const problemsAfter = (
       return [host, { isCaller: host === learner, process: { machine: { host } }, remote } as unknown as Endpoint]
     }),
   )
+  Object.assign(endpoints.get(learner)!, { peer: endpoints.get(leader) })
   for (const { from, packet } of sent) traffic.sent(endpoints.get(from) as Endpoint, packet)
   return traffic.wrong()
 }
@@ -58,6 +61,33 @@ describe("a packet between servers", () => {
     expect(problemsAfter([upToDate, commit], { holds })).toEqual([
       "server 1 sends COMMIT 0x100000005 to server 2, but this transaction is durable on 1 of 3 participants",
     ])
+  })
+
+  it("may commit what a follower had before it lost its files", () => {
+    const heldBeforeLoss = (folder: string): boolean => folder === learner
+    expect(problemsAfter([upToDate, commit], { holds: (folder) => folder === leader, heldBeforeLoss })).toEqual([])
+  })
+
+  describe("of a learner under repair", () => {
+    const repairs = { isUnderRepair: (id: number) => id === 2, isUnproven: () => false, isEstablished: (epoch: number) => epoch === 1 }
+    const problemsOf = (epoch: number, packet: WirePacket): readonly string[] => {
+      const offer = { from: leader, packet: { _tag: "LEADERINFO", epoch, protocolVersion: 1 } } as const
+      return problemsAfter([offer, { from: learner, packet }], { epochIn: (folder) => (folder === leader ? epoch : 0) }, undefined, repairs)
+    }
+    const promise = { _tag: "ACKEPOCH", epoch: 1, lastZxid: { epoch: 0, counter: 0 } } as const
+
+    it("needs no epoch files in an established epoch", () => {
+      expect(problemsOf(1, promise)).toEqual([])
+      expect(problemsOf(1, { _tag: "ACK", zxid: { epoch: 1, counter: 0 } })).toEqual([])
+    })
+
+    it("may not help to establish an epoch", () => {
+      expect(problemsOf(2, promise)).toEqual([expect.stringMatching(/under repair, and epoch 2 is not established$/)])
+    })
+
+    it("may not acknowledge a proposal", () => {
+      expect(problemsOf(1, { _tag: "ACK", zxid })).toEqual(["server 2 sends ACK 0x100000005 to server 1, but it is under repair"])
+    })
   })
 
   it("may commit only what a majority of the leader's last members has", () => {
