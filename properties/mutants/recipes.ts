@@ -12,7 +12,7 @@ client/recipes/retry.ts
   LostWriteUnawaited: mutant("a client that gets no reply to a transaction asks the next server, which may not have it yet")`
 client/recipes/retry.ts
 -  if (client.multi === undefined) return client.sync?.(path, options)
--  await unless(NoAuth, unless(NoNode, client.multi([{ _tag: "check", path }], options)))`,
+-  await unless([NoAuth, NoNode], client.multi([{ _tag: "check", path }], options))`,
   TurnAfterPredecessor: mutant(
     "a client takes a lock as soon as the client before it has left the queue, although earlier ones may remain",
   )`
@@ -62,7 +62,7 @@ client/recipes/parents.ts
   ParentStays: mutant("a client looks only once if a parent that it has created is empty", inRaces)`
 client/recipes/parents.ts
 -    if (stat.numChildren > 0 || own.uses > 0) return
-+    if (stat.numChildren > 0 || own.uses > 0) return void parents.get(client)?.delete(path)`,
++    if (stat.numChildren > 0 || own.uses > 0) return void parentsOf(client).delete(path)`,
   LostClaimFinishes: mutant("the parts that finish a task also fit the claim of the next worker", inRaces)`
 client/recipes/queue-elements.ts
 -        hasParts = true
@@ -106,7 +106,10 @@ client/recipes/cache.ts
   DeletedParentFails: mutant("a cache fails if a node is deleted between the read of its data and that of its children", inRaces)`
 client/recipes/cache.ts
 -const listed = await readable(() => client.getChildren(path))
-+const listed = await unless(NoAuth, retryOnLoss(() => client.getChildren(path)))`,
++const listed = await unless(NoAuth, retryOnLoss(() => client.getChildren(path)))
+client/recipes/cache.ts
+-import { ifExists,
++import { ifExists, retryOnLoss, unless,`,
   LineEndSleeps: mutant("a client behind the watching ones in the line of a queue never looks again", {
     conditions: ["recipes", "amounts"],
   })`

@@ -24,8 +24,8 @@ export type EventQueue<A> = {
   readonly fail: (error: unknown) => void
   /** Ends the queue. The iterator still returns the queued events. */
   readonly end: () => void
-  /** Ends the queue and discards the queued events. The iterator throws the error. */
-  readonly abort: (error: unknown) => void
+  /** Ends the queue and discards the queued events as soon as the signal is aborted. The iterator throws the reason. */
+  readonly abortOn: (signal: AbortSignal | undefined) => void
   /** Iterates over the events. Leaving the loop, or `return`, ends the queue at once. */
   readonly events: AsyncGenerator<A, never>
 }
@@ -46,6 +46,7 @@ export const eventQueue = <A>(overflow: A, ended: () => void, current: readonly 
   events.putFirst(current)
   let failure: { readonly error: unknown } | undefined
   let isOver = false
+  let forgetSignal = (): void => undefined
 
   /** Ends the queue. Of several pending `next()` calls, the first one throws the error, and the others report the end. */
   const finish = (reason: typeof failure): void => {
@@ -57,6 +58,7 @@ export const eventQueue = <A>(overflow: A, ended: () => void, current: readonly 
       first?.resolve(end)
     } else first.reject(reason.error)
     for (const { resolve } of others) resolve(end)
+    forgetSignal()
     ended()
   }
   const next = async (): Promise<IteratorResult<A, never>> => {
@@ -97,9 +99,14 @@ export const eventQueue = <A>(overflow: A, ended: () => void, current: readonly 
     },
     fail: (error) => finish({ error }),
     end: () => finish(undefined),
-    abort: (error) => {
-      events.takeAll()
-      finish({ error })
+    abortOn: (signal) => {
+      const abort = (): void => {
+        events.takeAll()
+        finish({ error: signal?.reason })
+      }
+      if (signal?.aborted === true) return abort()
+      signal?.addEventListener("abort", abort, { once: true })
+      forgetSignal = () => signal?.removeEventListener("abort", abort)
     },
     events: generator,
   }

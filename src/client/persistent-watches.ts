@@ -237,14 +237,11 @@ export const changesAt = (
 ): AsyncGenerator<WatchEvent, never> => {
   let watch: Watch | undefined
   let isOver = false
-  const abort = (): void => queue.abort(signal?.reason)
   const queue = eventQueue<WatchEvent>({ type: "missed", path }, () => {
     isOver = true
-    signal?.removeEventListener("abort", abort)
     void watch?.stop()
   })
-  if (signal?.aborted === true) abort()
-  else signal?.addEventListener("abort", abort, { once: true })
+  queue.abortOn(signal)
   if (isOver) return queue.events
 
   const lastZxid = (): bigint => zxidNumber(client.session.lastZxid)

@@ -6,7 +6,7 @@ import { BadArguments, BadVersion, NodeExists, NoNode } from "../error.ts"
 import { childOf, nameOf, parentOf } from "../protocol/path.ts"
 import { below } from "./parents.ts"
 import { endWatch, named, type Reads, type RecipeClient, type Watching } from "./recipe-client.ts"
-import { retryOnLoss, throughOutages, unless, untilCurrent, untilDeleted, untilWritten } from "./retry.ts"
+import { childrenOf, retryOnLoss, throughOutages, unless, untilCurrent, untilDeleted, untilWritten } from "./retry.ts"
 import { inQueueOrder, join, leave } from "./wait-queue.ts"
 
 // A barrier: a node that blocks clients as long as it exists. (Curator: DistributedBarrier.)
@@ -108,7 +108,7 @@ const untilListed = async (
     try {
       const round = rounds.find((names) => names.includes(own))
       if (round !== undefined) return round
-      const present = inQueueOrder((await unless(NoNode, client.getChildren(path, { signal })))?.children ?? [])
+      const present = inQueueOrder(await childrenOf(client, path, { signal }))
       if (!present.includes(own)) return undefined
       const waiting = present.filter((name) => !rounds.some((names) => names.includes(name)))
       const last = waiting.at(-1) ?? own
@@ -116,7 +116,7 @@ const untilListed = async (
         const text = write([...rounds.filter((names) => names.some((name) => present.includes(name))), waiting])
         const written: Promise<unknown> =
           version === null ? client.create(listPath, text, { signal }) : client.setData(listPath, text, { version, signal })
-        await unless(NoNode, unless(NodeExists, unless(BadVersion, written)))
+        await unless([NoNode, NodeExists, BadVersion], written)
       } else {
         // The last client writes the list. If that client's node is deleted before, another client becomes the last one and writes the
         // list.

@@ -2,13 +2,12 @@
 import type { Options } from "../ask.ts"
 import { type Client, hasEnded, type NodeData, type Stat } from "../client.ts"
 import { clockOf, sleep, unlessAborted } from "../clock.ts"
-import { NoAuth, NoNode } from "../error.ts"
+import { NoAuth } from "../error.ts"
 import { type EventQueue, eventQueue, listenerOf } from "../events.ts"
 import type { ClientError } from "../failure.ts"
-import type { Watch } from "../persistent-watches.ts"
 import { childOf, parentOf } from "../protocol/path.ts"
 import type { WatchEvent } from "../protocol/watches.ts"
-import { retryOnLoss, unless, untilCurrent } from "./retry.ts"
+import { ifExists, untilCurrent } from "./retry.ts"
 
 // Keeps a local copy of nodes up to date. The mirror sets a persistent watch before it reads the nodes, so that it misses no change.
 // After a lost connection it reads everything again, because servers do not report changes that a persistent watch has missed.
@@ -25,12 +24,9 @@ export type CachedNode = NodeData & { readonly path: string }
 /** The copied part of the tree: one node, the node and its children, or the whole subtree. */
 type Scope = "node" | "children" | "tree"
 
-/** The copied nodes, and the errors of the nodes that exist but that this client may not read. Both by path. */
-type MirroredNodes = { readonly nodes: Map<string, CachedNode>; readonly unreadable: Map<string, NoAuth> }
-
 /** Listeners of a mirror. */
 type MirrorListener = {
-  readonly changed: (path: string, before: CachedNode | undefined, node: CachedNode | undefined) => void
+  readonly changed: (change: CacheChange) => void
   readonly ended: (error: ClientError) => void
 }
 
@@ -47,7 +43,7 @@ const checkedMax = 10
 /** The result of a read; undefined if the node does not exist, and the error if this client may not read it. */
 const readable = async <A>(request: () => Promise<A>): Promise<A | NoAuth | undefined> => {
   try {
-    return await unless(NoNode, retryOnLoss(request))
+    return await ifExists(request)
   } catch (error) {
     if (error instanceof NoAuth) return error
     throw error
@@ -55,16 +51,17 @@ const readable = async <A>(request: () => Promise<A>): Promise<A | NoAuth | unde
 }
 
 /**
- * Copies nodes, keeps the copies up to date, and resolves when all nodes have been read. Returns a handle that stops the updates.
+ * Copies nodes, keeps the copies up to date, and resolves when all nodes have been read. The function `close` stops the updates.
  * @throws NoAuth if this client may not read the root
  */
 const mirror = async (
   client: MirrorClient,
   root: string,
   scope: Scope,
-  { nodes, unreadable }: MirroredNodes,
   { changed, ended }: MirrorListener,
-): Promise<Watch> => {
+): Promise<Pick<Cache, "nodes" | "unreadable" | "close">> => {
+  const nodes = new Map<string, CachedNode>()
+  const unreadable = new Map<string, NoAuth>()
   /** True if the children of a node are copied. */
   const descends = (path: string): boolean => scope === "tree" || (scope === "children" && path === root)
   const includes = (path: string): boolean => path === root || descends(parentOf(path))
@@ -83,7 +80,7 @@ const mirror = async (
     if (before?.stat.mzxid === node?.stat.mzxid) return
     if (node === undefined) nodes.delete(path)
     else nodes.set(path, node)
-    changed(path, before, node)
+    changed(changeOf(path, before, node))
   }
   const remove = (path: string): void => {
     unreadable.delete(path)
@@ -207,7 +204,7 @@ const mirror = async (
   isReading = false
   if (isOutdated) await refresh()
   check().catch(() => undefined)
-  return { stop, [Symbol.asyncDispose]: stop }
+  return { nodes, unreadable, close: stop }
 }
 
 // Local copies of a node, of its children or of a subtree, which are kept up to date. (Curator: CuratorCache, NodeCache,
@@ -252,41 +249,30 @@ const changeOf = (path: string, before: CachedNode | undefined, node: CachedNode
 
 const cacheOf = async (client: MirrorClient, root: string, scope: Scope, { signal }: Options): Promise<Cache> => {
   signal?.throwIfAborted()
-  const nodes = new Map<string, CachedNode>()
-  const unreadable = new Map<string, NoAuth>()
   const listeners = new Set<(change: CacheChange) => void>()
   const queues = new Set<EventQueue<CacheChange>>()
   /** Ends iterations that begin after the updates have stopped. Undefined as long as the cache is updated. */
   let endLate: ((queue: EventQueue<CacheChange>) => void) | undefined
-  const mirrored = mirror(
-    client,
-    root,
-    scope,
-    { nodes, unreadable },
-    {
-      changed: (...change) => {
-        const event = changeOf(...change)
-        for (const listener of listeners) listener(event)
-        for (const queue of queues) queue.push(event)
-      },
-      ended: (error) => {
-        endLate ??= (queue) => queue.fail(error)
-        for (const queue of queues) queue.fail(error)
-      },
+  const mirrored = mirror(client, root, scope, {
+    changed: (change) => {
+      for (const listener of listeners) listener(change)
+      for (const queue of queues) queue.push(change)
     },
-  )
+    ended: (error) => {
+      endLate ??= (queue) => queue.fail(error)
+      for (const queue of queues) queue.fail(error)
+    },
+  })
   const close = async (): Promise<void> => {
     endLate ??= (queue) => queue.end()
     for (const { events } of queues) void events.return(undefined as never)
     listeners.clear()
-    await (await mirrored).stop()
+    await (await mirrored).close()
   }
-  try {
-    await unlessAborted(signal, mirrored)
-  } catch (error) {
+  const { nodes, unreadable } = await unlessAborted(signal, mirrored).catch((error: unknown) => {
     close().catch(() => undefined)
     throw error
-  }
+  })
   return {
     get: (path = root) => {
       const [node, denied] = [nodes.get(path), unreadable.get(path)]
@@ -301,16 +287,10 @@ const cacheOf = async (client: MirrorClient, root: string, scope: Scope, { signa
       return () => void listeners.delete(called)
     },
     changes: (options = {}) => {
-      const abort = (): void => queue.abort(options.signal?.reason)
       const current = Array.from(nodes, ([path, node]) => changeOf(path, undefined, node))
-      const ended = (): void => {
-        queues.delete(queue)
-        options.signal?.removeEventListener("abort", abort)
-      }
-      const queue = eventQueue<CacheChange>({ type: "reset", path: root }, ended, current)
+      const queue: EventQueue<CacheChange> = eventQueue({ type: "reset", path: root }, () => queues.delete(queue), current)
       queues.add(queue)
-      if (options.signal?.aborted === true) abort()
-      else options.signal?.addEventListener("abort", abort, { once: true })
+      queue.abortOn(options.signal)
       endLate?.(queue)
       return queue.events
     },

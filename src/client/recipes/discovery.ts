@@ -3,11 +3,12 @@ import { randomUUID } from "node:crypto"
 import type { Options } from "../ask.ts"
 import type { Client } from "../client.ts"
 import { clockOf } from "../clock.ts"
-import { BadArguments, NoNode } from "../error.ts"
+import { BadArguments } from "../error.ts"
 import { childOf, pathProblem } from "../protocol/path.ts"
 import { type Cache, childrenCache } from "./cache.ts"
+import { group } from "./group.ts"
 import { persistentNode, type PersistentNodeOptions } from "./persistent-node.ts"
-import { retryOnLoss, unless } from "./retry.ts"
+import { childrenOf, retryOnLoss } from "./retry.ts"
 
 /** An instance of a service, with the fields of the JSON in its node. */
 export type ServiceInstance<Payload = unknown> = {
@@ -177,9 +178,6 @@ const providerOf = <Payload>(
 /** Creates the service discovery for the services below the node at `path`. */
 export const discovery = <Payload = unknown>(client: Client, path: string, discoveryOptions: DiscoveryOptions = {}): Discovery<Payload> => {
   const format = formatOf<Payload>(discoveryOptions)
-  const read = <A>(request: () => Promise<A>): Promise<A | undefined> => unless(NoNode, retryOnLoss(request))
-  const childrenOf = async (parent: string, options: Options): Promise<readonly string[]> =>
-    (await read(() => client.getChildren(parent, options)))?.children ?? []
   return {
     register: async ({ id = randomUUID(), ...given }, options = {}) => {
       const node = childOf(childOf(path, given.name), id)
@@ -214,12 +212,10 @@ export const discovery = <Payload = unknown>(client: Client, path: string, disco
         [Symbol.asyncDispose]: () => release(),
       }
     },
-    names: (options = {}) => childrenOf(path, options),
+    names: (options = {}) => retryOnLoss(() => childrenOf(client, path, options)),
     instances: async (name, options = {}) => {
-      const parent = childOf(path, name)
-      const ids = await childrenOf(parent, options)
-      const found = await Promise.all(ids.map((id) => read(() => client.getData(childOf(parent, id), options))))
-      return found.flatMap((node) => (node && format.read(node.data)) ?? []).filter(isEnabled)
+      const members = await group(client, childOf(path, name)).members(options)
+      return [...members.values()].flatMap((data) => format.read(data) ?? []).filter(isEnabled)
     },
     provider: async (name, options = {}) => providerOf(client, await childrenCache(client, childOf(path, name), options), format, options),
   }

@@ -9,9 +9,9 @@ import { NoNode, SessionClosed } from "../error.ts"
 import { eventQueue } from "../events.ts"
 import { childOf } from "../protocol/path.ts"
 import { endWatch, named, type Reads, type RecipeClient } from "./recipe-client.ts"
-import { contenderKinds, contenderNames, contendersIn, waitForTurn } from "./wait-queue.ts"
+import { contenderKinds, contenderNames, contendersIn, lastContender, waitForTurn } from "./wait-queue.ts"
 import { type Lease, leaseOf } from "./lease.ts"
-import { retry, retryAcquiring, retryOnLoss, unless, untilDeleted } from "./retry.ts"
+import { childrenOf, retry, retryAcquiring, retryOnLoss, unless, untilDeleted } from "./retry.ts"
 
 type ReadingClient = Pick<Reads, "getChildren" | "getData">
 
@@ -24,15 +24,14 @@ export type CandidateOptions = Options & {
 /** Waits until this client is the leader. It leads until it calls `release`, or `lost` is aborted. */
 export const lead = (client: RecipeClient, path: string, { name, signal }: CandidateOptions): Promise<Lease> =>
   named("lead", path, async () => {
-    const turn = { ...contenderKinds.latch, data: name, blocker: (before: readonly string[]) => before.at(-1), signal }
+    const turn = { ...contenderKinds.latch, data: name, blocker: lastContender, signal }
     return leaseOf(client, await waitForTurn(client, path, turn))
   })
 
 /** The leader's node and name; undefined if there is no candidate. */
 const firstOf = async (client: ReadingClient, path: string, options: Options): Promise<{ node: string; name: string } | undefined> => {
   while (true) {
-    const { children } = (await unless(NoNode, client.getChildren(path, options))) ?? { children: [] }
-    const [first] = await contendersIn(client, path, children, options)
+    const [first] = await contendersIn(client, path, await childrenOf(client, path, options), options)
     if (first === undefined) return undefined
     const node = childOf(path, first)
     // If the leader's node was deleted meanwhile, another candidate leads.
@@ -60,13 +59,8 @@ export const leaders = (
 ): AsyncGenerator<string | null, never> => {
   const stop = new AbortController()
   const { signal } = stop
-  const abort = (): void => queue.abort(options.signal?.reason)
-  const queue = eventQueue<string | null>(null, () => {
-    stop.abort()
-    options.signal?.removeEventListener("abort", abort)
-  })
-  if (options.signal?.aborted === true) abort()
-  else options.signal?.addEventListener("abort", abort, { once: true })
+  const queue = eventQueue<string | null>(null, () => stop.abort())
+  queue.abortOn(options.signal)
 
   const untilCandidate = async (): Promise<void> => {
     const found = await unless(NoNode, client.getChildren(path, { watch: true, signal }))

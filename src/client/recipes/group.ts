@@ -3,7 +3,7 @@ import { deferred } from "../../base/deferred.ts"
 import { checkPath, type Options } from "../ask.ts"
 import { type Client, hasEnded } from "../client.ts"
 import { checkedSignal, sleep } from "../clock.ts"
-import { BadArguments, NoNode, SessionClosed } from "../error.ts"
+import { BadArguments, SessionClosed } from "../error.ts"
 import { endingOf } from "../failure.ts"
 import type { Data } from "../operations.ts"
 import { childOf, nameOf } from "../protocol/path.ts"
@@ -11,7 +11,7 @@ import { isOver } from "../protocol/session-types.ts"
 import { type Cache, childrenCache } from "./cache.ts"
 import { lock } from "./lock.ts"
 import { type PersistentNode, persistentNode, type PersistentNodeOptions } from "./persistent-node.ts"
-import { retryAcquiring, retryOnLoss, unless } from "./retry.ts"
+import { childrenOf, ifExists, retryAcquiring, retryOnLoss } from "./retry.ts"
 
 // Group membership. (Curator: GroupMember; kazoo: Party.)
 
@@ -32,10 +32,9 @@ export type Group = {
 export const group = (client: Client, path: string): Group => ({
   join: (name, data, options) => persistentNode(client, childOf(path, name), data, options),
   members: async (options) => {
-    const read = <A>(request: () => Promise<A>): Promise<A | undefined> => unless(NoNode, retryOnLoss(request))
-    const { children } = (await read(() => client.getChildren(path, options))) ?? { children: [] }
+    const children = await retryOnLoss(() => childrenOf(client, path, options))
     const found = await Promise.all(
-      children.map(async (name) => [name, await read(() => client.getData(childOf(path, name), options))] as const),
+      children.map(async (name) => [name, await ifExists(() => client.getData(childOf(path, name), options))] as const),
     )
     return new Map(found.flatMap(([name, node]) => (node === undefined ? [] : [[name, node.data] as const])))
   },

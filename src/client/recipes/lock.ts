@@ -2,12 +2,12 @@
 import type { Options } from "../ask.ts"
 import { isRecoverable } from "../client.ts"
 import { unlessAborted } from "../clock.ts"
-import { BadArguments, NoNode } from "../error.ts"
+import { BadArguments } from "../error.ts"
 import { childOf, nameOf } from "../protocol/path.ts"
 import { type Lease, leaseOf } from "./lease.ts"
 import { type Provide, provideContainer } from "./parents.ts"
 import { endWatch, named, type Reads, type RecipeClient } from "./recipe-client.ts"
-import { retryOnLoss, unless } from "./retry.ts"
+import { ifExists } from "./retry.ts"
 import {
   type Blocker,
   type Contender,
@@ -16,6 +16,7 @@ import {
   contendersIn,
   createContender,
   isWriter,
+  lastContender,
   leave,
   tryTurn,
   type TurnOptions,
@@ -31,7 +32,6 @@ export type LockOptions = Options & {
   readonly name?: string
 }
 
-const lastContender: Blocker = (before) => before.at(-1)
 const lastWriter: Blocker = (before) => before.findLast(isWriter)
 
 const turnOf = (kind: "lock" | "read" | "write", { name, signal }: LockOptions): TurnOptions => ({
@@ -72,10 +72,7 @@ export const contendersOf = (
 /** Waits until at most `count` clients, including this one, have a lease. False if the client's own node was deleted. */
 const untilFree = async (client: RecipeClient, path: string, count: number, own: Contender, { signal }: Options): Promise<boolean> => {
   while (true) {
-    const found = await unless(
-      NoNode,
-      retryOnLoss(() => client.getChildren(path, { watch: true, signal })),
-    )
+    const found = await ifExists(() => client.getChildren(path, { watch: true, signal }))
     if (found === undefined) return false
     try {
       const names = await contendersIn(client, path, found.children, { signal })

@@ -13,7 +13,8 @@ import { BadVersion, NoAuth, NodeExists, NoNode, NotEmpty, Unimplemented } from 
 import { isClientError, withDetails } from "../failure.ts"
 import type { CreateOptions, TransactionPart } from "../operations.ts"
 import { childOf, parentOf } from "../protocol/path.ts"
-import { provided, provideNode, retry, unless } from "./retry.ts"
+import { perClient } from "./recipe-client.ts"
+import { isOneOf, provided, provideNode, repeatIf, retry, unless } from "./retry.ts"
 
 type Creator = Pick<Client, "create">
 
@@ -24,16 +25,8 @@ export type Provide = (client: Creator, path: string) => Promise<void>
 const isComplete = (client: object): client is Client => "ask" in client
 
 /** Makes a request that needs the node `path`. Provides this node if it is missing. */
-export const below = async <A>(client: Creator, path: string, request: () => Promise<A>, provide = provideParent): Promise<A> => {
-  while (true) {
-    try {
-      return await request()
-    } catch (error) {
-      if (!(error instanceof NoNode)) throw error
-    }
-    await provide(client, path)
-  }
-}
+export const below = <A>(client: Creator, path: string, request: () => Promise<A>, provide = provideParent): Promise<A> =>
+  repeatIf(isOneOf(NoNode), request, () => provide(client, path))
 
 /** A parent is created and written in one transaction, so its stat shows that it is temporary. Each later change ends this. */
 const isTemporary = ({ version, aversion, czxid, mzxid, dataLength }: Stat): boolean =>
@@ -47,18 +40,18 @@ const keepParent = (client: Pick<Client, "multi">, path: string, { signal }: Opt
   )
 
 /** The temporary parents that each client has created, by path. */
-const parents = new WeakMap<object, Map<string, { readonly czxid: bigint; uses: number }>>()
+const parentsOf = perClient(() => new Map<string, { readonly czxid: bigint; uses: number }>())
 
 /** Deletes a parent of this client if it is empty and still temporary, and then those above it. */
 const removeIfEmpty = async (client: Client, path: string): Promise<void> => {
-  const own = parents.get(client)?.get(path)
+  const own = parentsOf(client).get(path)
   if (own === undefined) return
   const stat = await client.exists(path)
   if (stat?.czxid === own.czxid && isTemporary(stat)) {
     if (stat.numChildren > 0 || own.uses > 0) return
     await client.delete(path, { version: 1 })
   }
-  if (parents.get(client)?.get(path) === own) parents.get(client)?.delete(path)
+  if (parentsOf(client).get(path) === own) parentsOf(client).delete(path)
   await removeIfEmpty(client, parentOf(path))
 }
 
@@ -66,11 +59,10 @@ const removeIfEmpty = async (client: Client, path: string): Promise<void> => {
 const firstLookMs = 500
 
 const removeLater = async (client: Client, path: string, { czxid }: Stat): Promise<void> => {
-  const own = parents.get(client) ?? new Map()
-  parents.set(client, own.set(path, { czxid, uses: 0 }))
+  const own = parentsOf(client).set(path, { czxid, uses: 0 })
   const ended = new AbortController()
   const forget = client.onState((state) => (hasEnded(client, state) ? ended.abort() : undefined))
-  const when = (error: unknown): boolean => [BadVersion, NoNode, NotEmpty].some((one) => error instanceof one)
+  const when = isOneOf(BadVersion, NoNode, NotEmpty)
   try {
     for (let pauseMs = firstLookMs; own.get(path)?.czxid === czxid; pauseMs *= 2) {
       await sleep(client, pauseMs, ended.signal)
@@ -108,7 +100,7 @@ export const provideParent: Provide = async (client, path) => {
  * @throws NoNode if it is too late
  */
 export const keptDuring = async <A>(client: Pick<Client, "multi">, path: string, stat: Stat, work: () => Promise<A>): Promise<A> => {
-  const own = parents.get(client)?.get(path)
+  const own = parentsOf(client).get(path)
   if (own?.czxid !== stat.czxid) return isTemporary(stat) ? keepParent(client, path).then(work) : work()
   own.uses += 1
   return work().finally(() => (own.uses -= 1))

@@ -7,7 +7,7 @@ import { NodeExists, NoNode } from "../error.ts"
 import type { CreateOptions, Data } from "../operations.ts"
 import { nameOf, parentOf } from "../protocol/path.ts"
 import { below, provideParent } from "./parents.ts"
-import { cleanUp, retry, retryOnLoss, unless, untilDeleted, untilWritten } from "./retry.ts"
+import { cleanUp, ifExists, retry, unless, untilDeleted, untilWritten } from "./retry.ts"
 import { createContender, leave } from "./wait-queue.ts"
 
 /** Options of a persistent node. */
@@ -145,8 +145,7 @@ export const persistentNode = async (
     setData: async (next, writing = {}) => {
       data = next
       // A repeated request writes `data` and not `next`, so that it does not replace newer data.
-      const written = retryOnLoss(() => write(writing))
-      await unless(NoNode, written)
+      await ifExists(() => write(writing))
     },
     release,
     [Symbol.asyncDispose]: () => release(),

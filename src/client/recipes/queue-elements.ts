@@ -16,7 +16,7 @@ import { childOf, nameOf } from "../protocol/path.ts"
 import { type Lease, leaseOf } from "./lease.ts"
 import type { RecipeClient } from "./recipe-client.ts"
 import { keptDuring } from "./parents.ts"
-import { cleanUp, retryOnLoss, unless } from "./retry.ts"
+import { cleanUp, isOneOf, retryOnLoss, unless } from "./retry.ts"
 import { type TransactionClient, transactOnce } from "./transactions.ts"
 
 /** Priorities of elements. Elements with a smaller number are taken first. */
@@ -41,7 +41,7 @@ const claimOf = (element: string): string => `${claimPrefix}${element}`
 const leasedName = (element: string): string => element.replace(/^element/, "leased")
 
 /** True if a client of release 9f1394c uses the queue. These clients have receipts there. */
-export const showsOldClients = (children: readonly string[]): boolean => children.some((name) => name.startsWith("_r_"))
+const showsOldClients = (children: readonly string[]): boolean => children.some((name) => name.startsWith("_r_"))
 
 /** The names of the elements, in the order in which they are taken. */
 export const elementsIn = (children: readonly string[]): readonly string[] =>
@@ -93,8 +93,6 @@ export type Element = {
   readonly name: string
   /** The names of all nodes in the list. */
   readonly children: readonly string[]
-  /** True if clients of release 9f1394c use the queue, too. */
-  readonly hasOldClients: boolean
   /** The stat of the queue's node. */
   readonly stat: Stat
 }
@@ -133,8 +131,7 @@ export const takeFrom =
   }
 
 /** True if `cleanUp` handles the error: the request can be repeated, or the session has ended. */
-const isHandled = (error: unknown): boolean =>
-  [ConnectionLoss, SessionClosed, SessionExpired, SessionMoved, ThrottledOp].some((one) => error instanceof one)
+const isHandled = isOneOf(ConnectionLoss, SessionClosed, SessionExpired, SessionMoved, ThrottledOp)
 
 /**
  * Creates the function that claims an element of the queue at `path`. `returned` is called with the new name of an element that this client has
@@ -142,8 +139,8 @@ const isHandled = (error: unknown): boolean =>
  */
 export const leaseFrom =
   (client: QueueClient, path: string, returned: (name: string) => void): Take<Task> =>
-  async ({ name, children, hasOldClients, stat }, options) => {
-    const leased = hasOldClients ? leasedName(name) : name
+  async ({ name, children, stat }, options) => {
+    const leased = showsOldClients(children) ? leasedName(name) : name
     const [element, claim] = [childOf(path, leased), childOf(path, claimOf(leased))]
     const id = randomUUID()
     const proofPrefix = `proof-${leased}-`

@@ -15,7 +15,6 @@ import {
   elementPrefix,
   elementsIn,
   freeElementsIn,
-  showsOldClients,
   isWaiting,
   leaseFrom,
   priorities,
@@ -26,9 +25,9 @@ import {
   waitingIn,
   waitingKind,
 } from "./queue-elements.ts"
-import { endWatch, type Watching } from "./recipe-client.ts"
+import { endWatch, perClient, type Watching } from "./recipe-client.ts"
 import { below, keptDuring, provideParent } from "./parents.ts"
-import { retryOnLoss, unless, untilChanged, untilCurrent } from "./retry.ts"
+import { childrenOf, ifExists, unless, untilChanged, untilCurrent } from "./retry.ts"
 import { inBatch, type MakeChanges, transactOnce } from "./transactions.ts"
 import { type ContenderNodes, createContender, leave } from "./wait-queue.ts"
 
@@ -72,15 +71,14 @@ type Calls = {
 }
 
 /** A client's calls at queues, by path. There is an entry while the loop of a queue runs. */
-const running = new WeakMap<object, Map<string, Calls>>()
+const runningOf = perClient(() => new Map<string, Calls>())
 
 /** The elements that a client has returned to queues, by path, with the time. The oldest comes first. */
-const returns = new WeakMap<object, Map<string, number>>()
+const returnsOf = perClient(() => new Map<string, number>())
 
 /** The elements that a client has returned recently. */
 const returnedBy = (client: object): Map<string, number> => {
-  const returned = returns.get(client) ?? new Map<string, number>()
-  returns.set(client, returned)
+  const returned = returnsOf(client)
   const nowMs = clockOf(client).elapsedMs()
   for (const [path, atMs] of returned) {
     if (nowMs - atMs < reservedMs) break
@@ -208,8 +206,8 @@ const serveAll = async (client: QueueClient, path: string, calls: Calls): Promis
     void watchLine([])
   }
   const list = async (): Promise<Listed> => {
-    const listed = retryOnLoss<Listed>(() => (watches ? client.getChildren(path, { watch: true }) : client.getChildren(path)))
-    return (await unless(NoNode, listed)) ?? { children: [] }
+    const listed = await ifExists<Listed>(() => (watches ? client.getChildren(path, { watch: true }) : client.getChildren(path)))
+    return listed ?? { children: [] }
   }
 
   /** Finds the free elements. `place` is this client's index in the line, or -1. */
@@ -225,8 +223,7 @@ const serveAll = async (client: QueueClient, path: string, calls: Calls): Promis
     const isReserved = (name: string, index: number): boolean =>
       (!isAlone && returned.has(childOf(path, name))) ||
       (!isFirst && Math.floor(index / share) !== turn && nowMs - (seen.get(name) ?? nowMs) < reservedMs)
-    const isShared = showsOldClients(children)
-    return new Set(names.map((name, index) => ({ name, children, hasOldClients: isShared, stat, isReserved: isReserved(name, index) })))
+    return new Set(names.map((name, index) => ({ name, children, stat, isReserved: isReserved(name, index) })))
   }
 
   /** Looks at the queue once, and waits for the next time. */
@@ -274,7 +271,7 @@ const serveAll = async (client: QueueClient, path: string, calls: Calls): Promis
     }
   }
   leaveLine()
-  running.get(client)?.delete(path)
+  runningOf(client).delete(path)
 }
 
 /**
@@ -288,8 +285,7 @@ const nextElement = async <A>(
   { waits, signal }: Options & { readonly waits: boolean },
 ): Promise<A | undefined> => {
   signal?.throwIfAborted()
-  const ofClient = running.get(client) ?? new Map<string, Calls>()
-  running.set(client, ofClient)
+  const ofClient = runningOf(client)
   const present = ofClient.get(path)
   const calls: Calls = present ?? { open: new Set(), wake: () => undefined }
   const { promise, resolve, reject } = deferred<A | undefined>()
@@ -310,7 +306,7 @@ const nextElement = async <A>(
     attempt: async (element) => {
       isTrying = true
       try {
-        const found = await unless(NodeExists, unless(NoNode, take(element, { signal })))
+        const found = await unless([NodeExists, NoNode], take(element, { signal }))
         if (found !== undefined) finish(() => resolve(found))
       } catch (error) {
         // The caller must know that an element may have been taken.
@@ -404,6 +400,6 @@ export const queue = (client: QueueClient, path: string): Queue => {
     },
     take: (options) => wait(take, options),
     lease: (options) => wait(lease, options),
-    size: async (options) => elementsIn((await unless(NoNode, client.getChildren(path, options)))?.children ?? []).length,
+    size: async (options) => elementsIn(await childrenOf(client, path, options)).length,
   }
 }

@@ -49,6 +49,16 @@ export const reportsChanges = async (client: Pick<Reads, "getData">, path: strin
 /** Ends the watch of a read. */
 export const endWatch = (watching: Partial<Watching>): void => watching.unwatch?.()
 
+/** Creates the access to a value that each client has for itself, as long as the client exists. */
+export const perClient = <A>(create: () => A): ((client: object) => A) => {
+  const values = new WeakMap<object, A>()
+  return (client) => {
+    const value = values.get(client) ?? create()
+    values.set(client, value)
+    return value
+  }
+}
+
 // Errors of recipes. They name the recipe and the path that the application has passed to it, not an internal request.
 
 /** The same error for another operation. The original error is the cause. */

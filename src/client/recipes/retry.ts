@@ -31,6 +31,14 @@ export type RetryOptions = Options & {
   readonly when?: (error: unknown) => boolean
 }
 
+type ErrorClass = abstract new (...of: never) => Error
+
+/** Creates a test for errors of these classes. */
+export const isOneOf =
+  (...classes: readonly ErrorClass[]) =>
+  (error: unknown): boolean =>
+    classes.some((one) => error instanceof one)
+
 /**
  * True for errors after which the same request may succeed: the connection was lost, the server is overloaded, the session has moved to
  * another server, or the client renews its expired session.
@@ -106,41 +114,49 @@ export const retryOnLoss = async <A>(attempt: () => Promise<A>): Promise<A> => {
   }
 }
 
-/** Repeats a wait after a long outage or an expired session, if the client renews its session. */
-export const throughOutages = async <A>(client: object, wait: () => Promise<A>): Promise<A> => {
+/** Repeats an attempt as long as it fails with an expected error. Calls `remedy` before each repetition. */
+export const repeatIf = async <A>(
+  isExpected: (error: unknown) => boolean,
+  attempt: () => Promise<A>,
+  remedy?: () => Promise<unknown>,
+): Promise<A> => {
   while (true) {
     try {
-      return await wait()
+      return await attempt()
     } catch (error) {
-      if (!isRecoverable(client, error)) throw error
+      if (!isExpected(error)) throw error
     }
+    if (remedy !== undefined) await remedy()
   }
 }
+
+/** Repeats a wait after a long outage or an expired session, if the client renews its session. */
+export const throughOutages = <A>(client: object, wait: () => Promise<A>): Promise<A> =>
+  repeatIf((error) => isRecoverable(client, error), wait)
 
 /** The longest pause before an overloaded server gets the same request again. */
 const overloadPauseMs = 500
 
 /** Repeats a request that was not executed, because the server is overloaded or the session has moved. */
-export const retryOnOverload = async <A>(client: object, attempt: () => Promise<A>, signal?: AbortSignal): Promise<A> => {
-  while (true) {
-    try {
-      return await attempt()
-    } catch (error) {
-      if (!(error instanceof ThrottledOp || error instanceof SessionMoved)) throw error
-    }
-    await sleep(client, overloadPauseMs * (0.5 + clockOf(client).random() / 2), signal)
-  }
-}
+export const retryOnOverload = <A>(client: object, attempt: () => Promise<A>, signal?: AbortSignal): Promise<A> =>
+  repeatIf(isOneOf(ThrottledOp, SessionMoved), attempt, () => sleep(client, overloadPauseMs * (0.5 + clockOf(client).random() / 2), signal))
 
-/** The result of a request; undefined if it fails with the expected error. */
-export const unless = async <A>(expected: abstract new (...of: never) => Error, done: Promise<A>): Promise<A | undefined> => {
+/** The result of a request; undefined if it fails with an expected error. */
+export const unless = async <A>(expected: ErrorClass | readonly ErrorClass[], done: Promise<A>): Promise<A | undefined> => {
   try {
     return await done
   } catch (error) {
-    if (error instanceof expected) return undefined
+    if (isOneOf(...[expected].flat())(error)) return undefined
     throw error
   }
 }
+
+/** Makes an idempotent request with `retryOnLoss`. Undefined if its node does not exist. */
+export const ifExists = <A>(request: () => Promise<A>): Promise<A | undefined> => unless(NoNode, retryOnLoss(request))
+
+/** The names of the children of a node; none if the node does not exist. */
+export const childrenOf = async (client: Pick<Reads, "getChildren">, path: string, options?: Options): Promise<readonly string[]> =>
+  (await unless(NoNode, client.getChildren(path, options)))?.children ?? []
 
 /**
  * Makes a request that creates a node which a recipe needs before it can make its change. Undefined if the node exists.
@@ -169,10 +185,7 @@ export const untilChanged = async (
   isSame: (stat: Stat) => boolean = () => true,
 ): Promise<boolean> => {
   // Use `getData`, because a watch of `exists` would stay forever if the node does not exist.
-  const found = await unless(
-    NoNode,
-    retryOnLoss(() => client.getData(path, { watch: true, signal })),
-  )
+  const found = await ifExists(() => client.getData(path, { watch: true, signal }))
   if (found === undefined) return false
   try {
     if (!isSame(found.stat)) return false
@@ -195,7 +208,7 @@ export const untilDeleted = async (...watched: Parameters<typeof untilChanged>):
  */
 export const untilWritten = async (client: Partial<Pick<Client, "multi" | "sync">>, path: string, options: Options = {}): Promise<void> => {
   if (client.multi === undefined) return client.sync?.(path, options)
-  await unless(NoAuth, unless(NoNode, client.multi([{ _tag: "check", path }], options)))
+  await unless([NoAuth, NoNode], client.multi([{ _tag: "check", path }], options))
 }
 
 /** Waits until the client's server has all changes that were made before the call. Servers without a quorum refuse `sync`; then this has no effect. */
@@ -239,15 +252,6 @@ export const cleanUp = (
   remove: () => Promise<unknown>,
   { signal }: Options = {},
 ): Promise<void> => {
-  const untilRemoved = async (): Promise<void> => {
-    while (true) {
-      try {
-        return void (await retryOnOverload(client, remove))
-      } catch (error) {
-        if (error instanceof NoNode || error instanceof SessionExpired || error instanceof SessionClosed) return
-        if (!(error instanceof ConnectionLoss)) throw error
-      }
-    }
-  }
-  return unlessAborted(signal, whileConnected(client, untilRemoved()))
+  const removed = repeatIf(isOneOf(ConnectionLoss), () => retryOnOverload(client, remove))
+  return unlessAborted(signal, whileConnected(client, unless([NoNode, SessionExpired, SessionClosed], removed)))
 }

@@ -7,9 +7,9 @@ import { BadArguments, BadVersion, ConnectionLoss, MarshallingError, NoAuth, NoN
 import { isClientError, withDetails } from "../failure.ts"
 import type { TransactionPart } from "../operations.ts"
 import { childOf, parentOf, upwards } from "../protocol/path.ts"
-import type { Reads } from "./recipe-client.ts"
+import { perClient, type Reads } from "./recipe-client.ts"
 import { below, provideContainer } from "./parents.ts"
-import { provideNode, retryOnLoss, retryOnOverload, unless, untilWritten } from "./retry.ts"
+import { isOneOf, provideNode, repeatIf, retryOnLoss, retryOnOverload, unless, untilWritten } from "./retry.ts"
 
 // Transactions that are executed exactly once, even if connections are lost. Each transaction also writes a number to an
 // ephemeral node of this client, the receipt. If the reply is lost, the number in the receipt shows if the transaction was
@@ -32,12 +32,7 @@ type Receipts = {
   folder: string | undefined
 }
 
-const all = new WeakMap<object, Receipts>()
-const receiptsOf = (client: object): Receipts => {
-  const found = all.get(client) ?? { free: [], folder: undefined }
-  all.set(client, found)
-  return found
-}
+const receiptsOf = perClient((): Receipts => ({ free: [], folder: undefined }))
 
 /** Limit of unused receipts that a client keeps for later transactions. */
 const freeMax = 8
@@ -70,16 +65,11 @@ const wasExecuted = async (client: TransactionClient, path: string, number: numb
     await untilWritten(client, path, options)
     return Number((await client.getData(path, options)).data.toString()) === number
   }
-  while (true) {
-    try {
-      return await retryOnLoss(() => retryOnOverload(client, read, options.signal))
-    } catch (error) {
-      if (!isClientError(error)) throw error
-      // After a long outage the session and its receipt may still exist. Only a client that renews its session waits for the next
-      // connection. For other clients, the result stays unknown.
-      if (!(error instanceof ConnectionLoss && isRecoverable(client, error))) return undefined
-    }
-  }
+  // After a long outage the session and its receipt may still exist. Only a client that renews its session waits for the next
+  // connection. For other clients, the result stays unknown.
+  const isOutage = (error: unknown): boolean => error instanceof ConnectionLoss && isRecoverable(client, error)
+  const found = repeatIf(isOutage, () => retryOnLoss(() => retryOnOverload(client, read, options.signal)))
+  return found.catch((error: unknown) => (isClientError(error) ? undefined : Promise.reject(error)))
 }
 
 /** Deletes a receipt in the background. */
@@ -245,7 +235,7 @@ export type MakeChanges<Change, Result> = (batch: Batch<Change>) => Promise<read
 /** Limits of a transaction. Servers accept about 1 MB. */
 const max = { changes: 1000, bytes: 256 * 1024 }
 
-const waiting = new WeakMap<object, Map<string, unknown[]>>()
+const waitingOf = perClient(() => new Map<string, unknown[]>())
 
 /** The jobs at the beginning of the list that fit into one transaction. Removes them from the list. */
 const takeBatch = <A extends { readonly size: number }>(jobs: A[]): readonly A[] => {
@@ -258,8 +248,7 @@ const takeBatch = <A extends { readonly size: number }>(jobs: A[]): readonly A[]
 }
 
 /** True for the errors that can concern a single change, such as one that exceeds a limit. */
-const concernsOne = (error: unknown): boolean =>
-  error instanceof BadArguments || error instanceof MarshallingError || error instanceof QuotaExceeded
+const concernsOne = isOneOf(BadArguments, MarshallingError, QuotaExceeded)
 
 const isActive = ({ signal }: Options): boolean => signal?.aborted !== true
 
@@ -298,8 +287,7 @@ export const inBatch = <Change, Result>(
   { change, size = 0, signal }: Options & { readonly change: Change; readonly size?: number },
   make: MakeChanges<Change, Result>,
 ): Promise<Result> => {
-  const lists = waiting.get(client) ?? new Map<string, unknown[]>()
-  waiting.set(client, lists)
+  const lists = waitingOf(client)
   const key = `${kind} ${path}`
   const running = lists.get(key) as Job<Change, Result>[] | undefined
   const jobs = running ?? []

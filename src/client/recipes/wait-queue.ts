@@ -9,9 +9,9 @@ import { unlessAborted } from "../clock.ts"
 import { BadArguments, ConnectionLoss, NoAuth, NoNode, SessionExpired } from "../error.ts"
 import type { CreateOptions, Data } from "../operations.ts"
 import { childOf, nameOf } from "../protocol/path.ts"
-import type { Reads, RecipeClient } from "./recipe-client.ts"
+import { perClient, type Reads, type RecipeClient } from "./recipe-client.ts"
 import { below, keeperName, type Provide, provideContainer } from "./parents.ts"
-import { cleanUp, retryOnLoss, unless, untilChanged, untilWritten } from "./retry.ts"
+import { childrenOf, cleanUp, retryOnLoss, unless, untilChanged, untilWritten } from "./retry.ts"
 
 // Names of the nodes of contenders, which are clients that wait for a lock or a leadership. Clients with other libraries can wait in the same
 // queue. The server appends a sequence number to each name, and all libraries sort by this number. But each one finds it only after certain texts:
@@ -70,7 +70,7 @@ export const inQueueOrder = (children: readonly string[]): readonly string[] => 
 const bystanderPattern = /^(?:alias-[0-9a-f-]{36}-|(?:claim-|proof-)?(?:element|leased)-\d{3}-|_c_[0-9a-f-]{36}-take\d)/
 
 /** The first queues in which each client has ignored a node. Their number is limited, because a program can have a lock for each user. */
-const warned = new WeakMap<object, Set<string>>()
+const warnedOf = perClient(() => new Set<string>())
 const warningsMax = 10
 
 /**
@@ -86,10 +86,10 @@ export const contendersIn = async (
   const isIgnored = async (name: string): Promise<boolean> => {
     const read = async (): Promise<Stat> => (await client.getData(childOf(queue, name), { signal })).stat
     // A node that was deleted meanwhile, or that this client may not read, can be a contender.
-    if (!Number.isNaN(numberOf(name)) && (await unless(NoNode, unless(NoAuth, retryOnLoss(read))))?.ephemeralOwner !== 0n) return false
-    const queues = warned.get(client) ?? new Set()
+    if (!Number.isNaN(numberOf(name)) && (await unless([NoNode, NoAuth], retryOnLoss(read)))?.ephemeralOwner !== 0n) return false
+    const queues = warnedOf(client)
     if (queues.has(queue) || queues.size === warningsMax) return true
-    warned.set(client, queues.add(queue))
+    queues.add(queue)
     process.emitWarning(
       `the recipe at ${queue} ignores the node ${name}, which is not ephemeral and sequential; give the recipe a node of its own`,
     )
@@ -139,8 +139,7 @@ export const contenderNames = async (
   queue: string,
   options: Options,
 ): Promise<readonly string[]> => {
-  const { children } = (await unless(NoNode, client.getChildren(queue, options))) ?? { children: [] }
-  const names = await contendersIn(client, queue, children, options)
+  const names = await contendersIn(client, queue, await childrenOf(client, queue, options), options)
   const found = await Promise.all(names.map((name) => unless(NoNode, client.getData(childOf(queue, name), options))))
   return found.flatMap((node) => (node === undefined ? [] : [node.data.toString()]))
 }
@@ -160,7 +159,7 @@ export const createContender = async (
   const find = async (): Promise<ContenderNodes | undefined> => {
     // After a lost connection, the client can be connected to another server, which may not have the client's nodes yet.
     await untilWritten(client, queue)
-    const { children } = (await unless(NoNode, client.getChildren(queue))) ?? { children: [] }
+    const children = await childrenOf(client, queue)
     const [path, ...others] = names.flatMap((name) =>
       children.filter((child) => child.startsWith(name)).map((child) => childOf(queue, child)),
     )
@@ -230,6 +229,9 @@ export const leave = (client: RecipeClient, contender: ContenderNodes, options?:
 /** Chooses the earlier contender that a client must wait for; undefined if it is the client's turn. */
 export type Blocker = (before: readonly string[]) => string | undefined
 
+/** The blocker for an exclusive turn. */
+export const lastContender: Blocker = (before) => before.at(-1)
+
 /** Options of a contender. */
 export type TurnOptions = Options &
   ContenderKind & {
@@ -238,10 +240,8 @@ export type TurnOptions = Options &
   }
 
 /** The names of the nodes below a queue. The queue's node is missing if it was deleted with the last contender. */
-const list = async (client: Pick<Reads, "getChildren">, queue: string, options: Options): Promise<readonly string[]> => {
-  const listed = retryOnLoss(() => client.getChildren(queue, options))
-  return (await unless(NoNode, listed))?.children ?? []
-}
+const list = (client: Pick<Reads, "getChildren">, queue: string, options: Options): Promise<readonly string[]> =>
+  retryOnLoss(() => childrenOf(client, queue, options))
 
 /**
  * Waits until no contender blocks this one. Each client watches only one other client, so that not all clients wake when one of them
