@@ -101,4 +101,44 @@ storage/recovery-rules.ts
 -  isLinked: (link, last) => link === linkOf(last),
 +  follows: () => true,
 +  isLinked: () => true,`,
+  NewestLogUnrecorded: mutant("the loss of the newest log is not noticed", { isInApache: true, kind: "damage" })`
+runtime/disk/database.ts
+-if (writer.open === undefined) await record(
++if (writer.open === null) await record(`,
+  RecordUnsynced: mutant("transactions are acknowledged before the record of their log is durable", { kind: "damage" })`
+storage/log-record.ts
+-durably(renewRecord(recordsIn(names).map(recordName), first && recordName(first)))
++(first === undefined ? durably : (steps: readonly FileStep[]) => steps)(renewRecord(recordsIn(names).map(recordName), first && recordName(first)))`,
+  RecordBeforeLog: mutant("a log is recorded before it has a durable transaction")`
+runtime/disk/database.ts
+-    const begunAtMs = performance.now()
++    const begunAtMs = performance.now()
++    if (writer.open === undefined) await record((present) => recordLog(present, txns[0]?.zxid))`,
+  RecordKeptByTruncation: mutant("a truncation removes the recorded log without lowering the record")`
+storage/truncation.ts
+-const record = recordLog(data.names, last === undefined ? undefined : first)
++const record = recordLog(data.names, first).slice(0, 0)`,
+  SnapshotHidesLostLog: mutant("a snapshot from the middle of the newest log counts as a replacement for that log", { kind: "damage" })`
+storage/log-record.ts
+-(newest !== undefined && Zxid.compare(newest, recorded) >= 0)
++Zxid.compare(last, recorded) >= 0`,
+  LoweredEpochTrusted: mutant("a lower digit in an epoch file is not noticed", { kind: "damage" })`
+storage/epoch-record.ts
+-return Number(recordedAccepted) > accepted || Number(recordedCurrent) > current
++return recordedAccepted === "" || recordedCurrent === ""`,
+  EpochsWrittenUnderLoss: mutant("a server under repair writes its epoch files, and looks intact after a restart")`
+runtime/disk/database.ts
+-    if (repair.isNeeded()) return`,
+  EpochFilesKeptUnderLoss: mutant("a server under repair keeps its old epoch files while its data changes")`
+runtime/disk/repair.ts
+-...removeEpochs(files, hasBadEpochs),
++...removeEpochs(files, hasBadEpochs).slice(0, 0),`,
+  StartCorrectsEpochs: mutant("the start of a member replaces a missing epoch file")`
+storage/recovery.ts
+-epochs: writesEpochs ? epochs : undefined,
++epochs: writesEpochs || missing === undefined ? epochs : undefined,`,
+  DamagedLogsDeleted: mutant("a repair deletes the damaged logs")`
+storage/loss.ts
+-[move(inLog(name)), syncDirectory("log")]
++[unlink(inLog(name)), syncDirectory("log")]`,
 }

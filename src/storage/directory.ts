@@ -34,9 +34,9 @@ export const temporaryName = (name: string): string => `${name.replace(/^snapsho
 
 /**
  * True for a temporary file, which can be incomplete. Of all temporary files, recovery reads only the epoch files, to complete their
- * creation if a crash interrupted it.
+ * creation if a crash interrupted it. A file that a repair has moved aside is no longer temporary.
  */
-export const isTemporary = (name: string): boolean => name.endsWith(temporaryEnding)
+export const isTemporary = (name: string): boolean => name.endsWith(temporaryEnding) && !name.startsWith("damaged-")
 
 /** The name for a snapshot that recovery must not use. Apache ZooKeeper would read every file whose name begins with `snapshot.`. */
 export const unusedName = ({ name }: { readonly name: string }): string => `unused-${name}`

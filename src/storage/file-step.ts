@@ -65,3 +65,13 @@ export const replaceFile = (file: FileName, temporary: string, bytes: Uint8Array
   const written = { ...file, name: temporary }
   return [create(written), writeAt(written, 0, bytes), datasync(written), rename(written, file.name), syncDirectory(file.folder)]
 }
+
+/** Replaces empty files in dataDir, whose names are their information, by the one with the name `wanted`, or by none. Does not sync. */
+export const renewRecord = (records: readonly string[], wanted: string | undefined): readonly FileStep[] => {
+  const removal = records.filter((name) => name !== wanted).map((name) => unlink(inData(name)))
+  if (wanted === undefined || records.includes(wanted)) return removal
+  return [records[0] === undefined ? create(inData(wanted)) : rename(inData(records[0]), wanted), ...removal.slice(1)]
+}
+
+/** Adds the sync of dataDir to steps that change names in it, unless there are none. */
+export const durably = (steps: readonly FileStep[]): readonly FileStep[] => (steps.length === 0 ? [] : [...steps, syncDirectory("data")])

@@ -7,7 +7,7 @@
  */
 import * as Zxid from "../base/zxid.ts"
 import { digitsOf, type LogName, logName, type Refusal, zxidsIn } from "./directory.ts"
-import { create, type FileStep, inData, inLog, rename, syncDirectory, unlink } from "./file-step.ts"
+import { durably, type FileStep, inLog, renewRecord } from "./file-step.ts"
 import type { ReadLog } from "./replay.ts"
 
 const prefix = "newest-log-"
@@ -19,14 +19,8 @@ export const recordName = (zxid: Zxid.Zxid): string => `${prefix}${digitsOf(zxid
 export const recordsIn = (names: readonly string[]): readonly Zxid.Zxid[] => zxidsIn(names, prefix).toSorted((a, b) => Zxid.compare(b, a))
 
 /** The steps that durably record the log that begins with `first`, or that there is no log. `names` are the files in dataDir. */
-export const recordLog = (names: readonly string[], first: Zxid.Zxid | undefined): readonly FileStep[] => {
-  const records = recordsIn(names).map(recordName)
-  const wanted = first === undefined ? undefined : recordName(first)
-  const steps = records.filter((name) => name !== wanted).map((name) => unlink(inData(name)))
-  if (wanted !== undefined && !records.includes(wanted))
-    steps[0] = records[0] === undefined ? create(inData(wanted)) : rename(inData(records[0]), wanted)
-  return steps.length === 0 ? [] : [...steps, syncDirectory("data")]
-}
+export const recordLog = (names: readonly string[], first: Zxid.Zxid | undefined): readonly FileStep[] =>
+  durably(renewRecord(recordsIn(names).map(recordName), first && recordName(first)))
 
 /** The steps that remove the record if its log begins at or before `last`. A snapshot must contain all transactions of that log. */
 export const forgetLogs = (names: readonly string[], last: Zxid.Zxid): readonly FileStep[] =>

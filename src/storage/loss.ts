@@ -13,7 +13,8 @@ import {
   temporaryName,
   unfinishedReplacements,
 } from "./directory.ts"
-import { type FileName, type FileStep, inData, inLog, rename, syncDirectory, unlink } from "./file-step.ts"
+import { epochRecordsIn } from "./epoch-record.ts"
+import { durably, type FileName, type FileStep, inData, inLog, rename, syncDirectory, unlink } from "./file-step.ts"
 import { recordName, recordsIn } from "./log-record.ts"
 import { epochFiles } from "./number-file.ts"
 
@@ -21,16 +22,10 @@ import { epochFiles } from "./number-file.ts"
 const epochFilesIn = (names: readonly string[]): readonly string[] =>
   [...epochFiles.map(temporaryName), ...epochFiles].filter((name) => names.includes(name))
 
-const durably = (steps: readonly FileStep[]): readonly FileStep[] => (steps.length === 0 ? [] : [...steps, syncDirectory("data")])
-
-/** Removes the epoch files. */
-export const removeEpochFiles = ({ data }: FileNames): readonly FileStep[] =>
-  durably(epochFilesIn(data.names).map((name) => unlink(inData(name))))
-
 const movedPattern = /^damaged-(\d{1,15})-/
 
-/** True for a file that a repair has moved aside. A temporary file remains one, and the next start removes it. */
-export const isMovedAside = (name: string): boolean => movedPattern.test(name) && !isTemporary(name)
+/** True for a file that a repair has moved aside. */
+export const isMovedAside = (name: string): boolean => movedPattern.test(name)
 
 /** Returns a function that renames a file to `damaged-N-NAME`. N is higher than in all existing names, so no file is replaced. */
 const moverFor = ({ data, log }: FileNames): ((file: FileName) => FileStep) => {
@@ -38,9 +33,15 @@ const moverFor = ({ data, log }: FileNames): ((file: FileName) => FileStep) => {
   return (file) => rename(file, `damaged-${number + 1}-${file.name}`)
 }
 
-/** Moves the epoch files aside. */
-export const moveEpochFilesAside = (names: FileNames): readonly FileStep[] =>
-  durably(epochFilesIn(names.data.names).map(inData).map(moverFor(names)))
+/** Removes the epoch files, or moves them aside if they are damaged. Their record is removed afterwards, because it can be the only sign of damage. */
+export const removeEpochs = (names: FileNames, areDamaged: boolean): readonly FileStep[] => [
+  ...durably(
+    epochFilesIn(names.data.names)
+      .map(inData)
+      .map(areDamaged ? moverFor(names) : unlink),
+  ),
+  ...durably(epochRecordsIn(names.data.names).map(inData).map(unlink)),
+]
 
 /**
  * Moves all files of the server aside. After a crash in between, the epoch files are gone, and the other files contain an older state or
@@ -58,7 +59,11 @@ export const moveAside = (names: FileNames): readonly FileStep[] => {
       .toReversed()
       .flatMap(({ name }) => [move(inLog(name)), syncDirectory("log")]),
     ...moveInData(snapshotsIn(data.names).map(({ name }) => name)),
-    ...moveInData([...data.names.filter((name) => isUnfinished(name) && !epochs.includes(name)), ...recordsIn(data.names).map(recordName)]),
+    ...moveInData([
+      ...data.names.filter((name) => isUnfinished(name) && !epochs.includes(name)),
+      ...recordsIn(data.names).map(recordName),
+      ...epochRecordsIn(data.names),
+    ]),
   ]
 }
 

@@ -15,9 +15,14 @@
  * - If the newest log is missing (log-record.ts), a standalone server is refused, and a member reports a loss.
  * - An empty server of an ensemble whose epoch files show that it had data is refused. It could become leader, and the others would delete their data.
  *
- * Some losses leave files that look correct, so no server can detect them alone: a newest log that is missing together with its record; a lost or
- * zeroed last batch; another digit in an epoch file, unless the other files contradict it; in ZooKeeper's logs, damage that looks like an interrupted write; missing logs between a snapshot from the beginning of an
- * epoch and a log of a later epoch; and in files of ZooKeeper 3.4 and 3.5, a missing log before the first transaction of an epoch.
+ * Some losses leave files that look correct, so no server can detect them alone:
+ *
+ * - a newest log that is missing together with its record, and a lost or zeroed last batch;
+ * - a missing snapshot that is ahead of all logs, if an older one exists;
+ * - a currentEpoch that has changed to a higher number, up to acceptedEpoch;
+ * - in ZooKeeper's logs, damage that looks like an interrupted write;
+ * - missing logs between a snapshot from the beginning of an epoch and a log of a later epoch;
+ * - in files of ZooKeeper 3.4 and 3.5, a missing log before the first transaction of an epoch.
  */
 import * as Zxid from "../base/zxid.ts"
 import {
@@ -39,6 +44,7 @@ import {
   unfinishedReplacements,
   Unreadable,
 } from "./directory.ts"
+import { loweredEpoch } from "./epoch-record.ts"
 import { type FileStep, inData, inLog } from "./file-step.ts"
 import { missingLog, newestLogOf } from "./log-record.ts"
 import { scanEntries } from "./log-scan.ts"
@@ -229,9 +235,11 @@ function* fromFiles<S>(
   const last = isRelabelled ? reach : base.last
   const found = yield* epochsFrom(directories, rules, last.epoch, isEmpty && settings.alone)
   if ("_tag" in found) return found
-  const { onDisk, epochs, defect } = found
-  const hasEpochFiles = defect === undefined && (onDisk.accepted !== undefined || onDisk.current !== undefined)
-  const isIntact = settings.alone || (missing === undefined && hasEpochFiles && epochs.accepted > 0)
+  const { onDisk, epochs } = found
+  // A temporary file is no proof: it can also exist beside an epoch file that was lost.
+  const hasEpochFiles = onDisk.accepted !== undefined && onDisk.current !== undefined
+  const defect = found.defect ?? (hasEpochFiles && !settings.alone ? loweredEpoch(data.names, epochs) : undefined)
+  const isIntact = settings.alone || (missing === undefined && hasEpochFiles && defect === undefined && epochs.accepted > 0)
   // Valid epoch files would hide the loss from the next start, unless they contain no promise.
   const writesEpochs = isIntact || (defect === undefined && epochs.accepted === 0)
 

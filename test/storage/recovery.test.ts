@@ -306,7 +306,11 @@ describe("recovered epochs", () => {
 
   it("are taken from the last transaction if a standalone server has left no epoch files", () => {
     expect(recovered(withEpochs(undefined, undefined)).epochs).toEqual({ accepted: 2, current: 2 })
-    const begun = recovered(withEpochs(undefined, "2", { "acceptedEpoch.tmp": numberBytes(2) }))
+    const interrupted = withEpochs(undefined, "2", { "acceptedEpoch.tmp": numberBytes(2) })
+    // A member cannot tell these files from a loss of acceptedEpoch.
+    expect(recovered(interrupted).loss).toBeDefined()
+    const begun = recover(oneDirectory(directoryOf(interrupted)), treeReplica(), { ...defaultRecovery, alone: true })
+    if (begun._tag === "Refused") throw new Error(refusalText(begun))
     expect(begun.epochs).toEqual({ accepted: 2, current: 2 })
     expect(begun.steps.flatMap((step) => (step._tag === "Rename" ? [step.to] : []))).toEqual(["acceptedEpoch"])
     // The last sync of the temporary file may have failed, so its content is written again.

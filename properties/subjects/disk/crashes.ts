@@ -5,7 +5,7 @@
 import { snapshotsIn } from "../../../src/storage/directory.ts"
 import type { EnterWorld } from "../../simulation/install.ts"
 import { type Expectation, expectationKey, judgeCrash, nothing, type Recovery, type Violation } from "./judging.ts"
-import { contentKey, copyOf, directoriesOf, type Image, imageKey } from "./images.ts"
+import { contentKey, copyOf, directoriesOf, digestOf, filesIn, type Image, imageKey } from "./images.ts"
 import { type Machine, machineOf, Stuck } from "./machine.ts"
 import { type Changed, type Moment, recorderOf } from "./recording.ts"
 import { continuations, type Operation, operationText } from "./script.ts"
@@ -114,6 +114,9 @@ export const attempt = async (
     const { expected, operation } = moment.situation
     const crashes = [...before, `crash ${before.length + 1} in ${placeOf(moment)}: ${how}`]
     images += 1
+    const digests = new Set(filesIn(image).map(({ file }) => digestOf(file)))
+    if (!expected.kept.every((digest) => digests.has(digest)))
+      return { property: "KeepsDamagedFiles", what: "a damaged file or a saved tree is gone or changed", causes: crashes }
     const recovery = await recoveryOf(image)
     onRecovery?.(recovery, expected, crashes)
     const verdict = judgeCrash(recovery, expected)

@@ -1,12 +1,17 @@
-/** Tests a server with damaged files, wrong writes and disk errors. It must keep everything that was flushed, or refuse to start. */
+/** Tests a server with damaged files, wrong writes and disk errors. It must keep everything that was flushed, or report a loss. */
 import type { Random } from "../../../src/base/random.ts"
-import { isTemporary, logsIn } from "../../../src/storage/directory.ts"
-import { headerBytes } from "../../../src/storage/log-entry.ts"
+import * as Zxid from "../../../src/base/zxid.ts"
+import { isTemporary, logName, logsIn, type SnapshotName, snapshotsIn, unfinishedReplacements } from "../../../src/storage/directory.ts"
+import { headerBytes, zxidOf } from "../../../src/storage/log-entry.ts"
+import { recordsIn } from "../../../src/storage/log-record.ts"
+import { epochFiles, numberBytes } from "../../../src/storage/number-file.ts"
 import { isZero, lastUsed, sectorBytes } from "../../../src/storage/log-scan.ts"
 import { write } from "../../simulation/disk.ts"
 import type { EnterWorld } from "../../simulation/install.ts"
+import { logs } from "../audit/files.ts"
 import { type Attempt, attempt, recorded, recoveries, type Tried } from "./crashes.ts"
 import { expectationKey, judge, judgeCrash, nothing, type Property, type Verdict, type Violation } from "./judging.ts"
+import { isKept } from "./harm.ts"
 import { contentKey, copyOf, directoriesOf, fileIn, filesIn, type Image, withFile } from "./images.ts"
 import { machineOf } from "./machine.ts"
 import type { Moment, Write, Changed } from "./recording.ts"
@@ -17,7 +22,7 @@ import { afterPowerLoss } from "./survivors.ts"
 
 /** A damaged disk, and the properties that the server may violate because it cannot detect this damage. */
 type DamagedFile = {
-  readonly damage: "missing file" | "read error" | "bit rot" | "zeroed sector"
+  readonly damage: "missing files" | "read error" | "bit rot" | "zeroed sector"
   readonly what: string
   readonly image: Image
   readonly unreadable?: string
@@ -25,7 +30,7 @@ type DamagedFile = {
 }
 
 /** The properties that undetectable damage to the newest log or to an epoch file can violate. */
-const losses: readonly Property[] = ["KeepsWhatWasFlushed", "EpochsNeverRegress"]
+const losses: readonly Property[] = ["KeepsWhatWasFlushed", "EpochsNeverRegress", "RemembersLoss"]
 
 /** The transactions that were flushed last. Damage in them looks like a write that a crash has interrupted. */
 type LastBatch = { readonly name: string; readonly from: number; readonly to: number }
@@ -74,17 +79,51 @@ const hasZeroSector = (bytes: Uint8Array, from: number, to: number): boolean => 
 }
 
 /**
- * True if the damage is undetectable, because a crash before the last flush can have the same effect: the newest log is missing, or its
- * last batch ends early or contains zeros. An epoch file has no checksum, so a different number in it is undetectable, too.
+ * True if the damage is undetectable, because a crash before the last flush can have the same effect: the last batch of the newest log ends
+ * early or contains zeros. A higher number in an epoch file is undetectable, too, because Apache ZooKeeper can have written it.
  */
-const isUnseeable = (name: string, before: Uint8Array, after: Uint8Array | undefined, last: LastBatch | undefined): boolean => {
+const isUnseeable = (name: string, before: Uint8Array, after: Uint8Array, last: LastBatch | undefined): boolean => {
   if (last !== undefined && name === last.name) {
-    if (after === undefined) return true
     const first = before.findIndex((byte, index) => byte !== after[index])
     return first >= last.from && (usedBytes(after) < last.to || hasZeroSector(after, last.from, last.to))
   }
-  return name.endsWith("Epoch") && after !== undefined && /^[0-9]+$/.test(String.fromCharCode(...after))
+  return name.endsWith("Epoch") && Number(String.fromCharCode(...after)) > Number(String.fromCharCode(...before))
 }
+
+type Named = { readonly folder: string; readonly name: string }
+
+/** The files that a server reads. Those of an unfinished operation are left out, because they exist only for a moment. */
+const usedFiles = (image: Image): readonly Named[] =>
+  filesIn(image).filter(({ name }) => !isTemporary(name) && !isKept(name) && unfinishedReplacements([name]).length === 0)
+
+/** True if only a snapshot has its last transaction, although an older one exists. Only the repair of missing logs leaves such files. */
+const isAheadOfLogs = (image: Image, { name, zxid }: SnapshotName): boolean => {
+  const { data } = directoriesOf(image)
+  const entries = logs(new Map(filesIn(image).map((file) => [file.name, file.bytes]))).flatMap((log) => log.entries)
+  const isInstalling = unfinishedReplacements(data.names).length > 0
+  return !isInstalling && snapshotsIn(data.names).at(-1)?.name !== name && !entries.some(({ txn }) => Zxid.equal(zxidOf(txn), zxid))
+}
+
+/**
+ * An image without some files. While both epoch files stay, two losses leave what an earlier version can have written: the loss of the newest
+ * log together with its record, and that of a snapshot which is ahead of the logs.
+ */
+const without = (whole: Image, removed: readonly Named[]): DamagedFile => {
+  const names = removed.map(({ name }) => name)
+  const image = removed.reduce((left, { folder, name }) => withFile(left, folder, name, undefined), whole)
+  const lacksRecordedLog = recordsIn(names).some((first) => !directoriesOf(image).log.names.includes(logName(first)))
+  const isUnseen = lacksRecordedLog || snapshotsIn(names).some((snapshot) => isAheadOfLogs(whole, snapshot))
+  const hasEpochs = !epochFiles.some((name) => names.includes(name))
+  return { damage: "missing files", what: names.join(", "), image, unseeable: isUnseen && hasEpochs ? losses : [] }
+}
+
+/** The number of files up to which all subsets are tried. Of more files, as many random subsets are tried. */
+const subsetFilesMax = 8
+
+const subsetsOf = (files: readonly Named[], random: Random): readonly (readonly Named[])[] =>
+  Array.from({ length: 2 ** Math.min(files.length, subsetFilesMax) }, (_, bits) =>
+    files.filter((__, index) => (files.length > subsetFilesMax ? random.chance(0.5) : ((bits >> index) & 1) === 1)),
+  )
 
 /**
  * Yields copies of the image, each with one damaged file, for all files and all kinds of damage. `moments` are the recorded moments that
@@ -94,15 +133,18 @@ const isUnseeable = (name: string, before: Uint8Array, after: Uint8Array | undef
 function* damagedFiles(image: Image, moments: Moments, random: Random, stride: number): Generator<DamagedFile, void, undefined> {
   const last = lastBatchOf(moments, image)
   for (const { folder, name, bytes } of filesIn(image)) {
-    if (isTemporary(name)) continue
-    const damaged = (damage: DamagedFile["damage"], what: string, after?: Uint8Array): DamagedFile => ({
+    if (isTemporary(name) || isKept(name)) continue
+    const damaged = (damage: DamagedFile["damage"], what: string, after: Uint8Array): DamagedFile => ({
       damage,
       what,
       image: withFile(image, folder, name, after),
       unseeable: isUnseeable(name, bytes, after, last) ? losses : [],
     })
-    yield damaged("missing file", `${name} is missing`)
+    yield without(image, [{ folder, name }])
     yield { damage: "read error", what: `${name} cannot be read`, image, unreadable: name, unseeable: [] }
+    const epoch = name.endsWith("Epoch") ? Number(String.fromCharCode(...bytes)) : 0
+    // Few random bits make a lower number.
+    if (epoch > 0) yield damaged("bit rot", `${name} has changed to ${epoch - 1}`, numberBytes(epoch - 1))
     const used = usedBytes(bytes)
     for (let at = random.between(0, stride - 1); at < used; at += stride) {
       const bit = random.between(0, 7)
@@ -130,10 +172,10 @@ const undo = (root: Image, before: Image, folder: string, name: string): void =>
   file.changes = [...old.changes]
 }
 
-export const damages = ["missing file", "read error", "bit rot", "zeroed sector", "lost write", "misdirected write", "disk error"] as const
+export const damages = ["missing files", "read error", "bit rot", "zeroed sector", "lost write", "misdirected write", "disk error"] as const
 export type Damage = (typeof damages)[number]
 
-/** The number of cases, of refused starts, and of undetectable losses. */
+/** The number of cases, of refused starts or reported losses, and of undetectable losses. */
 type Tally = { all: number; refused: number; unseen: number }
 
 export type Damaged = {
@@ -184,6 +226,14 @@ async function* cases(enterWorld: EnterWorld, { script, seed, stride }: DamageAt
       yield { ...one, verdict: judge(await recoveryOf(image, unreadable), last.situation.expected) }
   }
 
+  async function* withMissingFiles(
+    { image: whole, situation }: Pick<Moment<Situation>, "image" | "situation">,
+    subsets: ReturnType<typeof subsetsOf>,
+  ): Cases {
+    for (const { image, ...one } of subsets.map((subset) => without(whole, subset)))
+      yield { ...one, verdict: judge(await recoveryOf(image), situation.expected) }
+  }
+
   /** Repeats the script with a wrong effect of one write, if this is possible. */
   async function* withWrongWrite(place: number, how: (typeof astray)[number]): Cases {
     let what: string | undefined
@@ -221,7 +271,7 @@ async function* cases(enterWorld: EnterWorld, { script, seed, stride }: DamageAt
     return true
   }
 
-  const { moments, violation } = await run()
+  const { moments, last: stopped, violation } = await run()
   if (violation !== undefined)
     yield {
       damage: "disk error",
@@ -230,6 +280,16 @@ async function* cases(enterWorld: EnterWorld, { script, seed, stride }: DamageAt
       unseeable: [],
     }
   yield* withDamagedFiles(moments, stride)
+  yield* withMissingFiles(stopped, subsetsOf(usedFiles(stopped.image), random))
+  // A volume can also disappear in a crash at any moment.
+  for (const { image: killed, situation } of moments)
+    for (const image of [killed, ...afterPowerLoss(killed, random, "lean").map((survivor) => survivor.image)]) {
+      const files = usedFiles(image)
+      yield* withMissingFiles({ image, situation }, [
+        files.filter(({ folder }) => folder === "log"),
+        files.filter(() => random.chance(0.3)),
+      ])
+    }
   // A crash and a restart during the script lead to other files at its end. For these files, tests without flipped bits are sufficient.
   const ends = new Set<string>()
   for (const [index, { image, situation }] of moments.entries()) {
@@ -252,7 +312,7 @@ const damage = async (enterWorld: EnterWorld, given: DamageAttempt): Promise<Dam
   for await (const { damage: kind, what, verdict, unseeable } of cases(enterWorld, given)) {
     const tally = tried[kind]
     tally.all += 1
-    if (verdict._tag === "Refuses") tally.refused += 1
+    if (verdict._tag === "Refuses" || verdict._tag === "Lost") tally.refused += 1
     if (verdict._tag !== "Violated") continue
     if (!unseeable.includes(verdict.violation.property)) return { tried, failure: { ...verdict.violation, causes: [`${kind}: ${what}`] } }
     tally.unseen += 1

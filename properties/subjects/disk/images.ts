@@ -62,7 +62,10 @@ export const photographer = (): ((root: Folder) => Image) => {
 export const hasChanged = ({ changes: before }: File, { changes: now }: File): boolean =>
   before.length !== now.length || before.at(-1) !== now.at(-1)
 
-const digestOf = once((file: File) => hash("sha1", bytesOf(file), "base64"))
+export const digestOfBytes = (bytes: Uint8Array): string => hash("sha1", bytes, "base64")
+
+/** The digest of a file that does not change any more. */
+export const digestOf = once((file: File) => digestOfBytes(bytesOf(file)))
 
 const foldersOf = ({ written }: Image): readonly (readonly [string, Folder])[] =>
   Array.from(written).flatMap(([name, node]) => (node._tag === "Folder" ? [[name, node] as const] : []))

@@ -1,6 +1,7 @@
 /** Checks the recovery of one server from its files, with the history of the server and the states that its disk may contain. */
 import { hash } from "node:crypto"
 import * as Zxid from "../../../src/base/zxid.ts"
+import type { Loss } from "../../../src/server/repair.ts"
 import { type ReplayedTree, treeReplica } from "../../../src/storage/replica.ts"
 import { contentOf } from "../../../src/tree/content.ts"
 import type { Txn } from "../../../src/zab/packet.ts"
@@ -70,6 +71,10 @@ export type Expectation = {
   readonly alternatives: readonly Alternative[]
   readonly accepted: Span
   readonly current: Span
+  /** The state of a repair. With `either`, the server is new, its files are being harmed, or its loss is being cleared. */
+  readonly loss: "none" | "either" | "uncleared"
+  /** The digests of damaged files and saved trees. The disk must contain them under some name. */
+  readonly kept: readonly string[]
 }
 
 /** The expectation for a disk without files. */
@@ -77,14 +82,16 @@ export const nothing: Expectation = {
   alternatives: [{ history: [], least: 0 }],
   accepted: { told: 0, begun: 0 },
   current: { told: 0, begun: 0 },
+  loss: "either",
+  kept: [],
 }
 
-export const expectationKey = ({ alternatives, accepted, current }: Expectation): string => {
+export const expectationKey = ({ alternatives, accepted, current, loss, kept }: Expectation): string => {
   const histories = alternatives.map(({ history, least }) => `${least}${historyKey(history)}`)
-  return [...histories, accepted.told, accepted.begun, current.told, current.begun].join()
+  return [...histories, accepted.told, accepted.begun, current.told, current.begun, loss, ...kept].join()
 }
 
-/** The checked properties, with their numbers in spec/properties.md. docs/checking.md describes them under the same names. */
+/** The checked properties, with their numbers in spec/properties.md if they have one. docs/checking.md describes them under the same names. */
 export const properties = {
   /** I14 */
   Restartable: "a server starts on everything that a crash leaves",
@@ -98,6 +105,9 @@ export const properties = {
   Continues: "a server continues after every start, and its log has no gap",
   /** I12 */
   RecoveryIsPrefixInMemory: "the tree in memory is the one that a start would recover, and snapshots contain only committed transactions",
+  CrashIsNoLoss: "an intact server reports no loss after a crash",
+  RemembersLoss: "a server reports its loss at every start, until the loss is cleared",
+  KeepsDamagedFiles: "damaged files and saved trees are never deleted or changed",
 } as const
 
 export type Property = keyof typeof properties
@@ -113,6 +123,7 @@ export type Recovery =
       readonly base?: Zxid.Zxid | undefined
       readonly accepted: number
       readonly current: number
+      readonly loss: Loss | undefined
       readonly window: readonly Zxid.Zxid[]
       readonly notes: readonly string[]
       readonly content: Content
@@ -126,6 +137,11 @@ export type Recovery =
 export type Verdict =
   | { readonly _tag: "Holds"; readonly alternative: Alternative; readonly count: number }
   | { readonly _tag: "Violated"; readonly violation: Violation }
+  /**
+   * The server reports a loss, so it may lack transactions and epochs. `prefix` is its history; undefined if the server reports that its tree has
+   * only parts of some transactions.
+   */
+  | { readonly _tag: "Lost"; readonly prefix: History | undefined }
   /** The server refuses the files, or starts with an assumption that they do not prove. */
   | { readonly _tag: "Refuses"; readonly what: string }
 
@@ -133,8 +149,8 @@ export type Verdict =
 const explainedByCrash =
   /: was left by a write that a crash interrupted$|: the rest was being written when the server crashed, and is ignored$/
 
-/** Matches the notes in which a database reports assumptions that the files do not prove. */
-const assumption = /: continuing with acceptedEpoch \d+ and currentEpoch \d+| can be missing$/
+/** Matches the notes in which a database reports that its tree is an assumption, which the files do not prove. */
+const assumption = / can be missing$/
 
 const violated = (property: Property, what: string): Verdict => ({ _tag: "Violated", violation: { property, what } })
 
@@ -142,9 +158,10 @@ const violated = (property: Property, what: string): Verdict => ({ _tag: "Violat
 export const judge = (recovery: Recovery, expected: Expectation): Verdict => {
   if (recovery._tag === "Refused") return { _tag: "Refuses", what: recovery.what }
   if (recovery._tag === "Failed") return violated("Restartable", recovery.what)
-  const { last, accepted, current, window, notes, fingerprint } = recovery
+  const { last, accepted, current, loss, window, notes, fingerprint } = recovery
+  if (loss === undefined && expected.loss === "uncleared") return violated("RemembersLoss", "the server starts as an intact one")
   const assumed = notes.find((note) => assumption.test(note))
-  if (assumed !== undefined) return { _tag: "Refuses", what: assumed }
+  if (assumed !== undefined) return loss === undefined ? { _tag: "Refuses", what: assumed } : { _tag: "Lost", prefix: undefined }
   const told = Zxid.format(last)
   const matching = expected.alternatives.flatMap((alternative) => {
     const { history } = alternative
@@ -155,6 +172,7 @@ export const judge = (recovery: Recovery, expected: Expectation): Verdict => {
   })
   const [match] = matching
   if (match === undefined) return violated("RecoveryIsPrefix", `the state at ${told} is not the result of a prefix of the history`)
+  if (loss !== undefined) return { _tag: "Lost", prefix: match.alternative.history.slice(0, match.count) }
   const kept = matching.find(({ alternative, count }) => count >= alternative.least)
   if (kept === undefined) {
     const { alternative, count } = match
@@ -181,6 +199,10 @@ export const judge = (recovery: Recovery, expected: Expectation): Verdict => {
 export const judgeCrash = (recovery: Recovery, expected: Expectation): Exclude<Verdict, { readonly _tag: "Refuses" }> => {
   const verdict = judge(recovery, expected)
   if (verdict._tag === "Refuses") return { _tag: "Violated", violation: { property: "Restartable", what: verdict.what } }
+  if (verdict._tag === "Lost") {
+    const what = `the server reports a loss: ${recovery._tag === "Recovered" ? recovery.notes.join("; ") : ""}`
+    return expected.loss === "none" ? { _tag: "Violated", violation: { property: "CrashIsNoLoss", what } } : verdict
+  }
   const unexplained = recovery._tag === "Recovered" ? recovery.notes.find((note) => !explainedByCrash.test(note)) : undefined
   if (verdict._tag === "Violated" || unexplained === undefined) return verdict
   return { _tag: "Violated", violation: { property: "Restartable", what: `no crash explains this: ${unexplained}` } }

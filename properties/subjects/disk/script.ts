@@ -26,6 +26,16 @@ export type Operation =
    */
   | { readonly _tag: "Install"; readonly back: number; readonly add: number; readonly marked: boolean; readonly epochs?: readonly number[] }
   | { readonly _tag: "Purge" }
+  /** Stops the server, harms its files, and starts it again. */
+  | { readonly _tag: "Lose"; readonly what: Harm }
+  /** Clears the loss of a server, as after its repair. */
+  | { readonly _tag: "Clear" }
+  /** Saves the tree, as before the server discards committed transactions. */
+  | { readonly _tag: "Save" }
+
+/** The ways in which a stopped server loses files. Damage is a changed byte in the first transaction of the newest log. */
+export const harms = ["damage", "newest log", "epoch file"] as const
+export type Harm = (typeof harms)[number]
 
 export const operationText = (operation: Operation): string => {
   switch (operation._tag) {
@@ -35,6 +45,8 @@ export const operationText = (operation: Operation): string => {
       return `Truncate ${operation.back}`
     case "Install":
       return `Install -${operation.back} +${operation.add}${operation.marked ? " marked" : ""}`
+    case "Lose":
+      return `Lose (${operation.what})`
     default:
       return operation._tag
   }
@@ -46,6 +58,10 @@ const install = (back: number, add: number, marked = false): Operation => ({ _ta
 const [flush, begin, part, finish, accept, adopt, purge] = (["Flush", "Begin", "Part", "End", "Accept", "Adopt", "Purge"] as const).map(
   (_tag): Operation => ({ _tag }),
 ) as [Operation, Operation, Operation, Operation, Operation, Operation, Operation]
+
+const lose = (what: Harm): Operation => ({ _tag: "Lose", what })
+const clear: Operation = { _tag: "Clear" }
+const save: Operation = { _tag: "Save" }
 
 /** Appends transactions, and waits until they are durable. */
 const log = (count: number): readonly Operation[] => [append(count), flush]
@@ -71,15 +87,25 @@ export const scripts = {
   relabelled: [...epoch, append(3), begin, append(2), finish, flush, accept, install(2, 0), adopt, ...log(1)],
   /** Old snapshots and logs are removed. */
   purge: [...epoch, append(1), ...snapshot, ...log(1), ...snapshot, ...log(2), ...snapshot, ...log(1), purge, ...log(1)],
+  /** A server with a damaged log gets the leader's snapshot, and returns. */
+  damaged: [...epoch, ...log(1), ...snapshot, ...log(1), lose("damage"), purge, accept, install(0, 2), adopt, ...log(1), clear, ...log(1)],
+  /** A server without its newest log gets transactions, saves its tree before a truncation, and returns. */
+  shortened: [...epoch, ...log(2), ...snapshot, ...log(1), lose("newest log"), accept, ...log(2), save, truncate(1), adopt, clear, accept],
+  /** Servers continue without data from a leader: one without an epoch file, one without its newest log, and one with a damaged log. */
+  continued: [...epoch, ...log(1), ...harms.toReversed().flatMap((what) => [lose(what), accept, clear, adopt, ...log(1)])],
 } as const satisfies Readonly<Record<string, readonly Operation[]>>
 
 export type ScriptName = keyof typeof scripts
 
 const randomLength = 20
 
+/** Random sequences whose seed leaves this remainder, divided by 5, also contain losses. */
+const lossRemainder = 1
+
 /** A random sequence of operations. */
 export const randomScript = (seed: number): readonly Operation[] => {
   const random = new Random(seed)
+  const hasLosses = seed % 5 === lossRemainder
   const drawn: (() => Operation)[] = [
     () => append(random.between(1, 3)),
     () => append(1),
@@ -93,21 +119,25 @@ export const randomScript = (seed: number): readonly Operation[] => {
     () => truncate(random.between(0, 4)),
     () => install(random.between(0, 3), random.between(0, 2), random.chance(0.3)),
     () => purge,
+    ...(hasLosses ? [...harms.map((what) => () => lose(what)), () => clear, () => clear, () => save] : []),
   ]
   return [
     accept,
     append(1),
     flush,
     ...Array.from({ length: randomLength }, () => (drawn[random.between(0, drawn.length - 1)] ?? (() => flush))()),
+    ...(hasLosses ? [accept, clear] : []),
   ]
 }
 
 /**
  * The indexes of the operations with which a server can continue after a crash in the operation `crashedIn`. It repeats this operation.
  * After a crash in Install or Truncate, it can also continue with the next one, because a leader does not always repeat these requests.
+ * A loss is not repeated.
  */
 export const continuations = (script: readonly Operation[], crashedIn: number): readonly number[] => {
   const tag = script[crashedIn]?._tag
+  if (tag === "Lose") return [crashedIn + 1]
   return tag === "Install" || tag === "Truncate" ? [crashedIn, crashedIn + 1] : [Math.max(0, crashedIn)]
 }
 

@@ -2,8 +2,10 @@
 import { assert } from "../../../src/base/assert.ts"
 import * as Zxid from "../../../src/base/zxid.ts"
 import { type Database, FilesRefused, openDatabase } from "../../../src/runtime/disk/database.ts"
-import type { Folders } from "../../../src/runtime/disk/file-steps.ts"
+import { diskOver, type Folders } from "../../../src/runtime/disk/file-steps.ts"
+import type { RepairTask } from "../../../src/server/repair.ts"
 import { readFiles, snapshotsIn } from "../../../src/storage/directory.ts"
+import type { FileStep } from "../../../src/storage/file-step.ts"
 import { type ReplayedTree, treeReplica } from "../../../src/storage/replica.ts"
 import { reachOf } from "../../../src/storage/snapshot-file.ts"
 import { contentOf } from "../../../src/tree/content.ts"
@@ -24,9 +26,10 @@ import {
   stateAfter,
   type Violation,
 } from "./judging.ts"
+import { harmSteps, keptIn, lastingSteps } from "./harm.ts"
 import { directoriesOf } from "./images.ts"
 import type { Machine } from "./machine.ts"
-import { type Operation, txnsUntilSnapshot } from "./script.ts"
+import { type Harm, type Operation, txnsUntilSnapshot } from "./script.ts"
 import { txnAfter } from "./transactions.ts"
 
 /** The folders of the server, on the machine `disk`. */
@@ -41,16 +44,18 @@ const snapshotPartBytes = 1
 /** The number of snapshots that a purge keeps. It is small, so that short runs remove some. */
 const retained = 2
 
-const windowSize = 500
+/** The options of a member of an ensemble. */
+const options = { folders, windowSize: 500, logSettings, repairs: true } as const
 
 const recoveryOf = (database: Database): Recovery => {
-  const { lastZxid, acceptedEpoch, currentEpoch, window } = database.recovered
+  const { lastZxid, acceptedEpoch, currentEpoch, window, loss } = database.recovered
   const content = contentOf(database.state().tree)
   return {
     _tag: "Recovered",
     last: lastZxid,
     accepted: acceptedEpoch,
     current: currentEpoch,
+    loss,
     window: window.map(({ zxid }) => zxid),
     notes: database.notes,
     content,
@@ -66,7 +71,7 @@ const refusalOf = (error: unknown) => {
 
 /** Starts a server on its files, and returns what it has recovered. */
 export const recover = (): Promise<Recovery> =>
-  openDatabase({ folders, windowSize, logSettings, done: () => undefined, failed: () => undefined }).then(recoveryOf, refusalOf)
+  openDatabase({ ...options, done: () => undefined, failed: () => undefined }).then(recoveryOf, refusalOf)
 
 /** Thrown at the first violation in a run. If the server reports a failed disk operation, this also counts as a violation. */
 export class Failed extends Error {
@@ -74,6 +79,15 @@ export class Failed extends Error {
   constructor(property: Property, what: string) {
     super(what)
     this.violation = { property, what }
+  }
+}
+
+const runSteps = async (steps: readonly FileStep[]): Promise<void> => {
+  const disk = diskOver(folders)
+  try {
+    await disk.run(steps).finally(disk.close)
+  } catch (error) {
+    throw new Failed("Continues", refusalOf(error).what)
   }
 }
 
@@ -142,6 +156,14 @@ export const serverRun = ({ random, root }: Machine, { script, from, before }: R
   /** The first transaction in the tree that is possibly not committed. */
   let uncommitted: Zxid.Zxid | undefined
   let replaced: DiskResult | undefined
+  let { kept } = before
+  /** Undefined for an intact server, and for a new one. */
+  let loss: Expectation["loss"] | undefined = before.loss
+  /** True for a new server, which clears its loss before its first promise. */
+  let isNew = false
+  /** The histories in damaged files. A crash while these are moved aside can leave a prefix of one. */
+  let former: Expectation["alternatives"] = []
+  let repairs = 0
   const { until, changed, fail } = conditionsOf()
 
   /** The possible histories during the start, and while a task replaces the history. At all other times, only `history` is possible. */
@@ -159,6 +181,7 @@ export const serverRun = ({ random, root }: Machine, { script, from, before }: R
   const durable = (): number => waiting.length - (history.length - flushed)
 
   const done = (database: Database, result: DiskResult): void => {
+    if (result._tag !== "AcceptedEpochWritten" && result._tag !== "CurrentEpochWritten") former = []
     if (result._tag === "Logged") {
       flushed += result.zxids.length
       // Delivers only the durable transactions, as if the commits of the later ones had not arrived yet.
@@ -207,7 +230,13 @@ export const serverRun = ({ random, root }: Machine, { script, from, before }: R
   /** True if a snapshot has begun, and has no file yet. */
   const isStarting = (): boolean => isWriting && !directoriesOf(root).data.names.some((name) => name.startsWith("snapshot-"))
 
-  const execute = async (database: Database, task: Operation): Promise<void> => {
+  const repair = async (database: Database, task: RepairTask): Promise<void> => {
+    const count = repairs
+    database.submit(task)
+    await until(() => repairs > count)
+  }
+
+  const execute = async (database: Database, task: Exclude<Operation, { readonly _tag: "Lose" }>): Promise<void> => {
     switch (task._tag) {
       case "Append": {
         // There are no transactions before the first epoch.
@@ -240,6 +269,8 @@ export const serverRun = ({ random, root }: Machine, { script, from, before }: R
         deliver(database, true)
         return until(() => !isWriting)
       case "Accept":
+        if (isNew) database.submit({ _tag: "ClearLoss" })
+        isNew = false
         accepted = { told: accepted.told, begun: task.epoch ?? accepted.told + 1 }
         database.submit({ _tag: "WriteAcceptedEpoch", epoch: accepted.begun })
         return until(() => accepted.told === accepted.begun)
@@ -249,16 +280,16 @@ export const serverRun = ({ random, root }: Machine, { script, from, before }: R
         return until(() => current.told === current.begun)
       case "Truncate": {
         await leave(database)
-        const kept = history.slice(0, Math.max(0, history.length - task.back))
-        const zxid = lastOf(kept)
+        const left = history.slice(0, Math.max(0, history.length - task.back))
+        const zxid = lastOf(left)
         const instead = async (): Promise<void> =>
           task.orInstall === true ? execute(database, { _tag: "Install", back: task.back, add: 0, marked: false }) : undefined
-        if (kept.length === 0) return instead()
+        if (left.length === 0) return instead()
         const problem = await database.truncationProblem(zxid)
         isWriting = false
         // A server that cannot return to this zxid requests a snapshot.
         if (problem !== undefined) return instead()
-        return replace(database, { _tag: "Truncate", zxid }, kept)
+        return replace(database, { _tag: "Truncate", zxid }, left)
       }
       case "Install": {
         await leave(database)
@@ -275,20 +306,35 @@ export const serverRun = ({ random, root }: Machine, { script, from, before }: R
       case "Purge":
         // The server continues if old files cannot be removed.
         return void (await database.purge(retained).catch(refusalOf))
+      case "Clear":
+        if (loss === undefined) return
+        // The server counts again only when it has logged everything.
+        await until(() => flushed === history.length)
+        loss = "either"
+        await repair(database, { _tag: "ClearLoss" })
+        loss = undefined
+        former = []
+        return
+      case "Save":
+        await repair(database, { _tag: "SaveTree" })
+        isWriting = false
+        kept = [...kept, ...keptIn(root, false)]
     }
   }
 
-  /** Starts the server, executes the script, and stops the server. Rejects with `Failed` if a property is violated. */
-  const play = async (): Promise<void> => {
+  /**
+   * Starts the server for the operations from `next` on. Returns undefined if its tree has only parts of some transactions, because the script
+   * cannot send it the same transactions again.
+   */
+  const start = async (next: number): Promise<Database | undefined> => {
+    const { expected } = situation()
     let opened: Database | undefined
     const database = await openDatabase({
-      folders,
-      windowSize,
-      logSettings,
+      ...options,
       snapshotPartBytes,
       snapshotInterval: () => {
         isWriting = opened !== undefined
-        return { txns: txnsUntilSnapshot(script, isWriting ? operation : from, isWriting), bytes: Number.POSITIVE_INFINITY }
+        return { txns: txnsUntilSnapshot(script, isWriting ? operation : next, isWriting), bytes: Number.POSITIVE_INFINITY }
       },
       snapshotTaken: (name) => {
         const [snapshot] = snapshotsIn([name])
@@ -302,28 +348,39 @@ export const serverRun = ({ random, root }: Machine, { script, from, before }: R
         assert(opened !== undefined, "a database executes no tasks before it is open")
         done(opened, result)
       },
+      repaired: () => {
+        repairs += 1
+        changed()
+      },
       failed: (why) => fail(new Failed("Continues", why)),
     }).catch((error: unknown) => {
       throw new Failed("Restartable", refusalOf(error).what)
     })
     opened = database
-    const verdict = judgeCrash(recoveryOf(database), before)
+    const verdict = judgeCrash(recoveryOf(database), expected)
     if (verdict._tag === "Violated") throw new Failed(verdict.violation.property, verdict.violation.what)
+    const recovered = verdict._tag === "Lost" ? verdict.prefix : verdict.alternative.history.slice(0, verdict.count)
+    if (recovered === undefined) return undefined
+    // After a single read error, the next start rightly finds intact files.
+    const unreadable = database.notes.find((note) => note.includes("cannot be read"))
+    if (unreadable !== undefined) throw new Failed("Restartable", unreadable)
+    const isDamaged = database.notes.some((note) => note.includes("damaged-N-"))
+    isNew = verdict._tag === "Lost" && !script.slice(0, next).some(({ _tag }) => _tag === "Lose")
+    loss = verdict._tag === "Lost" && !isNew ? "uncleared" : undefined
+    former = isDamaged ? expected.alternatives.map((alternative) => ({ history: alternative.history, least: 0 })) : []
+    kept = keptIn(root, isDamaged)
     // From now on, the server reports the recovered transactions to others, so they count as flushed.
     possible = undefined
-    history = verdict.alternative.history.slice(0, verdict.count)
+    history = recovered
     flushed = history.length
     made = stateAfter(history)
     last = database.recovered.lastZxid
     accepted = settled(database.recovered.acceptedEpoch)
     current = settled(database.recovered.currentEpoch)
-    database.submit({ _tag: "ClearLoss" })
-    for (const [index, task] of script.entries()) {
-      if (index < from) continue
-      operation = index
-      await execute(database, task)
-    }
-    operation = script.length
+    return database
+  }
+
+  const stop = async (database: Database): Promise<void> => {
     deliver(database, true)
     await database.close()
     await until(() => true)
@@ -332,8 +389,39 @@ export const serverRun = ({ random, root }: Machine, { script, from, before }: R
     compareTrees(database)
   }
 
+  /** Stops an intact server, harms its files, and starts it again. */
+  const lose = async (database: Database, harm: Harm): Promise<Database | undefined> => {
+    if (loss !== undefined) return database
+    await stop(database)
+    loss = "either"
+    uncommitted = undefined
+    await runSteps(harmSteps(root, harm))
+    await runSteps(lastingSteps(root))
+    return start(operation + 1)
+  }
+
+  /** Starts the server, executes the script, and stops the server. Rejects with `Failed` if a property is violated. */
+  const play = async (): Promise<void> => {
+    if (script[from - 1]?._tag === "Lose" && before.loss === "either") await runSteps(lastingSteps(root))
+    let database = await start(from)
+    for (const [index, task] of script.entries()) {
+      if (index < from || database === undefined) continue
+      operation = index
+      if (task._tag === "Lose") database = await lose(database, task.what)
+      else await execute(database, task)
+    }
+    operation = script.length
+    if (database !== undefined) await stop(database)
+  }
+
   const situation = (): Situation => ({
-    expected: { alternatives: possible ?? [{ history, least: flushed }], accepted, current },
+    expected: {
+      alternatives: [...(possible ?? [{ history, least: flushed }]), ...former],
+      accepted,
+      current,
+      loss: loss ?? (accepted.told === 0 ? "either" : "none"),
+      kept,
+    },
     operation,
   })
   return { situation, play }

@@ -8,6 +8,7 @@ import * as Zxid from "../../base/zxid.ts"
 import type { RepairResult, RepairTask } from "../../server/repair.ts"
 import type { Recovered } from "../../server/state.ts"
 import { type FileNames, type FileReading, type Refusal, snapshotName, snapshotsIn, Unreadable } from "../../storage/directory.ts"
+import { recordEpochs } from "../../storage/epoch-record.ts"
 import type { FileStep } from "../../storage/file-step.ts"
 import { forgetLogs, recordLog } from "../../storage/log-record.ts"
 import { appendAll, flush, type LogSettings, logWriter, roll, defaultLogSettings } from "../../storage/log-writer.ts"
@@ -244,9 +245,9 @@ export const openDatabase = async ({
 
   const write = (steps: readonly FileStep[]): Promise<void> => withSpace(() => disk.run(steps))
 
-  /** Records the first zxid of a new log. The steps depend on the present files, so a full disk requires new steps. */
-  const record = (zxid: Zxid.Zxid | undefined): Promise<void> =>
-    withSpace(async () => disk.run(recordLog((await names()).data.names, zxid)))
+  /** Changes a record. The steps depend on the present files in dataDir, so each attempt plans them again. */
+  const record = (stepsFor: (present: readonly string[]) => readonly FileStep[]): Promise<void> =>
+    withSpace(async () => disk.run(stepsFor((await names()).data.names)))
 
   const executeRepair = async (task: RepairTask): Promise<RepairResult> => {
     if (task._tag === "ClearLoss") {
@@ -264,7 +265,7 @@ export const openDatabase = async ({
     const bytes = txns.reduce((sum, txn) => sum + bytesOf(txn).length, 0)
     const begunAtMs = performance.now()
     await write(plan.steps)
-    if (writer.open === undefined) await record(txns[0]?.zxid)
+    if (writer.open === undefined) await record((present) => recordLog(present, txns[0]?.zxid))
     flushed(performance.now() - begunAtMs, txns.length)
     writer = plan.writer
     waitingBytes -= bytes
@@ -326,18 +327,19 @@ export const openDatabase = async ({
   }
 
   const storeEpoch = async (file: EpochFile, epoch: number): Promise<void> => {
-    if (!repair.isNeeded()) await write(writeEpoch(file, epoch))
+    epochs = file === "acceptedEpoch" ? { ...epochs, accepted: epoch } : { ...epochs, current: epoch }
+    if (repair.isNeeded()) return
+    await write(writeEpoch(file, epoch))
+    await record((present) => recordEpochs(present, epochs))
   }
 
   const execute = async (task: DiskTask): Promise<DiskResult> => {
     switch (task._tag) {
       case "WriteAcceptedEpoch":
         await storeEpoch("acceptedEpoch", task.epoch)
-        epochs = { ...epochs, accepted: task.epoch }
         return { _tag: "AcceptedEpochWritten", epoch: task.epoch }
       case "WriteCurrentEpoch":
         await storeEpoch("currentEpoch", task.epoch)
-        epochs = { ...epochs, current: task.epoch }
         return { _tag: "CurrentEpochWritten", epoch: task.epoch }
       case "Append":
         return log([task.txn])
@@ -458,7 +460,7 @@ export const openDatabase = async ({
           throw error
         }),
       writeSnapshot: snapshots.beginNow,
-      forgetLogs: async (last) => disk.run(forgetLogs((await names()).data.names, last)),
+      forgetLogs: (last) => record((present) => forgetLogs(present, last)),
     },
     waits,
     waitingBytes: () => waitingBytes,

@@ -6,8 +6,9 @@ import { basename, dirname, join } from "node:path"
 import * as Zxid from "../../base/zxid.ts"
 import type { Loss } from "../../server/repair.ts"
 import { defectText, type FileNames, type Refusal, restoreAdvice } from "../../storage/directory.ts"
+import { recordEpochs } from "../../storage/epoch-record.ts"
 import { recordLog } from "../../storage/log-record.ts"
-import { discardedName, moveAside, moveEpochFilesAside, removeEpochFiles } from "../../storage/loss.ts"
+import { discardedName, moveAside, removeEpochs } from "../../storage/loss.ts"
 import { createEpochFiles } from "../../storage/number-file.ts"
 import type { Recovered } from "../../storage/recovery.ts"
 import type { Epochs } from "../../storage/recovery-rules.ts"
@@ -114,7 +115,7 @@ export const repairOf = ({ folders, disk, names, read }: Files, atStart: Found):
       await disk.run((await read()).steps)
     }
     const files = await names()
-    await disk.run([...(hasBadEpochs ? moveEpochFilesAside(files) : removeEpochFiles(files)), ...recordLog(files.data.names, newestLog)])
+    await disk.run([...removeEpochs(files, hasBadEpochs), ...recordLog(files.data.names, newestLog)])
     stage = "begun"
   }
 
@@ -130,7 +131,7 @@ export const repairOf = ({ folders, disk, names, read }: Files, atStart: Found):
       const isNew = stage === "untouched" && defect === undefined && !hasBadEpochs && accepted === 0
       if (stage !== "intact" && !isNew) {
         await begin()
-        await disk.run(createEpochFiles(current, accepted))
+        await disk.run([...createEpochFiles(current, accepted), ...recordEpochs([], { accepted, current })])
       }
       stage = "intact"
     },

@@ -135,7 +135,7 @@ describe("a snapshot", () => {
     for (let round = 0; round < 50; round += 1) await turn()
     expect(database.snapshots).toEqual([])
     await database.close()
-    expect(filesIn(folder)).toEqual(["acceptedEpoch", "currentEpoch", "snapshot.0"])
+    expect(filesIn(folder)).toEqual(["acceptedEpoch", "currentEpoch", "epochs-1-0", "snapshot.0"])
   })
 
   it("is cancelled and removed if it may contain uncommitted transactions", async () => {

@@ -1,5 +1,5 @@
 /** Errors at the start of a server, and its trace. */
-import { appendFileSync, readFileSync, writeFileSync } from "node:fs"
+import { appendFileSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { createServer } from "node:net"
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
@@ -18,6 +18,16 @@ const linesOf = (file: string): readonly Record<string, unknown>[] => {
 }
 
 describe("the start of a server", () => {
+  it.each([
+    ["autoRepair is false", { participants: [1, 2, 3], lines: ["autoRepair=false"] }],
+    ["it is the only voter", { participants: [1], lines: ["standaloneEnabled=false"] }],
+  ])("fails without its newest log if %s", async (_, settings) => {
+    const pasts = new Map([[1, { acceptedEpoch: 1, currentEpoch: 1, zxids: [{ epoch: 1, counter: 1 }] }]])
+    const config = (await configurations({ ...settings, pasts })).get(1) ?? expect.fail("there is no configuration")
+    rmSync(join(config.settings.dataLogDir, "version-2/log.100000001"))
+    expect((await failureOf(config)).message).toContain("log.100000001: the newest log is missing")
+  })
+
   it("fails if one of its ports is in use, and leaves the other one free", async () => {
     const configs = await configurations({ participants: [1, 2, 3] })
     const config = configs.get(1) ?? expect.fail("server 1 is configured")
