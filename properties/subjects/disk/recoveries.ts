@@ -52,6 +52,8 @@ const operationsOf = (txn: Txn | SubTxn, session: number): readonly { readonly p
 
 const foundIn = (recovery: Recovery): PlainData => {
   if (recovery._tag !== "Recovered") return { why: recovery.what }
+  // The specification refuses such files.
+  if (recovery.loss === "certain") return { why: recovery.notes.join("; ") }
   const { content, last, base, window } = recovery
   const nodes = content.nodes
     .filter(({ path }) => !path.startsWith("/zookeeper"))
@@ -82,7 +84,8 @@ export const recoveriesIn = async (enterWorld: EnterWorld, given: Omit<Attempt, 
   const recoveries = new Map<string, Recovered>()
   const tried = await attempt(enterWorld, { ...given, crashes: 1 }, (recovery, { alternatives }, causes) => {
     const promises = alternatives.map(promiseOf)
-    const state = recovery._tag === "Recovered" ? [recovery.fingerprint, recovery.last, recovery.base, recovery.window] : recovery.what
+    const state =
+      recovery._tag === "Recovered" ? [recovery.fingerprint, recovery.loss, recovery.last, recovery.base, recovery.window] : recovery.what
     const key = JSON.stringify([state, promises])
     const zxid = recovery._tag === "Recovered" ? zxidNumber(recovery.last) : 0
     const isInHistory = zxid === 0 || alternatives.some(({ history }) => history.some((txn) => zxidNumber(txn.zxid) === zxid))
