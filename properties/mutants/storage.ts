@@ -2,11 +2,13 @@
 import { mutant, type SourceMutants } from "./edit.ts"
 
 export const storageMutants: SourceMutants = {
+  // The first batch of a log is flushed, because the record of the newest log would reveal its loss.
   AckBeforeFlush: mutant("a transaction counts as durable before it is flushed", { issues: [4646] })`
 storage/log-writer.ts
 -durableMark(open.end))] : []),
 -      datasync(file),
-+durableMark(open.end))] : []),`,
++durableMark(open.end))] : []),
++      ...(writer.open === undefined ? [datasync(file)] : []),`,
   NoDirectorySync: mutant("folders are not synced, so names of new files can be lost", { isInApache: true })`
 runtime/disk/file-steps.ts
 -return syncFolder(folders[step.folder])
