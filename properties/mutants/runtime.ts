@@ -2,6 +2,7 @@
 import { mutant, type SourceMutants } from "./edit.ts"
 
 const withOperator = { conditions: ["amounts", "administration"] } as const
+const withShortages = { conditions: ["shortages"] } as const
 
 export const runtimeMutants: SourceMutants = {
   EpochsUnsynced: mutant("epoch files and snapshots are not synced")`
@@ -234,4 +235,12 @@ server/stalls.ts
 service/own-requests.ts
 -  finish(context, "ended")
 +`,
+  DiscardedUnsaved: mutant("a server that the ensemble has continued without discards its data silently", withShortages)`
+server/server.ts
+-if (why !== undefined) step.outputs.push({ _tag: "Repair", task: { _tag: "SaveTree" }, why })
++void why`,
+  MissingNotAwaited: mutant("a server under repair votes although a server is missing", withShortages)`
+server/repair.ts
+-shortage?.missing.length === 0 && !shortage.hasCertainLoss
++shortage !== undefined && !shortage.hasCertainLoss`,
 }

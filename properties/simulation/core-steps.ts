@@ -1,6 +1,6 @@
 /**
- * Compares the steps of simulated servers with the modules ZabCore and ReconfigurationCore. Each server records its trace of Zab on a device that
- * judges the lines at once. The device has no faults and takes no time, so it does not change a run.
+ * Compares the steps of simulated servers with the modules ZabCore, ReconfigurationCore and RepairCore. Each server records its trace of Zab on a
+ * device that judges the lines at once. The device has no faults and takes no time, so it does not change a run.
  */
 import { majority } from "../../src/base/ensemble.ts"
 import type { ZabEvent, ZabTraceHeader } from "../../src/trace/event.ts"
@@ -25,15 +25,23 @@ const comparisons = new WeakMap<World, Comparison>()
 /** Recording and comparing takes a fifth of the time of a run, so with fixed members it is done for one of this number of seeds. */
 const sampling = 3
 
-/** Begins the comparison if the members can change, or if this seed is a sample. Returns a function that describes the first wrong step. */
+/**
+ * Begins the comparison if the members can change, if servers lose files, or if this seed is a sample. Returns a function that describes the first
+ * wrong step.
+ */
 export const compareWithCore = (
   world: World,
   seed: number,
-  { reconfigures, participants, membersAtFirst = participants }: Pick<Shape, "reconfigures" | "participants" | "membersAtFirst">,
+  {
+    reconfigures,
+    participants,
+    membersAtFirst = participants,
+    hasLosses = false,
+  }: Pick<Shape, "reconfigures" | "participants" | "membersAtFirst" | "hasLosses">,
 ): (() => readonly string[]) => {
   const initial = majority(Array.from({ length: membersAtFirst }, (_, at) => at + 1))
   const comparison: Comparison = { configurations: reconfigures ? new Configurations(initial) : undefined }
-  if (reconfigures || seed % sampling === 0) comparisons.set(world, comparison)
+  if (reconfigures || hasLosses || seed % sampling === 0) comparisons.set(world, comparison)
   return () => (comparison.wrong === undefined ? [] : [comparison.wrong])
 }
 

@@ -4,6 +4,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises"
 import type { Random } from "../../src/base/random.ts"
+import { epochRecordsIn } from "../../src/storage/epoch-record.ts"
 import { recordsIn } from "../../src/storage/log-record.ts"
 import { lastUsed } from "../../src/storage/log-scan.ts"
 import { epochFiles, readEpoch } from "../../src/storage/number-file.ts"
@@ -25,6 +26,7 @@ type Loss = { readonly removed: readonly OwnFile[]; readonly changed: readonly O
 
 const isEpochFile = ({ name }: OwnFile): boolean => epochFiles.some((one) => one === name)
 const isRecord = ({ name }: OwnFile): boolean => recordsIn([name]).length > 0
+const isEpochRecord = ({ name }: OwnFile): boolean => epochRecordsIn([name]).length > 0
 
 const removing = (removed: readonly OwnFile[]): Loss => ({ removed, changed: [] })
 const changing = (changed: readonly OwnFile[]): Loss => ({ removed: [], changed })
@@ -39,6 +41,7 @@ const kinds = {
   "one file": (files, random) => removing(someOf(random, files, 1)),
   "a byte of the newest log": (files) => changing(files.filter(isLog).slice(0, 1)),
   "a byte of the newest snapshots": (files, random) => changing(files.filter(isSnapshot).slice(0, random.between(1, 3))),
+  "a byte of an epoch file": (files, random) => changing(someOf(random, files.filter(isEpochFile), 1)),
   "a byte of one file": (files, random) => changing(someOf(random, files, 1)),
   "random files and bytes": (files, random) => {
     const [removal, change] = [random.fraction(), random.fraction() / 2]
@@ -51,28 +54,38 @@ export type LossKind = keyof typeof kinds
 
 const kindNames = Object.keys(kinds) as readonly LossKind[]
 
-/** A limit of the repair: without their record, missing logs beside both epoch files look like the directory of an earlier version. */
-const withRecordIfNeeded = (files: readonly OwnFile[], loss: Loss): Loss => {
+/**
+ * A limit of the repair: without their record, missing logs beside both epoch files look like the directory of an earlier version. So the record
+ * stays in this case. If the server is not intact, an earlier loss can have taken the record, and the logs stay. It can also have
+ * lowered an epoch, so the record of the epochs stays.
+ */
+const withinLimit = (files: readonly OwnFile[], loss: Loss, isIntact: boolean): Loss => {
   const { removed, changed } = loss
-  const keepsEpochs = ![...removed, ...changed].some(isEpochFile)
-  const losesNewLog = files
-    .filter(isLog)
-    // A crash can have left the newest log without transactions.
-    .slice(0, 2)
-    .some((one) => removed.includes(one))
-  const isHidden = keepsEpochs && losesNewLog && !files.some((one) => isRecord(one) && !removed.includes(one))
-  // An earlier loss can have taken the record, and no start has completed since.
-  return isHidden ? { changed, removed: removed.filter((one) => (files.some(isRecord) ? !isRecord(one) : !isLog(one))) } : loss
+  const keepsEpochs = files.filter((one) => isEpochFile(one) && !removed.includes(one) && !changed.includes(one)).length === 2
+  // A crash can have left the newest log without transactions.
+  const newestLogs = files.filter(isLog).slice(0, 2)
+  if (!keepsEpochs) return loss
+  const losesNewestLog = newestLogs.some((one) => removed.includes(one))
+  const showsLoss = isIntact || files.some(isRecord) ? isRecord : isLog
+  const stays = (one: OwnFile): boolean => (losesNewestLog && showsLoss(one)) || (!isIntact && isEpochRecord(one))
+  return { changed, removed: removed.filter((one) => !stays(one)) }
 }
 
-/** The content of a file with one other byte. Another limit of the repair: epoch files have no checksum, so no digit becomes another one. */
-const withOtherByte = (random: Random, { name, file }: OwnFile): Uint8Array => {
+/** Another limit of the repair: epoch files have no checksum, so another number is noticed only if it is below the recorded one. */
+const isUnnoticed = (name: string, bytes: Uint8Array, remaining: readonly OwnFile[]): boolean => {
+  const read = readEpoch(bytes)
+  const [, accepted = 0, current = 0] = remaining.find(isEpochRecord)?.name.split("-") ?? []
+  return /^\w+Epoch/.test(name) && read._tag === "Number" && read.value >= Number(name.startsWith("accepted") ? accepted : current)
+}
+
+/** The content of a file with one other byte. */
+const withOtherByte = (random: Random, { name, file }: OwnFile, remaining: readonly OwnFile[]): Uint8Array => {
   const bytes = bytesOf(file).slice()
   // Most of a log can be preallocated zeros.
   const at = random.between(0, random.chance(0.9) ? Math.max(0, lastUsed(bytes)) : bytes.length - 1)
   const old = bytes[at]!
   do bytes[at] = old ^ (random.chance(0.5) ? 1 << random.between(0, 7) : random.between(1, 255))
-  while (name.includes("Epoch") && readEpoch(bytes)._tag === "Number")
+  while (isUnnoticed(name, bytes, remaining))
   return bytes
 }
 
@@ -85,11 +98,11 @@ export const loseOf =
     tree.syncAll(victim.machine.host)
     durability.remember(victim.folder)
     const files = filesOf(tree, victim).toSorted((one, other) => other.file.number - one.file.number)
-    const { removed, changed: drawn } = withRecordIfNeeded(files, kinds[kind](files, random))
+    const { removed, changed: drawn } = withinLimit(files, kinds[kind](files, random), repairs().isIntact(victim.id))
     const changed = drawn.filter(({ file }) => bytesOf(file).length > 0)
     repairs().loses(victim, [...removed, ...changed])
     for (const { folder, name } of removed) tree.remove(`${folder}/${name}`, "unlink")
-    for (const one of changed) tree.replace(`${one.folder}/${one.name}`, withOtherByte(random, one), world.now())
+    for (const one of changed) tree.replace(`${one.folder}/${one.name}`, withOtherByte(random, one, filesOf(tree, victim)), world.now())
     for (const folder of new Set(files.map((one) => one.folder)))
       if (tree.folderAt(folder, "rmdir").written.size === 0) tree.remove(folder, "rmdir")
     tree.syncAll(victim.machine.host)

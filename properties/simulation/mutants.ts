@@ -15,7 +15,7 @@ import { serviceMutants } from "../mutants/service.ts"
 import { runSeedOf } from "../campaign/run-seed.ts"
 import { keep, replayOf, shorten } from "./finding.ts"
 import type { Plan } from "./plan.ts"
-import { type Condition, conditionsIn, runSecondsOf, type Subject } from "./subject.ts"
+import { type Condition, conditionsIn, conditionsOf, runSecondsOf, type Subject } from "./subject.ts"
 import { type Player, playerOf } from "./player.ts"
 
 /** The stored result of a mutant. */
@@ -139,13 +139,14 @@ const killOf = async (
   healthy: Healthy,
   { seed, seconds, runsMax }: { readonly seed: number; readonly seconds: number; readonly runsMax: number },
 ): Promise<Kill | undefined> => {
-  const { campaigns, mutants, conditions: usual }: Family = families[family]
+  const { campaigns: all, mutants, conditions: usual }: Family = families[family]
+  const campaigns = all.filter((one) => (mutants[name]?.conditions ?? []).every((condition) => conditionsOf(one).includes(condition)))
   const player = playerOf(name)
   const elapsed = (): number => Math.round(player.processorMs() / 100) / 10
   try {
     // A server that cannot even start fails every run, and takes no processor time.
     for (let runs = 1; elapsed() < seconds && runs <= runsMax && healthy.wrong.size < wrongRunsMax; runs += 1) {
-      const campaign = campaigns[(runs - 1) % campaigns.length] ?? campaigns[0]
+      const campaign = campaigns[(runs - 1) % campaigns.length] ?? all[0]
       const own = campaign === "server" ? {} : { subject: campaign }
       const number = Math.ceil(runs / campaigns.length)
       const runSeed = runSeedOf(seed, number)

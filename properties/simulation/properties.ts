@@ -1,7 +1,7 @@
 /** The names of the properties that simulated runs check. */
 import { type Guarantee, guarantees } from "../../src/audit/live/judging/violation.ts"
 import { properties as ofRecipes } from "../subjects/recipes/judging.ts"
-import { type CoreRule, coreRules, isRule } from "../subjects/zab/checks/core.ts"
+import { type CoreRule, coreRules, isRule, type RepairRule, repairRules } from "../subjects/zab/checks/core.ts"
 import { type ChangeRule, changeRules, isChangeRule } from "../traces/zab/changes.ts"
 import { known } from "../options.ts"
 import type { Subject } from "./subject.ts"
@@ -57,9 +57,14 @@ export const ofService: { readonly [name in Guarantee]?: string } = Object.fromE
   Object.entries(guarantees).filter(([name]) => !implied.includes(name)),
 )
 
-export type PropertyName = keyof typeof general | keyof typeof ofRecipes | Guarantee | CoreRule | ChangeRule
+export type PropertyName = keyof typeof general | keyof typeof ofRecipes | Guarantee | CoreRule | ChangeRule | RepairRule
 
-const names = [...Object.keys({ ...general, ...ofRecipes, ...guarantees }), ...coreRules, ...changeRules] as readonly PropertyName[]
+const names = [
+  ...Object.keys({ ...general, ...ofRecipes, ...guarantees }),
+  ...coreRules,
+  ...changeRules,
+  ...repairRules,
+] as readonly PropertyName[]
 
 /** The properties that only the clients of one campaign check. */
 const special: Partial<Record<Subject, object>> = { server: { ...ofRecipes, ...guarantees }, service: ofService }
@@ -92,7 +97,11 @@ const presentNames = (name: string): readonly string[] => (Object.hasOwn(aliases
 /** The names of the properties that a campaign checks. */
 export const propertyNamesOf = (subject: Subject): readonly PropertyName[] =>
   names.filter(
-    (name) => isRule(name) || isChangeRule(name) || [general, special[subject] ?? {}].some((properties) => Object.hasOwn(properties, name)),
+    (name) =>
+      isRule(name) ||
+      isChangeRule(name) ||
+      repairRules.some((rule) => rule === name) ||
+      [general, special[subject] ?? {}].some((properties) => Object.hasOwn(properties, name)),
   )
 
 /** Checks that a campaign has a property with this present or former name. @throws UsageError if there is none */

@@ -34,8 +34,8 @@ export const isSnapshot = ({ name }: OwnFile): boolean => snapshotsIn([name]).le
 
 export type Repairs = ReturnType<typeof repairsOf>
 
-/** Begins to follow an ensemble. */
-export const repairsOf = (tree: FileTree, ensemble: SimulatedEnsemble) => {
+/** Begins to follow an ensemble. `keepsQuorum` is true if the intact servers are a quorum during the whole run. */
+export const repairsOf = (tree: FileTree, ensemble: SimulatedEnsemble, keepsQuorum: boolean) => {
   const underRepair = new Set<number>()
   /** The servers that have led or followed as intact ones, and whose files had no fault since. */
   const intact = new Set<number>()
@@ -80,6 +80,7 @@ export const repairsOf = (tree: FileTree, ensemble: SimulatedEnsemble) => {
       else if (event === "repairs ended without a quorum of intact servers") {
         setUnderRepair(id, false)
         unproven.add(id)
+        if (keepsQuorum) wrong.push(`ShortagesWait: server ${id} votes before its repair, although only a minority has lost files`)
       } else if (event === "starts with damaged files")
         for (const { name, file } of filesOf(tree, member).filter((one) => isLog(one) || isSnapshot(one)))
           kept.get(id)!.set(file, { name, bytes: Buffer.from(bytesOf(file)) })

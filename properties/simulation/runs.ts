@@ -128,7 +128,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
   const world = worldOf({ seed, failed })
   ;({ current } = world)
   // ZabCore has no steps for a member that writes in standalone mode, or whose files an operator removes.
-  const wrongSteps = standalone === "shrunk" ? () => [] : compareWithCore(world, seed, shape)
+  const wrongSteps = standalone === "shrunk" ? () => [] : compareWithCore(world, seed, { ...shape, hasLosses })
   const tree = fileTree()
   const durability = durabilityOf(tree, (path) => ensemble?.members.find(({ folder }) => folder === path)?.logFolder ?? path)
   const traffic = quorumTraffic({
@@ -245,7 +245,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
       open: async (options) => {
         const settings = [...shape.settings, ...(hasOperator ? administrationLines : []), `tickTime=${tickTimeMs}`]
         ensemble = openSimulated(simulation, { ...options, settings, membersAtFirst: shape.membersAtFirst, tls, hasLogDir })
-        repairs = repairsOf(tree, ensemble)
+        repairs = repairsOf(tree, ensemble, !hasShortages && standalone === undefined && (hasLosses || !shape.reconfigures))
         credentials?.install(ensemble)
         void operator?.begin(ensemble)
         const opened = ensemble

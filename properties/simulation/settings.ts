@@ -36,6 +36,7 @@ export const leftOut: Readonly<Record<string, RegExp>> = {
   "the condition `administration` decides it": /^(?:admin|metricsProvider)\./,
   "the condition `scrubbing` decides it": /^scrub\./,
   "it has the same effect as globalOutstandingLimit": /^request_throttle_max_requests$/,
+  "without the repair, a server with damaged files needs an operator": /^autoRepair$/,
 }
 
 const flag = [true, false] as const
