@@ -257,7 +257,8 @@ function* fromFiles<S>(
     last,
     snapshot: isRelabelled ? reach : snapshot?.zxid,
     recent: isRelabelled ? [] : base.recent,
-    epochs,
+    // Without its newest log, the server may lack the history of its currentEpoch. If an operator lets it vote, it must not win with that epoch.
+    epochs: missing === undefined ? epochs : { ...epochs, current: Math.min(epochs.current, Math.max(0, last.epoch)) },
     newestLog,
     loss: isIntact ? undefined : { missing, epochDefect: defect },
     notes: [

@@ -132,7 +132,7 @@ describe("a missing newest log", () => {
     const dataDir = await shortened()
     expect(await lossIn(dataDir)).toBe("certain")
     const database = await asMember(dataDir)
-    expect(database.recovered).toMatchObject({ loss: "certain", lastZxid: txn(2).zxid, acceptedEpoch: 3 })
+    expect(database.recovered).toMatchObject({ loss: "certain", lastZxid: txn(2).zxid, acceptedEpoch: 3, currentEpoch: 1 })
     expect(database.notes).toEqual([expect.stringMatching(/log\.100000003: the newest log is missing .* counts for no quorum until/)])
     await clear(database)
     expect(await lossIn(dataDir)).toBeUndefined()
