@@ -57,6 +57,7 @@ export type Host = ZabHost & {
   serve?(mode: ServingMode, epoch: number): void
   established?(members: Members | undefined): void
   stopServing?(): void
+  leadConfirmed?(): void
   readyToStop?(): void
 }
 
@@ -124,6 +125,8 @@ export const execute = (host: Host, output: Output): void => {
       return host.established?.(output.members)
     case "StopServing":
       return host.stopServing?.()
+    case "LeadConfirmed":
+      return host.leadConfirmed?.()
     case "ReadyToStop":
       return host.readyToStop?.()
     // Only the log needs this output.

@@ -31,6 +31,7 @@ import {
 import { isBeforeWindow } from "../zab/sync-decision.ts"
 import { createZab, type Zab } from "../zab/zab.ts"
 import * as Abstention from "./abstention.ts"
+import * as Confirmation from "./confirmation.ts"
 import * as Membership from "./membership.ts"
 import * as Repair from "./repair.ts"
 import * as Roles from "./roles.ts"
@@ -316,7 +317,7 @@ const endRole = (step: Draft, why: string): void => {
 
 /** Leaves the role: applies all logged transactions to the tree, and starts an election round. It ends at once if the next leader is known. */
 const leave = (step: Draft): void => {
-  const { zab: before, end, next, peers } = step.state
+  const { zab: before, end, next, peers, confirmation } = step.state
   assert(before.role !== "LOOKING", "a server leaves only a role that it has")
   const input: ZabInput = { _tag: before.role === "LEADING" ? "LeaveOffice" : "LeaveLeader" }
   const result = step.parts.zab(before, input)
@@ -329,6 +330,7 @@ const leave = (step: Draft): void => {
   const looking = { zab: result.state, leaving: false, end: Roles.afterRole(end), next: undefined, held: undefined, isSuccessor: false }
   update(step, { ...looking, peers: Voting.withoutLearners(peers), isWithdrawn: false, stalls: Stalls.noStalls })
   if (isEstablished(before)) update(step, { knownCommit: { zxid: before.processed, epoch: before.epoch, leader: before.leader } })
+  if (confirmation !== undefined) update(step, { confirmation: { ...confirmation, echoed: undefined } })
   if (Repair.isUnderRepair(step.state.repair)) update(step, { repair: Repair.underRepair(step.state.repair.loss) })
   if (next !== undefined) step.state = Membership.withConfiguration(step.state, next)
   startRound(step, result.action)
@@ -389,6 +391,7 @@ const halfTick = (step: Draft, unloggedBytes: number): void => {
   for (const [position, { id }] of leader.settings.ensemble.members.entries())
     if (isSynchronized(leader.learners[position]?.progress))
       step.outputs.push({ _tag: "Zab", output: { _tag: "Send", to: id, packet: { _tag: "PING", zxid: lastKnown(leader) } } })
+  if (Roles.leads(step.state)) step.outputs.push(...Confirmation.pingsOf(step.state))
   checkQuorum(step, true)
   if (Roles.leads(step.state)) checkProgress(step, unloggedBytes)
 }
@@ -556,6 +559,11 @@ const hear = (step: Draft, from: ServerId, packet: Packet): ZabAction => {
 const received = (step: Draft, from: ServerId, packet: Packet): void => {
   const { zab, held } = step.state
   if (zab.role !== "LEADING" && !isFollowing(zab, from)) return
+  if (packet._tag === "PING" && Confirmation.isNumbered(packet.zxid)) {
+    if (zab.role === "LEADING") return Roles.leads(step.state) ? add(step, Confirmation.echoed(step.state, from, packet.zxid)) : undefined
+    // This server may have helped to establish a later epoch before it lost its files.
+    if (Repair.isUnderRepair(step.state.repair)) return
+  }
   const arrived = arrival(zab, held, packet)
   if ("wrong" in arrived) return addZabOutputs(step, [{ _tag: "Violation", from, violation: arrived.wrong }], false)
   if (arrived.held !== held) update(step, { held: arrived.held })
@@ -679,6 +687,8 @@ const take = (step: Draft, input: Input): void => {
       return void runZab(step, input)
     case "LossCleared":
       return lossCleared(step)
+    case "ConfirmationRequested":
+      return Roles.leads(state) ? add(step, Confirmation.begun(state)) : undefined
     case "ContinueRequested":
       return continueRequested(step)
     case "TruncationImpossible":

@@ -18,6 +18,7 @@ import {
   type State as ZabState,
 } from "../zab/state.ts"
 import type { HeldSnapshot } from "../zab/arrival.ts"
+import type { Confirmation } from "./confirmation.ts"
 import type { Configuration, ConfigurationReader, Members, VersionedConfiguration } from "./membership.ts"
 import type { KnownCommit, Loss, Repair, RepairResult, RepairTask } from "./repair.ts"
 import type { RoleEnd, RoleSettings, ServingMode, Shutdown } from "./roles.ts"
@@ -73,6 +74,8 @@ export type State = {
   readonly stalls: Stalls
   /** Missing if this server has everything that it has promised or acknowledged. */
   readonly repair?: Repair | undefined
+  /** Missing until this server has confirmed that it leads. */
+  readonly confirmation?: Confirmation | undefined
   /** Missing until an established role has ended. */
   readonly knownCommit?: KnownCommit | undefined
 }
@@ -108,6 +111,8 @@ export type Input =
   | { readonly _tag: "Notified"; readonly notification: Extract<ElectionInput, { _tag: "Received" }> }
   /** The process must stop. It can end when the server answers with `ReadyToStop`. */
   | { readonly _tag: "StopRequested" }
+  /** The service must know that this server still leads. The answer is `LeadConfirmed`, unless the role ends first. */
+  | { readonly _tag: "ConfirmationRequested" }
   /** An operator lets this server under repair vote, although intact servers are missing. */
   | { readonly _tag: "ContinueRequested" }
   | Extract<RepairResult, { _tag: "LossCleared" }>
@@ -178,6 +183,8 @@ export type Output =
   /** Starts or stops the service for clients. In every mode except `read-only`, the epoch is established. */
   | { readonly _tag: "Serve"; readonly mode: ServingMode; readonly epoch: number }
   | { readonly _tag: "StopServing" }
+  /** No later epoch was established at the time of the last `ConfirmationRequested`. */
+  | { readonly _tag: "LeadConfirmed" }
   /** The process can end. This is the answer to `StopRequested`. */
   | { readonly _tag: "ReadyToStop" }
   /** The members that this server knows, or their addresses, have changed. Its next notifications may go to new members. */

@@ -11,8 +11,11 @@ import * as Jute from "../wire/jute.ts"
 import { writeBuffer } from "../wire/jute-writer.ts"
 import type { SessionTimeout } from "../wire/quorum-packet-data.ts"
 import { beginFrame, type Connection } from "./connection.ts"
+import { leaseMsOf } from "./gate.ts"
+import { afterCommit } from "./leases.ts"
+import { recordMove } from "./ordering.ts"
 import { requestSession } from "./requests.ts"
-import { beginBareReply, closeConnection, ordersTransactions, send, type ServiceContext } from "./service-context.ts"
+import { beginBareReply, closeConnection, continueReading, ordersTransactions, send, type ServiceContext } from "./service-context.ts"
 import type { Owner } from "./session-registry.ts"
 import { sendWithheldEvents } from "./watching.ts"
 
@@ -55,8 +58,11 @@ export const openSession = (context: ServiceContext, connection: Connection): vo
   connection.phase = "open"
   const { session, stats } = connection
   stats.lastOperation = "SESS"
+  connection.greeting = undefined
+  // No other server can end a local session.
+  if (connection.isLocal) connection.leaseEndsAtMs = Number.POSITIVE_INFINITY
   respond(context, connection, session, stats.timeoutMs, passwordOf(session))
-  if (!connection.paused) connection.transport.resume()
+  continueReading(context, connection)
 }
 
 /** Refuses a session. A client treats a response with timeout 0 as the end of its session. */
@@ -93,15 +99,29 @@ const startSession = (context: ServiceContext, connection: Connection): void => 
   openSession(context, connection)
 }
 
+/** The result of a session's move. Its transactions up to `proposed` belong to its earlier connections. */
+export type MoveAnswer = (isValid: boolean, proposed: Zxid) => void
+
 /**
- * Moves a session to `owner`, which is this server or one of its learners. Returns false if the session is not open, or if two clients
+ * Moves a session to `owner`, which is this server or one of its learners. This fails if the session is not open, or if two clients
  * share its id, because each of them would close the other's connection. Only earlier versions of zoocheck gave the same id to two clients.
+ *
+ * If servers keep their connections during elections, the answer waits until the move is committed; see holding.ts.
  */
 export const takeOverSession = (
-  { sessions, dependencies }: ServiceContext,
+  context: ServiceContext,
   { sessionId, timeoutMs }: SessionTimeout,
   owner: Owner,
-): boolean => !dependencies.tree().shared.has(sessionId) && sessions.revalidate(sessionId, owner, timeoutMs, dependencies.elapsedMs())
+  answer: MoveAnswer,
+): void => {
+  const { sessions, dependencies, leases } = context
+  const hasMoved = sessions.tracker().owner(sessionId) !== owner
+  const isValid = !dependencies.tree().shared.has(sessionId) && sessions.revalidate(sessionId, owner, timeoutMs, dependencies.elapsedMs())
+  if (!leases.recordsMoves) return answer(isValid, context.proposed)
+  const answerAfter = (zxid: Zxid): void => afterCommit(context, leases.moves, zxid, () => answer(isValid, zxid))
+  if (isValid && hasMoved) recordMove(context, sessionId, answerAfter)
+  else answerAfter(context.proposed)
+}
 
 const resumeSession = (context: ServiceContext, connection: Connection, { sessionId, passwd }: ConnectRequest): void => {
   const { sessions, dependencies } = context
@@ -128,8 +148,15 @@ const resumeSession = (context: ServiceContext, connection: Connection, { sessio
     context.revalidating.set(sessionId, { connection, unanswered })
     return dependencies.revalidate({ sessionId, timeoutMs })
   }
-  connection.after = context.proposed
-  if (takeOverSession(context, { sessionId, timeoutMs }, context.settings.serverId)) openSession(context, connection)
+  takeOverSession(context, { sessionId, timeoutMs }, context.settings.serverId, (isValid, proposed) =>
+    finishMove(context, connection, isValid, proposed),
+  )
+}
+
+const finishMove = (context: ServiceContext, connection: Connection, isValid: boolean, proposed: Zxid): void => {
+  if (connection.phase !== "connecting") return
+  connection.after = proposed
+  if (isValid) openSession(context, connection)
   else refuseSession(context, connection, "session_expired")
 }
 
@@ -141,10 +168,21 @@ export const revalidated = (context: ServiceContext, sessionId: bigint, isValid:
   // The leader answers in order. Only the last answer is for this connection; earlier ones are for closed connections of the session.
   if (unanswered > 1) return void context.revalidating.set(sessionId, { connection, unanswered: unanswered - 1 })
   context.revalidating.delete(sessionId)
-  if (connection.phase !== "connecting") return
-  connection.after = proposed
-  if (isValid) openSession(context, connection)
-  else refuseSession(context, connection, "session_expired")
+  finishMove(context, connection, isValid, proposed)
+}
+
+/** Asks for the session of a connection, or does so again in a new role. */
+export const beginSession = (context: ServiceContext, connection: Connection): void => {
+  const { greeting: request } = connection
+  if (request === undefined) return
+  if (context.bySession.get(connection.session) === connection) context.bySession.delete(connection.session)
+  if (context.mode === "read-only" && request.readOnly !== true) return closeConnection(context, connection, "not_read_only_client")
+  if (isClientAhead(context, request)) return closeConnection(context, connection, "client_zxid_ahead")
+  // The commit of a new session confirms the leader. A session that stays on its server needs no commit, and so a confirmation.
+  if (context.dependencies.failOver !== undefined)
+    connection.leaseEndsAtMs = request.sessionId === 0n ? context.dependencies.elapsedMs() + leaseMsOf(connection) : 0
+  if (request.sessionId === 0n) startSession(context, connection)
+  else resumeSession(context, connection, request)
 }
 
 /** Handles the first frame of a connection. (Spec: Begin, Connect and LearnEnd in module Sessions.) */
@@ -153,8 +191,6 @@ export const connect = (context: ServiceContext, connection: Connection, reader:
   if (Jute.isMalformed(request)) return closeConnection(context, connection, "malformed_connect_request")
   const kind = request.sessionId !== 0n ? "renewed" : context.settings.localSessions ? "local" : "global"
   if (!context.throttle(kind, context.dependencies.elapsedMs())) return closeConnection(context, connection, "connection_throttled")
-  if (context.mode === "read-only" && request.readOnly !== true) return closeConnection(context, connection, "not_read_only_client")
-  if (isClientAhead(context, request)) return closeConnection(context, connection, "client_zxid_ahead")
   const { minSessionTimeoutMs, maxSessionTimeoutMs } = context.settings
   connection.readOnly = request.readOnly
   connection.stats.timeoutMs = Math.min(Math.max(request.timeOut, minSessionTimeoutMs), maxSessionTimeoutMs)
@@ -162,8 +198,8 @@ export const connect = (context: ServiceContext, connection: Connection, reader:
   connection.stats.lastCxid = 0
   // Read no requests until the session is confirmed.
   connection.transport.pause()
-  if (request.sessionId === 0n) startSession(context, connection)
-  else resumeSession(context, connection, request)
+  connection.greeting = { ...request, passwd: request.passwd.slice() }
+  if (context.hold === undefined) beginSession(context, connection)
 }
 
 // Authentication requests. They are answered immediately, before earlier requests that are still waiting. (Apache:

@@ -1,8 +1,10 @@
 /** The state of one client connection: session, identities, unanswered requests. (Apache: ServerCnxn, CommitProcessor's queues.) */
 import * as Zxid from "../base/zxid.ts"
 import type { Identity } from "../prepare/access.ts"
+import type { ConnectRequest } from "../request/connect.ts"
 import { type Reader, readerOf, rewind } from "../wire/jute.ts"
 import { type Writer, clear, writeInt, writerOf, writtenView } from "../wire/jute-writer.ts"
+import type { Withheld } from "./gate.ts"
 import { type ConnectionStats, noLatency } from "./statistics.ts"
 import type { ClientTransport, SaslExchange } from "./dependencies.ts"
 
@@ -16,7 +18,7 @@ export type Pending = {
   awaits: "commit" | "sync" | "turn"
   /** The length of the request without its header. */
   readonly bytes: number
-  /** The reader of a copy of the request, which begins at `from`. Only for requests that are parsed when they are answered, or later. */
+  /** The reader of a copy of the request, which begins at `from`. Only for requests that are parsed or repeated later. */
   readonly copy: Reader | undefined
   readonly from: number
   /** The indexes of the create2 operations in a multi. */
@@ -52,7 +54,13 @@ export type Connection = {
    * session need not record the renewal.
    */
   touchedTick: number
+  /** True while too many requests are unanswered. */
   paused: boolean
+  /** The first request, until the session is confirmed. */
+  greeting: ConnectRequest | undefined
+  /** The time until which the client may get output; infinite if it needs no lease. See gate.ts. */
+  leaseEndsAtMs: number
+  withheld: Withheld | undefined
 }
 
 /** Creates the state of a new connection. */
@@ -85,6 +93,9 @@ export const newConnection = (transport: ClientTransport, nowOnWallMs: number): 
   pendingFrom: 0,
   touchedTick: -1,
   paused: false,
+  greeting: undefined,
+  leaseEndsAtMs: Number.POSITIVE_INFINITY,
+  withheld: undefined,
 })
 
 /** The oldest unanswered request. */
@@ -138,11 +149,9 @@ export const beginFrame = (): Writer => {
   return frame
 }
 
-/** Fills in the length prefix, and sends the frame that was started last. Returns the length of the frame with its prefix, in bytes. */
-export const sendFrame = (connection: Connection): number => {
+/** Fills in the length prefix of the frame that was started last. The result is valid until the next frame begins. */
+export const endFrame = (): Uint8Array => {
   const bytes = writtenView(frame)
   frame.view.setInt32(0, bytes.length - lengthBytes)
-  connection.stats.sent += 1
-  connection.transport.send(bytes)
-  return bytes.length
+  return bytes
 }

@@ -90,6 +90,16 @@ export type Authentication = {
   readonly sasl: (() => SaslExchange) | undefined
 }
 
+/** The functions with which a member of an ensemble leases sessions, and keeps its clients during an election. */
+export type FailOver = {
+  /** False if this server serves no clients while it leads. */
+  readonly leaderServes: boolean
+  /** On a leader: begins to confirm that this server still leads. The answer is the service's `leadConfirmed`. */
+  readonly confirmLead: () => void
+  /** On a learner: reports active sessions without waiting for the leader's PING. */
+  readonly report: (sessions: readonly SessionTimeout[]) => void
+}
+
 /** The surrounding server. */
 export type ServiceDependencies = {
   /** Milliseconds since 1970, for the times in transactions. */
@@ -100,6 +110,8 @@ export type ServiceDependencies = {
   readonly authentication: Authentication
   /** The audit log; undefined if it is disabled. */
   readonly audit?: Audit | undefined
+  /** Undefined on a standalone server, and with `keepConnections=false`. */
+  readonly failOver?: FailOver | undefined
   /**
    * Proposes a transaction on a leader or a standalone server. `make` is called with the zxid of the transaction, immediately or later, in
    * the order of the calls of `propose`. It is never called if the role ends first.

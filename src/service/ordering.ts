@@ -111,6 +111,18 @@ const hasMoved = ({ sessions }: ServiceContext, { session, owner }: SubmittedWri
  */
 const noClient = { session: 0n, cxid: -1 } as const
 
+/** The xid in the error transaction that records the move of a session. No client uses it. */
+export const moveXid = -0x8000_0000
+
+/** Proposes the record that a session has moved to another server, and calls `proposed` with its zxid. */
+export const recordMove = (context: ServiceContext, session: bigint, proposed: (zxid: Zxid) => void): void =>
+  context.dependencies.propose((zxid) => {
+    const write = { session, cxid: moveXid, owner: "server", identities: [], request: undefined } as const
+    const bytes = transactionOf(context, write, refused(errorCode.sessionMoved), zxid)
+    proposed(zxid)
+    return bytes
+  })
+
 const changeMembers = (context: ServiceContext, change: MemberChange): void =>
   context.dependencies.propose((zxid) => {
     const { latest, request, write } = change

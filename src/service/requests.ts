@@ -80,6 +80,7 @@ const upgrade = (context: ServiceContext, connection: Connection): boolean => {
   if (!context.settings.localSessionsUpgrade) return false
   const { session, stats } = connection
   connection.isLocal = false
+  if (context.dependencies.failOver !== undefined) connection.leaseEndsAtMs = 0
   context.sessions.endLocal(session)
   requestSession(context, session, stats.timeoutMs)
   return true
@@ -115,25 +116,61 @@ export const dequeue = (context: ServiceContext, connection: Connection, oldest:
   resumeReading(context)
 }
 
-const write = (context: ServiceContext, connection: Connection, pending: Pending, reader: Jute.Reader): void => {
-  const { dependencies } = context
+/** Sends a request to the leader. */
+const forward = (
+  { dependencies }: ServiceContext,
+  { session, identities }: Connection,
+  { xid, type }: Pending,
+  reader: Jute.Reader,
+): void =>
+  dependencies.forward({
+    sessionId: session,
+    cxid: xid,
+    opcode: type,
+    request: reader.bytes.slice(reader.at, reader.end),
+    authinfo: identities,
+  })
+
+/** Asks for the transaction of a queued write. */
+const submit = (context: ServiceContext, connection: Connection, pending: Pending, reader: Jute.Reader): void => {
+  if (!ordersTransactions(context)) return forward(context, connection, pending, reader)
   const { session, identities } = connection
-  const { at, end } = reader
-  const isOrdering = ordersTransactions(context)
-  const request = isOrdering || connection.isLocal ? parseWrite(reader, pending.type) : undefined
-  if (connection.isLocal && createsEphemeral(request) && !upgrade(context, connection)) {
+  orderRequest(context, {
+    session,
+    cxid: pending.xid,
+    owner: context.settings.serverId,
+    identities,
+    request: parseWrite(reader, pending.type),
+  })
+}
+
+const write = (context: ServiceContext, connection: Connection, pending: Pending, reader: Jute.Reader): void => {
+  if (connection.isLocal && createsEphemeral(parseWrite({ ...reader }, pending.type)) && !upgrade(context, connection)) {
     enqueue(context, connection, { ...pending, awaits: "turn" })
     return answerReady(context, connection)
   }
   enqueue(context, connection, pending)
-  if (isOrdering) return orderRequest(context, { session, cxid: pending.xid, owner: context.settings.serverId, identities, request })
-  dependencies.forward({
-    sessionId: session,
-    cxid: pending.xid,
-    opcode: pending.type,
-    request: reader.bytes.slice(at, end),
-    authinfo: identities,
+  submit(context, connection, pending, reader)
+}
+
+/** Asks the leader to answer a queued sync. Without an answer, the request waits for the next role. */
+const forwardSync = (context: ServiceContext, connection: Connection, pending: Pending, reader: Jute.Reader): void => {
+  context.syncs.push((isAnswered) => {
+    if (!isAnswered) return
+    pending.awaits = "turn"
+    if (connection.phase === "open") answerReady(context, connection)
   })
+  forward(context, connection, pending, reader)
+}
+
+/** Submits the writes and syncs of a connection again, in their order, because the former leader will never answer them. */
+export const repeatRequests = (context: ServiceContext, connection: Connection): void => {
+  for (const pending of connection.pending.slice(connection.pendingFrom)) {
+    if (pending.awaits === "commit") submit(context, connection, pending, readerOfCopy(pending))
+    else if (pending.awaits === "sync" && ordersTransactions(context)) pending.awaits = "turn"
+    else if (pending.awaits === "sync") forwardSync(context, connection, pending, readerOfCopy(pending))
+  }
+  answerReady(context, connection)
 }
 
 /** Ends a local session, which needs no transaction. */
@@ -233,19 +270,12 @@ export const receiveRequest = (
       reader,
     )
   const isWrite = waitsFor === "commit"
-  // The audit log needs the request of a write after its transaction is applied.
-  const copy = isWrite && context.dependencies.audit === undefined ? undefined : context.copyRequest(reader)
+  // The audit log needs the request of a write after its transaction is applied, and the next leader may need it again.
+  const { audit, failOver } = context.dependencies
+  const copy = isWrite && audit === undefined && failOver === undefined ? undefined : context.copyRequest(reader)
   const parts = type === opCode.multi ? create2Parts(reader) : noParts
   const pending: Pending = { xid, type, receivedAtMs, awaits: waitsFor, bytes, copy, from: copy?.at ?? 0, create2Parts: parts }
   if (isWrite) return write(context, connection, pending, reader)
   enqueue(context, connection, pending)
-  if (waitsFor === "sync") {
-    context.syncs.push((isAnswered) => {
-      pending.awaits = "turn"
-      if (isAnswered && connection.phase === "open") answerReady(context, connection)
-    })
-    const { session, identities } = connection
-    const request = reader.bytes.slice(reader.at, reader.end)
-    context.dependencies.forward({ sessionId: session, cxid: xid, opcode: type, request, authinfo: identities })
-  }
+  if (waitsFor === "sync") forwardSync(context, connection, pending, reader)
 }

@@ -2,10 +2,13 @@
 import type { Zxid } from "../base/zxid.ts"
 import type { Preparation } from "../prepare/prepare.ts"
 import type { Tree } from "../tree/tree.ts"
+import type { Gate } from "./gate.ts"
+import type { Hold } from "./holding.ts"
+import type { Leases } from "./leases.ts"
 import type { MemberChange } from "./ordering.ts"
 import type { CopyRequest } from "./requests.ts"
 import type { Watches } from "./watch/watches.ts"
-import { beginFrame, type Connection, type Pending, sendFrame } from "./connection.ts"
+import { beginFrame, type Connection, endFrame, type Pending } from "./connection.ts"
 import { type Counters, countLatency, countResponse, type Mode } from "./statistics.ts"
 import type { SessionRegistry } from "./session-registry.ts"
 import type { ServiceDependencies, Settings } from "./dependencies.ts"
@@ -22,6 +25,10 @@ export type ServiceContext = {
   mode: Mode | undefined
   /** The epoch of the current role; 0 on a standalone server. */
   epoch: number
+  /** Undefined unless the server keeps its connections between two roles. */
+  hold: Hold | undefined
+  readonly gate: Gate
+  leases: Leases
   readonly connections: Set<Connection>
   /** The connection of each session that is connected to this server. */
   readonly bySession: Map<bigint, Connection>
@@ -87,6 +94,14 @@ export const removeOutstanding = (context: ServiceContext, { bytes }: Pending): 
   context.outstandingBytes -= bytes
 }
 
+/** The server stops reading a connection while this many bytes of its output are withheld. */
+export const withheldBytesPaused = 65_536
+
+/** Reads a connection again, unless another reason against it remains. */
+export const continueReading = ({ hold }: ServiceContext, { phase, paused, withheld, transport }: Connection): void => {
+  if (phase === "open" && hold === undefined && !paused && (withheld?.bytes ?? 0) < withheldBytesPaused) transport.resume()
+}
+
 /** Resumes the paused connections once the unanswered requests are below half of the limits. */
 export const resumeReading = (context: ServiceContext): void => {
   const { outstandingMax, outstandingBytesMax } = context.settings
@@ -98,7 +113,7 @@ export const resumeReading = (context: ServiceContext): void => {
     return
   for (const connection of context.pausedConnections) {
     connection.paused = false
-    connection.transport.resume()
+    continueReading(context, connection)
   }
   context.pausedConnections.clear()
 }
@@ -136,10 +151,20 @@ export const forgetAbandoned = (context: ServiceContext, session: bigint): void 
   resumeReading(context)
 }
 
+/** The reasons for closing a connection that the last answer tells the client. */
+const reasonsWithAnswer: ReadonlySet<string> = new Set([
+  "client_closed_session",
+  "auth_failed",
+  "authentication_required",
+  "unknown_operation",
+])
+
 /** Closes a connection after all queued data is sent, and removes its state. (Spec: Break in module Sessions.) */
 export const closeConnection = (context: ServiceContext, connection: Connection, reason: string, why?: string): void => {
   if (connection.phase === "closed") return
+  const isRefused = connection.phase === "connecting" || reasonsWithAnswer.has(reason)
   connection.phase = "closed"
+  context.gate.forget(connection, isRefused)
   context.connections.delete(connection)
   context.pausedConnections.delete(connection)
   if (context.bySession.get(connection.session) === connection) context.bySession.delete(connection.session)
@@ -169,9 +194,12 @@ export const beginBareReply = (xid: number, err: number): Writer => {
 /** The length prefix of a frame. */
 const lengthBytes = 4
 
-/** Sends the frame that was started last. */
-export const send = (context: ServiceContext, connection: Connection): void => {
-  const bytes = sendFrame(connection)
+/** Sends the frame that was started last. `isAnswer` is false for a watch event. */
+export const send = (context: ServiceContext, connection: Connection, isAnswer = true): void => {
+  const frame = endFrame()
+  const bytes = frame.length
+  connection.stats.sent += 1
+  context.gate.send(connection, frame, isAnswer)
   context.counters.sent += 1
   context.counters.bytesSent += bytes
   countResponse(context.counters, bytes - lengthBytes)

@@ -21,15 +21,28 @@ import type { Tree } from "../tree/tree.ts"
 import { watchesOf } from "./watch/watches.ts"
 import * as Jute from "../wire/jute.ts"
 import type { ForwardedRequest, SessionTimeout } from "../wire/quorum-packet-data.ts"
-import { authenticate, authenticateSasl, connect, isAdmitted, openSession, revalidated, takeOverSession } from "./connecting.ts"
+import {
+  authenticate,
+  authenticateSasl,
+  connect,
+  isAdmitted,
+  type MoveAnswer,
+  openSession,
+  revalidated,
+  takeOverSession,
+} from "./connecting.ts"
 import { auditDeletions, auditWrite } from "./auditing.ts"
 import { answerCommit } from "./commits.ts"
 import { type Connection, firstPending, newConnection } from "./connection.ts"
-import { continueMemberChange, orderRequest, parseWrite } from "./ordering.ts"
+import { gateOf } from "./gate.ts"
+import { beginHold, canContinue, closeAll, endHold } from "./holding.ts"
+import { leadConfirmed, noLeases, probeAnswered, probeSession, releaseWaiters, renewLeases, whenConfirmed } from "./leases.ts"
+import { continueMemberChange, moveXid, orderRequest, parseWrite } from "./ordering.ts"
 import { endOwn, leaveOwn, orderForLearner, orderOwn, syncSelf } from "./own-requests.ts"
 import {
   beginReply,
   closeConnection,
+  continueReading,
   countAnswer,
   forgetAbandoned,
   isAbandoned,
@@ -37,6 +50,7 @@ import {
   ordersTransactions,
   type ServiceContext,
   send,
+  withheldBytesPaused,
 } from "./service-context.ts"
 import { sessionRegistryOf } from "./session-registry.ts"
 import type { ClientTransport, ServiceDependencies, Settings } from "./dependencies.ts"
@@ -66,6 +80,12 @@ export type Service = {
   readonly serve: (mode: Mode, epoch: number) => void
   /** Ends the role: closes all connections and drops all outstanding requests. */
   readonly stop: () => void
+  /** Ends the role, but holds the connections for the next one if that is possible. */
+  readonly suspend: () => void
+  /** Must be called when the log was truncated or replaced, because the answers that wait for the next role may then be wrong. */
+  readonly treeReplaced: () => void
+  /** On a leader: handles the answer to `confirmLead`. */
+  readonly leadConfirmed: () => void
   /**
    * Sends the watch events and answers for a transaction. Must be called with each result of the tree's `apply`, before any other call of
    * the service, so that no client reads a change before its event.
@@ -81,13 +101,13 @@ export type Service = {
   readonly learnerLeft: (learner: number) => void
   /** On a leader: renews sessions that a learner reported as active. */
   readonly touched: (sessions: readonly SessionTimeout[]) => void
-  /** On a leader: returns true if the session is open, and moves it to the learner that asked. */
-  readonly revalidate: (learner: number, session: SessionTimeout) => boolean
+  /** On a leader: moves a session to the learner that asked, if the session is open. The answer comes now or later, unless the role ends. */
+  readonly revalidate: (learner: number, session: SessionTimeout, answer: MoveAnswer) => void
   /** On a learner: returns the sessions that were active since the last call. Must be called for each PING of the leader. */
   readonly takeTouched: () => readonly SessionTimeout[]
   /**
    * On a learner: disconnects the clients whose sessions may expire soon, because the leader has not asked for them. They can still keep their
-   * sessions on another server. Must be called several times in each tick.
+   * sessions on another server. Also ends a hold that lasts too long. Must be called several times in each tick.
    */
   readonly releaseUnreported: () => void
   /**
@@ -106,6 +126,9 @@ export type Service = {
 
 const headerBytes = 8
 
+/** The limit for the withheld output of all connections, in bytes. Above it, a connection with much output is closed. */
+const withheldBytesMax = 2 ** 26
+
 /** Creates a service that does not serve clients yet. */
 export const serviceOf = (settings: Settings, dependencies: ServiceDependencies): Service => {
   const counters = noCounters()
@@ -115,6 +138,18 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
     dependencies,
     mode: undefined,
     epoch: 0,
+    hold: undefined,
+    gate: gateOf({
+      elapsedMs: dependencies.elapsedMs,
+      confirm: (connections, done) => renewLeases(context, connections, done),
+      changed: (connection, totalBytes) => {
+        if (connection.withheld === undefined) return continueReading(context, connection)
+        if (connection.withheld.bytes < withheldBytesPaused) return
+        if (totalBytes > withheldBytesMax) closeConnection(context, connection, "too_much_withheld")
+        else connection.transport.pause()
+      },
+    }),
+    leases: noLeases(),
     connections: new Set(),
     bySession: new Map(),
     watches: watchesOf<Connection>(),
@@ -152,6 +187,7 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
     const type = Jute.readInt(reader, "type")
     connection.stats.lastOperation = shortNames[type] ?? "NA"
     const now = renewSession(connection)
+    context.gate.heard(connection, now)
     if (type === opCode.auth) return authenticate(context, connection, xid, reader)
     if (type === opCode.sasl) return authenticateSasl(context, connection, xid, reader)
     if (!isAdmitted(context, connection)) {
@@ -185,7 +221,7 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
   const addSession = (session: bigint, timeoutMs: number): void => {
     sessions.add(session, timeoutMs, dependencies.elapsedMs())
     const connection = context.bySession.get(session)
-    if (connection?.phase === "connecting" && !context.revalidating.has(session)) openSession(context, connection)
+    if (connection?.phase === "connecting" && connection.greeting?.sessionId === 0n) openSession(context, connection)
   }
 
   /** Answers a write, and the requests that waited for it. */
@@ -219,8 +255,9 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
 
   /** Sends the watch events of a transaction, and then the answers that wait for it. (Spec: Apply in module Sessions.) */
   const applied = (result: Applied): void => {
-    // A server that has ended its role applies the rest of its log, but serves no clients.
-    if (context.mode === undefined) return
+    // A server that has ended its role applies the rest of its log.
+    if (context.mode === undefined && context.hold === undefined) return
+    if (dependencies.failOver !== undefined) context.gate.setTime(dependencies.elapsedMs())
     const { bytes, txn } = result
     const { body, failed } = txn
     sendEvents(context, result)
@@ -242,11 +279,16 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
         if (!wasAbandoned) answer(connection, dependencies.tree(), result)
         // The session was closed without a request on this connection: it has expired.
         if (ends) closeConnection(context, connection, "session_expired")
+        else if (txn.cxid === moveXid && connection.phase === "open" && Zxid.compare(zxidOf(txn), connection.after) > 0)
+          closeConnection(context, connection, "session_moved")
       }
     }
     if (context.ordered !== undefined) endOwn(context, session, txn.cxid, body)
     if (body.type === txnType.closeSession && context.abandoned.size > 0) forgetAbandoned(context, session)
     if (context.memberChanges.size > 0) continueMemberChange(context, zxidOf(txn))
+    const { confirmed, moves } = context.leases
+    if (moves.length > 0) releaseWaiters(moves, zxidOf(txn))
+    if (confirmed.length > 0) releaseWaiters(confirmed, zxidOf(txn))
   }
 
   /** Ends the sessions whose clients were silent for too long. (Spec: Expire in module Sessions.) */
@@ -258,6 +300,7 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
     counters.sessionsExpired += global.length + local.length
     for (const session of global)
       orderRequest(context, { session, cxid: 0, owner: "server", identities: [], request: { _tag: "closeSession" } })
+    if (global.length > 0) context.leases.lastExpiry = context.proposed
     for (const session of local) {
       sessions.endLocal(session)
       const connection = context.bySession.get(session)
@@ -269,6 +312,7 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
   let reportedAtMs = 0
 
   const releaseUnreported = (): void => {
+    if (context.hold !== undefined && dependencies.elapsedMs() >= context.hold.endsAtMs) closeAll(context)
     if (context.mode !== "follower" && context.mode !== "observer") return
     const silentMs = dependencies.elapsedMs() - reportedAtMs
     if (silentMs <= settings.tickTimeMs) return
@@ -300,9 +344,27 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
     orderRequest(context, { session: sessionId, cxid, owner: learner, identities: authinfo ?? [], request: bodyReader.failure ?? parsed })
   }
 
+  /** Forgets everything that belongs to the role, except the connections. */
+  const endRole = (): void => {
+    context.mode = undefined
+    context.leases = noLeases()
+    context.revalidating.clear()
+    leaveOwn(context)
+    context.learnerSyncs.length = 0
+    context.proposed = Zxid.zero
+    context.memberChanges.clear()
+    context.preparation.forget()
+  }
+
+  const stop = (): void => {
+    context.mode = undefined
+    closeAll(context)
+    endRole()
+  }
+
   return {
     accept: (transport) => {
-      if (context.mode === undefined) return undefined
+      if (context.mode === undefined && context.hold === undefined) return undefined
       const connection = newConnection(transport, dependencies.wallClockMs())
       context.connections.add(connection)
       return {
@@ -315,26 +377,28 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
       }
     },
     serve: (mode, epoch) => {
+      const continues = canContinue(context, mode, epoch)
+      if (context.hold !== undefined && !continues) closeAll(context)
       context.mode = mode
       context.epoch = epoch
       reportedAtMs = dependencies.elapsedMs()
       context.preparation.forget()
       if (settings.ttlOf353Enabled) adoptTtlNodesOf353(dependencies.tree())
-      sessions.begin(ordersTransactions(context), dependencies.tree().sessions, dependencies.elapsedMs())
+      sessions.begin(ordersTransactions(context), dependencies.tree().sessions, dependencies.elapsedMs(), continues)
+      if (dependencies.failOver !== undefined && mode === "leader") context.leases.recordsMoves = true
+      // The answer shows if the leader records moves.
+      else if (dependencies.failOver !== undefined && mode !== "read-only") renewLeases(context, [], () => undefined)
+      endHold(context)
     },
-    stop: () => {
-      context.mode = undefined
-      for (const connection of context.connections) closeConnection(context, connection, "server_stops_serving")
-      context.abandoned.clear()
-      context.outstanding = 0
-      context.outstandingBytes = 0
-      context.revalidating.clear()
-      leaveOwn(context)
-      context.learnerSyncs.length = 0
-      context.proposed = Zxid.zero
-      context.memberChanges.clear()
-      context.preparation.forget()
+    stop,
+    suspend: () => {
+      if (context.mode === undefined) return
+      beginHold(context)
+      if (context.hold === undefined) stop()
+      else endRole()
     },
+    treeReplaced: () => (context.hold === undefined ? undefined : closeAll(context)),
+    leadConfirmed: () => leadConfirmed(context),
     applied,
     tick: () => {
       expireSessions()
@@ -346,17 +410,27 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
       context.learnerSyncs = context.learnerSyncs.filter((one) => one.learner !== learner)
     },
     touched: (touched) => sessions.renewReported(touched, dependencies.elapsedMs()),
-    revalidate: (learner, session) => {
-      counters.revalidations += 1
-      return ordersTransactions(context) && takeOverSession(context, session, learner)
+    revalidate: (learner, session, respond) => {
+      const isProbe = session.sessionId === probeSession
+      if (!isProbe) counters.revalidations += 1
+      if (isProbe && context.leases.recordsMoves) whenConfirmed(context, () => respond(true, Zxid.zero))
+      else if (ordersTransactions(context)) takeOverSession(context, session, learner, respond)
+      else respond(false, Zxid.zero)
     },
     takeTouched: () => {
       reportedAtMs = dependencies.elapsedMs()
       return sessions.takeTouched()
     },
     releaseUnreported,
-    revalidated: (session, isValid, proposed = Zxid.zero) => revalidated(context, session, isValid, proposed),
-    synced: () => context.syncs.shift()?.(true),
+    revalidated: (session, isValid, proposed = Zxid.zero) => {
+      if (session === probeSession) return probeAnswered(context, isValid)
+      context.gate.setTime(dependencies.elapsedMs())
+      revalidated(context, session, isValid, proposed)
+    },
+    synced: () => {
+      context.gate.setTime(dependencies.elapsedMs())
+      context.syncs.shift()?.(true)
+    },
     order: (restoring, done) => orderOwn(context, restoring, done),
     sync: (done) => syncSelf(context, done),
     status: serviceStatusOf(context),

@@ -188,9 +188,10 @@ export type Owner = number
 export type SessionRegistry = {
   /**
    * Starts a role. The timeouts of all sessions begin again. If `expires` is true, this server expires the global sessions.
-   * `sessions` is the live session table of the tree, which the registry reads until the next role starts.
+   * `sessions` is the live session table of the tree, which the registry reads until the next role starts. Local sessions end,
+   * unless `keepsLocal` is true.
    */
-  readonly begin: (expires: boolean, sessions: ReadonlyMap<bigint, number>, nowMs: number) => void
+  readonly begin: (expires: boolean, sessions: ReadonlyMap<bigint, number>, nowMs: number, keepsLocal?: boolean) => void
   /** Allocates a session id that no known session has. */
   readonly next: () => bigint
   /** Adds a session whose createSession transaction was proposed by this server, or applied. */
@@ -247,9 +248,9 @@ export const sessionRegistryOf = (
     applied.has(session) || global.stateOf(session) !== "unknown" || local.stateOf(session) !== "unknown"
 
   return {
-    begin: (expires, sessions, nowMs) => {
+    begin: (expires, sessions, nowMs, keepsLocal = false) => {
       global = trackerOf(tickTimeMs)
-      local = trackerOf(tickTimeMs)
+      if (!keepsLocal) local = trackerOf(tickTimeMs)
       touched = new Map()
       ended = { latest: new Set(), earlier: new Set(), untilMs: nowMs + rememberedMs }
       expiresHere = expires

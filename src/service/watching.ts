@@ -26,7 +26,7 @@ const sendEvent = (context: ServiceContext, connection: Connection, type: number
   const writer = beginFrame()
   writeReplyHeader(writer, eventXid, zxidHigh, zxidLow, 0)
   writeWatchEvent(writer, { type, state: connected, path })
-  send(context, connection)
+  send(context, connection, false)
 }
 
 /** Fires the watches of one change. A client that may not read a node gets no event for it, as in ZooKeeper since 3.8.4. */

@@ -9,6 +9,7 @@ import { apply as applyToTree, emptyApplied, lastZxid } from "../../src/tree/app
 import { emptyTree, type Tree } from "../../src/tree/tree.ts"
 import { largestTree } from "../../src/tree/limits.ts"
 import { readerOf } from "../../src/wire/jute.ts"
+import type { SessionTimeout } from "../../src/wire/quorum-packet-data.ts"
 
 export const settings: Settings = {
   serverId: 1,
@@ -84,8 +85,16 @@ export type AloneOptions = {
   /** Replaces functions of a leader. */
   readonly leading?: Partial<Pick<ServiceDependencies, "propose" | "answerSync">>
   readonly audit?: ServiceDependencies["audit"]
+  readonly failOver?: ServiceDependencies["failOver"]
   /** Called after each applied transaction. */
   readonly applied?: (bytes: Uint8Array) => void
+}
+
+/** Asks a leader for a session in the name of a learner. Returns undefined if the leader does not answer at once. */
+export const revalidate = (leader: Service, learner: number, session: SessionTimeout): boolean | undefined => {
+  let answer: boolean | undefined
+  leader.revalidate(learner, session, (isValid) => void (answer = isValid))
+  return answer
 }
 
 /** Starts the server. */
@@ -100,6 +109,7 @@ export const alone = ({
   applied = () => undefined,
   leading,
   audit,
+  failOver,
 }: AloneOptions = {}): Alone => {
   const beganMs = 1_000_000
   let now = beganMs
@@ -120,6 +130,7 @@ export const alone = ({
       answerSync: () => undefined,
       ...leading,
       audit,
+      failOver,
     },
   )
   // A server reuses this object for all transactions, too.

@@ -4,7 +4,7 @@ import type { ReconfigRequest } from "../../src/prepare/draft.ts"
 import { errorCode } from "../../src/request/error-code.ts"
 import { openAcl } from "../../src/tree/acl.ts"
 import { stateAt } from "../../src/tree/reading.ts"
-import { type Alone, alone, settings, type Talk } from "./alone.ts"
+import { type Alone, alone, revalidate, settings, type Talk } from "./alone.ts"
 import { lastZxid } from "../../src/tree/apply.ts"
 import { decodeTxn } from "../../src/tree/txn-codec.ts"
 import { isMalformed } from "../../src/wire/jute.ts"
@@ -77,7 +77,7 @@ describe("a reconfig request", () => {
       leader: {
         forward: (request) => leader.service.forwarded(2, request),
         revalidate: (session) =>
-          learner.service.revalidated(session.sessionId, leader.service.revalidate(2, session), lastZxid(leader.tree)),
+          leader.service.revalidate(2, session, (isValid, proposed) => learner.service.revalidated(session.sessionId, isValid, proposed)),
       },
     })
     const leader = leaderWith(3, undefined, learner.apply)
@@ -88,7 +88,7 @@ describe("a reconfig request", () => {
     client.say(asking(xid, reconfig))
     client.say(asking(xid + 1, create("/behind")))
     client.leave()
-    expect(leader.service.revalidate(3, { sessionId, timeoutMs: 4000 })).toBe(true)
+    expect(revalidate(leader.service, 3, { sessionId, timeoutMs: 4000 })).toBe(true)
     leader.flush()
     expect([learner, leader].map(({ tree }) => stateAt(tree, "/zookeeper/config")?.dataLength)).toEqual([6, 6])
     expect(stateAt(leader.tree, "/behind")).toBeUndefined()
@@ -110,7 +110,7 @@ describe("a reconfig request", () => {
     client.say(asking(5, reconfig))
     client.say(asking(6, create("/behind")))
     const { sessionId } = client
-    expect(leader.service.revalidate(3, { sessionId, timeoutMs: 4000 })).toBe(true)
+    expect(revalidate(leader.service, 3, { sessionId, timeoutMs: 4000 })).toBe(true)
     leader.flush()
     const headers = transactions.slice(1).map((bytes) => {
       const txn = decodeTxn(bytes)

@@ -7,7 +7,7 @@ import { type Applied, applyBytes } from "../../src/tree/apply.ts"
 import { encodeTxn } from "../../src/tree/txn-codec.ts"
 import type { Txn } from "../../src/tree/txn.ts"
 import { writerOf, written } from "../../src/wire/jute-writer.ts"
-import { alone } from "./alone.ts"
+import { alone, revalidate } from "./alone.ts"
 import { answered, asking, begun, connecting } from "./talking.ts"
 
 const create = (path: string): Request => ({ _tag: "create", path, data: null, acl: openAcl, flags: 0, ttl: -1n })
@@ -99,7 +99,7 @@ it("a follower counts the requests to resume a session, and its leader counts th
   const leader = alone({ mode: "leader" }).service
   const follower = alone({
     mode: "follower",
-    leader: { forward: () => undefined, revalidate: (session) => void leader.revalidate(2, session) },
+    leader: { forward: () => undefined, revalidate: (session) => void revalidate(leader, 2, session) },
   })
   for (const sessionId of [0n, 5n, 6n]) follower.connect().say(connecting({ sessionId }))
   expect(follower.service.status.counters).toMatchObject({ connectRequests: 3, resumeRequests: 2, revalidations: 0 })
@@ -134,7 +134,7 @@ it("a session id that was given to two clients cannot be resumed", () => {
     const client = connect()
     client.say(connecting({ sessionId }))
     expect(begun(client).sessionId).toBe(sessionId === 1n ? 0n : sessionId)
-    expect(service.revalidate(3, { sessionId, timeoutMs: 10_000 })).toBe(sessionId === 2n)
+    expect(revalidate(service, 3, { sessionId, timeoutMs: 10_000 })).toBe(sessionId === 2n)
   }
 })
 
@@ -144,7 +144,7 @@ it("the leader disconnects a client whose session has moved to the learner with 
   client.say(connecting())
   const { sessionId } = begun(client)
   client.say(asking(1, create("/a")))
-  expect(service.revalidate(0, { sessionId, timeoutMs: 10_000 })).toBe(true)
+  expect(revalidate(service, 0, { sessionId, timeoutMs: 10_000 })).toBe(true)
   client.say(asking(2, create("/b")))
   expect(client.closed()).toBe("session_moved")
 })

@@ -107,6 +107,7 @@ const propertyKeys = [
   "connection_throttle_local_session_weight",
   "connection_throttle_renew_session_weight",
   "leaderServes",
+  "keepConnections",
   "skipACL",
   "enforceQuota",
   "extendedTypesEnabled",

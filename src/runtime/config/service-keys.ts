@@ -142,6 +142,7 @@ const readSessions = (reading: SettingsReader, defaults: SessionSettings): Sessi
     localUpgrading: get("localSessionsUpgradingEnabled", boolean, defaults.localUpgrading),
     readOnlyEnabled: get("readonlymode.enabled", flag(false), defaults.readOnlyEnabled),
     leaderServes: !get("leaderServes", wordOr("no", "yes"), !defaults.leaderServes),
+    keepConnections: get("keepConnections", boolean, defaults.keepConnections),
   }
 }
 

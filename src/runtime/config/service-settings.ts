@@ -102,6 +102,8 @@ export type SessionSettings = {
   readonly readOnlyEnabled: boolean
   /** True if a server also accepts clients while it leads. */
   readonly leaderServes: boolean
+  /** True if a member keeps its clients during an election, and answers them only with a lease. */
+  readonly keepConnections: boolean
 }
 
 export type RequestSettings = {
@@ -212,6 +214,7 @@ export const defaultServiceSettings = (tickTimeMs: number): ServiceSettings => (
     localUpgrading: false,
     readOnlyEnabled: false,
     leaderServes: true,
+    keepConnections: true,
   },
   requests: { outstandingMax: 1000, aclSkipped: false, quotaEnforced: false, ttlEnabled: false, ttlOf353Enabled: false },
   containers: { checkIntervalMs: 60_000, perMinuteMax: 10_000, neverUsedMs: 0 },

@@ -90,9 +90,10 @@ export const open = Effect.fnUntraced(function* ({
   const database = yield* openFiles(settings, () => random.nextDoubleUnsafe(), stats, log, {
     hasOtherVoters: settings.servers.some(({ id, role }) => id !== own.id && role === "participant"),
     done: (done) => {
+      const isReplaced = done._tag === "Truncated" || done._tag === "SnapshotInstalled"
+      if (isReplaced) service.treeReplaced()
       driver.feed(done)
-      if (done._tag === "Truncated" || done._tag === "SnapshotInstalled")
-        driver.feed({ _tag: "LogReplaced", configuration: reconfiguration.inTree() })
+      if (isReplaced) driver.feed({ _tag: "LogReplaced", configuration: reconfiguration.inTree() })
     },
     repaired: (result) => (result._tag === "TreeSaved" ? eventLog.treeSaved(result.file) : driver.feed(result)),
     failed: (error) => Deferred.doneUnsafe(defect, Effect.fail(error)),
@@ -152,7 +153,8 @@ export const open = Effect.fnUntraced(function* ({
       zabHost.connections.established()
       reconfiguration.established(members)
     },
-    stopServing: service.stop,
+    stopServing: service.suspend,
+    leadConfirmed: service.leadConfirmed,
     // The last packets for the followers are sent at the end of this turn of the event loop.
     readyToStop: () => void setImmediate(() => Deferred.doneUnsafe(readyToStop, Effect.void)),
   })
@@ -184,6 +186,13 @@ export const open = Effect.fnUntraced(function* ({
       tree,
       authentication: authenticationOf(settings.service.authentication, keyNodeIn(tree)),
       audit: yield* openAuditLog(settings.log.audit, log),
+      failOver: settings.service.sessions.keepConnections
+        ? {
+            leaderServes: settings.service.sessions.leaderServes,
+            confirmLead: () => driver.feed({ _tag: "ConfirmationRequested" }),
+            report: (sessions) => zabHost.report(sessions),
+          }
+        : undefined,
       propose: (make) => driver.feed((state) => proposalOf(state, make)),
       forward: (request) => zabHost.forward(request),
       revalidate: (session) => zabHost.revalidate(session),

@@ -8,17 +8,17 @@ import type { ServerId } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
 import { opCode } from "../../request/request.ts"
 import type { Host, ZabHost } from "../../server/executor.ts"
+import { isNumbered } from "../../server/confirmation.ts"
 import { senderOfClientTraffic } from "../../server/roles.ts"
 import type { Input, Output, State } from "../../server/state.ts"
 import type { Service } from "../../service/service.ts"
-import type { ServiceDependencies } from "../../service/dependencies.ts"
+import type { FailOver, ServiceDependencies } from "../../service/dependencies.ts"
 import type { Applied } from "../../tree/apply.ts"
 import { withoutDigest } from "../../tree/txn-layout.ts"
 import type { WirePacket } from "../../wire/quorum-packet-contents.ts"
 import type { ForwardedRequest } from "../../wire/quorum-packet-data.ts"
 import { isFollowing } from "../../zab/learner.ts"
 import type { Packet, Txn } from "../../zab/packet.ts"
-import { lastKnown } from "../../zab/state.ts"
 import type { Database } from "../disk/database.ts"
 import { type Connections, type ConnectionsOptions, open as openConnections, type QuorumPortError } from "../quorum-port/connections.ts"
 import type { Connection, ConnectionEvent, Ending } from "../quorum-port/connection.ts"
@@ -43,6 +43,7 @@ export type ZabHostOptions = {
 }
 
 export type OpenZabHost = Pick<ServiceDependencies, "forward" | "revalidate" | "answerSync"> & {
+  readonly report: FailOver["report"]
   readonly connections: Connections
   readonly host: ZabHost &
     Required<Pick<Host, "acceptLearners" | "connect" | "disconnect" | "dropFollower" | "readLog" | "repair" | "requestTransaction">>
@@ -117,13 +118,15 @@ export const openZabHost = Effect.fnUntraced(function* (
         return true
       case "learner":
         if (packet._tag === "REQUEST") clients.forwarded(peer, packet.body)
-        else if (packet._tag === "PING" && "body" in packet) clients.touched(packet.body)
-        else if (packet._tag === "REVALIDATE" && !("valid" in packet.body)) {
+        else if (packet._tag === "PING" && "body" in packet) {
+          clients.touched(packet.body)
+          return !isNumbered(packet.zxid)
+        } else if (packet._tag === "REVALIDATE" && !("valid" in packet.body)) {
           const { sessionId } = packet.body
           // Sends the zxid of the last proposal. Transactions of the session up to this zxid belong to requests of its earlier connections,
           // so the learner must not take them for results of new requests. An observer cannot find this zxid itself, because it receives no
           // proposals. Apache's leaders send -1 instead, and Apache's learners ignore the value.
-          answer({ ...packet, zxid: lastKnown(zab), body: { sessionId, valid: clients.revalidate(peer, packet.body) } })
+          clients.revalidate(peer, packet.body, (valid, zxid) => answer({ ...packet, zxid, body: { sessionId, valid } }))
         } else return false
         return true
       default:
@@ -213,6 +216,7 @@ export const openZabHost = Effect.fnUntraced(function* (
     connections,
     forward: (body) => toLeader({ _tag: "REQUEST", body }),
     revalidate: (body) => toLeader({ _tag: "REVALIDATE", zxid: Zxid.uninitialized, body }),
+    report: (body) => toLeader({ _tag: "PING", zxid: Zxid.uninitialized, body }),
     answerSync: (learner) => connections.with(learner)?.send({ _tag: "SYNC", zxid: Zxid.zero }),
     host: {
       send,

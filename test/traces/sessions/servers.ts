@@ -92,8 +92,9 @@ export const serversOf = (count: number): Servers => {
     // A server revalidates a session with the leader only after it has forwarded all earlier requests of this session; `run.ts` ensures
     // this. So this function can ask the leader at once, without a queue.
     revalidate: (session: SessionTimeout) => {
-      const isValid = lead().service.revalidate(at(server).id, session)
-      at(server).service.revalidated(session.sessionId, isValid, log.at(-1)?.zxid)
+      lead().service.revalidate(at(server).id, session, (isValid, proposed) =>
+        at(server).service.revalidated(session.sessionId, isValid, proposed),
+      )
     },
     answerSync: (learner) => {
       const asker = servers.find(({ id }) => id === learner)

@@ -1,0 +1,84 @@
+/**
+ * Keeps the clients of a server connected while the ensemble elects a leader. (Apache closes all connections.)
+ *
+ *     role ends ──► hold: read nothing, send nothing ──► next epoch: send what was withheld, repeat the unanswered requests
+ *                          └──► too late, or the tree was replaced ──► close all connections
+ *
+ * Meanwhile the server applies the rest of its log and the transactions of the new leader. Their answers and events wait behind the gate. If the
+ * log was neither truncated nor replaced, they are all committed when the epoch is established. A write without a transaction by then is in no
+ * history, and never will be.
+ *
+ * A client may have moved to another server unnoticed, and a write of its former connection must not overtake its later requests. A new leader
+ * does not know the owners of sessions. So leaders record each move as a transaction, and a server holds only if it has seen all of them.
+ */
+import { opCode } from "../request/request.ts"
+import { type Connection, isIdle } from "./connection.ts"
+import { beginSession } from "./connecting.ts"
+import { repeatRequests } from "./requests.ts"
+import { closeConnection, continueReading, removeOutstanding, resumeReading, type ServiceContext } from "./service-context.ts"
+import type { Mode } from "./statistics.ts"
+
+/** The epoch of the role that has ended, and the time until which its connections are held. */
+export type Hold = { readonly epoch: number; readonly endsAtMs: number }
+
+/** The time for which connections are held: one tick, but at least this, in ms. Later, the clients do better to try another server. */
+const holdMinMs = 1000
+
+/** Begins to hold all connections, if the role that has just ended permits it. */
+export const beginHold = (context: ServiceContext): void => {
+  const { settings, dependencies, leases, epoch } = context
+  if (!leases.recordsMoves) return
+  context.hold = { epoch, endsAtMs: dependencies.elapsedMs() + Math.max(settings.tickTimeMs, holdMinMs) }
+  context.gate.shut()
+  // A new connection may still send a four-letter word.
+  for (const { phase, transport } of context.connections) if (phase !== "new") transport.pause()
+}
+
+/** Closes all connections, and drops all requests. */
+export const closeAll = (context: ServiceContext): void => {
+  for (const connection of context.connections) closeConnection(context, connection, "server_stops_serving")
+  context.hold = undefined
+  context.gate.shut()
+  context.abandoned.clear()
+  context.outstanding = 0
+  context.outstandingBytes = 0
+}
+
+/** True if the held connections can continue in this role. Sessions can have moved in an epoch between the two, under any leader. */
+export const canContinue = ({ hold, dependencies }: ServiceContext, mode: Mode, epoch: number): boolean =>
+  hold !== undefined &&
+  epoch <= hold.epoch + 1 &&
+  mode !== "read-only" &&
+  (mode !== "leader" || dependencies.failOver?.leaderServes === true)
+
+/** True if an unanswered request of the connection may still take effect, or has taken effect in part. */
+const isUncertain = ({ dependencies }: ServiceContext, connection: Connection, isSameEpoch: boolean): boolean => {
+  // The transaction that makes a local session global can be lost, too.
+  if (!connection.isLocal && !dependencies.tree().sessions.has(connection.session)) return true
+  if (isIdle(connection)) return false
+  const unanswered = connection.pending.slice(connection.pendingFrom)
+  return unanswered.some(({ awaits, type }) => awaits === "commit" && (isSameEpoch || type === opCode.reconfig))
+}
+
+/** Continues with the held connections, after the service has got its new role. */
+export const endHold = (context: ServiceContext): void => {
+  const { hold, connections, abandoned, sessions, dependencies } = context
+  const isSameEpoch = hold?.epoch === context.epoch
+  context.hold = undefined
+  for (const connection of connections)
+    if (connection.phase === "open" && isUncertain(context, connection, isSameEpoch))
+      closeConnection(context, connection, "server_stops_serving")
+  for (const writes of abandoned.values()) for (const write of writes) removeOutstanding(context, write)
+  abandoned.clear()
+  context.gate.open(connections)
+  const nowMs = dependencies.elapsedMs()
+  for (const connection of connections) {
+    if (connection.phase === "connecting") beginSession(context, connection)
+    else if (connection.phase === "open") {
+      sessions.renew(connection.session, connection.stats.timeoutMs, nowMs)
+      repeatRequests(context, connection)
+      continueReading(context, connection)
+    }
+  }
+  resumeReading(context)
+}
