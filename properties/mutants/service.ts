@@ -59,14 +59,38 @@ prepare/changing.ts
 +  const { writer, zxidHigh, zxidLow, timeHigh, timeLow } = draft`,
   AnswersProposals: mutant("a leader answers its clients before the commit")`
 service/requests.ts
--  if (isOrdering) return orderRequest(context, { session, cxid: pending.xid, owner: context.settings.serverId, identities, request })
-+  if (isOrdering) {
-+    orderRequest(context, { session, cxid: pending.xid, owner: context.settings.serverId, identities, request })
-+    if (pending.type !== opCode.delete || firstPending(connection) !== pending) return
-+    dequeue(context, connection, pending)
-+    writeReplyHeader(beginFrame(), pending.xid, context.proposed.epoch, context.proposed.counter, errorCode.ok)
-+    return send(context, connection)
-+  }`,
+-  enqueue(context, connection, pending)
+-  submit(context, connection, pending, reader)
++  enqueue(context, connection, pending)
++  submit(context, connection, pending, reader)
++  if (!ordersTransactions(context) || pending.type !== opCode.delete || firstPending(connection) !== pending) return
++  dequeue(context, connection, pending)
++  writeReplyHeader(beginFrame(), pending.xid, context.proposed.epoch, context.proposed.counter, errorCode.ok)
++  send(context, connection)`,
+  WriteMadeTwice: mutant("a held write is repeated although the new history contains it")`
+service/service.ts
+-        if (!wasAbandoned) answer(connection, dependencies.tree(), result)
++        if (!wasAbandoned && context.hold === undefined) answer(connection, dependencies.tree(), result)`,
+  AnswersUncommitted: mutant("a held client is answered from a tree that was truncated later")`
+service/service.ts
+-(context.hold === undefined ? undefined : closeAll(context))
++undefined`,
+  HeldMissesEvent: mutant("a held client gets no events for the transactions of the synchronization")`
+service/service.ts
+-    sendEvents(context, result)
++    if (context.hold === undefined) sendEvents(context, result)`,
+  MovesNotRecorded: mutant("a held connection repeats its writes although its session has moved")`
+service/connecting.ts
+-isValid && hasMoved
++false`,
+  PingWithoutRenewal: mutant("a server answers without a lease")`
+service/gate.ts
+- && nowMs < connection.leaseEndsAtMs) return connection
++) return connection`,
+  LeadNotConfirmed: mutant("a leader grants leases without asking a quorum")`
+server/confirmation.ts
+-  const isConfirmed = isQuorum(
++  const isConfirmed = true || isQuorum(`,
   ReadsLeftBehind: mutant("a read that has waited for a write is answered only when the next write is answered")`
 service/service.ts
 -    const pending = firstPending(connection)
@@ -118,8 +142,8 @@ service/service.ts
     "after a client has moved, its new server answers requests with the results of older requests with the same number",
   )`
 service/service.ts
--revalidated(context, session, isValid, proposed),
-+revalidated(context, session, isValid, Zxid.zero),`,
+-revalidated(context, session, isValid, proposed)
++revalidated(context, session, isValid, Zxid.zero)`,
   SyncForgotten: mutant("a leader does not answer the syncs of learners")`
 service/service.ts
 -      context.learnerSyncs.push({ learner, after: context.proposed })`,
@@ -141,9 +165,7 @@ prepare/changing.ts
 +  if (!isPermitted(draft, node.acl, permission.delete)) return errorCode.noAuth`,
   IdentitiesNotForwarded: mutant("a learner forwards writes without the identities of the client")`
 service/requests.ts
--    request: reader.bytes.slice(at, end),
 -    authinfo: identities,
-+    request: reader.bytes.slice(at, end),
 +    authinfo: identities.slice(-1),`,
   EventsForAll: mutant("clients receive watch events of nodes that they may not read")`
 service/watching.ts

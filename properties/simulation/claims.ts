@@ -4,6 +4,7 @@
  */
 import { opCode } from "../../src/request/request.ts"
 import { idOf, isClientPort, isQuorumPort, type SimulatedEnsemble } from "./ensemble.ts"
+import { leaseCheck } from "./leases.ts"
 import type { Endpoint } from "./network.ts"
 import type { TimeLimits } from "./settings.ts"
 import type { World } from "./world.ts"
@@ -13,6 +14,8 @@ export type ClaimsOptions = TimeLimits & {
   readonly participants: number | undefined
   /** True if some sessions do not depend on the leader. */
   readonly hasLocalSessions: boolean
+  /** False with `keepConnections=false`. */
+  readonly hasLeases: boolean
   readonly ensemble: () => SimulatedEnsemble | undefined
 }
 
@@ -31,7 +34,13 @@ type Server = {
 type Request = { readonly xid: number; readonly type: number; readonly sentAt: number }
 
 /** A client connection. The first request and the first answer are the handshake. */
-type Conversation = { readonly unanswered: Request[]; hasBegun: boolean; timeoutMs: number | undefined; isReadOnly: boolean }
+type Conversation = {
+  readonly unanswered: Request[]
+  hasBegun: boolean
+  timeoutMs: number | undefined
+  session: bigint
+  isReadOnly: boolean
+}
 
 /** The beginning of a frame that has all fields for this check, in bytes. */
 const headBytes = 48
@@ -57,7 +66,7 @@ const frameHeads = (head: (bytes: Buffer) => void): ((bytes: Uint8Array) => void
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(3)} s`
 
 /** Creates the checks of one ensemble. */
-export const claimsOf = (world: World, { tickMs, syncLimitMs, participants, hasLocalSessions, ensemble }: ClaimsOptions) => {
+export const claimsOf = (world: World, { tickMs, syncLimitMs, participants, hasLocalSessions, hasLeases, ensemble }: ClaimsOptions) => {
   const wrong: string[] = []
   const servers = new Map<number, Server>()
   const serverOf = (id: number): Server => {
@@ -119,6 +128,8 @@ export const claimsOf = (world: World, { tickMs, syncLimitMs, participants, hasL
     ensemble()?.note(what)
   }
 
+  const leases = leaseCheck(world.now, found)
+
   const asked = (conversation: Conversation, head: Buffer): void => {
     const isHandshake = !conversation.hasBegun || head.length < 8
     conversation.hasBegun = true
@@ -130,12 +141,15 @@ export const claimsOf = (world: World, { tickMs, syncLimitMs, participants, hasL
   const answered = (id: number, conversation: Conversation, head: Buffer): void => {
     if (head.length < 16) return
     const isHandshake = conversation.timeoutMs === undefined
-    if (isHandshake) Object.assign(conversation, { timeoutMs: head.readInt32BE(4), isReadOnly: head[36] === 1 })
+    if (isHandshake)
+      Object.assign(conversation, { timeoutMs: head.readInt32BE(4), session: head.readBigInt64BE(8), isReadOnly: head[36] === 1 })
     const { unanswered } = conversation
     const position = isHandshake ? 0 : unanswered.findIndex(({ xid }) => xid === head.readInt32BE(0))
     const [request] = position === -1 ? [] : unanswered.splice(position, 1)
     readLog()
     const { leader, endedAt, isStandalone } = serverOf(id)
+    const { session, timeoutMs = 0 } = conversation
+    if (hasLeases && !isStandalone && timeoutMs > 0) leases.claimed(id, session, timeoutMs, isHandshake ? 0 : head.readInt32BE(12))
     if (request === undefined || conversation.isReadOnly || isStandalone) return
     if (request.type === opCode.ping && position > 0 && leader !== id && endedAt === undefined)
       found(`PingsWait: server ${id} answers a ping at ${seconds(world.now())}, before a request of ${seconds(unanswered[0]!.sentAt)}`)
@@ -146,7 +160,7 @@ export const claimsOf = (world: World, { tickMs, syncLimitMs, participants, hasL
   const readers = new WeakMap<Endpoint, (bytes: Uint8Array) => void>()
   /** The client sends first, so its side creates the readers of both. */
   const readerOf = (client: Endpoint, server: Endpoint): ((bytes: Uint8Array) => void) => {
-    const conversation: Conversation = { unanswered: [], hasBegun: false, timeoutMs: undefined, isReadOnly: false }
+    const conversation: Conversation = { unanswered: [], hasBegun: false, timeoutMs: undefined, session: 0n, isReadOnly: false }
     const reader = frameHeads((head) => asked(conversation, head))
     readers.set(client, reader)
     const id = idOf(server.process.machine.host)
@@ -163,6 +177,7 @@ export const claimsOf = (world: World, { tickMs, syncLimitMs, participants, hasL
       const isNew = !readers.has(endpoint) && isCaller && peer !== undefined && isClientPort(endpoint)
       ;(isNew ? readerOf(endpoint, peer) : readers.get(endpoint))?.(bytes)
     },
+    packetSent: leases.sent,
     /** Must be called when a process reads from a connection. */
     read: (endpoint: Endpoint): void => {
       if (!isQuorumPort(endpoint)) return

@@ -29,6 +29,7 @@ const general = {
   ServesOnlyWithQuorum: /has known no leader with a quorum/,
   LearnersReleaseClients: /although it has last heard its leader/,
   PingsWait: /^server \d+ answers a ping/,
+  LeasesHold: /although server \d+ has answered its client/,
   MainThreadIsFree: /waits in its main thread/,
   QuorumCommits: /^no write was acknowledged/,
   StalledFollowersLeave: /still follows, but has acknowledged nothing/,

@@ -166,7 +166,8 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
   const timeLimits = timeLimitsOf(shape.settings, tickTimeMs)
   const participants = shape.reconfigures || standalone !== undefined ? undefined : shape.participants
   const hasLocalSessions = shape.settings.includes("localSessionsEnabled=true")
-  const claims = claimsOf(world, { ...timeLimits, participants, hasLocalSessions, ensemble: () => ensemble })
+  const hasLeases = !shape.settings.includes("keepConnections=false")
+  const claims = claimsOf(world, { ...timeLimits, participants, hasLocalSessions, hasLeases, ensemble: () => ensemble })
   const probe = hasHangs && participants !== undefined ? writeProbe(world, timeLimits, participants) : undefined
   const followers = stalledFollowers(world, timeLimits)
   const network = networkOf(world, routeIn(world.machineAt), {
@@ -182,6 +183,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
       packets.sent(endpoint, passed, (packet, end) => {
         traffic.sent(endpoint, packet)
         followers.sent(endpoint, packet)
+        claims.packetSent(packet)
         recorded?.sent(endpoint, packet, end)
       })
       return passed

@@ -55,6 +55,7 @@ export const furtherChoices = (tickTimeMs: number): Choices => ({
   cnxTimeout: [500, 5000],
   quorumCnxnTimeoutMs: [-1, 500],
   tcpKeepAlive: flag,
+  keepConnections: [true, true, false],
   "fastleader.minNotificationInterval": [50, 200, 1000],
   "fastleader.maxNotificationInterval": [1000, 60_000],
   "observer.election.DelayMs": [0, 200, 1000],
