@@ -58,6 +58,8 @@ export type Connection = {
   paused: boolean
   /** The first request, until the session is confirmed. */
   greeting: ConnectRequest | undefined
+  /** The last time at which this server has renewed the session. */
+  renewedAtMs: number
   /** The time until which the client may get output; infinite if it needs no lease. See gate.ts. */
   leaseEndsAtMs: number
   withheld: Withheld | undefined
@@ -94,6 +96,7 @@ export const newConnection = (transport: ClientTransport, nowOnWallMs: number): 
   touchedTick: -1,
   paused: false,
   greeting: undefined,
+  renewedAtMs: Number.NEGATIVE_INFINITY,
   leaseEndsAtMs: Number.POSITIVE_INFINITY,
   withheld: undefined,
 })

@@ -14,8 +14,10 @@ export type Withheld = { readonly frames: Uint8Array[]; bytes: number; hasAnswer
 
 export type GateOptions = {
   readonly elapsedMs: () => number
-  /** Renews these sessions on the leader, and calls `done` after a confirmation that has begun later; never if the role ends first. */
-  readonly confirm: (renewed: readonly Connection[], done: () => void) => void
+  /** Renews the session of a connection on this server, which sets `renewedAtMs`. */
+  readonly renew: (connection: Connection) => void
+  /** Passes all renewals to the leader, and calls `done` after a confirmation that has begun later; never if the role ends first. */
+  readonly confirm: (done: () => void) => void
   /** Called when the amount of withheld output has changed. `totalBytes` is that of all connections. */
   readonly changed: (connection: Connection, totalBytes: number) => void
 }
@@ -23,8 +25,8 @@ export type GateOptions = {
 export type Gate = {
   /** Tells the gate the time. Reading the clock for each frame would take as long as a small request. */
   readonly setTime: (nowMs: number) => void
-  /** Notes a request, which may extend the lease. */
-  readonly heard: (connection: Connection, nowMs: number) => void
+  /** Must be called when a request has renewed the session. */
+  readonly heard: (connection: Connection) => void
   /** Sends a frame, now or later. `isAnswer` is false for a watch event. */
   readonly send: (connection: Connection, frame: Uint8Array, isAnswer: boolean) => void
   /** Forgets a connection that is about to be closed. Output that ends with a refusal claims nothing, so it needs no lease. */
@@ -37,14 +39,14 @@ export type Gate = {
 /** The length of a connection's leases, in ms. */
 export const leaseMsOf = ({ stats }: Connection): number => stats.timeoutMs / 3
 
-export const gateOf = ({ elapsedMs, confirm, changed }: GateOptions): Gate => {
+export const gateOf = ({ elapsedMs, renew, confirm, changed }: GateOptions): Gate => {
   let isShut = false
   let nowMs = 0
   let totalBytes = 0
-  /** The connections of the open confirmation, with true for those whose sessions it renews. */
-  let confirming: Map<Connection, boolean> | undefined
-  /** The connections for the next confirmation, with true for those whose clients have shown that they are alive. */
-  let waiting = new Map<Connection, boolean>()
+  /** The connections of the open confirmation, with the ends of the leases that it grants. */
+  let confirming: Map<Connection, number> | undefined
+  /** The connections for the next confirmation. */
+  const waiting = new Set<Connection>()
 
   const release = (connection: Connection, isSent: boolean): void => {
     const { withheld } = connection
@@ -55,43 +57,48 @@ export const gateOf = ({ elapsedMs, confirm, changed }: GateOptions): Gate => {
     changed(connection, totalBytes)
   }
 
-  const confirmed = (connections: ReadonlyMap<Connection, boolean>, beganAtMs: number): void => {
-    nowMs = elapsedMs()
-    for (const [connection, isRenewed] of connections) {
-      const endsAtMs = beganAtMs + leaseMsOf(connection)
-      if (isRenewed) connection.leaseEndsAtMs = Math.max(connection.leaseEndsAtMs, endsAtMs)
-      const { withheld } = connection
-      if (withheld === undefined) continue
-      // Events renew no session, or they would keep that of a dead client alive. They only wait for the contact with a quorum.
-      if (nowMs < (withheld.hasAnswer ? connection.leaseEndsAtMs : endsAtMs)) release(connection, true)
-      else waiting.set(connection, withheld.hasAnswer || waiting.get(connection) === true)
-    }
-    confirming = undefined
-    if (waiting.size > 0) begin()
-  }
-
   const begin = (): void => {
-    const connections = waiting
-    const beganAtMs = elapsedMs()
-    confirming = connections
-    waiting = new Map()
-    const renewed = Array.from(connections).flatMap(([connection, isRenewed]) => (isRenewed ? [connection] : []))
-    confirm(renewed, () => (confirming === connections ? confirmed(connections, beganAtMs) : undefined))
+    if (confirming !== undefined || waiting.size === 0) return
+    const granted = new Map(Array.from(waiting, (connection) => [connection, connection.renewedAtMs + leaseMsOf(connection)]))
+    waiting.clear()
+    confirming = granted
+    confirm(() => {
+      if (confirming !== granted) return
+      confirming = undefined
+      for (const [connection, endsAtMs] of granted) connection.leaseEndsAtMs = Math.max(connection.leaseEndsAtMs, endsAtMs)
+      review(granted.keys())
+    })
   }
 
-  const needConfirmation = (connection: Connection, isRenewed: boolean): void => {
-    if (isShut || confirming?.get(connection) === true || (!isRenewed && confirming?.has(connection) === true)) return
-    waiting.set(connection, isRenewed || waiting.get(connection) === true)
-    if (confirming === undefined) begin()
+  /**
+   * Lists a connection for the next confirmation. A client that waits for an answer cannot get one for its pings, so the answer renews its
+   * session. An event does not, or it would keep the session of a dead client alive: it waits for the client's next request.
+   */
+  const request = (connection: Connection): void => {
+    if (isShut || confirming?.has(connection) === true) return
+    const isOld = (share: number): boolean => nowMs >= connection.renewedAtMs + share * leaseMsOf(connection)
+    if (connection.withheld?.hasAnswer === true && isOld(0.5)) renew(connection)
+    if (!isOld(1)) waiting.add(connection)
+  }
+
+  /** Sends the output of the connections that have a lease, and asks for one for the others. */
+  const review = (connections: Iterable<Connection>): void => {
+    nowMs = elapsedMs()
+    for (const connection of connections)
+      if (nowMs < connection.leaseEndsAtMs) release(connection, true)
+      else if (connection.withheld !== undefined) request(connection)
+    begin()
   }
 
   return {
     setTime: (atMs) => {
       nowMs = atMs
     },
-    heard: (connection, atMs) => {
-      nowMs = atMs
-      if (connection.leaseEndsAtMs - atMs < leaseMsOf(connection) / 2) needConfirmation(connection, true)
+    heard: (connection) => {
+      nowMs = connection.renewedAtMs
+      if (connection.leaseEndsAtMs - nowMs >= leaseMsOf(connection) / 2) return
+      request(connection)
+      begin()
     },
     send: (connection, frame, isAnswer) => {
       if (!isShut && connection.withheld === undefined && nowMs < connection.leaseEndsAtMs) return connection.transport.send(frame)
@@ -101,8 +108,9 @@ export const gateOf = ({ elapsedMs, confirm, changed }: GateOptions): Gate => {
       withheld.bytes += frame.length
       withheld.hasAnswer ||= isAnswer
       totalBytes += frame.length
-      needConfirmation(connection, isAnswer)
+      request(connection)
       changed(connection, totalBytes)
+      begin()
     },
     forget: (connection, isRefused) => {
       waiting.delete(connection)
@@ -112,14 +120,11 @@ export const gateOf = ({ elapsedMs, confirm, changed }: GateOptions): Gate => {
     shut: () => {
       isShut = true
       confirming = undefined
-      waiting = new Map()
+      waiting.clear()
     },
     open: (connections) => {
       isShut = false
-      nowMs = elapsedMs()
-      for (const connection of connections)
-        if (nowMs < connection.leaseEndsAtMs) release(connection, true)
-        else if (connection.withheld !== undefined) needConfirmation(connection, connection.withheld.hasAnswer)
+      review(connections)
     },
   }
 }

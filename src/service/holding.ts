@@ -70,12 +70,13 @@ export const endHold = (context: ServiceContext): void => {
       closeConnection(context, connection, "server_stops_serving")
   for (const writes of abandoned.values()) for (const write of writes) removeOutstanding(context, write)
   abandoned.clear()
-  context.gate.open(connections)
+  // The renewals that this server had not reported are lost with its role.
   const nowMs = dependencies.elapsedMs()
+  for (const { phase, session, stats } of connections) if (phase === "open") sessions.renew(session, stats.timeoutMs, nowMs)
+  context.gate.open(connections)
   for (const connection of connections) {
     if (connection.phase === "connecting") beginSession(context, connection)
     else if (connection.phase === "open") {
-      sessions.renew(connection.session, connection.stats.timeoutMs, nowMs)
       repeatRequests(context, connection)
       continueReading(context, connection)
     }

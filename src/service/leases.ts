@@ -8,7 +8,6 @@
  */
 import * as Zxid from "../base/zxid.ts"
 import { lastZxid } from "../tree/apply.ts"
-import type { Connection } from "./connection.ts"
 import { ordersTransactions, type ServiceContext } from "./service-context.ts"
 
 /** An id that no session has, because it marks containers. */
@@ -76,14 +75,13 @@ export const leadConfirmed = (context: ServiceContext): void => {
   beginConfirmation(context)
 }
 
-/** Renews the sessions of these connections on the leader, and calls `done` when the leader has confirmed that it leads. */
-export const renewLeases = (context: ServiceContext, connections: readonly Connection[], done: () => void): void => {
+/** Passes all renewals to the leader, and calls `done` when the leader has then confirmed that it leads. */
+export const confirmRenewals = (context: ServiceContext, done: () => void): void => {
   const { sessions, dependencies, leases } = context
-  const nowMs = dependencies.elapsedMs()
-  for (const { session, stats } of connections) sessions.renew(session, stats.timeoutMs, nowMs)
   if (ordersTransactions(context)) return whenConfirmed(context, done)
   leases.probes.push(done)
-  if (connections.length > 0) dependencies.failOver?.report(sessions.takeTouched())
+  const renewed = sessions.takeTouched()
+  if (renewed.length > 0) dependencies.failOver?.report(renewed)
   dependencies.revalidate({ sessionId: probeSession, timeoutMs: 0 })
 }
 

@@ -36,7 +36,7 @@ import { answerCommit } from "./commits.ts"
 import { type Connection, firstPending, newConnection } from "./connection.ts"
 import { gateOf } from "./gate.ts"
 import { beginHold, canContinue, closeAll, endHold } from "./holding.ts"
-import { leadConfirmed, noLeases, probeAnswered, probeSession, releaseWaiters, renewLeases, whenConfirmed } from "./leases.ts"
+import { confirmRenewals, leadConfirmed, noLeases, probeAnswered, probeSession, releaseWaiters, whenConfirmed } from "./leases.ts"
 import { continueMemberChange, moveXid, orderRequest, parseWrite } from "./ordering.ts"
 import { endOwn, leaveOwn, orderForLearner, orderOwn, syncSelf } from "./own-requests.ts"
 import {
@@ -141,7 +141,8 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
     hold: undefined,
     gate: gateOf({
       elapsedMs: dependencies.elapsedMs,
-      confirm: (connections, done) => renewLeases(context, connections, done),
+      renew: (connection) => void renewSession(connection),
+      confirm: (done) => confirmRenewals(context, done),
       changed: (connection, totalBytes) => {
         if (connection.withheld === undefined) return continueReading(context, connection)
         if (connection.withheld.bytes < withheldBytesPaused) return
@@ -173,6 +174,7 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
   /** Renews the session of a connection. Returns the current time, so that the caller does not read the clock again. */
   const renewSession = (connection: Connection): number => {
     const now = dependencies.elapsedMs()
+    connection.renewedAtMs = now
     const tick = Math.floor((now + connection.stats.timeoutMs) / settings.tickTimeMs)
     // On the server that expires the session, a second renewal within a tick has no effect. A learner must record each
     // request, because it clears its list of active sessions at every PING.
@@ -187,7 +189,7 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
     const type = Jute.readInt(reader, "type")
     connection.stats.lastOperation = shortNames[type] ?? "NA"
     const now = renewSession(connection)
-    context.gate.heard(connection, now)
+    context.gate.heard(connection)
     if (type === opCode.auth) return authenticate(context, connection, xid, reader)
     if (type === opCode.sasl) return authenticateSasl(context, connection, xid, reader)
     if (!isAdmitted(context, connection)) {
@@ -370,7 +372,9 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
       return {
         frame: (bytes, from, to) => frame(connection, bytes, from, to),
         heard: () => {
-          if (connection.phase === "open") renewSession(connection)
+          if (connection.phase !== "open") return
+          renewSession(connection)
+          context.gate.heard(connection)
         },
         // Clients that send four-letter words never ask for a session.
         ended: () => closeConnection(context, connection, connection.phase === "new" ? "left_without_session" : "client_left"),
@@ -387,7 +391,7 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
       sessions.begin(ordersTransactions(context), dependencies.tree().sessions, dependencies.elapsedMs(), continues)
       if (dependencies.failOver !== undefined && mode === "leader") context.leases.recordsMoves = true
       // The answer shows if the leader records moves.
-      else if (dependencies.failOver !== undefined && mode !== "read-only") renewLeases(context, [], () => undefined)
+      else if (dependencies.failOver !== undefined && mode !== "read-only") confirmRenewals(context, () => undefined)
       endHold(context)
     },
     stop,

@@ -87,14 +87,19 @@ describe("the lease of a session on a follower", () => {
     expect([confirm(), xids(client)]).toEqual([1, [1]])
   })
 
-  it("is not extended by events, which only wait for the leader", () => {
-    const { client, pass, confirm, apply, reported } = follower()
-    client.say(asking(1, exists("/a", true)))
-    pass(5000)
+  it("lets an event pass for a third of the timeout after the last request, and then only after the next one", () => {
+    const { client, pass, confirm, apply } = follower()
+    pass(1500)
+    for (const path of ["/a", "/b"]) client.say(asking(1, exists(path, true)))
+    expect([xids(client), confirm()]).toEqual([[1, 1], 0])
+    pass(3999)
     apply(7n, 1, created("/a"))
-    expect(xids(client)).toEqual([1])
-    confirm()
-    expect([xids(client), reported]).toEqual([[-1], []])
+    expect([confirm(), xids(client)]).toEqual([1, [-1]])
+    pass(1)
+    apply(7n, 2, created("/b"))
+    expect([confirm(), xids(client)]).toEqual([0, []])
+    client.say(asking(-2, { _tag: "ping" }))
+    expect([confirm(), xids(client)]).toEqual([1, [-1, -2]])
   })
 
   it("stops the reading of a connection while much of its output waits", () => {
