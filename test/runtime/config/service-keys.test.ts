@@ -60,6 +60,7 @@ describe("the settings of the service", () => {
       "localSessionsUpgradingEnabled=true",
       "readonlymode.enabled=true",
       "leaderServes=no",
+      "keepConnections=false",
       "globalOutstandingLimit=10",
       "skipACL=yes",
       "enforceQuota=true",
@@ -90,6 +91,7 @@ describe("the settings of the service", () => {
       localUpgrading: true,
       readOnlyEnabled: true,
       leaderServes: false,
+      keepConnections: false,
     })
     expect(requests).toEqual({ outstandingMax: 10, aclSkipped: true, quotaEnforced: true, ttlEnabled: true, ttlOf353Enabled: true })
     expect(containers).toEqual({ checkIntervalMs: 1, perMinuteMax: 2, neverUsedMs: 3 })
