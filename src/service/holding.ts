@@ -53,6 +53,8 @@ export const canContinue = ({ hold, dependencies }: ServiceContext, mode: Mode, 
 
 /** True if an unanswered request of the connection may still take effect, or has taken effect in part. */
 const isUncertain = ({ dependencies }: ServiceContext, connection: Connection, isSameEpoch: boolean): boolean => {
+  // A deposed leader can have confirmed the session, and the next one may then know another owner.
+  if (connection.leaseEndsAtMs === 0) return true
   // The transaction that makes a local session global can be lost, too.
   if (!connection.isLocal && !dependencies.tree().sessions.has(connection.session)) return true
   if (isIdle(connection)) return false

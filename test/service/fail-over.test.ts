@@ -230,6 +230,16 @@ describe("a follower that loses its leader", () => {
     expect([forwarded.map(({ opcode }) => opcode), revalidations]).toEqual([[opCode.createSession], [probeSession, 7n]])
   })
 
+  it("closes a connection whose session only the former leader has confirmed, without a quorum", () => {
+    const { service, connect, sessionId } = follower()
+    const returning = connect()
+    returning.say(connecting({ sessionId }))
+    service.revalidated(sessionId, true)
+    service.suspend()
+    service.serve("follower", 1)
+    expect([returning.heard(), returning.closed()]).toEqual([[], "server_stops_serving"])
+  })
+
   it("keeps a local session, but not one whose change to a global session is lost", () => {
     const settings = { localSessions: true, localSessionsUpgrade: true }
     const [local, upgrading] = [follower({ settings }), follower({ settings })]

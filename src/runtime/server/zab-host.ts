@@ -68,7 +68,12 @@ const emptyWrite = (self: ServerId): ForwardedRequest => ({
   authinfo: null,
 })
 
-const maxZxid = (one: Zxid.Zxid, other: Zxid.Zxid = Zxid.zero): Zxid.Zxid => (Zxid.compare(one, other) > 0 ? one : other)
+/**
+ * The last transaction of a session's earlier connections, from the zxid in the leader's REVALIDATE. Apache's leaders send -1. Only then does the
+ * last proposal count: a leader that answers after a commit can have proposed the session's next move meanwhile.
+ */
+const lastBeforeMove = (told: Zxid.Zxid, { pending }: State["zab"]): Zxid.Zxid =>
+  Zxid.equal(told, Zxid.uninitialized) ? (pending.at(-1)?.zxid ?? Zxid.zero) : told
 
 /** Opens the quorum port until the scope closes. */
 export const openZabHost = Effect.fnUntraced(function* (
@@ -113,7 +118,7 @@ export const openZabHost = Effect.fnUntraced(function* (
       case "leader":
         if (packet._tag === "SYNC") clients.synced()
         else if (packet._tag === "REVALIDATE" && "valid" in packet.body)
-          clients.revalidated(packet.body.sessionId, packet.body.valid, maxZxid(packet.zxid, zab.pending.at(-1)?.zxid))
+          clients.revalidated(packet.body.sessionId, packet.body.valid, lastBeforeMove(packet.zxid, zab))
         else return false
         return true
       case "learner":
