@@ -44,6 +44,11 @@ export const formatReport = (findings: Findings): string => {
     const found = counts.find((each) => each.action === action && each.config === config)
     return found === undefined ? "" : String(found.times)
   }
+  const antecedentsOf = (config: string): string =>
+    of("antecedent")
+      .filter((trial) => trial.config === config)
+      .map((trial) => `${trial.name} (${verdict(trial, trial.shown)})`)
+      .join(", ")
   const problems = problemsOf(findings)
   return [
     "# Vacuity",
@@ -74,8 +79,8 @@ export const formatReport = (findings: Findings): string => {
     "## Antecedents",
     "",
     table(
-      ["antecedent", "model", "first reached after"],
-      of("antecedent").map((trial) => [trial.name, modelOf(trial.config), verdict(trial, trial.shown)]),
+      ["model", "antecedents, and when each is first reached"],
+      Array.from(new Set(of("antecedent").map(({ config }) => config)), (config) => [modelOf(config), antecedentsOf(config)]),
     ),
     "",
     "## Problems",
