@@ -5,7 +5,8 @@
  *
  * One confirmation covers all connections that need it. An active client never waits, because its lease is extended when half of it is over.
  *
- * Between two roles the gate is shut, because the tree then contains transactions that may never be committed.
+ * Between two roles the gate is shut, because the tree then contains transactions that may never be committed. (Spec: SendPacket in module
+ * Leases.)
  */
 import type { Connection } from "./connection.ts"
 

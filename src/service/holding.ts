@@ -24,7 +24,7 @@ export type Hold = { readonly epoch: number; readonly endsAtMs: number }
 /** The time for which connections are held: one tick, but at least this, in ms. Later, the clients do better to try another server. */
 const holdMinMs = 1000
 
-/** Begins to hold all connections, if the role that has just ended permits it. */
+/** Begins to hold all connections, if the role that has just ended permits it. (Spec: BeginHold in module Holding.) */
 export const beginHold = (context: ServiceContext): void => {
   const { settings, dependencies, leases, epoch } = context
   if (!leases.recordsMoves) return
@@ -34,7 +34,7 @@ export const beginHold = (context: ServiceContext): void => {
   for (const { phase, transport } of context.connections) if (phase !== "new") transport.pause()
 }
 
-/** Closes all connections, and drops all requests. */
+/** Closes all connections, and drops all requests. (Spec: GiveUp in module Holding.) */
 export const closeAll = (context: ServiceContext): void => {
   for (const connection of context.connections) closeConnection(context, connection, "server_stops_serving")
   context.hold = undefined
@@ -51,7 +51,7 @@ export const canContinue = ({ hold, dependencies }: ServiceContext, mode: Mode, 
   mode !== "read-only" &&
   (mode !== "leader" || dependencies.failOver?.leaderServes === true)
 
-/** True if an unanswered request of the connection may still take effect, or has taken effect in part. */
+/** True if the state of a connection's session, or the result of one of its requests, is not known. */
 const isUncertain = ({ dependencies }: ServiceContext, connection: Connection, isSameEpoch: boolean): boolean => {
   // A deposed leader can have confirmed the session, and the next one may then know another owner.
   if (connection.leaseEndsAtMs === 0) return true
@@ -62,7 +62,7 @@ const isUncertain = ({ dependencies }: ServiceContext, connection: Connection, i
   return unanswered.some(({ awaits, type }) => awaits === "commit" && (isSameEpoch || type === opCode.reconfig))
 }
 
-/** Continues with the held connections, after the service has got its new role. */
+/** Continues with the held connections, after the service has got its new role. (Spec: EndHold in module Holding.) */
 export const endHold = (context: ServiceContext): void => {
   const { hold, connections, abandoned, sessions, dependencies } = context
   const isSameEpoch = hold?.epoch === context.epoch
