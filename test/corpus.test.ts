@@ -1,6 +1,7 @@
 /** Repeats the runs in properties/corpus. A run of a mutant still violates its property, and the correct code passes all runs. */
 import { afterAll, describe, expect, it } from "vitest"
 import type { Kept, ViolatingRun } from "../properties/campaign/corpus.ts"
+import { repairMutantNames } from "../properties/mutants/machine.ts"
 import { serverMutantNames } from "../properties/mutants/server.ts"
 import { readCorpus } from "../properties/simulation/finding.ts"
 import { playerOf } from "../properties/simulation/player.ts"
@@ -32,6 +33,10 @@ describeCorpus("complete servers", 10, machine)
 
 it("the corpus of complete servers has a run for each of their mutants", () => {
   expect(machine.readCorpus().map(({ finding }) => finding.mutant)).toEqual(expect.arrayContaining([...serverMutantNames]))
+})
+
+it.each(repairMutantNames)("the corpus has a run in which the mutant %s loses a committed transaction", (name) => {
+  expect(machine.readCorpus().map(({ finding }) => [finding.mutant, finding.property])).toContainEqual([name, "LeaderIsComplete"])
 })
 
 describe("the corpus of simulated server processes", () => {

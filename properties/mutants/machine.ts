@@ -9,6 +9,8 @@
  * - RejoinersCount, SnapKeepsLogTail and EpochBeforeHistory need a rare succession of leaders. The campaign `zab` reaches it sooner, because it lets any
  *   server lead whose history is the newest in some quorum.
  */
+import { type RepairRules, repairRules } from "../../src/server/repair.ts"
+import { isEstablished } from "../../src/zab/state.ts"
 import { rules as electionWorld, type Rules as ElectionWorldRules } from "../subjects/election/world/quorum-peer.ts"
 import type { Rules } from "../subjects/server/world.ts"
 import * as Zab from "../subjects/zab/world/world.ts"
@@ -56,8 +58,33 @@ const withZab = (rules: Rules, { zab, disk, around }: Zab.Rules): Rules => ({
   },
 })
 
+/**
+ * The mutants of the repair after a loss of files. Module RepairCore has the same faults; see repair-core.ts. The third one is ForgetsPromise there,
+ * which is also the name of a mutant in server.ts. Explorations lose no files, so only the campaign finds them.
+ */
+export const repairMutants: Readonly<Record<string, { readonly description: string; readonly replaced: Partial<RepairRules> }>> = {
+  LostVotes: { description: "a server that has lost its files votes at once", replaced: { lossOf: () => undefined } },
+  ReturnsEarly: {
+    description: "a server under repair returns as soon as it follows an established leader, before it has the data",
+    replaced: { mayReturn: ({ epoch }) => epoch !== 0 },
+  },
+  ForgetsPromiseInRepair: {
+    description: "a server under repair returns as soon as an established leader has synchronized it, without a fresh commit",
+    replaced: { mayReturn: isEstablished },
+  },
+}
+
+export const repairMutantNames: readonly string[] = Object.keys(repairMutants)
+
+/** True for a mutant that behaves correctly until a server loses its files. */
+export const isRepairMutant = (name: string | undefined): boolean => name !== undefined && repairMutantNames.includes(name)
+
 const decorations: ReadonlyMap<string, (rules: Rules) => Rules> = new Map([
   ...serverMutantNames.map((name) => [name, serverMutantNamed(name).decorate] as const),
+  ...Object.entries(repairMutants).map(
+    ([name, { replaced }]) =>
+      [name, (rules: Rules) => ({ ...rules, server: { ...rules.server, repair: { ...repairRules, ...replaced } } })] as const,
+  ),
   // NoFinalizeWait changes the connections, and not the state machine.
   ...mutantNames
     .filter((name) => name !== "NoFinalizeWait")

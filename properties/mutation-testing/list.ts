@@ -5,7 +5,7 @@ import { families, mutantTable as simulatedTable, type MutantSubject, readKills 
 import { diskMutantTable, storedKills } from "../subjects/disk/main.ts"
 import { election } from "./election.ts"
 import { stored } from "./subject.ts"
-import { mutantTable, serverMutantTable } from "./table.ts"
+import { mutantTable, repairMutantTable, serverMutantTable } from "./table.ts"
 import { zab } from "./zab.ts"
 
 const help = helpOf({
@@ -21,6 +21,7 @@ export const listings = (): readonly Listing[] => [
   mutantTable(election, stored(election)),
   mutantTable(zab, stored(zab)),
   serverMutantTable(),
+  repairMutantTable(),
   diskMutantTable(storedKills()),
   ...(Object.keys(families) as readonly MutantSubject[]).map((subject) => simulatedTable(subject, readKills(subject))),
 ]

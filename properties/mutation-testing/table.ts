@@ -1,5 +1,6 @@
 /** Lists the mutants of elections, of Zab and of complete servers with their stored results. */
 import type { Model, MutantResult, MutatedProtocol, Stored } from "./subject.ts"
+import { repairMutants } from "../mutants/machine.ts"
 import { serverMutantNamed, serverMutantNames } from "../mutants/server.ts"
 import type { Listing } from "../report/listing.ts"
 import { count } from "../report/table.ts"
@@ -63,4 +64,11 @@ export const serverMutantTable = (): Listing => ({
     const { description, breaks, bound, steps: length } = serverMutantNamed(name)
     return [name, description, `${bound}: ${breaks}, ${steps(length)}`]
   }),
+})
+
+/** The mutants of the repair. The corpus has a run for each of them. */
+export const repairMutantTable = (): Listing => ({
+  about: "The repair of lost files",
+  titles: ["campaign"],
+  rows: Object.entries(repairMutants).map(([name, { description }]) => [name, description, "machine: LeaderIsComplete in a stored run"]),
 })

@@ -98,11 +98,7 @@ const presentNames = (name: string): readonly string[] => (Object.hasOwn(aliases
 /** The names of the properties that a campaign checks. */
 export const propertyNamesOf = (subject: Subject): readonly PropertyName[] =>
   names.filter(
-    (name) =>
-      isRule(name) ||
-      isChangeRule(name) ||
-      repairRules.some((rule) => rule === name) ||
-      [general, special[subject] ?? {}].some((properties) => Object.hasOwn(properties, name)),
+    (name) => isRule(name) || isChangeRule(name) || [general, special[subject] ?? {}].some((properties) => Object.hasOwn(properties, name)),
   )
 
 /** Checks that a campaign has a property with this present or former name. @throws UsageError if there is none */

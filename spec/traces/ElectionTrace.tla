@@ -131,7 +131,7 @@ Received(d, s, action) ==
     /\ Given("notification") => Fits(Note(d, s), Event.notification)
     \* A server that may be new begins its repair before it handles a vote that shows a history.
     /\ repair = "unproven" => Note(d, s).epoch = 0
-    /\ \/ action = "HearProposal" /\ ~UnderRepair /\ Note(d, s).zxid # -1 /\ HearProposal(d, s)
+    /\ \/ action = "HearProposal" /\ ~(UnderRepair /\ d \in Voter) /\ Note(d, s).zxid # -1 /\ HearProposal(d, s)
        \/ action = "HearOldProposal" /\ HearOldProposal(d, s)
        \/ action = "HearDecision" /\ HearDecision(d, s)
        \/ action = "Discard" /\ Discard(d, s)
@@ -148,7 +148,7 @@ Named == IF Event.action = "Receive" THEN Receipts ELSE {Event.action} \cap Rece
 
 StepOfServer(s) ==
     \/ \E action \in Named : \E p \in Senders : Received(s, p, action)
-    \/ Event.action = "Finalize" /\ Finalize(s) /\ SentFits(s, {})
+    \/ Event.action = "Finalize" /\ ~UnderRepair /\ Finalize(s) /\ SentFits(s, {})
     \/ /\ \/ Event.action = "Resend" /\ Resend(s)
           \/ Event.action = "LeaveLeader" /\ LeaveLeader(s)
           \/ Event.action = "LeaveOffice" /\ LeaveOffice(s)
@@ -219,6 +219,12 @@ Deliver ==
           IF Arriving /\ d = Event.server /\ p = Event.from THEN <<Event.notification>> ELSE <<>>]]
     /\ UNCHANGED <<DiskVars, MemoryVars, faults, last, cut>>
 
+\* The repair can begin a round while the server is LOOKING. The tables are then cleared as after a role.
+ClearsTables ==
+    /\ outside' = [outside EXCEPT ![Event.server] = NobodyHeard]
+    /\ wire' = [p \in Server |-> [d \in Server |-> <<>>]]
+    /\ UNCHANGED <<DiskVars, processed, state, clock, vote, received, waiting, synced, entitled, faults, last, cut>>
+
 \* The kind of vote changes before the round in which the server sends it.
 ChangesVote ==
     CASE Event.action = "BeginRepair" -> repair # "intact" /\ repair' = IF UnderRepair THEN repair ELSE "possible"
@@ -235,6 +241,7 @@ Prepare ==
     /\ ~ready
     /\ IF Event.action = "Start" /\ Up(Event.server) THEN Crash(Event.server)
        ELSE IF Event.action = "Crash" /\ ~Up(Event.server) THEN Start(Event.server)
+       ELSE IF Event.action \in {"BeginRepair", "StopWaiting"} THEN ClearsTables
        ELSE Deliver
     /\ ChangesVote
     /\ ready' = TRUE

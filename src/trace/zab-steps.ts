@@ -169,12 +169,20 @@ export const repairEvent = (step: Step): RepairEvent | undefined => {
   if (before?.repair === undefined) return undefined
   const server = state.zab.settings.self
   if (!isUnderRepair(before.repair)) return isUnderRepair(state.repair) ? { action: "BeginRepair", server } : undefined
-  if (state.repair === undefined) return { action: "Return", server, sent: tracedSends(zabOutputsOf(step)) }
+  if (state.repair === undefined)
+    return { action: "Return", server, sent: tracedSends(zabOutputsOf(step).filter((output) => acknowledgedBy(output) !== undefined)) }
   if (!isUnderRepair(state.repair)) return { action: "StopWaiting", server }
   const [asked] = step.input?._tag === "ContinueRequested" ? zabOutputsOf(step) : []
   return asked?._tag === "Do" && asked.task._tag === "WriteAcceptedEpoch"
     ? { action: "SkipEpochs", server, epoch: asked.task.epoch }
     : undefined
+}
+
+/** Adds the epoch that the leader has reported as established to the event in which a server under repair accepts an epoch. */
+export const withEstablished = ({ before }: Step, event: ZabEvent): ZabEvent => {
+  if (event.action !== "HearLeaderInfo" || before === undefined || !isUnderRepair(before.repair)) return event
+  const { last } = peerOf(before.peers, before.zab.leader)
+  return last?.state === "LEADING" ? { ...event, established: last.peerEpoch } : event
 }
 
 /** The event of a step of Zab, with only those acknowledgements that the server has really sent in `step`. */
@@ -183,7 +191,5 @@ export const zabEventIn = (step: Step, { before, input, result }: ZabStep): ZabE
   const sent = zabOutputsOf(step)
   const outputs = result.outputs.filter((output) => acknowledgedBy(output) === undefined || sent.includes(output))
   const event = zabEvent(before, input, { ...result, outputs })
-  if (event?.action !== "HearLeaderInfo" || !isUnderRepair(step.before.repair)) return event
-  const { last } = peerOf(step.before.peers, before.leader)
-  return last?.state === "LEADING" ? { ...event, established: last.peerEpoch } : event
+  return event && withEstablished(step, event)
 }

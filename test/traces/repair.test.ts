@@ -1,20 +1,17 @@
 /** Both traces of server 2 of three, which loses its files. Server 1 leads epoch 3. */
-import * as Effect from "effect/Effect"
 import { describe, expect, it } from "vitest"
 import { checkEmbedded } from "../../properties/traces/embedded.ts"
 import { wrongStepIn } from "../../properties/traces/zab/core.ts"
 import { openServerTrace } from "../../properties/traces/zab/server-trace.ts"
 import { uninitialized, type Zxid, zero } from "../../src/base/zxid.ts"
 import type { Notification } from "../../src/election/notification.ts"
-import { tracingOf, zabTracingOf } from "../../src/runtime/server/tracing.ts"
 import { type RepairRules, repairRules } from "../../src/server/repair.ts"
 import { rules } from "../../src/server/rules.ts"
-import { createServer } from "../../src/server/server.ts"
-import type { Input, Recovered, Step } from "../../src/server/state.ts"
-import { createZab } from "../../src/zab/zab.ts"
+import type { Input, Recovered } from "../../src/server/state.ts"
 import { says, settingsOf, three } from "../election/conversation.ts"
 import { at, logged, received } from "../server/leading.ts"
 import { lost, roleSettings } from "../server/role-settings.ts"
+import { tracedProcess, type Traces } from "../subjects/server/recorded.ts"
 import { check, type Loose, textOf } from "./traces.ts"
 
 const empty: Recovered = { currentEpoch: 0, acceptedEpoch: 0, lastZxid: zero, base: zero, window: [] }
@@ -26,33 +23,14 @@ const certain: Recovered = { ...empty, loss: "certain" }
 /** A process: its files at the start, and its inputs. */
 type Life = readonly [Recovered, ...Input[]]
 
-type Traces = { readonly election: readonly Loose[]; readonly zab: readonly Loose[] }
-
-const fileOf = (lines: object[]): Parameters<typeof zabTracingOf>[0] => ({
-  begin: (header, { first, again }) => Effect.sync(() => void lines.push(...(lines.length === 0 ? [header, ...first] : again))),
-  write: (line) => void lines.push(line),
-})
-
 const tracesOf = (lives: readonly Life[], repair: Partial<RepairRules> = {}): Traces => {
   const traces = { election: [], zab: [] }
   const zab = { ensemble: three, configuration: "", self: 2, windowSize: 5, lastCounter: 99, lastEpoch: 2000 }
+  const settings = { election: settingsOf(2), zab, role: roleSettings }
   for (const [files, ...inputs] of lives) {
-    const ofElections = tracingOf(
-      fileOf(traces.election),
-      2,
-      () => three,
-      () => undefined,
-    )
-    const ofZab = zabTracingOf(fileOf(traces.zab), 2)
-    Effect.runSync(Effect.all([ofElections.begin(files), ofZab.begin(files, three)]))
-    const server = createServer({ ...rules, repair: { ...repairRules, ...repair } }, ofZab.around(createZab(rules.zab)))
-    const record = (step: Step): Step["state"] => {
-      for (const tracing of [ofElections, ofZab]) tracing.record(step)
-      return step.state
-    }
-    const first = server.start({ election: settingsOf(2), zab, role: roleSettings }, files)
-    let before = record({ ...first, before: undefined, input: undefined })
-    for (const input of inputs) before = record({ ...server.step(before, input), before, input })
+    const server = tracedProcess(traces, settings, files, { ...rules, repair: { ...repairRules, ...repair } })
+    let { state } = server.start(settings, files)
+    for (const input of inputs) ({ state } = server.step(state, input))
   }
   return traces
 }

@@ -28,6 +28,10 @@ export type Bound = Partial<Conditions> & {
   readonly splitFlush: boolean
   /** Only for random runs: true if a learner often leaves and returns while the disks of the others are slow. */
   readonly returns?: boolean
+  /** Only for random runs: the servers that can lose their files. */
+  readonly losses?: Setting["losses"]
+  /** Only for such runs: true if the servers begin without files. `history` and `logs` then have no effect. */
+  readonly isNew?: boolean
   /** The counter of the transaction with which each leader hands over to a successor. */
   readonly handOverAt?: number | undefined
   /** Stored runs of earlier versions have this field. They are repeated with the short cuts of `zoocheck/protocol`, as they were found. */
@@ -140,10 +144,11 @@ const txnOf = (number: number): Txn => ({
 /** The constants of a bound, for the state machine of src or for a subject. */
 export const settingOf = (bound: Bound, isForSubject = false): Setting => {
   const ensemble = ensembleOf(membersOf({ weighting: "even", ...bound }))
+  const { history, logs, epoch } = bound.isNew === true ? { history: [], logs: undefined, epoch: 0 } : { ...bound, epoch: 1 }
   return {
     ensemble,
-    initialHistory: bound.history.map(txnOf),
-    initialEpoch: 1,
+    initialHistory: history.map(txnOf),
+    initialEpoch: epoch,
     windowSize: bound.windowSize,
     maxEpoch: bound.maxEpoch,
     maxRound: bound.maxRound,
@@ -157,8 +162,9 @@ export const settingOf = (bound: Bound, isForSubject = false): Setting => {
     apacheLeaders: bound.apacheLeaders ?? false,
     removesLeaders: bound.removesLeaders ?? false,
     pauses: bound.pauses ?? false,
+    losses: bound.losses,
     lastCounter: bound.lastCounter,
-    promised: ensemble.members.map(({ id }) => bound.promised?.[id] ?? 1),
-    logs: ensemble.members.map(({ id }) => (bound.logs?.[id] ?? bound.history).map(txnOf)),
+    promised: ensemble.members.map(({ id }) => bound.promised?.[id] ?? epoch),
+    logs: ensemble.members.map(({ id }) => (logs?.[id] ?? history).map(txnOf)),
   }
 }

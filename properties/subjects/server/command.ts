@@ -10,9 +10,10 @@ import type { Event } from "./events.ts"
 import { explore, replay } from "./exploration.ts"
 import { serverIn, uncheckedText } from "./hosting.ts"
 import { serverProperties } from "./invariants.ts"
+import { losses } from "./loss.ts"
 import { serverRun } from "./picture.ts"
 import type { Step } from "./running.ts"
-import { partOf, type Position, type Server, type World } from "./world.ts"
+import { otherTimers, partOf, type Position, type Server, type World } from "./world.ts"
 
 /** Describes an event in the state before it. */
 export const eventText = (world: World, { _tag, server, other }: Event): string => {
@@ -29,13 +30,17 @@ export const eventText = (world: World, { _tag, server, other }: Event): string 
       return `${id(other)} → ${id(server)}${vote}`
     }
     case "Connect":
+    case "Ping":
+    case "Request":
       return `${id(other)} → ${id(server)}`
     case "LoseLearner":
       return `${id(server)} loses ${id(other)}`
     case "LosePeer":
       return `${id(server)} cannot reach ${id(other)}`
     case "TimerEnds":
-      return other === 1 ? `${id(server)}, for the read-only mode` : id(server)
+      return other === 0 ? id(server) : `${id(server)}, for the ${other === 1 ? "read-only mode" : otherTimers[other]}`
+    case "LoseDisk":
+      return `${id(server)}: ${losses[other]?.text}`
     case "Cut":
     case "Heal":
       return `${id(server)} – ${id(other)}`
@@ -50,7 +55,7 @@ export const eventText = (world: World, { _tag, server, other }: Event): string 
 }
 
 /** The role, the disk and the tree of a server in one line. */
-export const serverText = ({ peer, disk, tree, serving }: Server): string => {
+export const serverText = ({ peer, disk, tree, serving, isLost }: Server): string => {
   const { election, zab } = peer ?? {}
   const role =
     election === undefined || zab === undefined
@@ -59,7 +64,7 @@ export const serverText = ({ peer, disk, tree, serving }: Server): string => {
         ? `looks in round ${election.clock}`
         : `${election.state} ${zab.phase} ${zab.epoch}${peer?.leaving === true ? ", leaving" : ""}`
   const snap = disk.snap.length === 0 ? "" : `snapshot ${historyText(disk.snap)}, `
-  return `${role}${serving === undefined ? "" : `, serves as ${serving}`}; accepted ${disk.accepted}, current ${disk.current}; ${snap}log ${historyText(disk.log) || "empty"}; tree ${historyText(tree) || "empty"}`
+  return `${role}${isLost === true ? ", has lost files" : ""}${serving === undefined ? "" : `, serves as ${serving}`}; accepted ${disk.accepted}, current ${disk.current}; ${snap}log ${historyText(disk.log) || "empty"}; tree ${historyText(tree) || "empty"}`
 }
 
 const stateLines = (world: World): readonly string[] =>

@@ -1,8 +1,11 @@
 /** The possible events in a state of complete servers. */
 import { isQuorum } from "../../../src/base/ensemble.ts"
+import { isUnderRepair } from "../../../src/server/repair.ts"
+import { isSynchronized } from "../../../src/zab/state.ts"
 import { pairBit } from "../zab/world/world.ts"
 import { type Reader, whole } from "../../explorer/cached.ts"
-import { atOnceBit, type Position, type Rest, type Server, type Stage, timerBits } from "./world.ts"
+import { hasIntactQuorum, isBeyondProof, losses } from "./loss.ts"
+import { atOnceBit, otherTimers, type Position, type Rest, type Server, type Stage, timerBits } from "./world.ts"
 
 /** The kinds of events. In the comments, `server` and `other` are the fields of the event. */
 export const tags = [
@@ -12,7 +15,7 @@ export const tags = [
   "Notify",
   /**
    * The timer of the election ends, or that of the role: the pause of a learner that has lost its leader is over, or its role is stable. If
-   * `other` is 1, the timer of the read-only mode ends.
+   * `other` is above 0, one of `otherTimers` ends.
    */
   "TimerEnds",
   /** The leader `server` accepts the connection of the learner `other`. */
@@ -46,6 +49,12 @@ export const tags = [
   "HalfTick",
   /** `server` notices that its connection to the election port of `other` has ended, and cannot open it again. */
   "LosePeer",
+  /** `server` stops, and loses files. `other` is the kind of the loss; see loss.ts. Its packets and notifications can still arrive. */
+  "LoseDisk",
+  /** The learner `server`, which is under repair, gets a PING of its leader `other`. No other server needs a PING here. */
+  "Ping",
+  /** The leader `server` proposes the transaction that the learner `other` has requested for its return. */
+  "Request",
 ] as const
 
 export type Tag = (typeof tags)[number]
@@ -57,6 +66,7 @@ export type Event = { readonly _tag: Tag; readonly server: Position; readonly ot
 export const isFault = ({ _tag, other }: Event): boolean =>
   _tag === "Crash" ||
   _tag === "PowerLoss" ||
+  _tag === "LoseDisk" ||
   _tag === "Cut" ||
   _tag === "Propose" ||
   ((_tag === "LeaderLost" || _tag === "QuorumLost") && other === 1) ||
@@ -99,11 +109,18 @@ const isEmpty = (queue: readonly unknown[]): boolean => queue.length === 0
 const isSet = (value: unknown): boolean => value !== undefined
 const cutOf = ({ cut }: Rest): number => cut
 
+const repairs = ({ peer }: Server): boolean => isUnderRepair(peer?.repair)
+const isRequesting = (server: Server): boolean => server.isRequesting === true
+
+/** True if the end of the timer decides the election. A server under repair never decides so, even if its own weight is a quorum. */
+const waits = (server: Server): boolean => server.peer?.election.waiting === true && !repairs(server)
+
 /** The leader that a LOOKING server is about to elect, or -1. */
-const electing = (server: Server): Position => {
-  const election = server.peer?.election
-  return election?.state === "LOOKING" && election.waiting ? positionIn(server, election.vote.leader) : -1
-}
+const electing = (server: Server): Position => (waits(server) ? positionIn(server, server.peer?.election.vote.leader ?? 0) : -1)
+
+/** The learners that get the PINGs of a leader, as bits. */
+const pingedBy = ({ peer }: Server): number =>
+  peer?.zab.learners.reduce((bits, learner, at) => (isSynchronized(learner?.progress) ? bits | (1 << at) : bits), 0) ?? 0
 
 export const isCut = (reader: Reader, { layout }: Stage, a: Position, b: Position): boolean =>
   (reader.read(layout.rest, cutOf) & pairBit(a, b)) !== 0
@@ -127,7 +144,7 @@ const situationOf = ({ peer, disk, todo, timers }: Server) => {
     isLeaving: peer?.leaving,
     isWithdrawn: peer?.isWithdrawn,
     abstains: (peer?.abstainsMs ?? 0) > 0,
-    hasReadOnlyTimer: (timers & timerBits.readOnly) !== 0,
+    otherTimers: timers & (timerBits.readOnly | timerBits.repair | timerBits.founding),
     hasTimer: (timers & timerBits.role) !== 0,
     isPausing: peer?.end.isPausing,
     hasPause: (peer?.end.pauseMs ?? 0) > 0,
@@ -150,8 +167,6 @@ const othersOf = (stage: Stage, server: Position): readonly Position[] => positi
 /** True if no notification is on its way to this server. */
 const hasHeardAll = (reader: Reader, stage: Stage, to: Position): boolean =>
   positionsOf(stage).every((from) => from === to || !reader.read(stage.layout.wire(from, to), isSet) || isCut(reader, stage, from, to))
-
-const waits = ({ peer }: Server): boolean => peer?.election.waiting === true
 
 const endsAtOnce = ({ timers }: Server): boolean => (timers & atOnceBit) !== 0
 
@@ -222,7 +237,7 @@ const ownEvents = (reader: Reader, stage: Stage, server: Position): readonly Eve
   if (own.isUp && own.unflushed > 0) add("Flush")
   const hasRoleTimer = stage.pauses && own.role === "FOLLOWING" && own.hasTimer && own.hasPause && !own.isLeaving
   if (hasRoleTimer && (!own.isPausing || hasRounds(stage, own.clock))) add("TimerEnds")
-  if (own.hasReadOnlyTimer) add("TimerEnds", 1)
+  for (const [other, timer] of otherTimers.entries()) if (timer && (own.otherTimers & timerBits[timer]) !== 0) add("TimerEnds", other)
   if (own.abstains || (stage.hangs && own.isLeaving === true && !own.isWithdrawn)) add("HalfTick")
   if (stage.removesLeaders && hasRounds(stage, own.clock) && !own.isLeaving) {
     const leader = reader.read(layout.server(server), connectedTo)
@@ -246,6 +261,8 @@ const ownEvents = (reader: Reader, stage: Stage, server: Position): readonly Eve
   if (own.isUp && faults.crash < budget.crash) add("Crash")
   if ((own.isUp || own.unflushed > 0) && faults.power < budget.power)
     for (let survive = 0; survive <= own.unflushed; survive++) add("PowerLoss", survive)
+  if (stage.losses === "any" || (stage.losses === "minority" && hasIntactQuorum(reader, stage, server)))
+    for (const kind of losses.keys()) add("LoseDisk", kind)
   return events
 }
 
@@ -269,6 +286,16 @@ const isGone = (reader: Reader, stage: Stage, server: Position, other: Position)
   isCut(reader, stage, server, other) ||
   !(reader.read(stage.layout.server(other), isUp) || reader.read(stage.layout.wire(other, server), isSet))
 
+/** The events between a learner under repair and its leader. A PING passes no other packet, so it needs an empty connection. */
+const repairEvents = (reader: Reader, stage: Stage, learner: Position, leader: Position): readonly Event[] => {
+  const { layout } = stage
+  const [own, its] = [layout.server(learner), layout.server(leader)]
+  if (!reader.read(own, repairs) || !isOpen(reader, stage, leader, learner) || !reader.read(its, accepts)) return none
+  if (reader.read(own, isRequesting)) return [{ _tag: "Request", server: leader, other: learner }]
+  const isPinged = (reader.read(its, pingedBy) & (1 << learner)) !== 0 && reader.read(layout.channel(leader, learner), isEmpty)
+  return isPinged && !reader.read(own, isLeaving) ? [{ _tag: "Ping", server: learner, other: leader }] : none
+}
+
 /** The events of `server` that concern `other`, except notifications, and Cut and Heal of the connection between the two. */
 const sharedEvents = (reader: Reader, stage: Stage, server: Position, other: Position): readonly Event[] => {
   const { layout, budget } = stage
@@ -285,6 +312,7 @@ const sharedEvents = (reader: Reader, stage: Stage, server: Position, other: Pos
   if (reader.read(its, connectingTo) === server && !isCut(reader, stage, server, other) && reader.read(own, accepts)) add("Connect")
   if (serves && !reader.read(own, isLeaving) && !isOpen(reader, stage, server, other)) add("LoseLearner")
   if (stage.endsEarly && (reader.read(own, openPeers) & (1 << other)) !== 0 && isGone(reader, stage, server, other)) add("LosePeer")
+  if (stage.losses !== undefined) events.push(...repairEvents(reader, stage, server, other))
   if (server > other) return events
   if (!isCut(reader, stage, server, other)) {
     if (budget.cut > 0 && reader.read(layout.rest, whole).faults.cut < budget.cut) add("Cut")
@@ -297,15 +325,16 @@ export type Listing = (reader: Reader) => readonly Event[]
 
 export const clockOf = ({ peer }: Server): number => peer?.election.clock ?? 0
 
-/** True if a server has begun a round beyond the bound. Such a state is checked, and has no events. */
+/** True if a server has begun a round beyond the bound, or a step beyond the proof. Such a state is checked, and has no events. */
 export const isBeyondBound = (reader: Reader, stage: Stage): boolean =>
-  positionsOf(stage).some((at) => reader.read(stage.layout.server(at), clockOf) > stage.maxRound)
+  (stage.maxRound < anyRound && positionsOf(stage).some((at) => reader.read(stage.layout.server(at), clockOf) > stage.maxRound)) ||
+  (stage.losses !== undefined && isBeyondProof(reader, stage))
 
 /** The `maxRound` of runs without a bound. */
 export const anyRound = 2 ** 20
 
 const withinBound = (stage: Stage, lists: readonly Listing[]): readonly Listing[] =>
-  stage.maxRound >= anyRound
+  stage.maxRound >= anyRound && stage.losses === undefined
     ? lists
     : lists.map((list) => (reader) => {
         const events = list(reader)

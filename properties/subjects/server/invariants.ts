@@ -11,8 +11,11 @@ import { clockOf, connectedTo, hasRounds, isBeyondBound, isOpen, mustLeave } fro
 import type { Packing } from "./packing.ts"
 import type { Position, Server, Stage } from "./world.ts"
 
-/** A server that looks for a leader votes with exactly the history and the epoch that remain on its disk after a power loss. (I11) */
-const votesWithItsDisk = ({ peer, disk }: Server): boolean => {
+/**
+ * An intact server that looks for a leader votes with exactly the history and the epoch that remain on its disk after a power loss. (I11)
+ */
+const votesWithItsDisk = ({ peer, disk, loss }: Server): boolean => {
+  if (loss !== undefined) return true
   if (peer?.election.state !== "LOOKING" || !isVoter(peer.election.settings.ensemble, peer.election.settings.self)) return true
   const { zxid, peerEpoch } = peer.election.own
   return Zxid.equal(zxid, lastZxidOf(durableOf(disk))) && peerEpoch === disk.current
@@ -65,7 +68,9 @@ export const ofServers = {
 } as const
 
 const leads = ({ peer }: Server): boolean => peer?.zab.role === "LEADING"
-const isServing = ({ peer, todo }: Server): boolean => peer?.zab.phase === "BROADCAST" && peer.zab.pending.length === 0 && todo.length === 0
+/** An observer under repair serves clients, and returns with a later transaction. */
+const isServing = ({ peer, todo, loss, serving }: Server): boolean =>
+  peer?.zab.phase === "BROADCAST" && peer.zab.pending.length === 0 && todo.length === 0 && (loss === undefined || serving === "observer")
 const acceptedEpochOf = ({ disk }: Server): number => disk.accepted
 
 /**

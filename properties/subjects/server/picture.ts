@@ -8,6 +8,7 @@ import { diskValues, laneOf, lanesOf, memoryValues, signs } from "../zab/report/
 import { contentText, roleText, treeText } from "../zab/report/words.ts"
 import type { Event } from "./events.ts"
 import { partOf, type Position, type Server, type World } from "./world.ts"
+import { tasksOfZab } from "./zab-checks.ts"
 
 const serverAt = (world: World, position: Position): Server => partOf(world, world.stage.layout.server(position))
 
@@ -31,7 +32,7 @@ const linksOf = (world: World): readonly (readonly object[])[] => {
   return [...links((from, to) => partOf(world, layout.channel(from, to))), ...links(notifications)]
 }
 
-const faults = new Set(["Crash", "PowerLoss", "Cut", "LoseLearner", "LeaderLost", "QuorumLost"])
+const faults = new Set(["Crash", "PowerLoss", "LoseDisk", "Cut", "LoseLearner", "LeaderLost", "QuorumLost"])
 
 type Step = { readonly before: World; readonly event: Event; readonly action: string; readonly after: World }
 
@@ -51,7 +52,7 @@ export const serverRun = (eventText: (world: World, event: Event) => string) =>
           [laneOf(position), "election round", String(election?.clock ?? "")],
           [laneOf(position), "vote", election === undefined ? "" : String(election.vote.leader)],
           ...memoryValues(position, server.peer?.zab, server.tree),
-          ...diskValues(position, server),
+          ...diskValues(position, { ...server, todo: tasksOfZab(server.todo) }),
         ]
       }),
     linksOf,

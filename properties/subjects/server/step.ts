@@ -6,12 +6,13 @@ import type { Notification } from "../../../src/election/notification.ts"
 import type { Input as SubjectInput } from "../../../src/protocol/adapter.ts"
 import type { ServerOutput } from "../../../src/protocol/subject.ts"
 import { execute, type Host, type Timer, timerEnd } from "../../../src/server/executor.ts"
+import { isUnderRepair, type RepairTask } from "../../../src/server/repair.ts"
 import type { ServingMode } from "../../../src/server/roles.ts"
 import type { Input, Output, State, StepResult } from "../../../src/server/state.ts"
 import type { DiskTask } from "../../../src/zab/disk-task.ts"
 import { successorAmong } from "../../../src/zab/leader.ts"
 import type { Packet, Txn } from "../../../src/zab/packet.ts"
-import { lastZxidOf } from "../../../src/zab/state.ts"
+import { lastKnown, lastZxidOf } from "../../../src/zab/state.ts"
 import { whole } from "../../explorer/cached.ts"
 import type { Draft } from "../../explorer/drafts.ts"
 import { finished } from "../zab/world/disk.ts"
@@ -21,7 +22,19 @@ import { type Faults, historyOf, pairBit, recoveredFrom } from "../zab/world/wor
 import { apachePackets, withCompleteTree } from "./apache-leader.ts"
 import { type Event, isCut, isLooking, isOpen, isUp } from "./events.ts"
 import { asReceived, asSpecified } from "./hand-over.ts"
-import { atOnceBit, down, type Ghosts, type Position, roleSettings, type Server, silent, type Stage, timerBits } from "./world.ts"
+import { afterLoss, type Files, filesOf, withoutEpochs } from "./loss.ts"
+import {
+  atOnceBit,
+  down,
+  type Ghosts,
+  otherTimers,
+  type Position,
+  roleSettings,
+  type Server,
+  silent,
+  type Stage,
+  timerBits,
+} from "./world.ts"
 
 const connectionLost = (other: number): Input => ({ _tag: "ConnectionLost", other, why: "closed", isReplaced: false })
 
@@ -56,12 +69,13 @@ class Turn implements Host {
   /** Starts the server from its disk. */
   start(): void {
     const { zab, machine, settings, flushesAtStart } = this.#stage
-    const { disk: was } = this.server
+    const { disk: was, loss } = this.server
     const disk = flushesAtStart ? { ...was, flushed: was.log.length } : was
     this.server = { ...this.server, disk, tree: historyOf(disk) }
     const own = settings[this.#at]
     const refuses = !zab.rules.disk.startsAheadOfEpoch && lastZxidOf(historyOf(disk)).epoch > disk.current
-    if (own !== undefined && !refuses) this.#done(undefined, machine.start(own, recoveredFrom(zab, disk)))
+    const recovered = { ...recoveredFrom(zab, disk), ...(loss && { loss: loss.verdict }) }
+    if (own !== undefined && !refuses) this.#done(undefined, machine.start(own, recovered))
     this.#run()
   }
 
@@ -143,7 +157,7 @@ class Turn implements Host {
     // The last disk task of a leader can commit transactions and end the role in the same step. The new state no longer contains these
     // transactions, so they are recorded here.
     if (before !== undefined) this.#witness(before, { ...before.zab, pending: [] })
-    this.server = { ...this.server, unsent: undefined, arrived: 0 }
+    this.server = { ...this.server, unsent: undefined, arrived: 0, ...(this.server.isRequesting && { isRequesting: false }) }
     for (let other = 0; other < count; other++) if (other !== this.#at) this.#draft.write(layout.channel(other, this.#at), silent)
   }
 
@@ -196,6 +210,15 @@ class Turn implements Host {
     this.server = { ...this.server, todo: [...this.server.todo, withCompleteTree(task)] }
   }
 
+  /** A saved tree is in a file that no server reads. */
+  repair(task: RepairTask): void {
+    if (task._tag === "ClearLoss") this.server = { ...this.server, todo: [...this.server.todo, task] }
+  }
+
+  requestTransaction(): void {
+    this.server = { ...this.server, isRequesting: true }
+  }
+
   deliver(txn: Txn): void {
     this.server = { ...this.server, tree: [...this.server.tree, txn] }
   }
@@ -237,7 +260,7 @@ const counted = (draft: Draft, { layout }: Stage, fault: keyof Faults): void => 
 /**
  * Ends a process. Everything on its way to the server is lost. The server's own notifications are lost if they still wait for a connection.
  */
-const stop = (draft: Draft, stage: Stage, at: Position, disk: Server["disk"]): void => {
+const stop = (draft: Draft, stage: Stage, at: Position, files: Files): void => {
   const { layout, count } = stage
   for (let other = 0; other < count; other++) {
     if (other === at) continue
@@ -245,16 +268,40 @@ const stop = (draft: Draft, stage: Stage, at: Position, disk: Server["disk"]): v
     draft.write(layout.wire(other, at), undefined)
     draft.write(layout.channel(other, at), silent)
   }
-  draft.write(layout.server(at), down(disk))
+  draft.write(layout.server(at), down(filesOf(files)))
+}
+
+/** Ends a process, and changes its files. The other servers repeat their last notifications for the next process, however old these are. */
+const loseDisk = (draft: Draft, stage: Stage, at: Position, kind: number): void => {
+  const { layout, ensemble } = stage
+  const server = draft.read(layout.server(at), whole)
+  stop(draft, stage, at, afterLoss(server, kind))
+  for (const [other, { id }] of ensemble.members.entries())
+    if (other !== at && draft.read(layout.server(other), isUp))
+      draft.write(layout.wire(other, at), draft.read(layout.wire(other, at), whole) ?? server.peer?.peers[id]?.last)
 }
 
 const zxidsOf = (txns: readonly Txn[]): readonly Zxid.Zxid[] => txns.map(({ zxid }) => zxid)
 
+/**
+ * A server whose disk begins a task before its loss is cleared. The first change of its data removes the epoch files. A new server under repair
+ * counts as lost from now on, because a crash takes back its promise.
+ */
+const duringLoss = (server: Server, { _tag }: Server["todo"][number]): Server => ({
+  ...server,
+  ...(isUnderRepair(server.peer?.repair) && { isLost: true }),
+  ...(_tag !== "WriteAcceptedEpoch" && _tag !== "WriteCurrentEpoch" && { loss: withoutEpochs }),
+})
+
 /** Executes the next task of the log thread. */
 const disk = (turn: Turn, stage: Stage): void => {
-  const { server } = turn
-  const [task, ...todo] = server.todo
+  const [task, ...todo] = turn.server.todo
   if (task === undefined) return
+  if (task._tag === "ClearLoss") {
+    turn.server = { ...turn.server, todo, loss: undefined, isLost: undefined }
+    return turn.feed({ _tag: "LossCleared" })
+  }
+  const server = turn.server.loss === undefined ? turn.server : duringLoss(turn.server, task)
   if (task._tag === "Flush") {
     turn.server = { ...server, todo }
     return turn.feed({ _tag: "Flushed" } as never)
@@ -359,13 +406,17 @@ export const applyEvent = (stage: Stage, { _tag, server: at, other }: Event, dra
     }
     case "Crash":
     case "PowerLoss": {
-      const { disk: was } = draft.read(layout.server(at), whole)
+      const server = draft.read(layout.server(at), whole)
+      const { disk: was } = server
       const log = _tag === "Crash" ? was.log : was.log.slice(0, was.flushed + other)
       const snap = _tag === "Crash" || stage.zab.rules.disk.snapshotsAreSynced ? was.snap : []
-      stop(draft, stage, at, { ...was, snap, log })
+      stop(draft, stage, at, { ...server, disk: { ...was, snap, log } })
       counted(draft, stage, _tag === "Crash" ? "crash" : "power")
       return _tag
     }
+    case "LoseDisk":
+      loseDisk(draft, stage, at, other)
+      return _tag
     default:
   }
   const turn = new Turn(stage, draft, at)
@@ -383,7 +434,7 @@ export const applyEvent = (stage: Stage, { _tag, server: at, other }: Event, dra
       break
     }
     case "TimerEnds":
-      turn.endTimer(other === 1 ? "readOnly" : draft.read(layout.server(at), isLooking) ? "election" : "role")
+      turn.endTimer(otherTimers[other] ?? (draft.read(layout.server(at), isLooking) ? "election" : "role"))
       break
     case "LosePeer":
       turn.feed({ _tag: "PeerDisconnected", peer: id })
@@ -431,6 +482,15 @@ export const applyEvent = (stage: Stage, { _tag, server: at, other }: Event, dra
     case "Propose":
       turn.feed({ _tag: "Propose", payload: ensemble.members[at]?.id ?? 0 })
       counted(draft, stage, "txns")
+      break
+    case "Ping": {
+      const leader = draft.read(layout.server(other), whole).peer
+      if (leader !== undefined) turn.feed({ _tag: "Received", from: id, packet: { _tag: "PING", zxid: lastKnown(leader.zab) } })
+      break
+    }
+    case "Request":
+      draft.write(layout.server(other), { ...draft.read(layout.server(other), whole), isRequesting: false })
+      turn.feed({ _tag: "Propose", payload: ensemble.members[at]?.id ?? 0 })
       break
   }
   turn.end()

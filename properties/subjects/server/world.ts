@@ -7,6 +7,7 @@ import type { Settings as ServerSettings, Server as StateMachine, State } from "
 import type { Timer } from "../../../src/server/executor.ts"
 import { createServer as createAdapted } from "../../../src/protocol/adapter.ts"
 import { pauses, type RoleSettings, type ServingMode } from "../../../src/server/roles.ts"
+import type { RepairTask } from "../../../src/server/repair.ts"
 import { createServer } from "../../../src/server/server.ts"
 import { type Rules as ServerRules, rules as serverRules } from "../../../src/server/rules.ts"
 import { times } from "../../../src/election/election.ts"
@@ -17,13 +18,14 @@ import type { Place } from "../../explorer/cached.ts"
 import type { Machine, Task } from "../zab/world/machine.ts"
 import * as Zab from "../zab/world/world.ts"
 import { handOverSettings } from "./hand-over.ts"
+import { type Files, type PendingLoss, withoutEpochs } from "./loss.ts"
 
 export type Position = Zab.Position
 
 /** One server. While it is down, it has only its disk. */
-export type Server = Pick<Zab.Server, "disk" | "tree"> & {
+export type Server = Pick<Zab.Server, "disk" | "tree" | "isLost" | "forgotten"> & {
   /** The unfinished tasks of the log thread. */
-  readonly todo: readonly Task[]
+  readonly todo: readonly (Task | Extract<RepairTask, { _tag: "ClearLoss" }>)[]
   /** The state of the process; undefined while the server is down. */
   readonly peer: State | undefined
   /** A learner's packets that wait until its leader accepts the connection; undefined if the server is not connecting to a leader. */
@@ -34,23 +36,34 @@ export type Server = Pick<Zab.Server, "disk" | "tree"> & {
   readonly arrived: number
   /** The mode in which the server serves clients, by its outputs; undefined if it serves nobody. */
   readonly serving: ServingMode | undefined
+  /** Missing if the files are those of an intact server. */
+  readonly loss?: PendingLoss | undefined
+  /** True while a learner's request for a transaction is on its way to the leader. */
+  readonly isRequesting?: boolean
   /** The assertion of the state machine that has failed. */
   readonly failed?: string
 }
 
 /** The bits of the timers that can end here. The others are about a shutdown, members, and servers that cannot be reached. */
-export const timerBits: Readonly<Partial<Record<Timer, number>> & Record<"election" | "role" | "readOnly", number>> = {
+export const timerBits: Readonly<
+  Partial<Record<Timer, number>> & Record<"election" | "role" | "readOnly" | "repair" | "founding", number>
+> = {
   election: 1,
   role: 2,
   readOnly: 4,
+  repair: 16,
+  founding: 32,
 }
+
+/** The timers of the event `TimerEnds`, by its field `other`. 0 is the timer of the election or of the role. */
+export const otherTimers = [undefined, "readOnly", "repair", "founding"] as const
 
 /** The further bit of an election's timer of 0 ms. */
 export const atOnceBit = 8
 
 /** A server that is down. */
-export const down = (disk: Server["disk"]): Server => ({
-  disk,
+export const down = (files: Files): Server => ({
+  ...files,
   peer: undefined,
   tree: [],
   todo: [],
@@ -114,6 +127,8 @@ export type Setting = Omit<Zab.Setting, "rules" | "anyLeader" | "commitThread"> 
     readonly hasShortCuts: boolean
     /** True if leaders are also told that a reconfiguration has removed them. Such a leader stays a voter. Needs `hasShortCuts`. */
     readonly removesLeaders: boolean
+    /** The servers that can lose their files: any, or only as many that the intact ones stay a quorum. Undefined for none. */
+    readonly losses: "minority" | "any" | undefined
     /** The highest counter of a zxid; undefined for the limit of real servers. */
     readonly lastCounter: number | undefined
     /** The accepted epochs at the start, by position. */
@@ -216,7 +231,8 @@ export const first = (stage: Stage): World => {
   const put = <P>(place: Place<P>, part: P): void => void (parts[place] = part)
   for (let at = 0; at < count; at++) {
     const log = stage.logs[at] ?? initialHistory
-    put(layout.server(at), down({ accepted: stage.promised[at] ?? epoch, current: epoch, snap: [], log, flushed: log.length }))
+    const disk = { accepted: stage.promised[at] ?? epoch, current: epoch, snap: [], log, flushed: log.length }
+    put(layout.server(at), down(epoch === 0 ? { disk, loss: withoutEpochs } : { disk }))
     for (let to = 0; to < count; to++) if (to !== at) put(layout.channel(at, to), silent)
   }
   put(layout.rest, { cut: 0, faults: Zab.noFaults })

@@ -9,16 +9,22 @@ import * as Zab from "../zab/world/world.ts"
 import type { Packing } from "./packing.ts"
 import { partOf, type Position, type Server, type Stage, type World } from "./world.ts"
 
+/** The tasks that the simulation of Zab also has. */
+export const tasksOfZab = (todo: Server["todo"]): Zab.Server["todo"] => todo.filter((task) => task._tag !== "ClearLoss")
+
 /**
  * Converts a server to a server of the simulation of Zab. A server that is down, or that waits for its connection to a leader, is LOOKING
  * there. A server that is down has only what a power loss leaves. The rest of its log is in `todo`, because the next start flushes it.
  */
-export const asZabServer = ({ zab }: Stage, position: Position, { disk, peer, tree, todo, unsent }: Server): Zab.Server => {
+export const asZabServer = ({ zab }: Stage, position: Position, server: Server): Zab.Server => {
+  const { disk, peer, tree, todo, unsent, isLost, forgotten } = server
+  const losses = isLost === undefined && forgotten === undefined ? undefined : { isLost, forgotten }
   if (peer === undefined) {
     const unflushed = disk.log.slice(disk.flushed).map((txn) => ({ _tag: "Append", txn }) as const)
-    return { ...Zab.started(zab, position, { ...disk, log: disk.log.slice(0, disk.flushed) }), todo: unflushed }
+    return { ...Zab.started(zab, position, { ...disk, log: disk.log.slice(0, disk.flushed) }), todo: unflushed, ...losses }
   }
-  return { disk, peer: unsent === undefined ? peer.zab : { ...peer.zab, ...withoutRole(peer.zab.settings) }, tree, todo }
+  const inZab = unsent === undefined ? peer.zab : { ...peer.zab, ...withoutRole(peer.zab.settings) }
+  return { disk, peer: inZab, tree, todo: tasksOfZab(todo), ...losses }
 }
 
 /** Converts a state to the corresponding state of the simulation of Zab. */

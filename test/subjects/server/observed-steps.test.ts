@@ -2,40 +2,18 @@
 import { expect, it } from "vitest"
 import { settingOf } from "../../../properties/subjects/server/bounds.ts"
 import { tracesOf } from "../../../properties/subjects/server/campaign/traces.ts"
-import { after } from "../../../properties/subjects/server/running.ts"
 import { first, protocol, stageOf } from "../../../properties/subjects/server/world.ts"
-import { zabEvent, zabStart } from "../../../src/trace/zab-steps.ts"
-import type { Input, StepResult } from "../../../src/zab/state.ts"
+import { recordedIn } from "./recorded.ts"
 import { rareSteps, seedWith, serverRun } from "./runs.ts"
 
 /** Repeats a run, and returns the steps that the state machine of Zab reports, by server. */
-const reportedIn = ({ constants, events }: Awaited<ReturnType<typeof serverRun>>): ReadonlyMap<number, readonly object[]> => {
-  const steps = new Map<number, object[]>()
-  const add = (self: number, event: object | undefined): void => {
-    const own = steps.get(self) ?? []
-    steps.set(self, own)
-    if (event !== undefined) own.push({ n: own.length + 1, ...event })
-  }
-  const stage = stageOf(settingOf(constants), {
-    ...protocol,
-    around: (machine) => ({
-      ...machine,
-      start: (settings, recovered) => {
-        const { self, ensemble } = settings.zab
-        add(self, zabStart(self, ensemble, recovered))
-        return machine.start(settings, recovered)
-      },
-    }),
-    aroundZab: (zab) => (state, input) => {
-      const result = zab(state, input)
-      add(state.settings.self, zabEvent(state, input as Input, result as StepResult))
-      return result
-    },
-  })
-  let world = first(stage)
-  for (const event of events) ({ world } = after(world, event))
-  return steps
-}
+const reportedIn = (run: Awaited<ReturnType<typeof serverRun>>): ReadonlyMap<number, readonly object[]> =>
+  new Map(
+    [...recordedIn(run)].map(([server, { zab }]) => [
+      server,
+      zab.filter(({ action }) => action !== undefined && action !== "Configure").map((event, at) => ({ n: at + 1, ...event })),
+    ]),
+  )
 
 it("has the same events in the traces of random runs", async () => {
   const rare = await Promise.all(Object.values(rareSteps).map(seedWith))

@@ -1,7 +1,7 @@
 /** Random runs of complete servers, for tests. */
 import { findingsOf } from "../../../properties/campaign/walk/finding.ts"
 import { playRun } from "../../../properties/campaign/walk/play.ts"
-import { type Run, type RunOptions, runSeed, type Step } from "../../../properties/campaign/walk/walk.ts"
+import { type Run, type RunOptions, runSeed, scenarioOf, type Step } from "../../../properties/campaign/walk/walk.ts"
 import type { Bound } from "../../../properties/subjects/server/bounds.ts"
 import { machineWalk } from "../../../properties/subjects/server/campaign/walk.ts"
 import type { Event } from "../../../properties/subjects/server/events.ts"
@@ -12,6 +12,17 @@ const usual: RunOptions = { mutant: undefined, only: undefined, validate: 0 }
 /** The run of a seed. */
 export const serverRun = (seed: number, options: Partial<RunOptions> = {}): Promise<Run<Event, Bound>> =>
   runSeed(machineWalk, { ...usual, ...options }, seed)
+
+/** The first seeds whose runs have three voters that can lose their files, and no hand-overs, which end the trace of elections. */
+export const seedsWithLosses = (count: number, isWanted: (constants: Bound) => boolean = () => true): readonly number[] => {
+  const seeds: number[] = []
+  for (let seed = 1; seeds.length < count; seed++) {
+    const { constants } = scenarioOf(machineWalk, usual, seed)
+    if (constants.losses !== undefined && constants.voters === 3 && constants.handOverAt === undefined && isWanted(constants))
+      seeds.push(seed)
+  }
+  return seeds
+}
 
 /** The number of the first run that violates a property; undefined if none of them does. */
 export const firstViolating = async (runs: number, options: Partial<RunOptions>): Promise<number | undefined> => {

@@ -24,7 +24,7 @@ export const diagram = diagramOf<World, Step<World, Event>>({
       const note = partOf(before, layout.wire(other, server))
       canvas.arrow(from, at, "─", note === undefined ? "" : messageLabel(note))
     } else if (_tag === "Connect") canvas.arrow(from, at, "╌", "")
-    canvas.put(at, _tag === "Crash" ? "✝" : _tag === "PowerLoss" ? "⚡" : "●")
+    canvas.put(at, _tag === "Crash" ? "✝" : _tag === "PowerLoss" ? "⚡" : _tag === "LoseDisk" ? "∅" : "●")
   },
   actionWidth: 18,
   columnMax: 26,

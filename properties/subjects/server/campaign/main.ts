@@ -3,12 +3,14 @@ import { walkCommand, walkOptions, walkOptionsIn } from "../../../campaign/walk/
 import { machineMutantNames } from "../../../mutants/machine.ts"
 import { helpOf, readOptions } from "../../../options.ts"
 import type { Bound } from "../bounds.ts"
-import { type Event, tags } from "../events.ts"
+import { type Event, type Tag, tags } from "../events.ts"
 import { machineWalk, propertyNames } from "./walk.ts"
 
 const options = walkOptions<Event, Bound, string>("complete servers", propertyNames, machineMutantNames, ({ constants }) =>
   constants?.voters === undefined ? undefined : constants,
 )
+
+const notForSubjects: readonly Tag[] = ["LosePeer", "LoseDisk", "Ping", "Request"]
 
 export const machine = walkCommand(machineWalk, {
   help: helpOf({
@@ -20,6 +22,7 @@ serve again after the last fault. Compares the steps of Zab in some runs with th
   }),
   read: (args) => walkOptionsIn(readOptions(args, options)),
   program: new URL("worker.ts", import.meta.url),
-  // Subjects never notice that another server is gone.
-  missingIn: ({ events }, { subject }) => tags.filter((tag) => events[tag] === 0 && (subject === undefined || tag !== "LosePeer")),
+  // Subjects never notice that another server is gone, and lose no files.
+  missingIn: ({ events }, { subject }) =>
+    tags.filter((tag) => events[tag] === 0 && (subject === undefined || !notForSubjects.includes(tag))),
 })

@@ -2,8 +2,9 @@
  * Records the steps of Zab of each server in a run, as its inputs and outputs show them. So the traces of another implementation have the same
  * events as those of the protocol, even if it hides its state.
  */
-import type { Input, Output, Server as StateMachine } from "../../../../src/server/state.ts"
-import { zabEvent, zabHeader, zabStart } from "../../../../src/trace/zab-steps.ts"
+import { acknowledgedBy, isUnderRepair } from "../../../../src/server/repair.ts"
+import type { Server as StateMachine, Step } from "../../../../src/server/state.ts"
+import { repairEvent, withEstablished, zabEvent, zabHeader, zabStart } from "../../../../src/trace/zab-steps.ts"
 import {
   initial,
   type Input as ZabInput,
@@ -24,6 +25,10 @@ import type { World } from "../world.ts"
 
 /** The trace of one server. `at` has the position in the run for each event of the trace. */
 export type ServerTrace = { readonly server: number; readonly trace: TraceFile; readonly at: readonly number[] }
+
+/** True if a server under repair keeps a LEADERINFO from Zab, because the epoch is not established. */
+const refusesEpoch = ({ before, input, action }: Step): boolean =>
+  isUnderRepair(before?.repair) && input?._tag === "Received" && input.packet._tag === "LEADERINFO" && action !== "HearLeaderInfo"
 
 /** Records one server. */
 class Recorder {
@@ -49,22 +54,29 @@ class Recorder {
   }
 
   /** Records the steps of Zab that belong to a step of the server. Each output that begins or ends a role also begins a step. */
-  take(step: number, given: Input | undefined, outputs: readonly Output[]): void {
+  take(step: number, taken: Step): void {
+    const { input: given } = taken
+    const change = repairEvent(taken)
+    if (change !== undefined) this.write(step, change)
+    // The event of a return has the acknowledgements that the server has withheld.
+    const outputs = taken.outputs.filter(
+      (one) => change?.action !== "Return" || one._tag !== "Zab" || acknowledgedBy(one.output) === undefined,
+    )
     const specified = given?._tag === "Received" ? { ...given, packet: asSpecified(given.packet) } : given
-    let input = zabInputOf(specified && subjectInputOf(specified, this.#zab), outputs)
+    let input = refusesEpoch(taken) ? undefined : zabInputOf(specified && subjectInputOf(specified, this.#zab), outputs)
     let ofZab: ZabOutput[] = []
     for (const output of outputs) {
       if (output._tag === "Zab")
         ofZab.push(output.output._tag === "Send" ? { ...output.output, packet: asSpecified(output.output.packet) } : output.output)
       if (roleInputOf(output, this.#zab) === undefined) continue
-      this.#takeOne(step, input, ofZab)
+      this.#takeOne(step, taken, input, ofZab)
       input = roleInputOf(output, this.#zab)
       ofZab = []
     }
-    this.#takeOne(step, input, ofZab)
+    this.#takeOne(step, taken, input, ofZab)
   }
 
-  #takeOne(step: number, input: ZabInput | undefined, own: readonly ZabOutput[]): void {
+  #takeOne(step: number, taken: Step, input: ZabInput | undefined, own: readonly ZabOutput[]): void {
     const before = this.#zab
     const outputs = [...this.#others, ...own]
     this.#others = outputs
@@ -74,7 +86,7 @@ class Recorder {
     const event = zabEvent(before, input, { state, outputs, action } as StepResult)
     if (event === undefined) return
     this.#others = []
-    this.write(step, event)
+    this.write(step, withEstablished(taken, event))
   }
 }
 
@@ -92,7 +104,7 @@ export const tracesOf = ({ stage, parts }: World, events: readonly Event[]): rea
       recorder.start(zab)
       recorder.write(at, zabStart(self, ensemble, recovered))
       const result = machine.start(settings, recovered)
-      recorder.take(at, undefined, result.outputs)
+      recorder.take(at, { ...result, before: undefined, input: undefined })
       return result
     },
     step: (state, input) => {
@@ -100,7 +112,7 @@ export const tracesOf = ({ stage, parts }: World, events: readonly Event[]): rea
       // A server that withdraws closes its connections, but Zab keeps its role until the disk has finished.
       const withdraws = result.state.isWithdrawn && !state.isWithdrawn
       const outputs = withdraws ? result.outputs.filter(({ _tag }) => _tag !== "Disconnect") : result.outputs
-      recorders.get(state.zab.settings.self)?.take(at, input, outputs)
+      recorders.get(state.zab.settings.self)?.take(at, { ...result, outputs, before: state, input })
       return result
     },
   }

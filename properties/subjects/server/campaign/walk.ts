@@ -4,12 +4,13 @@ import { needsElection } from "../../../../src/server/voting.ts"
 import { actions } from "../../../../src/server/state.ts"
 import { notNext } from "../../../campaign/conformance.ts"
 import { membersOf } from "../../../campaign/ensembles.ts"
-import { among, type Draw, frequenciesOf, scenariosOf, shapesOf, stretchesOf } from "../../../campaign/walk/scenarios.ts"
+import { among, type Draw, frequenciesOf, type Scenario, scenariosOf, shapesOf, stretchesOf } from "../../../campaign/walk/scenarios.ts"
 import { type RunOptions, type Step, type Walk, walkCounters } from "../../../campaign/walk/walk.ts"
+import { isRepairMutant } from "../../../mutants/machine.ts"
 import { membersText } from "../../../report/members.ts"
 import { firstViolated, invariantNames, type InvariantName, twins } from "../../zab/checks/invariants.ts"
 import { changeOf } from "../../zab/checks/change.ts"
-import { coreRules, coreRunFor } from "../../zab/checks/core.ts"
+import { coreRules, coreRunFor, repairRules } from "../../zab/checks/core.ts"
 import { causeOf } from "../../zab/checks/specification.ts"
 import { lateLogging } from "../../zab/report/words.ts"
 import type { World as ZabWorld } from "../../zab/world/world.ts"
@@ -20,8 +21,9 @@ import { anyRound, codeOf, type Event, isFault, type Tag, tags } from "../events
 import { beginningIn } from "../exploration.ts"
 import { serverIn, uncheckedText } from "../hosting.ts"
 import { ofServers, serverProperties, servesAtRest } from "../invariants.ts"
+import { hasIntactQuorum, isIntact, isLost } from "../loss.ts"
 import { after, possible, readerOf } from "../running.ts"
-import { partOf, type World } from "../world.ts"
+import { otherTimers, partOf, type World } from "../world.ts"
 import { asZabWorld, zabWorldAfter } from "../zab-checks.ts"
 import { Choice } from "./choice.ts"
 import { diagram } from "./diagram.ts"
@@ -30,7 +32,7 @@ import { compare } from "./traces.ts"
 /** The property that a run violates if its ensemble does not serve again after all faults. */
 const liveness = "ServesAtRest"
 
-export const propertyNames: readonly string[] = [...new Set([...serverProperties, ...invariantNames, ...coreRules])]
+export const propertyNames: readonly string[] = [...new Set([...serverProperties, ...invariantNames, ...coreRules, ...repairRules])]
 
 /** The log of one server at the start can lack the last committed transaction, or end with one that no other server has. */
 const otherLogs = fc.record({ kind: among("same", "same", "same", "behind", "ahead"), isLast: fc.boolean() })
@@ -43,46 +45,57 @@ const special = among<Partial<Bound>>(
   {},
   {},
   { returns: true, splitFlush: true },
-  { apacheLeaders: true, handOverAt: undefined },
-  { apacheLeaders: true, handOverAt: undefined },
+  { apacheLeaders: true },
+  { apacheLeaders: true },
 )
 
+/** Runs in which servers lose their files. Some begin with a new ensemble, which a server can join late. */
+const withLosses: fc.Arbitrary<Partial<Bound>> = fc.record({
+  voters: among(3, 3, 4, 5),
+  losses: among("minority", "minority", "any"),
+  isNew: among(false, false, false, true),
+  apacheLeaders: among(false, false, false, true),
+})
+
 /** The constants of a run. The specification uses four bits for the counter of a zxid. */
-const ensembles: fc.Arbitrary<Bound> = fc
-  .tuple(
-    shapesOf(),
-    special,
-    otherLogs,
-    fc.record({
-      history: among([17], [17], [17, 18]),
-      windowSize: among(0, 1, 2, 5),
-      splitFlush: fc.boolean(),
-      handOverAt: among(undefined, undefined, undefined, 2),
-      endsEarly: fc.boolean(),
-      hangs: among(false, false, false, true),
-      readOnly: among(false, false, false, true),
-      pauses: fc.boolean(),
-    }),
-  )
-  .map(([shape, conditions, { kind, isLast }, settings]) => {
-    const { history } = settings
-    const log = kind === "behind" ? history.slice(0, -1) : [...history, 16 + history.length + 1]
-    return {
-      ...shape,
-      ...settings,
-      ...(shape.voters < 3 || kind === "same" ? {} : { logs: { [isLast ? shape.voters : 1]: log } }),
-      maxEpoch: 2 ** 20,
-      maxRound: anyRound,
-      budget: unbounded,
-      lastCounter: 15,
-      begun: false,
-      delays: true,
-      ...conditions,
-    }
-  })
+const ensemblesWith = (conditionsOfRuns: fc.Arbitrary<Partial<Bound>>): fc.Arbitrary<Bound> =>
+  fc
+    .tuple(
+      shapesOf(),
+      conditionsOfRuns,
+      otherLogs,
+      fc.record({
+        history: among([17], [17], [17, 18]),
+        windowSize: among(0, 1, 2, 5),
+        splitFlush: fc.boolean(),
+        handOverAt: among(undefined, undefined, undefined, 2),
+        endsEarly: fc.boolean(),
+        hangs: among(false, false, false, true),
+        readOnly: among(false, false, false, true),
+        pauses: fc.boolean(),
+      }),
+    )
+    .map(([drawn, conditions, { kind, isLast }, settings]) => {
+      const shape = { ...drawn, voters: conditions.voters ?? drawn.voters }
+      const { history } = settings
+      const log = kind === "behind" ? history.slice(0, -1) : [...history, 16 + history.length + 1]
+      return {
+        ...shape,
+        ...settings,
+        ...(shape.voters < 3 || kind === "same" ? {} : { logs: { [isLast ? shape.voters : 1]: log } }),
+        maxEpoch: 2 ** 20,
+        maxRound: anyRound,
+        budget: unbounded,
+        lastCounter: 15,
+        begun: false,
+        delays: true,
+        ...conditions,
+        ...(conditions.apacheLeaders === true ? { handOverAt: undefined } : {}),
+      }
+    })
 
 /** The relative frequency of events. */
-const usual: Readonly<Record<Tag, number>> = {
+const ofAllRuns = {
   Deliver: 1,
   Notify: 1,
   TimerEnds: 0.2,
@@ -102,8 +115,10 @@ const usual: Readonly<Record<Tag, number>> = {
   LosePeer: 0.3,
 }
 
+const usual: Readonly<Record<Tag, number>> = { ...ofAllRuns, LoseDisk: 0.002, Ping: 0.2, Request: 0.5 }
+
 /** Servers fail much more often in some runs, so that they also fail during a recovery. */
-const frequencies = frequenciesOf(usual, (tag) => (tag === "Crash" || tag === "PowerLoss" ? among(0.3, 1, 1, 1, 3, 10) : undefined))
+const factorsOf = (tag: string) => (["Crash", "PowerLoss", "LoseDisk"].includes(tag) ? among(0.3, 1, 1, 1, 3, 10) : undefined)
 
 /** A role that ends without a reason is allowed, and rarely useful. */
 const spuriousFactor = 0.03
@@ -122,13 +137,36 @@ const weightWithReturns = (event: Event): number => {
   return _tag === "LeaderLost" && server === 0 ? 0.3 : _tag === "Propose" ? 0.05 : 0.02 * usual[_tag]
 }
 
-/** Chooses events, also writes and faults. */
-const withFaults = frequencies.map((weights) => ({ stage }: World, { returns = false }: Bound): Draw<World, Event> => {
-  const events = new Choice(stage, (event) => (returns ? weightWithReturns(event) : weightOf(weights[event._tag], event)))
-  return (choice, world) => events.draw(choice, world)
-})
+/** Polls and PINGs never stop, so they are rare. The timers of an election end only while no notification is on its way. */
+const weightWithoutFaults = (event: Event): number =>
+  isFault(event)
+    ? 0
+    : event._tag === "Ping" || (event._tag === "TimerEnds" && otherTimers[event.other] === "repair")
+      ? 0.01
+      : usual[event._tag]
 
-const phases = stretchesOf(withFaults, 700).map((stretch) => [[stretch]])
+/** Chooses events, also writes and faults. */
+const withFaults = (frequencies: Readonly<Partial<Record<Tag, number>>>) =>
+  frequenciesOf(frequencies, factorsOf).map((weights) => ({ stage }: World, { returns = false }: Bound): Draw<World, Event> => {
+    const events = new Choice(stage, (event) => (returns ? weightWithReturns(event) : weightOf(weights[event._tag] ?? 0, event)))
+    return (choice, world) => events.draw(choice, world)
+  })
+
+const phases = stretchesOf(withFaults(ofAllRuns), 700).map((stretch) => [[stretch]])
+
+/** A loss does most harm after the ensemble has worked. So these runs let it settle several times. */
+const phasesWithLosses = fc.array(
+  stretchesOf(withFaults(usual), 300).map((stretch) => [stretch]),
+  { minLength: 1, maxLength: 5 },
+)
+
+/** The scenarios for the protocol, a mutant or another implementation. Every fourth seed has lost files, which other implementations do not know. */
+const scenariosFor = ({ mutant, subject }: RunOptions, seed: number): fc.Arbitrary<Scenario<World, Event, Bound>> => {
+  const ensembles = ensemblesWith(special)
+  if (subject !== undefined) return scenariosOf(ensembles.map(serverIn(subject).supported), phases)
+  const hasLosses = mutant === undefined ? seed % 4 === 0 : isRepairMutant(mutant)
+  return hasLosses ? scenariosOf(ensemblesWith(withLosses), phasesWithLosses) : scenariosOf(ensembles, phases)
+}
 
 const serverNames = Object.keys(ofServers) as readonly (keyof typeof ofServers)[]
 
@@ -179,15 +217,33 @@ const awaitsElection = (world: World): boolean => {
   })
 }
 
+/**
+ * True if an ensemble need not serve, because of lost files: the intact servers are no quorum, or only one voter is intact. After an outdated
+ * better vote, even a server whose own weight is a quorum needs a proposal of another one.
+ */
+const mayWait = ({ stage, parts }: World): boolean => {
+  const reader = readerOf(parts)
+  const { layout, ensemble } = stage
+  if (!ensemble.members.some((_, at) => reader.read(layout.server(at), isLost))) return false
+  const intact = ensemble.voters.filter((at) => reader.read(layout.server(at), isIntact))
+  return !hasIntactQuorum(reader, stage) || intact.length === 1
+}
+
 /** Limit of the steps in a phase without faults. Ensembles need up to a few hundred. */
 const settlingMax = 2_000
+
+/** The steps in which only safety is checked, while an ensemble may wait. */
+const waitingMax = 300
 
 const counters = walkCounters({ events: tags, actions })
 
 /** The properties that were checked for another implementation. */
 const checkedText = (file: string, { only, validate }: RunOptions): readonly string[] => {
   const subject = serverIn(file)
-  const checked = [...propertyNames.filter((name) => !subject.unchecked.includes(name)), ...(validate > 0 ? [notNext] : [])]
+  const checked = [
+    ...propertyNames.filter((name) => ![...subject.unchecked, ...repairRules].includes(name)),
+    ...(validate > 0 ? [notNext] : []),
+  ]
   return [
     `checked properties: ${only ?? checked.join(", ")}`,
     ...uncheckedText(subject),
@@ -203,17 +259,19 @@ const shown = (steps: readonly Step<World, Event>[]): ReturnType<typeof runOf> =
 export const machineWalk: Walk<World, Event, Bound, RunOptions, ReturnType<typeof counters.empty>> = {
   nameOf: () => "machine",
   folder: "machine",
-  scenarios: ({ subject }) => scenariosOf(subject === undefined ? ensembles : ensembles.map(serverIn(subject).supported), phases),
+  scenarios: scenariosFor,
   beginning: (constants, { mutant, subject }) => beginningIn(constants, mutant, subject),
   faultFree: ({ stage }) => {
-    const events = new Choice(stage, (event) => (isFault(event) ? 0 : usual[event._tag]))
+    const events = new Choice(stage, weightWithoutFaults)
     return (choice, world) => events.draw(choice, world)
   },
   step: after,
   judges: (first, only) => () => judgeFrom(first, only),
   settle: (phase) => {
-    const isSettled = phase.until(serves, settlingMax) || (phase.steps === settlingMax && awaitsElection(phase.world))
-    return isSettled ? [] : [liveness]
+    const hasWaited = (world: World): boolean => phase.steps >= waitingMax && mayWait(world)
+    const isSettled =
+      phase.until((world) => serves(world) || hasWaited(world), settlingMax) || (phase.steps === settlingMax && awaitsElection(phase.world))
+    return isSettled || mayWait(phase.world) ? [] : [liveness]
   },
   liveness: [liveness],
   take: (world, event) => {
@@ -221,7 +279,7 @@ export const machineWalk: Walk<World, Event, Bound, RunOptions, ReturnType<typeo
     return possible(world).some((one) => codeOf(one) === code) ? after(world, event).world : undefined
   },
   placesOf: ({ _tag, server, other }) =>
-    ["Deliver", "Notify", "Connect", "LoseLearner", "Cut", "Heal"].includes(_tag) ? [server, other] : [server],
+    ["Deliver", "Notify", "Connect", "LoseLearner", "Cut", "Heal", "Ping", "Request"].includes(_tag) ? [server, other] : [server],
   compare,
   counters,
   count: ({ events, actions: counted }, { event, action }) => {

@@ -1,7 +1,7 @@
 /**
  * Compares the steps of an ensemble with module ZabCore, whose safety is proved for every ensemble. A step of a server can be several steps there, or
  * none. ZabCore remembers all promises, acknowledgements and commits. Here, the sets of histories are lengths, because each of them contains the
- * beginnings of one log.
+ * beginnings of one log. The steps are also those of module RepairCore, which adds the loss of a disk and the return.
  */
 import { type Ensemble, isQuorum } from "../../../../src/base/ensemble.ts"
 import * as Zxid from "../../../../src/base/zxid.ts"
@@ -39,6 +39,10 @@ type Epoch = {
   /** The number of acknowledged transactions of each server, or -1 if it has not even acknowledged the empty history. */
   readonly acked: number[]
   committed: number
+  /** The length of the log at the last loss of each server. */
+  readonly beforeLoss: number[]
+  /** True if a server has returned in this epoch. */
+  isRepaired: boolean
 }
 
 type Server = {
@@ -46,6 +50,9 @@ type Server = {
   current: number
   history: readonly Txn[]
   shown: readonly Txn[]
+  isLost: boolean
+  /** The servers whose promises this candidate counts, as bits; 0 if the server is no candidate. */
+  supporters: number
   /** The epoch and the leader of the last role, also while the server finishes the disk tasks of a role that has ended. */
   role: { readonly epoch: number; readonly leader: Position | undefined }
 }
@@ -80,6 +87,8 @@ export class CoreRun {
       current: disk.current,
       history: durableOn(disk),
       shown: [],
+      isLost: false,
+      supporters: 0,
       role: noRole,
     }))
     for (const [at, { peer }] of first.servers.entries()) this.#takeRole(at, peer)
@@ -121,7 +130,16 @@ export class CoreRun {
     let epoch = this.epochs.get(number)
     if (epoch === undefined) {
       const acked = this.servers.map(() => -1)
-      epoch = { promised: new Map(), leader: undefined, initial: 0, log: [], acked, committed: -1 }
+      epoch = {
+        promised: new Map(),
+        leader: undefined,
+        initial: 0,
+        log: [],
+        acked,
+        committed: -1,
+        beforeLoss: acked.map(() => 0),
+        isRepaired: false,
+      }
       this.epochs.set(number, epoch)
     }
     return epoch
@@ -132,12 +150,12 @@ export class CoreRun {
   }
 
   /** True if a quorum without this server has acknowledged all commits. (Spec: ResendCommits.) */
-  #isHeldWithout(at: Position, { acked, committed }: Epoch): boolean {
-    return isQuorum(this.#ensemble, (one) => one !== at && acked[one]! >= committed)
+  #isHeldWithout(at: Position, { acked, committed, isRepaired }: Epoch): boolean {
+    return !isRepaired && isQuorum(this.#ensemble, (one) => one !== at && acked[one]! >= committed)
   }
 
   /** The first rule that the step to this state breaks. */
-  broken({ servers }: World): CoreRule | undefined {
+  broken({ servers }: World): CoreRule | RepairRule | undefined {
     const before = this.#last
     this.#last = servers
     for (let at = 0; at < servers.length; at++) {
@@ -148,17 +166,44 @@ export class CoreRun {
   }
 
   /** The first rule that one server breaks by changing from `was` to `is`. */
-  brokenBy(at: Position, was: Simulated, is: Simulated): CoreRule | undefined {
+  brokenBy(at: Position, was: Simulated, is: Simulated): CoreRule | RepairRule | undefined {
     const { peer } = is
     this.#takeRole(at, peer)
     this.#ofLearners(was.peer, peer)
-    return this.#ofDisk(at, is) ?? this.#ofLeader(at, was.peer, peer) ?? this.#ofTree(at, is)
+    const ofDisk = is.isLost === true || this.servers[at]!.isLost ? this.#ofLost(at, was, is) : this.#ofDisk(at, is)
+    return ofDisk ?? this.#ofLeader(at, was.peer, peer) ?? this.#ofTree(at, is)
   }
 
   #takeRole(at: Position, peer: Peer): void {
     if (peer === undefined) this.servers[at]!.role = noRole
     else if (peer.role !== "LOOKING")
       this.servers[at]!.role = { epoch: peer.epoch, leader: peer.role === "LEADING" ? at : this.#ensemble.positions.get(peer.leader) }
+  }
+
+  /** The writes of a repair are no steps. (Spec: LoseDisk, Return.) */
+  #ofLost(at: Position, was: Simulated, { disk, isLost }: Simulated): RepairRule | undefined {
+    const server = this.servers[at]!
+    if (isLost !== true) return this.#return(at, disk)
+    if (server.isLost) return server.role.leader === at && disk.accepted > was.disk.accepted ? "LostCountsForNothing" : undefined
+    Object.assign(server, { isLost, accepted: 0, current: 0, history: [], supporters: 0 })
+    for (const { beforeLoss, log } of this.epochs.values()) beforeLoss[at] = log.length
+    this.#took("LoseDisk")
+    return undefined
+  }
+
+  /** The acknowledgements that the server has withheld follow its return. (Spec: Return, Log.) */
+  #return(at: Position, disk: Simulated["disk"]): RepairRule | undefined {
+    const { accepted, current } = disk
+    const history = durableOn(disk)
+    const epoch = this.#epoch(current)
+    const hasFresh = Math.min(epoch.committed, history.length) > Math.max(epoch.initial, epoch.beforeLoss[at]!)
+    if (accepted !== current || !hasFresh || shared(history, epoch.log) < history.length) return "ReturnsAfterFreshCommit"
+    Object.assign(this.servers[at]!, { isLost: false, accepted, current, history })
+    epoch.isRepaired = true
+    this.#took("Return")
+    epoch.acked[at] = Math.max(epoch.acked[at]!, history.length)
+    this.#took("Log")
+    return undefined
   }
 
   #ofDisk(at: Position, { disk }: Simulated): CoreRule | undefined {
@@ -181,10 +226,19 @@ export class CoreRun {
     const { leader: candidate } = this.servers[at]!.role
     const known = candidate === undefined ? 0 : (promised.get(candidate) ?? 0)
     const isProposed = candidate !== undefined && this.servers[candidate]!.role.epoch === number
-    const isCounted = isProposed && (candidate === at || ((known & (1 << candidate)) !== 0 && !this.#isNewer(at, candidate)))
-    if (isCounted) promised.set(candidate, known | (1 << at))
+    const isCounted = isProposed && (candidate === at || (this.#isCandidate(candidate, number) && !this.#isNewer(at, candidate)))
+    this.servers[at]!.supporters = 0
+    if (isCounted) {
+      promised.set(candidate, known | (1 << at))
+      this.servers[candidate]!.supporters |= 1 << at
+    }
     this.servers[at]!.accepted = number
     this.#took(!isCounted ? "BeRefused" : candidate === at ? "ChooseEpoch" : "AcceptEpoch")
+  }
+
+  #isCandidate(at: Position, number: number): boolean {
+    const { supporters, accepted } = this.servers[at]!
+    return supporters !== 0 && accepted === number
   }
 
   /** True if the history of the first server is newer. (Spec: MoreRecent.) */
@@ -197,11 +251,10 @@ export class CoreRun {
   /** (Spec: AdoptEpoch, TakeEpoch.) */
   #adopt(at: Position, number: number): CoreRule | undefined {
     const server = this.servers[at]!
-    const { accepted, history, role } = server
+    const { accepted, history, role, supporters } = server
     const epoch = this.#epoch(number)
     const adopts = role.leader === at && role.epoch === number
-    const promised = epoch.promised.get(at) ?? 0
-    const isPromised = adopts ? isQuorum(this.#ensemble, (one) => (promised & (1 << one)) !== 0) : epoch.leader !== undefined
+    const isPromised = adopts ? isQuorum(this.#ensemble, (one) => (supporters & (1 << one)) !== 0) : epoch.leader !== undefined
     if (accepted !== number || !isPromised) return "AdoptsWithPromises"
     if (adopts) {
       epoch.leader = at
@@ -210,6 +263,7 @@ export class CoreRun {
     } else if (history.length < epoch.initial || shared(history, epoch.log) < history.length) return "AdoptsWithHistory"
     epoch.acked[at] = Math.max(epoch.acked[at]!, history.length)
     server.current = number
+    server.supporters = 0
     this.#took(adopts ? "AdoptEpoch" : "TakeEpoch")
     return undefined
   }
@@ -237,6 +291,7 @@ export class CoreRun {
       server.history = history
     }
     if (Math.min(common, Math.max(epoch.initial, epoch.acked[at]!)) > kept) return "KeepsWhatCounts"
+    server.supporters = 0
     this.#took("TakeHistory")
     return undefined
   }
@@ -254,7 +309,7 @@ export class CoreRun {
       if (one.progress === "SYNCING" && acked[learner]! > Math.max(committed, initial)) {
         acked[learner] = Math.max(committed, initial)
         this.#took("Rejoin")
-      } else if (progress === "SYNCING") {
+      } else if (progress === "SYNCING" && !this.servers[learner]!.isLost) {
         const length = shared(this.servers[learner]!.history, log)
         if (length <= acked[learner]!) continue
         acked[learner] = length
@@ -320,7 +375,7 @@ export const comparedIn = ({ disk, peer, tree }: Simulated): unknown => [
 ]
 
 /** True for the name of a rule. */
-export const isRule = (name: string): name is CoreRule => coreRules.some((rule) => rule === name)
+export const isRule = (name: string): name is CoreRule | RepairRule => [...coreRules, ...repairRules].some((rule) => rule === name)
 
 /** The comparison for a run, or undefined if `only` is another property. */
 export const coreRunFor = (first: World, only: string | undefined): CoreRun | undefined =>

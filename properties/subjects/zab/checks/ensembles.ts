@@ -1,6 +1,7 @@
 /**
  * Invariants of several servers, as code. Each function is equivalent to the formula of the same name in module SyncProperties, and checks only the changed parts
- * of a state. A test compares both. I1 to I18 are the numbers in spec/properties.md.
+ * of a state. A test compares both. I1 to I18 are the numbers in spec/properties.md. The module has no lost disks. Here, a lost server is in no quorum that
+ * lacks something, and its earlier promises remain facts.
  */
 import { isQuorum, isVoter } from "../../../../src/base/ensemble.ts"
 import * as Zxid from "../../../../src/base/zxid.ts"
@@ -55,17 +56,15 @@ const hasSynced = (learner: LearnerState | undefined): boolean => learner?.progr
 const hasPromised = (learner: LearnerState | undefined): boolean =>
   hasSynced(learner) || learner?.progress === "ACKEPOCH" || learner?.progress === "REJOINED" || learner?.progress === "SYNCING"
 
+/** The highest epoch that a server has ever written as its promise. */
+const promisedBy = ({ disk, forgotten = 0 }: Server): number => Math.max(disk.accepted, forgotten)
+
 /** True if the sender of each unread LEADERINFO or ACKEPOCH packet has already written the promised epoch to its disk. */
 const promisesUnderWay = (world: World, from: Position, to: Position): boolean => {
-  const { disk } = world.servers[from]!
+  const promised = promisedBy(world.servers[from]!)
   for (const packet of channelOf(world, from, to)) {
-    if (packet._tag === "LEADERINFO" && disk.accepted < packet.epoch) return false
-    if (
-      packet._tag === "ACKEPOCH" &&
-      packet.epoch !== -1 &&
-      isOpen(world, to, from) &&
-      disk.accepted < (world.servers[to]?.peer?.epoch ?? 0)
-    )
+    if (packet._tag === "LEADERINFO" && promised < packet.epoch) return false
+    if (packet._tag === "ACKEPOCH" && packet.epoch !== -1 && isOpen(world, to, from) && promised < (world.servers[to]?.peer?.epoch ?? 0))
       return false
   }
   return true
@@ -86,7 +85,7 @@ export const epochFilesSane = (change: Change): boolean => {
     if (changed(change, at) && (disk.accepted < disk.current || belowPromise(peer, disk.accepted))) return false
     for (let to = 0; to < servers.length; to++) {
       if (!pairChanged(change, at, to)) continue
-      if (peer?.role === "LEADING" && hasPromised(peer.learners[to]) && servers[to]!.disk.accepted < peer.epoch) return false
+      if (peer?.role === "LEADING" && hasPromised(peer.learners[to]) && promisedBy(servers[to]!) < peer.epoch) return false
       if (!promisesUnderWay(world, at, to)) return false
     }
   }
@@ -95,19 +94,19 @@ export const epochFilesSane = (change: Change): boolean => {
 
 /**
  * I2, for established epochs: a quorum has reached the epoch in both epoch files. An epoch that was checked before is checked again only if
- * an epoch on a disk has decreased, because an increase cannot violate this invariant.
+ * an epoch on a disk has decreased or a server has returned, because an increase cannot violate this invariant.
  */
 export const establishedIsAdopted = (change: Change): boolean => {
   const { before, world } = change
   const { ensemble } = world.stage
-  const regressed = world.servers.some(({ disk }, at) => {
-    const was = before?.servers[at]?.disk
-    return was === undefined || disk.accepted < was.accepted || disk.current < was.current
+  const regressed = world.servers.some(({ disk, isLost }, at) => {
+    const was = before?.servers[at]
+    return was === undefined || disk.accepted < was.disk.accepted || disk.current < was.disk.current || isLost !== was.isLost
   })
   for (let i = regressed ? 0 : (before?.initial.length ?? 0); i < world.initial.length; i++) {
     const { epoch } = world.initial[i]!
-    if (!isQuorum(ensemble, (at) => world.servers[at]!.disk.accepted >= epoch)) return false
-    if (!isQuorum(ensemble, (at) => world.servers[at]!.disk.current >= epoch)) return false
+    for (const file of ["accepted", "current"] as const)
+      if (!isQuorum(ensemble, (at) => world.servers[at]!.isLost === true || world.servers[at]!.disk[file] >= epoch)) return false
   }
   return true
 }
@@ -115,9 +114,9 @@ export const establishedIsAdopted = (change: Change): boolean => {
 /** I2, as a property of steps: accepted and current epochs never decrease. */
 export const epochsNeverRegress = ({ before, world }: Change): boolean =>
   before === undefined ||
-  world.servers.every(({ disk }, at) => {
+  world.servers.every(({ disk, isLost }, at) => {
     const was = before.servers[at]?.disk
-    return was === undefined || was === disk || (disk.accepted >= was.accepted && disk.current >= was.current)
+    return was === undefined || was === disk || isLost === true || (disk.accepted >= was.accepted && disk.current >= was.current)
   })
 
 /** I8: each committed transaction is on the disk of at least one server in every quorum. */
@@ -125,10 +124,12 @@ export const committedIsDurable = (change: Change): boolean => {
   const { world } = change
   const { ensemble } = world.stage
   const { voters } = ensemble
-  const isAsked =
-    change.committed || voters.some((at) => changed(change, at) && world.servers[at]?.disk !== change.before?.servers[at]?.disk)
-  if (!isAsked) return true
-  const durable = voters.map((at) => durableOn(world.servers[at]!.disk))
+  const hasOtherFiles = (at: Position): boolean => {
+    const [is, was] = [world.servers[at]!, change.before?.servers[at]]
+    return is.disk !== was?.disk || is.isLost !== was.isLost
+  }
+  if (!change.committed && !voters.some((at) => changed(change, at) && hasOtherFiles(at))) return true
+  const durable = voters.map((at) => (world.servers[at]!.isLost === true ? world.committed : durableOn(world.servers[at]!.disk)))
   let judged = -1
   for (let i = 0; i < world.committed.length; i++) {
     const txn = world.committed[i]!

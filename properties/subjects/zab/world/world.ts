@@ -98,6 +98,10 @@ export type Server = {
   readonly peer: State | undefined
   readonly tree: readonly Txn[]
   readonly todo: readonly Task[]
+  /** Only for complete servers: true from a loss of files until the return. (Spec: lost in module RepairCore.) */
+  readonly isLost?: boolean | undefined
+  /** Only for complete servers: the highest epoch that the server had promised before a loss of files. */
+  readonly forgotten?: number | undefined
 }
 
 /** An established epoch, with its leader and its initial history. Only properties read it. */

@@ -1,5 +1,6 @@
 /** Random runs of complete servers hold for the protocol, and find every mutant. */
 import { describe, expect, it } from "vitest"
+import { repairMutantNames } from "../../../../properties/mutants/machine.ts"
 import { serverMutantNames } from "../../../../properties/mutants/server.ts"
 import { coreRules } from "../../../../properties/subjects/zab/checks/core.ts"
 import { emptyTally, firstViolating, playServers, serverRun } from "../runs.ts"
@@ -26,7 +27,7 @@ describe("a random run", () => {
     expect(other?.events).not.toEqual(one?.events)
   })
 
-  it.each(serverMutantNames)("finds the mutant %s", async (name) => {
+  it.each([...serverMutantNames, ...repairMutantNames])("finds the mutant %s", async (name) => {
     expect(await firstViolating(2000, { mutant: name })).toBeDefined()
   })
 

@@ -1,22 +1,33 @@
-/** Compares runs of the code with module ZabCore: by the code of the campaigns, and by the TLA+ engine. */
+/** Compares runs of the code with the modules ZabCore and RepairCore: by the code of the campaigns, and by the TLA+ engine. */
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
 import { runSeed } from "../../../../properties/campaign/walk/walk.ts"
 import { runSeedOf } from "../../../../properties/campaign/run-seed.ts"
 import { zabMutantNamed, zabMutantNames } from "../../../../properties/mutants/zab.ts"
 import { type Constants, type Options, zabWalk } from "../../../../properties/subjects/zab/campaign/walk.ts"
-import { CoreRun, type CoreRule } from "../../../../properties/subjects/zab/checks/core.ts"
+import { CoreRun } from "../../../../properties/subjects/zab/checks/core.ts"
 import type { World } from "../../../../properties/subjects/zab/world/world.ts"
+import { machineWalk } from "../../../../properties/subjects/server/campaign/walk.ts"
+import { asZabWorld } from "../../../../properties/subjects/server/zab-checks.ts"
 import type { Txn } from "../../../../src/zab/packet.ts"
 import { isQuorum } from "../../../../src/base/ensemble.ts"
-import { loadGrammar, loadSource, moduleFinder, type PlainData, type PlainState, type Spec } from "../../../../packages/tla/src/index.ts"
+import {
+  loadGrammar,
+  loadSource,
+  moduleFinder,
+  type NativeState,
+  type PlainData,
+  type PlainState,
+  type Spec,
+} from "../../../../packages/tla/src/index.ts"
+import { seedsWithLosses } from "../../server/runs.ts"
 
 const options = (mutant?: string): Options => ({ about: "zab", formulas: 0, mutant, only: "none", validate: 0 })
 
 /** The rule that a run breaks. */
-const brokenBy = async (seed: number, mutant?: string): Promise<CoreRule | undefined> => {
+const brokenBy = async (seed: number, mutant?: string): Promise<string | undefined> => {
   let run: CoreRun | undefined
-  let broken: CoreRule | undefined
+  let broken: string | undefined
   await runSeed(zabWalk, options(mutant), seed, ({ before, after }) => {
     run ??= new CoreRun(before)
     broken ??= run.broken(after)
@@ -54,23 +65,60 @@ const coreState = ({ servers, epochs }: Facts, numbers: readonly number[]): Plai
   }
 }
 
-const module = `---- MODULE CoreOfRun ----
-EXTENDS ZabCoreProof, Sequences
+/** The further variables of RepairCore, without its ghosts. `hasLost` are the servers that have ever lost their disks. */
+const repairState = ({ servers, epochs }: Facts, hasLost: ReadonlySet<number>): PlainState => {
+  const proposedBefore = (at: number): readonly PlainData[] =>
+    [...epochs].flatMap(([number, { log, beforeLoss }]) =>
+      log.slice(0, beforeLoss[at]).flatMap(({ zxid }, end) => (zxid.epoch === number ? [plainHistory(log.slice(0, end + 1))] : [])),
+    )
+  const where = (holds: (at: number) => boolean): PlainData => setOf([...servers.keys()].filter(holds))
+  return {
+    lost: where((at) => servers[at]!.isLost),
+    beforeLoss: pairs(servers.map((_, at) => [at, setOf(hasLost.has(at) ? [[], ...proposedBefore(at)] : [])])),
+    supporters: pairs(servers.map(({ supporters }, at) => [at, where((one) => (supporters & (1 << one)) !== 0)])),
+    repaired: setOf([...epochs].flatMap(([number, { isRepaired }]) => (isRepaired ? [number] : []))),
+  }
+}
+
+const moduleOf = (proof: string): string => `---- MODULE CoreOfRun ----
+EXTENDS ${proof}, Sequences
 NoTxn == <<>>
 Beginnings(h) == {SubSeq(h, 1, n) : n \\in 0..Len(h)}
 LastZxid(h) == IF h = <<>> THEN 0 ELSE h[Len(h)].zxid
 NotLater(g, h) == LastZxid(g) <= LastZxid(h)
 LastEpoch(h) == LastZxid(h) \\div 16
 ====`
-const config = `SPECIFICATION Spec
+const configOf = (specification: string): string => `SPECIFICATION ${specification}
 CONSTANTS Empty <- NoTxn Past <- Beginnings AtMost <- NotLater EpochOf <- LastEpoch`
+
+/** A step of the core, with the facts after it. */
+type CoreStep = { readonly action: string; readonly facts: Facts }
+
+/** The steps of the core for these states, after the step `Init`. */
+const stepsOf = ([first, ...later]: readonly World[]): readonly CoreStep[] => {
+  const steps: CoreStep[] = []
+  const took = (action: string): void => void steps.push({ action, facts: structuredClone({ servers: run.servers, epochs: run.epochs }) })
+  const run: CoreRun = new CoreRun(first!, took)
+  took("Init")
+  for (const world of later) expect(run.broken(world)).toBeUndefined()
+  return steps
+}
+
+const epochsIn = (steps: readonly CoreStep[]): readonly number[] => [
+  ...new Set([0, ...steps.flatMap(({ facts: { servers, epochs } }) => [...epochs.keys(), ...servers.map(({ accepted }) => accepted)])]),
+]
 
 /** The module with the servers, epochs and histories of a run. */
 const specificationOf = async (
   { ensemble }: World["stage"],
-  numbers: readonly number[],
-  logs: readonly (readonly Txn[])[],
+  steps: readonly CoreStep[],
+  proof: string,
+  specification: string,
 ): Promise<Spec> => {
+  const logs = steps.flatMap(({ facts }) => [
+    ...facts.servers.map(({ history }) => history),
+    ...[...facts.epochs.values()].map(({ log }) => log),
+  ])
   const servers = ensemble.members.map((_, at) => at)
   const histories = new Map(
     logs
@@ -80,13 +128,13 @@ const specificationOf = async (
   const quorums = Array.from({ length: 2 ** servers.length }, (_, bits) => servers.filter((at) => (bits & (1 << at)) !== 0))
   await loadGrammar()
   return loadSource(
-    { file: "CoreOfRun.tla", text: module },
+    { file: "CoreOfRun.tla", text: moduleOf(proof) },
     moduleFinder([join(import.meta.dirname, "../../../../spec")]),
-    { file: "CoreOfRun.cfg", text: config },
+    { file: "CoreOfRun.cfg", text: configOf(specification) },
     undefined,
     {
       Server: setOf(servers),
-      Epoch: setOf(numbers),
+      Epoch: setOf(epochsIn(steps)),
       Quorum: setOf(quorums.filter((quorum) => isQuorum(ensemble, (at) => quorum.includes(at))).map(setOf)),
       History: setOf([...histories.values()]),
     },
@@ -110,7 +158,7 @@ describe("the comparison with ZabCore", () => {
   it.each(zabMutantNames.filter((name) => zabMutantNamed(name).breaks !== undefined && !otherMutants.includes(name)))(
     "finds a wrong step of the mutant %s",
     async (name) => {
-      let rule: CoreRule | undefined
+      let rule: string | undefined
       for (let run = 0; run < runsMax && rule === undefined; run++) rule = await brokenBy(runSeedOf(1, run), name)
       expect(rule).toBeDefined()
     },
@@ -132,30 +180,11 @@ describe("the comparison with ZabCore", () => {
       ...zabWalk,
       scenarios: (...given) => zabWalk.scenarios(...given).map((one) => ({ ...one, constants, phases: [one.phases[0]!.slice(0, 3)] })),
     }
-    const steps: { readonly action: string; readonly facts: Facts }[] = []
-    let stage: World["stage"] | undefined
-    let run: CoreRun | undefined
-    await runSeed(walk, options(), 3, ({ before, after }) => {
-      stage = before.stage
-      const factsOf = ({ servers, epochs }: Facts): Facts => structuredClone({ servers, epochs })
-      if (run === undefined) {
-        const own: CoreRun = new CoreRun(before, (action) => steps.push({ action, facts: factsOf(own) }))
-        run = own
-        steps.push({ action: "Init", facts: factsOf(own) })
-      }
-      expect(run.broken(after)).toBeUndefined()
-    })
-    if (stage === undefined) throw new Error("the run has no steps")
-    const all = steps.map(({ facts }) => facts)
-    const numbers = [
-      ...new Set([0, ...all.flatMap(({ servers, epochs }) => [...epochs.keys(), ...servers.map(({ accepted }) => accepted)])]),
-    ]
-    const logs = all.flatMap(({ servers, epochs }) => [
-      ...servers.map(({ history }) => history),
-      ...[...epochs.values()].map(({ log }) => log),
-    ])
-    const { oracle } = await specificationOf(stage, numbers, logs)
-    const states = all.map((facts) => oracle.state(coreState(facts, numbers)))
+    const worlds: World[] = []
+    await runSeed(walk, options(), 3, ({ before, after }) => void worlds.push(...(worlds.length === 0 ? [before, after] : [after])))
+    const steps = stepsOf(worlds)
+    const { oracle } = await specificationOf(worlds[0]!.stage, steps, "ZabCoreProof", "Spec")
+    const states = steps.map(({ facts }) => oracle.state(coreState(facts, epochsIn(steps))))
     for (const [index, { action }] of steps.entries()) {
       const [before, after] = [states[index - 1], states[index] ?? []]
       if (before !== undefined)
@@ -163,5 +192,36 @@ describe("the comparison with ZabCore", () => {
       if (index % 10 === 0) expect([index, oracle.evaluate("Inv", after)]).toEqual([index, true])
     }
     expect(new Set(steps.map(({ action }) => action)).size).toBeGreaterThan(9)
+  })
+})
+
+describe("the comparison with RepairCore", () => {
+  /** The first run that begins as the module does, and in which servers return twice. */
+  const runWithReturns = async (): Promise<{ readonly stage: World["stage"]; readonly steps: readonly CoreStep[] }> => {
+    for (const seed of seedsWithLosses(20, ({ isNew, observers }) => isNew === true && observers === 0)) {
+      const worlds: World[] = []
+      await runSeed(machineWalk, options(), seed, ({ after }) => void worlds.push(asZabWorld(after)))
+      const steps = stepsOf(worlds)
+      const [, second] = steps.flatMap(({ action }, at) => (action === "Return" ? [at] : []))
+      if (second !== undefined) return { stage: worlds[0]!.stage, steps: steps.slice(0, second + 2) }
+    }
+    throw new Error("no run has two returns")
+  }
+
+  it("takes only steps that the specification allows, and keeps its invariant", async () => {
+    const { stage, steps } = await runWithReturns()
+    const { oracle } = await specificationOf(stage, steps, "RepairProof", "RepairSpec")
+    const hasLost = new Set<number>()
+    let [state] = oracle.initialStates()
+    for (const [index, { action, facts }] of steps.slice(1).entries()) {
+      for (const [at, { isLost }] of facts.servers.entries()) if (isLost) hasLost.add(at)
+      const wanted = { ...coreState(facts, epochsIn(steps)), ...repairState(facts, hasLost) }
+      const name = action === "LoseDisk" || action === "Return" ? action : `Do${action}`
+      // The specification chooses the values of its ghosts.
+      const fits = (next: NativeState): boolean =>
+        oracle.key(next).join() === oracle.key(oracle.state({ ...oracle.plain(next), ...wanted })).join()
+      state = oracle.successors(state!).find((step) => step.action === name && fits(step.state))?.state
+      expect([index, action, state !== undefined && oracle.evaluate("Inv", state)]).toEqual([index, action, true])
+    }
   })
 })
