@@ -17,6 +17,7 @@ const general = {
   Converges: /the servers still differ/,
   EverybodyIsServed: /still waits? for/,
   Restartable: /does not start with its files/,
+  CrashIsNoLoss: /although no fault has taken its files$/,
   DamagedFilesStay: /has refused its files, and then/,
   NewestDataWins: /and no server was missing$/,
   ShortagesWait: /^server \d+ serves without server /,

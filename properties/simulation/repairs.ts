@@ -34,8 +34,15 @@ export const isSnapshot = ({ name }: OwnFile): boolean => snapshotsIn([name]).le
 
 export type Repairs = ReturnType<typeof repairsOf>
 
-/** Begins to follow an ensemble. `keepsQuorum` is true if the intact servers are a quorum during the whole run. */
-export const repairsOf = (tree: FileTree, ensemble: SimulatedEnsemble, keepsQuorum: boolean) => {
+export type RepairsOptions = {
+  /** True if the intact servers are a quorum during the whole run. */
+  readonly keepsQuorum: boolean
+  /** True if an operator removes files without a call of `loses`. */
+  readonly removesFiles: boolean
+}
+
+/** Begins to follow an ensemble. */
+export const repairsOf = (tree: FileTree, ensemble: SimulatedEnsemble, { keepsQuorum, removesFiles }: RepairsOptions) => {
   const underRepair = new Set<number>()
   /** The servers that have led or followed as intact ones, and whose files had no fault since. */
   const intact = new Set<number>()
@@ -75,7 +82,8 @@ export const repairsOf = (tree: FileTree, ensemble: SimulatedEnsemble, keepsQuor
       if (event !== undefined) counts.set(event, (counts.get(event) ?? 0) + 1)
       if (event === "repairs begun") {
         setUnderRepair(id, true)
-        intact.delete(id)
+        if (intact.delete(id) && !removesFiles)
+          wrong.push(`CrashIsNoLoss: server ${id} begins a repair, although no fault has taken its files`)
       } else if (event === "repairs completed") setUnderRepair(id, false)
       else if (event === "repairs ended without a quorum of intact servers") {
         setUnderRepair(id, false)

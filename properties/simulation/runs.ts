@@ -247,7 +247,10 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
       open: async (options) => {
         const settings = [...shape.settings, ...(hasOperator ? administrationLines : []), `tickTime=${tickTimeMs}`]
         ensemble = openSimulated(simulation, { ...options, settings, membersAtFirst: shape.membersAtFirst, tls, hasLogDir })
-        repairs = repairsOf(tree, ensemble, !hasShortages && standalone === undefined && (hasLosses || !shape.reconfigures))
+        repairs = repairsOf(tree, ensemble, {
+          keepsQuorum: !hasShortages && standalone === undefined && (hasLosses || !shape.reconfigures),
+          removesFiles: standalone === "shrunk",
+        })
         credentials?.install(ensemble)
         void operator?.begin(ensemble)
         const opened = ensemble

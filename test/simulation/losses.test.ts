@@ -50,3 +50,12 @@ it.each([
     ({ wrong } = await faulty.play({ seed, seconds: 40, leftOut: [], skipsSyncs: false, conditions: ["losses"] }))
   expect(wrong).not.toEqual([])
 })
+
+it("a repair does not excuse a disk that loses what it has flushed", async () => {
+  let found: string | undefined
+  for (let seed = 1; seed <= 100 && found === undefined; seed += 1) {
+    const { wrong } = await player.play({ seed, seconds: 10, leftOut: [], skipsSyncs: true })
+    found = wrong.find((line) => line.startsWith("CrashIsNoLoss"))
+  }
+  expect(found).toMatch(/^CrashIsNoLoss: server \d begins a repair/)
+})
