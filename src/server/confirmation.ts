@@ -12,6 +12,7 @@ export type Confirmation = { readonly counter: number; readonly echoed: readonly
 /** The epoch in the zxid of a numbered PING. No transaction has it, and learners give no meaning to the zxid of a PING. */
 const numberedEpoch = -2
 
+/** True for the zxid of a numbered PING. */
 export const isNumbered = ({ epoch }: Zxid): boolean => epoch === numberedEpoch
 
 /** The PINGs of the open confirmation. A leader repeats them, because its quorum can change while it waits. */

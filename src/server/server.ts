@@ -202,7 +202,7 @@ const clearLoss = (step: Draft): void => {
 }
 
 /**
- * Takes back the vote of a server that has seemed to be new. It may have a role already: the others repeat their last notifications on a new
+ * Takes back the vote of a server that has seemed to be new. It may have a role already: Apache's servers repeat their last notifications on a new
  * connection, and these can be the votes that have founded the ensemble.
  */
 const beginRepair = (step: Draft): void => {

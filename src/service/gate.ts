@@ -40,6 +40,7 @@ export type Gate = {
 /** The length of a connection's leases, in ms. */
 export const leaseMsOf = ({ stats }: Connection): number => stats.timeoutMs / 3
 
+/** Creates an open gate. */
 export const gateOf = ({ elapsedMs, renew, confirm, changed }: GateOptions): Gate => {
   let isShut = false
   let nowMs = 0

@@ -44,6 +44,7 @@ export type Leases = {
   readonly moves: CommitWaiters
 }
 
+/** The state at the beginning of a role. */
 export const noLeases = (): Leases => ({
   recordsMoves: false,
   probes: [],

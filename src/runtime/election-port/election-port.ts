@@ -207,6 +207,11 @@ export type ElectionPort = {
    * epoch, the wait continues: otherwise, a server that follows a wrong leader every second would never notice a silent connection.
    */
   readonly lookingAgain: () => void
+  /**
+   * Must be called when an epoch is established. The votes that have founded the ensemble are no longer sent on new connections, because a
+   * server that has lost its files would take the ensemble for a new one.
+   */
+  readonly established: () => void
   /** Replaces the members. The port continues to listen on the same address. */
   readonly configure: (members: readonly Elector[]) => void
   /** Live counters. */
@@ -292,7 +297,7 @@ export const open: (options: ElectionPortOptions) => Effect.Effect<ElectionPort,
       }),
     )
     yield* listener.listen
-    const { send, connected, call, lookingAgain } = peers
-    return { address, send, connected, call, lookingAgain, configure: (now) => peers.configure(addressesOf(now)), counters }
+    const { send, connected, call, lookingAgain, established } = peers
+    return { address, send, connected, call, lookingAgain, established, configure: (now) => peers.configure(addressesOf(now)), counters }
   },
 )

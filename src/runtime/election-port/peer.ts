@@ -58,6 +58,8 @@ export type Peer = {
   readonly connectBack: (addresses: readonly Address[]) => void
   /** Must be called when this server begins to look for a leader; see `ElectionPort.lookingAgain`. */
   readonly lookingAgain: () => void
+  /** See `ElectionPort.established`. */
+  readonly established: () => void
   /** Closes the connection and prevents new ones. */
   readonly close: () => void
 }
@@ -288,6 +290,10 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
     connectBack,
     lookingAgain: () => {
       unansweredSinceMs = null
+    },
+    established: () => {
+      if (last?.notification.peerEpoch === 0) last = null
+      if (queued?.notification.peerEpoch === 0) queued = null
     },
     close: () => {
       closed = true

@@ -26,6 +26,8 @@ export type Peers = {
   readonly configure: (members: ReadonlyMap<ServerId, Address>) => void
   /** Must be called when this server begins to look for a leader; see `ElectionPort.lookingAgain`. */
   readonly lookingAgain: () => void
+  /** See `ElectionPort.established`. */
+  readonly established: () => void
   /** Ends all connections and attempts, and prevents new ones. */
   readonly close: () => void
 }
@@ -117,6 +119,9 @@ export const peersOf = (members: ReadonlyMap<ServerId, Address>, given: Omit<Pee
       if (peer !== undefined && peer.configured !== null) peer.call([peer.configured])
     },
     configure,
+    established: () => {
+      for (const peer of peers.values()) peer.established()
+    },
     lookingAgain: () => {
       for (const peer of peers.values()) peer.lookingAgain()
     },

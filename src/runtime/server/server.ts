@@ -150,6 +150,7 @@ export const open = Effect.fnUntraced(function* ({
       service.serve(mode, epoch)
     },
     established: (members) => {
+      electionPort.established()
       zabHost.connections.established()
       reconfiguration.established(members)
     },

@@ -296,6 +296,22 @@ describe("a message at the election port", () => {
     expect(port.counters).toMatchObject({ sent: 3, repeated: 1 })
   })
 
+  it("is not repeated on a new connection if it has founded the ensemble", async () => {
+    const two = await openRawServer()
+    const port = await openPort({ self: 1, members: [member(1), member(2, two.port)] })
+    const first = await introducedCaller(port.address.port, 2)
+    await port.untilEvent("Connected")
+    port.send(2, { ...note(1), peerEpoch: 0 })
+    await first.notification()
+    port.established()
+    first.socket.destroy()
+    await port.untilEvent("Disconnected")
+    const second = await introducedCaller(port.address.port, 2)
+    await expect.poll(port.connected, { timeout: 60_000 }).toEqual([2])
+    port.send(2, note(2))
+    expect(await second.notification()).toEqual(note(2))
+  })
+
   it("is not repeated on a new connection if a newer one is waiting", async () => {
     const two = await openRawServer()
     const port = await openPort({ self: 1, members: [member(1), member(2, two.port)] })
