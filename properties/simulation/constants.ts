@@ -81,6 +81,7 @@ export const lowValues: Readonly<Record<string, readonly number[]>> = {
   "tree/sharedBytesMax": [64, 128],
   "tree/smallBlocksInitial": [1],
   "tree/sparsePercentMin": [1, 10],
+  "service/withheldBytesPaused": [1, 200],
 }
 
 /** The large amounts of the server and the client that runs do not lower, by the reason. */
@@ -95,7 +96,8 @@ export const notLowered: Readonly<Record<string, RegExp>> = {
   "only logs of Apache ZooKeeper reach it": /^storage\/separateBytesMax$/,
   "runs reach it with the setting preAllocSize": /^storage\/(?:defaultPreallocBytes|unusedBytesMin)$/,
   "the requests for revocations are not simulated": /^runtime\/keptMax$/,
-  "above it, the server only closes a connection, as faults do at any time": /^runtime\/(?:behind|queue|watch)BytesMax$/,
+  "above it, the server only closes a connection, as faults do at any time":
+    /^runtime\/(?:behind|queue|watch)BytesMax$|^service\/withheldBytesMax$/,
 }
 
 /** The counter of the first transaction in each epoch. */
