@@ -30,17 +30,18 @@ const clientOf = async ({ members }: ProcessEnsemble, id: number): Promise<Clien
 const votedZxids = (log: readonly string[]): readonly string[] =>
   log.flatMap((line) => /LOOKING .* zxid=(0x\w+): lost its leader/.exec(line)?.[1] ?? [])
 
-/** Writes continuously until the connection ends. Returns the nodes whose creation was acknowledged. */
-const writeUntilLost = async (client: Client, name: string, acknowledged: Set<string>): Promise<void> => {
+/** Writes continuously until the connection ends, or until `isOver`. Adds the nodes whose creation was acknowledged to the set. */
+const writeUntil = async (isOver: () => boolean, client: Client, name: string, acknowledged: Set<string>): Promise<void> => {
   const writeAll = async (writer: number): Promise<void> => {
-    for (let count = 0; ; count += 1) {
+    for (let count = 0; !isOver(); count += 1) {
       const node = `${name}-${writer}-${count}`
       await client.create(`/${node}`)
       acknowledged.add(node)
     }
   }
   const results = await Promise.allSettled(Array.from({ length: 20 }, (_, writer) => writeAll(writer)))
-  for (const result of results) expect(result.status === "rejected" && result.reason).toBeInstanceOf(ConnectionLoss)
+  const errors = results.flatMap((result): unknown[] => (result.status === "rejected" ? [result.reason] : []))
+  expect(errors.filter((error) => !(error instanceof ConnectionLoss))).toEqual([])
 }
 
 describe("a leader that gets SIGTERM while clients of all servers write", () => {
@@ -48,11 +49,13 @@ describe("a leader that gets SIGTERM while clients of all servers write", () => 
     const { ensemble, leader } = await started(10_000)
     const acknowledged = new Set<string>()
     const clients = await Promise.all([1, 2, 3].map((id) => clientOf(ensemble, id)))
-    const writing = clients.map((client, index) => writeUntilLost(client, `client${index + 1}`, acknowledged))
+    let isOver = false
+    const writing = clients.map((client, index) => writeUntil(() => isOver, client, `client${index + 1}`, acknowledged))
     while (acknowledged.size < 500) await sleep(5)
     // A follower can also lose a leader during the first election.
     const linesBefore = ensemble.log.length
     expect(await ensemble.members[leader - 1]?.process.stop()).toBe(0)
+    isOver = true
     await Promise.all(writing)
     const [one = 0, other = 0] = [1, 2, 3].filter((id) => id !== leader)
     await ensemble.untilServing([one, other])
