@@ -19,9 +19,9 @@ ENV ZOO_CONF_DIR=/conf \
     ZOO_ADMINSERVER_ENABLED=true \
     ZOOCFGDIR=/conf \
     PATH=$PATH:/zoocheck/bin
-# Existing health checks and scripts use nc, wget, curl and gosu, which the official image has.
+# Existing health checks and scripts use nc, wget, curl and gosu, which the official image has. Logins with Kerberos need the library.
 RUN apt-get update \
- && apt-get install --yes --no-install-recommends curl=8.* gosu=1.* netcat-openbsd=1.* tini=0.* wget=1.* \
+ && apt-get install --yes --no-install-recommends curl=8.* gosu=1.* libgssapi-krb5-2=1.* netcat-openbsd=1.* tini=0.* wget=1.* \
  && rm -rf /var/lib/apt/lists/* \
  && groupmod --new-name zookeeper node \
  && usermod --login zookeeper node \
@@ -30,6 +30,8 @@ RUN apt-get update \
 COPY --from=build /usr/local/lib/node_modules/zoocheck /zoocheck
 COPY docker-entrypoint.sh /
 WORKDIR /zoocheck
+# npm would silently leave out the optional package for Kerberos if it could not install it.
+RUN node -e 'require("koffi").load("libgssapi_krb5.so.2")'
 # Existing scripts call the commands by the folder of their release.
 RUN ln -s /data/zoo.cfg . \
  && for patch in $(seq 0 20); do \

@@ -57,6 +57,16 @@ runtime/disk/database.ts
 runtime/peer-security/login.ts
 -    socket.off("data", received)
 +    socket.off("data", () => undefined)`,
+  TicketNeedsNoProof: mutant("a client with a copied Kerberos ticket need not prove that it knows the ticket's key", {
+    conditions: ["kerberos"],
+  })`
+runtime/kerberos/exchange.ts
+-return signatureFailure(chosen, principal)
++return { _tag: "Accepted", id }`,
+  RequestOvertakesLogin: mutant("requests are answered while the client's Kerberos login is being checked", { conditions: ["kerberos"] })`
+service/connecting.ts
+-  connection.awaitsLogin = true
+-  connection.transport.pause()`,
   FirstBytesLost: mutant("a server that also accepts connections without TLS loses their first bytes")`
 runtime/peer-security/peer-security.ts
 -          socket.unshift(first)

@@ -37,6 +37,7 @@ const general = {
   StopIsBrief: /is stopped, and refuses writes/,
   NewServersWait: /^the new servers have established |does not report the standalone server/,
   CredentialsApply: /^a visit of server /,
+  TicketsDecide: /^at server \d+, /,
   BackupsAreExact: /^the backup of server /,
   BackupsAreRestored: /^server \d+ does not restore |^after the restore of /,
   ReportsSucceed: /^server \d+ answers \//,

@@ -29,6 +29,7 @@ import { hangFaults } from "./hangs.ts"
 import type { EnterWorld } from "./install.ts"
 import { durabilityOf } from "./durability.ts"
 import { endlessProblem, leaderProblems, type LogEntry, notificationCount, refusalProblems, silenceProblems } from "./judging.ts"
+import { kerberosOf } from "./kerberos.ts"
 import { checkLimits } from "./limits.ts"
 import { loseOf, lossFaults } from "./losses.ts"
 import { memberFault } from "./member-faults.ts"
@@ -109,6 +110,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     constants,
     standalone,
     changesCredentials = false,
+    hasKerberos = false,
     sparesQuorum = false,
     hasOperator = false,
     hasLosses = false,
@@ -209,10 +211,13 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
   const checkedLimits = firstCounter === undefined ? limits : undefined
   const servesAlways = firstCounter === undefined && limits?.leaderServes !== false
   const credentials = changesCredentials ? credentialsOf(simulation, { random: new Random(seed * 10_000 + 9100), servesAlways }) : undefined
+  const kerberos = hasKerberos
+    ? kerberosOf(simulation, { random: new Random(seed * 10_000 + 9150), servesAlways, hasTls: tls !== undefined })
+    : undefined
   const checkServers = async (): Promise<readonly string[]> => {
     if (ensemble === undefined) return []
     const problems = checkedLimits === undefined ? [] : await checkLimits(world, ensemble.members, checkedLimits)
-    await credentials?.check(ensemble)
+    await (credentials ?? kerberos)?.check(ensemble)
     return problems
   }
   const hangs = hasHangs ? hangFaults(simulation, { tickTimeMs, areLong: hangsLong, others: faults }) : []
@@ -252,6 +257,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
           removesFiles: standalone === "shrunk",
         })
         credentials?.install(ensemble)
+        kerberos?.install(ensemble)
         void operator?.begin(ensemble)
         const opened = ensemble
         if (probe !== undefined) world.spawn(world.machineAt("probe"), () => void probe.run(opened))
@@ -261,14 +267,14 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
       closing: shortages ?? operator?.closing(drawn),
       ...(hasRecipes && { startClients: (options) => recipePopulation({ ...options, processes, conditions: plan.conditions }) }),
       ...(serviceClients && { startClients: (options) => servicePopulation({ ...options, ...serviceClients }) }),
-      ...((checkedLimits ?? credentials) && { checkServers }),
+      ...((checkedLimits ?? credentials ?? kerberos) && { checkServers }),
       // With many other kinds of faults, losses would be rare.
       faults: [
         ...drawn,
         ...losses,
         ...(drawn.length > 10 ? [...losses, ...losses] : []),
         ...(tls === "switched on" ? [tlsChange()] : []),
-        ...(credentials?.faults ?? []),
+        ...((credentials ?? kerberos)?.faults ?? []),
       ],
       acknowledged: traffic.acknowledged,
       afterEffectMs: afterEffectTicks * tickTimeMs,
@@ -313,7 +319,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     ...silenceProblems(log),
     ...refusalProblems(log),
     ...falseAlarms(log),
-    ...(credentials?.wrong ?? []),
+    ...((credentials ?? kerberos)?.wrong ?? []),
     ...(operator?.wrong ?? []),
     ...stabilityProblems(log, ensemble?.troubles.all ?? [], {
       servers: ensemble?.members.map(({ id }) => id) ?? [],

@@ -32,6 +32,7 @@ export const leftOut: Readonly<Record<string, RegExp>> = {
   "the condition `tls` decides it": /^(?:sslQuorum|portUnification|ssl\.quorum\.)/,
   "all servers have the same logins, or none": /^quorum\.auth\.(?:server|learner)/,
   "the condition `credentials` decides the SASL of clients": /^(?!quorum).*sasl|^superUser$|^java\.security/i,
+  "the condition `kerberos` decides it": /kerberos\.|^security\.auth_to_local$|^server\.realm$/,
   "the clients of a run connect again too often": /^connection_throttle_/,
   "the condition `administration` decides it": /^(?:admin|metricsProvider)\./,
   "the condition `scrubbing` decides it": /^scrub\./,

@@ -56,6 +56,8 @@ export type Shape = Required<
   readonly standalone?: "new" | "shrunk" | undefined
   /** True if certificates, passwords and zoo.cfg change. */
   readonly changesCredentials?: boolean
+  /** True if servers and visitors log in with Kerberos. */
+  readonly hasKerberos?: boolean
   /** True if faults spare the leader and a quorum. */
   readonly sparesQuorum?: boolean
   /** True if an operator reads reports and backups, and restores a backup at the end. */
@@ -306,10 +308,16 @@ const firstShapeOf = ({ seed, subject = "server", tickTimeMs, conditions = [] }:
   }
 }
 
+/** Adds Kerberos, unless another condition writes the logins itself, or limits the faults. A new member could not log in. */
+const withKerberos = (shape: Shape): Shape =>
+  shape.changesCredentials === true || shape.sparesQuorum === true || shape.faultKinds === 0
+    ? shape
+    : { ...shape, hasKerberos: true, reconfigures: false, settings: [...shape.settings, loginLine] }
+
 /** Draws the servers, clients and faults of a run. */
 export const shapeOf = (plan: Drawing): Shape => {
   let shape = firstShapeOf(plan)
   for (const [index, [condition, change]] of replacing.entries())
     if (plan.conditions?.includes(condition) === true) shape = { ...shape, ...change(new Random(plan.seed * 10_000 + 9000 + index), shape) }
-  return shape
+  return plan.conditions?.includes("kerberos") === true ? withKerberos(shape) : shape
 }

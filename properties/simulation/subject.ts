@@ -31,6 +31,7 @@ const conditions = {
   three: "three servers vote",
   four: "four servers vote",
   five: "five servers vote",
+  kerberos: "servers and visitors log in with tickets that expire, while the KDC fails and keys change",
 } as const
 
 export type Condition = keyof typeof conditions
@@ -53,8 +54,21 @@ const available: Readonly<Record<Subject, readonly Condition[]>> = {
     "scrubbing",
     "losses",
     "shortages",
+    "kerberos",
   ],
-  service: ["counters", "acknowledgements", "acl", "settings", "tls", "amounts", "standalone", "credentials", "minority", "administration"],
+  service: [
+    "counters",
+    "acknowledgements",
+    "acl",
+    "settings",
+    "tls",
+    "amounts",
+    "standalone",
+    "credentials",
+    "minority",
+    "administration",
+    "kerberos",
+  ],
   soak: [
     "counters",
     "acknowledgements",
@@ -95,6 +109,7 @@ const furtherShares: { readonly [condition in Condition]?: number } = {
   scrubbing: 0,
   losses: 0.15,
   shortages: 0,
+  kerberos: 0.1,
 }
 
 /** The share of all runs with the condition `hangs`. */

@@ -3,7 +3,7 @@ import type { Zxid } from "../base/zxid.ts"
 import type { ClientStat } from "../request/reply.ts"
 import type { Acl } from "../tree/acl.ts"
 import type { Ask, Options } from "./ask.ts"
-import type { SaslOptions } from "./connect.ts"
+import type { LoginOptions } from "./connect.ts"
 import { ConnectionLoss, SessionExpired } from "./error.ts"
 import type { CreateOptions, Data, TransactionPart } from "./operations.ts"
 import type { RemoveWatchesOptions, Watch, Watched, WatchOptions } from "./persistent-watches.ts"
@@ -176,8 +176,8 @@ export type SessionOptions = {
    * reports "expired" before the new session begins.
    */
   readonly renewSession?: boolean
-  /** Logs in by SASL (DIGEST-MD5) at each server, before the client sends anything else. */
-  readonly sasl?: SaslOptions
+  /** Logs in by SASL at each server, with a password or with Kerberos, before the client sends anything else. */
+  readonly sasl?: LoginOptions
   /** An existing session to resume. */
   readonly session?: { readonly id: bigint; readonly password: Uint8Array }
   /** Limit of a request in bytes. Set it to the servers' `jute.maxbuffer` if that is not the default. */

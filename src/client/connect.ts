@@ -1,5 +1,5 @@
 /**
- * Creates clients: checks the options, prepares the login by SASL DIGEST-MD5, and joins a session with its transport and its operations.
+ * Creates clients: checks the options, prepares the login by SASL, and joins a session with its transport and its operations.
  */
 import type { ConnectionOptions } from "node:tls"
 import { deferred } from "../base/deferred.ts"
@@ -10,6 +10,7 @@ import { clockOf, setClock, unlessAborted } from "./clock.ts"
 import { BadArguments, ConnectionLoss, NoWatcher } from "./error.ts"
 import { listenerOf } from "./events.ts"
 import { type ClientError, endingOf, type ErrorContext, errorOf, reasonsOf } from "./failure.ts"
+import { type KerberosOptions, kerberosLoginWith } from "./kerberos.ts"
 import { bytesOf, createParentsOf, operationsOf } from "./operations.ts"
 import { changesAt, persistentWatchesOf } from "./persistent-watches.ts"
 import { type ConnectString, parseConnectString } from "./protocol/connect-string.ts"
@@ -23,6 +24,9 @@ import { nodeTransport, type Transport } from "./transport.ts"
 
 /** The user name and the password for the login by SASL. */
 export type SaslOptions = { readonly username: string; readonly password: string }
+
+/** The options of either mechanism. */
+export type LoginOptions = SaslOptions | KerberosOptions
 
 /** Returns the function that begins a login. @throws BadArguments if the name or the password is missing */
 export const loginWith = ({ username, password }: SaslOptions): (() => Login) => {
@@ -49,7 +53,7 @@ export const loginWith = ({ username, password }: SaslOptions): (() => Login) =>
         expected = answer.expected
         return answer.response
       },
-      refused,
+      refused: () => refused,
     }
   }
 }
@@ -98,7 +102,7 @@ const targetOf = (connectString: string, operation: string): ConnectString => {
 /** Creates a client that begins to connect, and returns it at once. @throws BadArguments for an invalid connect string */
 export const clientAt = (transport: Transport, connectString: string, options: SessionOptions = {}): Client => {
   const { chroot, servers } = targetOf(connectString, "connect")
-  const { sessionTimeoutMs: timeoutMs = defaults.timeoutMs, requestBytesMax = defaults.requestBytesMax, readOnly = false } = options
+  const { sessionTimeoutMs: timeoutMs = defaults.timeoutMs, requestBytesMax = defaults.requestBytesMax, readOnly = false, sasl } = options
   if ((timeoutMs | 0) !== timeoutMs)
     throw new BadArguments({ operation: "connect", path: undefined, detail: `sessionTimeoutMs is not a 32-bit integer: ${timeoutMs}` })
   const settings = {
@@ -108,7 +112,11 @@ export const clientAt = (transport: Transport, connectString: string, options: S
     requestBytesMax,
     known: options.session,
     renews: options.renewSession ?? false,
-    login: options.sasl && loginWith(options.sasl),
+    login:
+      sasl &&
+      ("mechanism" in sasl && sasl.mechanism === "GSSAPI"
+        ? kerberosLoginWith(sasl, timeoutMs, transport.elapsedMs)
+        : loginWith(sasl as SaslOptions)),
   }
 
   /** The servers of the latest list. */

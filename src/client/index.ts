@@ -14,6 +14,7 @@ export type {
   WatchedReadOptions,
 } from "./client.ts"
 export { connect, type ConnectOptions, type SaslOptions, updateServerList } from "./connect.ts"
+export type { KerberosOptions } from "./kerberos.ts"
 export * from "./error.ts"
 export { type ClientError, isClientError } from "./failure.ts"
 export type { CreateOptions, Data, TransactionPart } from "./operations.ts"

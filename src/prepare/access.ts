@@ -124,9 +124,24 @@ export const permission = { read: 1, write: 2, create: 4, delete: 8, admin: 16 }
 export type AccessSettings = SchemeSettings & {
   /** Disables access checks (zookeeper.skipACL). */
   readonly skipAcl: boolean
+  /** Called if a list refuses a client, but would admit its Kerberos principal without host or realm. */
+  readonly nearlyAdmitted?: ((id: string, listed: string) => void) | undefined
 }
 
 const isSuper = ({ scheme }: Identity): boolean => scheme === "super"
+
+const reportShortNames = (
+  list: readonly Acl[],
+  perms: number,
+  identities: readonly Identity[],
+  report: (id: string, listed: string) => void,
+): void => {
+  for (const { id } of identities.filter(({ scheme }) => scheme === "sasl")) {
+    const shorter = [id.replace(/[/@].*/, ""), id.replace(/@.*/, ""), id.replace(/\/[^@]*/, "")]
+    const entry = list.find((one) => one.scheme === "sasl" && (one.perms & perms) !== 0 && shorter.includes(one.id))
+    if (entry !== undefined) report(id, entry.id)
+  }
+}
 
 /** True if the list gives one of the permissions `perms` to one of the identities. An unreadable list gives none. */
 export const hasPermission = (
@@ -137,7 +152,9 @@ export const hasPermission = (
 ): boolean => {
   if ((worldPerms & perms) !== 0 || settings.skipAcl || identities.some(isSuper)) return true
   const gives = (entry: Acl): boolean => (entry.perms & perms) !== 0 && identities.some((identity) => matches(identity, entry, settings))
-  return list?.some(gives) ?? false
+  if (list?.some(gives) === true) return true
+  if (settings.nearlyAdmitted !== undefined) reportShortNames(list ?? [], perms, identities, settings.nearlyAdmitted)
+  return false
 }
 
 /** True if one of the identities has one of the permissions `perms` for a node. */

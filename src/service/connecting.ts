@@ -11,6 +11,7 @@ import * as Jute from "../wire/jute.ts"
 import { writeBuffer } from "../wire/jute-writer.ts"
 import type { SessionTimeout } from "../wire/quorum-packet-data.ts"
 import { beginFrame, type Connection } from "./connection.ts"
+import type { SaslAnswer } from "./dependencies.ts"
 import { leaseMsOf } from "./gate.ts"
 import { afterCommit } from "./leases.ts"
 import { recordMove } from "./ordering.ts"
@@ -244,19 +245,35 @@ export const authenticate = (context: ServiceContext, connection: Connection, xi
   if (!isAccepted) rejectClient(context, connection, "its scheme is not enabled, or its credentials are not accepted")
 }
 
-/** Answers one token of a SASL exchange. If SASL is not configured, the response has no token, and the client continues unauthenticated. */
-export const authenticateSasl = (context: ServiceContext, connection: Connection, xid: number, reader: Jute.Reader): void => {
-  const { sasl } = context.dependencies.authentication
-  const request = readRequest(reader, opCode.sasl)
-  if (sasl === undefined) {
-    writeBuffer(beginBareReply(xid, errorCode.ok), null)
-    return send(context, connection)
-  }
-  connection.sasl ??= sasl()
-  const token = request !== undefined && !Jute.isMalformed(request) && request._tag === "sasl" ? request.token : undefined
-  const answer = token === undefined ? "it sends an invalid SASL request" : connection.sasl.answer(token)
+const answerSasl = (context: ServiceContext, connection: Connection, xid: number, answer: SaslAnswer): void => {
+  // An error in the reply would end the client's session.
+  if (typeof answer !== "string" && "interrupted" in answer)
+    return closeConnection(context, connection, "login_interrupted", answer.interrupted)
   const isAccepted = typeof answer !== "string" && addIdentities(context, connection, answer.identities)
   writeBuffer(beginBareReply(xid, isAccepted ? errorCode.ok : errorCode.authFailed), isAccepted ? answer.token : null)
   send(context, connection)
   if (!isAccepted) rejectClient(context, connection, typeof answer === "string" ? answer : "it has too many identities")
+}
+
+/** Answers one token of a SASL exchange. If SASL is not configured, the response has no token, and the client continues unauthenticated. */
+export const authenticateSasl = (context: ServiceContext, connection: Connection, xid: number, reader: Jute.Reader): void => {
+  const { sasl, ignoredSasl } = context.dependencies.authentication
+  const request = readRequest(reader, opCode.sasl)
+  const token = request !== undefined && !Jute.isMalformed(request) && request._tag === "sasl" ? request.token : undefined
+  if (sasl === undefined) {
+    if (token !== undefined) ignoredSasl?.(token)
+    return answerSasl(context, connection, xid, { token: null, identities: [] })
+  }
+  connection.sasl ??= sasl()
+  const answer = token === undefined ? "it sends an invalid SASL request" : connection.sasl.answer(token)
+  if (typeof answer !== "function") return answerSasl(context, connection, xid, answer)
+  // Later requests wait, because their permissions depend on the answer.
+  connection.awaitsLogin = true
+  connection.transport.pause()
+  answer((later) => {
+    if (connection.phase === "closed") return
+    connection.awaitsLogin = false
+    answerSasl(context, connection, xid, later)
+    continueReading(context, connection)
+  })
 }

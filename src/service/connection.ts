@@ -41,6 +41,8 @@ export type Connection = {
   readOnly: boolean | undefined
   identities: readonly Identity[]
   sasl: SaslExchange | undefined
+  /** True while a token is being checked. The transport is paused meanwhile. */
+  awaitsLogin: boolean
   /**
    * Transactions of the session up to this zxid belong to requests of its earlier connections. Clients can use the numbers of these requests again, so a new
    * request could otherwise get the result of an old one.
@@ -90,6 +92,7 @@ export const newConnection = (transport: ClientTransport, nowOnWallMs: number): 
   readOnly: undefined,
   identities: transport.identities,
   sasl: undefined,
+  awaitsLogin: false,
   after: Zxid.zero,
   pending: [],
   pendingFrom: 0,

@@ -70,13 +70,20 @@ export type ClientTransport = {
   readonly resume: () => void
 }
 
+/**
+ * The answer to a token. `identities` is empty until the client is authenticated. A text is the reason why authentication failed and the connection
+ * must be closed. If the client may stay connected after a failure, the token is null instead. `interrupted` is the reason why this server cannot
+ * check the token now, so that the client should try again.
+ */
+export type SaslAnswer =
+  | { readonly token: Uint8Array | null; readonly identities: readonly Identity[] }
+  | { readonly interrupted: string }
+  | string
+
 /** The SASL exchange of one connection. */
 export type SaslExchange = {
-  /**
-   * Answers a token of the client. `identities` is empty until the client is authenticated. Returns the reason if authentication failed and the
-   * connection must be closed. If the client may stay connected after a failure, returns the token null instead.
-   */
-  readonly answer: (token: Uint8Array) => { readonly token: Uint8Array | null; readonly identities: readonly Identity[] } | string
+  /** Answers a token of the client. If that takes time, returns a function that gets the receiver of the answer, and calls it once, later. */
+  readonly answer: (token: Uint8Array) => SaslAnswer | ((done: (answer: SaslAnswer) => void) => void)
 }
 
 /** Authentication of clients. */
@@ -88,6 +95,8 @@ export type Authentication = {
   readonly authenticate: (scheme: string, auth: Uint8Array) => readonly Identity[] | "wrong ensemble" | undefined
   /** Starts a SASL exchange. Undefined if SASL is not configured. */
   readonly sasl: (() => SaslExchange) | undefined
+  /** Gets the tokens that arrive although SASL is not configured. */
+  readonly ignoredSasl?: (token: Uint8Array) => void
 }
 
 /** The functions with which a member of an ensemble leases sessions, and keeps its clients during an election. */

@@ -98,7 +98,8 @@ export const removeOutstanding = (context: ServiceContext, { bytes }: Pending): 
 export const withheldBytesPaused = 65_536
 
 /** Reads a connection again, unless another reason against it remains. */
-export const continueReading = ({ hold }: ServiceContext, { phase, paused, withheld, transport }: Connection): void => {
+export const continueReading = ({ hold }: ServiceContext, { phase, paused, awaitsLogin, withheld, transport }: Connection): void => {
+  if (awaitsLogin) return
   if (phase === "open" && hold === undefined && !paused && (withheld?.bytes ?? 0) < withheldBytesPaused) transport.resume()
 }
 

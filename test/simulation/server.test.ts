@@ -62,6 +62,7 @@ describe("a simulated run", () => {
     ["amounts", 301, "snapshots written"],
     ["standalone", 214, "standalone servers awaited by new ones"],
     ["credentials", 705, "starts"],
+    ["kerberos", 13, "faults of Kerberos"],
     ["minority", 801, "starts"],
   ] as const)("with the condition %s finds nothing wrong, repeats itself, and changes no later run", async (condition, seed, counted) => {
     const [one, other] = players

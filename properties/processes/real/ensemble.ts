@@ -63,6 +63,8 @@ export type ProcessOptions = {
   readonly settings?: Readonly<Record<string, string | number | boolean>>
   /** False if no server loses power. Flushes are then not recorded, so that the servers are as fast as usual. */
   readonly recordsFlushes?: boolean
+  /** True for servers without proxies between them. A proxy accepts a follower before its leader does, which can cost Apache's an election. */
+  readonly isDirect?: boolean
 }
 
 /**
@@ -71,7 +73,7 @@ export type ProcessOptions = {
  */
 export const openEnsemble = async (
   { participants, observers, skipsFlushes, others, clientGroups, reconfigures = false }: EnsembleOptions,
-  { settings, recordsFlushes = true }: ProcessOptions = {},
+  { settings, recordsFlushes = true, isDirect = reconfigures }: ProcessOptions = {},
 ) => {
   const folder = mkdtempSync(join(tmpdir(), "zoocheck-real-"))
   const removeFolder = (): void => rmSync(folder, { recursive: true, force: true, maxRetries: 10, retryDelay: 20 })
@@ -85,7 +87,7 @@ export const openEnsemble = async (
   const portsOf = (id: number) => ports.get(id) ?? { quorum: 0, election: 0, client: 0 }
   /** The proxies to the quorum port and to the election port, by `from-to`. */
   const proxies = new Map<string, readonly [Proxy, Proxy]>()
-  for (const from of reconfigures ? [] : ids)
+  for (const from of isDirect ? [] : ids)
     for (const to of ids)
       if (from !== to) proxies.set(`${from}-${to}`, [await openProxy(portsOf(to).quorum), await openProxy(portsOf(to).election)])
   const clientProxies: (readonly Proxy[])[] = []
@@ -106,7 +108,8 @@ export const openEnsemble = async (
   const configure = (id: number, known: readonly number[]): void => {
     const lines = known.map((to) => {
       if (reconfigures) return lineOf(to, to > participants ? "observer" : "participant")
-      const [quorum, election] = to === id ? [portsOf(id).quorum, portsOf(id).election] : between(id, to).map(({ port }) => port)
+      const [quorum, election] =
+        to === id || isDirect ? [portsOf(to).quorum, portsOf(to).election] : between(id, to).map(({ port }) => port)
       return `server.${to}=127.0.0.1:${quorum}:${election}${observerIf(to > participants)}`
     })
     const changing = reconfigures ? { reconfigEnabled: true, skipACL: "yes" } : {}

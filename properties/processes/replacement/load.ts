@@ -1,6 +1,6 @@
 /** Clients that write continuously, and record the time of each acknowledgement. */
 import { setTimeout as pause } from "node:timers/promises"
-import { type Client, connect, ConnectionLoss, NodeExists, SessionExpired } from "../../../src/client/index.ts"
+import { type Client, connect, ConnectionLoss, type ConnectOptions, NodeExists, SessionExpired } from "../../../src/client/index.ts"
 import { openAcl } from "../../../src/tree/acl.ts"
 
 const writers = 8
@@ -13,7 +13,7 @@ export const ephemeralOf = (writer: number): string => `/load-session-${writer}`
 const ephemeral = 1
 
 /** Starts the clients. Each client creates the nodes 0, 1, 2, … below its own parent node. */
-export const startLoad = async (connectString: string) => {
+export const startLoad = async (connectString: string, login: Pick<ConnectOptions, "sasl">) => {
   const over = new AbortController()
   let lastMs = performance.now()
   let longestMs = 0
@@ -22,7 +22,7 @@ export const startLoad = async (connectString: string) => {
     longestMs = Math.max(longestMs, now - lastMs)
     lastMs = now
   }
-  const open = (): Promise<Client> => connect(connectString, { connectTimeoutMs: 120_000, renewSession: true })
+  const open = (): Promise<Client> => connect(connectString, { ...login, connectTimeoutMs: 120_000, renewSession: true })
   const create = async (client: Client, path: string, flags = 0): Promise<void> => {
     for (;;)
       try {

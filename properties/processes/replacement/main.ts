@@ -1,10 +1,13 @@
 /** `npm run campaign -- replacement`: replaces the servers of a running ensemble of Apache ZooKeeper by zoocheck, and back. */
+import { readFileSync } from "node:fs"
+import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
 import { zxidText } from "../../../src/audit/live/clients/history.ts"
 import { statusOf } from "../../../src/audit/live/clients/status.ts"
 import { connect } from "../../../src/client/index.ts"
 import { apacheReleases, findApache, findLaterApache, type Installation } from "../../../test/apache/installation.ts"
-import { integer, jsonFlag, oneOf, runCommand, UsageError } from "../../options.ts"
+import { linesOf, missingKerberos, securedEnsemble, startKdc } from "../../../test/kerberos/kdc.ts"
+import { flag, integer, jsonFlag, oneOf, runCommand, UsageError } from "../../options.ts"
 import type { OtherProgram } from "../../rounds/ensemble.ts"
 import { requestChange } from "../../rounds/members.ts"
 import { apacheProgram, openEnsemble } from "../real/ensemble.ts"
@@ -49,19 +52,50 @@ const retryPause = "zookeeper.leaderConnectDelayDuringRetryMs=1000"
 /** The time limit of `untilSame`, which only ends a failed run. */
 const sameMaxMs = 300_000
 
+/** The life of the clients' tickets. It is short, so that they need new ones during a run. */
+const ticketLifetime = "10 seconds"
+
+/** Starts a KDC, and returns the settings with which clients and servers must log in. */
+const openKerberos = async () => {
+  const kdc = await startKdc()
+  process.once("exit", kdc.stop)
+  const [principal, serverPrincipal] = ["load", "zookeeper/localhost"]
+  const sasl = {
+    mechanism: "GSSAPI",
+    principal,
+    keytab: kdc.add(principal, "-maxlife", ticketLifetime),
+    serverPrincipal,
+    config: kdc.config,
+  } as const
+  return { ...securedEnsemble(kdc), sasl, stop: kdc.stop }
+}
+
+type Kerberos = Awaited<ReturnType<typeof openKerberos>>
+
 type Servers = Awaited<ReturnType<typeof openServers>>
 
 /** Prepares servers with the ids 1 to `count`, whose files both programs can use. */
-const openServers = async (count: number, apache: Installation, isVersion34: boolean) => {
+const openServers = async (count: number, apache: Installation, isVersion34: boolean, kerberos: Kerberos | undefined) => {
   const others = new Map<number, OtherProgram>()
-  const options = { participants: count, observers: 0, clientGroups: 0, skipsFlushes: false, reconfigures: !isVersion34, others }
-  const ensemble = await openEnsemble(options, { settings: isVersion34 ? settingsFor34 : settings, recordsFlushes: false })
+  const options = {
+    participants: count,
+    observers: 0,
+    clientGroups: 0,
+    skipsFlushes: false,
+    reconfigures: !isVersion34 && kerberos === undefined,
+    others,
+  }
+  const all = { ...(isVersion34 ? settingsFor34 : settings), ...kerberos?.settings }
+  const ensemble = await openEnsemble(options, { settings: all, recordsFlushes: false, isDirect: true })
   const running = new Set<number>()
   const processOf = (id: number) => ensemble.members[id - 1]?.process
   const zxidsOf = (ids: readonly number[]): Promise<readonly number[]> =>
     Promise.all(ids.map(async (id) => (await statusOf(ensemble.members[id - 1]?.clientPort ?? 0))?.zxid ?? 0))
   return {
     ...ensemble,
+    login: kerberos === undefined ? {} : { sasl: kerberos.sasl },
+    /** The text of all servers' zoo.cfg. */
+    configurations: (): string => ensemble.members.map(({ folder }) => readFileSync(join(folder, "../../zoo.cfg"), "utf8")).join(""),
     running: (): readonly number[] => [...running],
     /**
      * Waits until all running servers serve clients, and have every transaction that one of them had by then. Returns the id of the leader. A
@@ -80,7 +114,7 @@ const openServers = async (count: number, apache: Installation, isVersion34: boo
     },
     addressOf: (id: number): string => `127.0.0.1:${ensemble.members[id - 1]?.clientPort}`,
     start: (id: number, kind: Kind): void => {
-      if (kind === "Apache") others.set(id, apacheProgram(apache, retryPause))
+      if (kind === "Apache") others.set(id, apacheProgram(apache, retryPause, ...linesOf(kerberos?.properties ?? {})))
       else others.delete(id)
       running.add(id)
       processOf(id)?.start()
@@ -136,7 +170,7 @@ type End = { readonly way: Way; readonly server: number; readonly missing: numbe
 
 /** Lists the nodes that are missing on a server although their creation was acknowledged, and the ephemeral nodes whose session has ended. */
 const missingOn = async (servers: Servers, id: number, counts: readonly number[]): Promise<readonly string[]> => {
-  const client = await connect(servers.addressOf(id), { connectTimeoutMs: 120_000 })
+  const client = await connect(servers.addressOf(id), { ...servers.login, connectTimeoutMs: 120_000 })
   await client.sync("/load")
   const missing: string[] = []
   for (const [writer, count] of counts.entries()) {
@@ -155,27 +189,30 @@ type ReplacementOptions = {
   readonly apache: Installation
   /** True for ZooKeeper 3.4, which can only be replaced by restarts. */
   readonly isVersion34?: boolean
+  /** The KDC with which clients and servers log in. Only restarts are possible then. */
+  readonly kerberos?: Kerberos | undefined
   readonly ways: readonly Way[]
   readonly rounds: number
   readonly say: (line: string) => void
 }
 
 /** Replaces all servers in each way and direction, `rounds` times. */
-export const replaceServers = async ({ apache, isVersion34 = false, ways: wanted, rounds, say }: ReplacementOptions) => {
+export const replaceServers = async ({ apache, isVersion34 = false, kerberos, ways: wanted, rounds, say }: ReplacementOptions) => {
   const replacements: Replacement[] = []
   const missing: string[] = []
   const ends: End[] = []
   let acknowledged = 0
   for (const way of wanted) {
     const exchanges = way === "restarts" ? 0 : rounds * order.length * ensembleSize
-    const servers = await openServers(ensembleSize + exchanges, apache, isVersion34)
+    const servers = await openServers(ensembleSize + exchanges, apache, isVersion34, kerberos)
     let keeps = true
     try {
       const first = Array.from({ length: ensembleSize }, (_, index) => index + 1)
       for (const id of first) servers.configure(id, first)
+      const configurations = servers.configurations()
       for (const id of first) servers.start(id, "Apache")
       await servers.untilServing(first)
-      const load = await startLoad(servers.members.map(({ id }) => servers.addressOf(id)).join(","))
+      const load = await startLoad(servers.members.map(({ id }) => servers.addressOf(id)).join(","), servers.login)
       const pauses = order.map((): number[] => [])
       for (let round = 0; round < rounds; round += 1)
         for (const [index, [from, to]] of order.entries()) {
@@ -192,6 +229,7 @@ export const replaceServers = async ({ apache, isVersion34 = false, ways: wanted
         ends.push({ way, server, missing: found.length })
         missing.push(...found)
       }
+      if (kerberos !== undefined && servers.configurations() !== configurations) throw new Error("a server has changed its zoo.cfg")
       keeps = missing.length > 0
       for (const [index, [from, to]] of order.entries()) replacements.push({ way, from, to, pausesMs: pauses[index] ?? [] })
     } finally {
@@ -216,6 +254,7 @@ the longest pause of each replacement: the longest time without an acknowledged 
       "the release of Apache ZooKeeper, which `npm run setup:apache` installs; 3.4 can only be replaced by restarts (default: Debian's 3.8.0)",
       [...apacheReleases.keys()],
     ),
+    kerberos: flag("clients and servers must log in with Kerberos, at a temporary KDC of MIT Kerberos; only with restarts"),
     rounds: integer("runs everything N times, and prints the median of the longest pauses", 1, 1, 100),
     json: jsonFlag,
   },
@@ -247,18 +286,24 @@ const textOf = ({ replacements, acknowledged, ends, missing }: Awaited<ReturnTyp
   ].join("\n")
 
 export const replacement = (args: readonly string[]): Promise<number> =>
-  runCommand(args, command, async ({ way, release, rounds, json }) => {
+  runCommand(args, command, async ({ way, release, kerberos: hasKerberos, rounds, json }) => {
     const isVersion34 = release?.startsWith("3.4.") === true
     const apache = release === undefined ? findApache() : findLaterApache(release)
     if (typeof apache === "string") throw new UsageError(apache)
+    if (hasKerberos && (way === "reconfiguration" || isVersion34))
+      throw new UsageError("--kerberos needs restarts, and release 3.5 or later")
+    const missing = hasKerberos ? missingKerberos() : undefined
+    if (missing !== undefined) throw new UsageError(missing)
     exitOnSignals()
+    const kerberos = hasKerberos ? await openKerberos() : undefined
     const report = await replaceServers({
-      ways: isVersion34 ? ["restarts"] : way === undefined ? ways : [way],
+      ways: isVersion34 || hasKerberos ? ["restarts"] : way === undefined ? ways : [way],
       rounds,
       apache,
       isVersion34,
+      kerberos,
       say: (line) => void process.stderr.write(`${line}\n`),
-    })
+    }).finally(kerberos?.stop)
     process.stdout.write(json ? `${JSON.stringify(report)}\n` : textOf(report))
     return report.missing.length === 0 ? 0 : 1
   })

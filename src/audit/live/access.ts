@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto"
 import type { ConnectionOptions } from "node:tls"
 import type { Client } from "../../client/client.ts"
 import { unlessAborted } from "../../client/clock.ts"
-import { clientAt, connect, type SaslOptions } from "../../client/connect.ts"
+import { clientAt, connect, type LoginOptions } from "../../client/connect.ts"
 import { ConnectionLoss, Unimplemented } from "../../client/error.ts"
 import { isClientError } from "../../client/failure.ts"
 import { nodeTransport, type Transport } from "../../client/transport.ts"
@@ -21,7 +21,7 @@ export type Access = {
   /** The credentials for the scheme `digest`, as `user:password`. */
   readonly digests: readonly string[]
   /** The login by SASL; undefined without one. */
-  readonly sasl?: SaslOptions | undefined
+  readonly sasl?: LoginOptions | undefined
   /** Requests that some of the servers do not know. Other requests replace them. */
   readonly unknown?: ReadonlySet<ReplacedRequest>
 }

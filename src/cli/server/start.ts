@@ -29,7 +29,7 @@ const adminPortCode = 4
 const portCode = 14
 
 const exitCodeOf = ({ _tag }: ServerError): number => {
-  if (_tag === "TraceFileError") return refusedCode
+  if (_tag === "TraceFileError" || _tag === "KerberosError") return refusedCode
   if (_tag === "HttpPortError") return adminPortCode
   return _tag === "DiskError" ? filesCode : portCode
 }

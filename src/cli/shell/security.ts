@@ -1,11 +1,12 @@
 /** Reads the shell's options for TLS and SASL. */
 import type { ConnectionOptions } from "node:tls"
 import * as Effect from "effect/Effect"
-import type { SaslOptions } from "../../client/connect.ts"
+import type { LoginOptions } from "../../client/connect.ts"
+import type { KerberosOptions } from "../../client/kerberos.ts"
 import { readNamed } from "../../runtime/config/files.ts"
 import { clientVariables, type Environment, propertiesOf } from "../../runtime/config/java-properties.ts"
 import { keyOfProperty } from "../../runtime/config/keys.ts"
-import { loginFile, readClientLogin } from "../../runtime/config/login-config.ts"
+import { type KerberosLogin, loginFile, readClientLogin } from "../../runtime/config/login-config.ts"
 import { parseProperties } from "../../runtime/config/properties.ts"
 import { readTls } from "../../runtime/config/security-keys.ts"
 import { defaultServiceSettings } from "../../runtime/config/service-settings.ts"
@@ -53,12 +54,28 @@ export const tlsOptionsFrom = async (file: string | undefined, environment: Envi
 
 const defaultSection = "Client"
 
+/** Adds the properties that name the servers. (Apache: SaslServerPrincipal.) */
+const kerberosOptions = (login: KerberosLogin, given: ReadonlyMap<string, Setting>): KerberosOptions => {
+  const valueOf = (key: string): string | undefined => given.get(key)?.value.trim() || undefined
+  const name = valueOf("server.principal") ?? `${valueOf("sasl.client.username") ?? "zookeeper"}/_HOST`
+  const [realm, config] = [valueOf("server.realm"), valueOf("java.security.krb5.conf")]
+  const found = config === undefined ? "" : readNamed(config)
+  if (typeof found !== "string") throw new Error(`java.security.krb5.conf: ${config}: ${found.wrong}; name a file that this user can read`)
+  return {
+    mechanism: "GSSAPI",
+    ...login,
+    serverPrincipal: realm === undefined || name.includes("@") ? name : `${name}@${realm}`,
+    canonicalizeHostName: (valueOf("sasl.client.canonicalize.hostname") ?? "true").toLowerCase() === "true",
+    config,
+  }
+}
+
 /**
- * The user name and the password in the file that `java.security.auth.login.config` names; undefined if there are none. Like zkCli, the shell
+ * The password or the Kerberos login in the file that `java.security.auth.login.config` names; undefined if there are none. Like zkCli, the shell
  * then continues without a login. `warn` gets the reason, unless the file may be meant for servers only.
- * @throws an error if the file demands Kerberos
+ * @throws an error if the settings for Kerberos are wrong
  */
-export const saslFrom = (file: string | undefined, environment: Environment, warn: (text: string) => void): SaslOptions | undefined => {
+export const saslFrom = (file: string | undefined, environment: Environment, warn: (text: string) => void): LoginOptions | undefined => {
   const given = clientSettings(file, environment)
   const config = given.get("java.security.auth.login.config")
   if (config === undefined || config.value === "" || (given.get("sasl.client")?.value ?? "true").toLowerCase() !== "true") return undefined
@@ -70,7 +87,7 @@ export const saslFrom = (file: string | undefined, environment: Environment, war
     typeof text === "string"
       ? readClientLogin(text, section, (name) => all.get(name))
       : ({ _tag: "Wrong", wrong: text.wrong, right: "name a file that this user can read", fatal: false } as const)
-  if (read._tag === "Value" && read.value !== null) return read.value
+  if (read._tag === "Value" && read.value !== null) return "password" in read.value ? read.value : kerberosOptions(read.value, given)
   const problem = read._tag === "Wrong" ? `${path}: ${read.wrong}; ${read.right}` : `${path}: has no section ${section}`
   if (read._tag === "Wrong" && read.fatal === true) throw new Error(`${problem}, or set -Dzookeeper.sasl.client=false`)
   // JVMFLAGS also applies to servers.

@@ -5,7 +5,7 @@ import type { Request } from "../../request/request.ts"
 import * as Jute from "../../wire/jute.ts"
 import { fifoOf } from "./fifo.ts"
 import type { Outcome } from "./requests.ts"
-import type { Login } from "./session-types.ts"
+import type { Endpoint, Login, LoginAnswer } from "./session-types.ts"
 
 // Credentials of a client. The client sends them to each server that it connects to.
 
@@ -95,7 +95,11 @@ export const credentialsOf = (send: (request: AuthRequest) => void, allAnswered:
 /** The login at the present server. */
 type SaslLogin = {
   /** Begins the login at a server. */
-  readonly begin: () => void
+  readonly begin: (server: Endpoint) => void
+  /** Handles the end of the connection. An answer that is still pending has no effect. */
+  readonly disconnect: () => void
+  /** True while the server waits for the client's next token. */
+  readonly isPending: () => boolean
   /** Handles the reply to the last token. */
   readonly handleReply: (reader: Jute.Reader) => void
 }
@@ -105,37 +109,50 @@ type LoginResult = {
   readonly accepted: () => void
   /** The server refuses the client, or the client refuses the server. */
   readonly refused: (reason: string) => void
-  /** The reply cannot be read. */
+  /** The reply cannot be read, or another attempt can succeed. */
   readonly invalid: (reason: string) => void
 }
 
 /** Creates the login of a client. `xid` is the number of all its requests. */
 export const saslLoginOf = (
-  create: () => Login,
+  create: (server: Endpoint) => Login,
   xid: number,
   send: (request: Request) => void,
   { accepted, refused, invalid }: LoginResult,
 ): SaslLogin => {
   let login: Login | undefined
-  const answer = (token: Uint8Array | null): void => {
-    const next = login?.answer(token)
+  let isPending = false
+  const handle = (next: LoginAnswer): void => {
+    isPending = false
     if (next === undefined) accepted()
     else if (typeof next === "string") refused(next)
+    else if ("retry" in next) invalid(next.retry)
     else send({ _tag: "sasl", token: next })
   }
+  const answer = (current: Login, token: Uint8Array | null): void => {
+    const next = current.answer(token)
+    if (typeof next !== "function") return handle(next)
+    isPending = true
+    next((later) => (login === current ? handle(later) : undefined))
+  }
   return {
-    begin: () => {
-      login = create()
-      answer(null)
+    begin: (server) => {
+      login = create(server)
+      answer(login, null)
     },
+    disconnect: () => {
+      login = undefined
+      isPending = false
+    },
+    isPending: () => isPending,
     handleReply: (reader) => {
       const header = readReplyHeader(reader)
-      if (Jute.isMalformed(header) || header.xid !== xid) return invalid("invalid reply to the login")
-      if (header.err === errorCode.authFailed || header.err === errorCode.sessionClosedRequireSaslAuth) return refused(login?.refused ?? "")
+      if (login === undefined || isPending || Jute.isMalformed(header) || header.xid !== xid) return invalid("invalid reply to the login")
+      if (header.err === errorCode.authFailed || header.err === errorCode.sessionClosedRequireSaslAuth) return handle(login.refused())
       if (header.err !== errorCode.ok) return invalid(`the server refused the login: error ${header.err}`)
       const reply = readReply(reader, { _tag: "sasl", token: new Uint8Array(0) })
       if (Jute.isMalformed(reply)) invalid("invalid reply to the login")
-      else answer(reply.token)
+      else answer(login, reply.token)
     },
   }
 }

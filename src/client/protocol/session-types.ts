@@ -21,15 +21,18 @@ export type SessionKey = { readonly id: bigint; readonly password: Uint8Array }
 /** A server, and the address of its host to which the client connects. Without `ip`, the host is an address itself, or not resolved yet. */
 export type Endpoint = Address & { readonly ip?: string }
 
+/** The failure of a login: a text if it is final, or else the reason to try the next server. */
+export type LoginFailure = string | { readonly retry: string }
+
+/** The next token for the server, or undefined after the last one. */
+export type LoginAnswer = Uint8Array | LoginFailure | undefined
+
 /** A login at one server, which answers the tokens of the server. */
 export type Login = {
-  /**
-   * Returns the next token for the server, or undefined after the last one. The first call gets null. If the login has failed, returns the
-   * reason as a text.
-   */
-  readonly answer: (token: Uint8Array | null) => Uint8Array | string | undefined
-  /** The reason for the failure if the server refuses a token. */
-  readonly refused: string
+  /** Answers a token. The first call gets null. If that takes time, returns a function that gets the receiver of the answer, and calls it later. */
+  readonly answer: (token: Uint8Array | null) => LoginAnswer | ((done: (answer: LoginAnswer) => void) => void)
+  /** Handles the server's refusal of a token. */
+  readonly refused: () => LoginFailure
 }
 
 /** Settings of a session. */
@@ -46,7 +49,7 @@ export type SessionSettings = {
   /** Begins a new session when the old one has expired. */
   readonly renews?: boolean
   /** Begins a login. The client logs in at each server, before it sends anything else. */
-  readonly login?: (() => Login) | undefined
+  readonly login?: ((server: Endpoint) => Login) | undefined
 }
 
 /** Functions that the session calls: network, clock and listeners. */

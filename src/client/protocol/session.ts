@@ -193,6 +193,7 @@ export const sessionOf = (settings: SessionSettings, watches: Watches, dependenc
   const end = (reason: Ending, isConfirmed: boolean): void => {
     if (phase === "over") return
     hangUp()
+    login?.disconnect()
     phase = "over"
     ending = reason
     scheduleWake()
@@ -215,6 +216,7 @@ export const sessionOf = (settings: SessionSettings, watches: Watches, dependenc
   const connectionLost = (reason: string, next = dialNext, invalidReply?: string): void => {
     if (phase === "over" || (phase === "dialing" && !dialer.isDialing())) return
     dialer.fail(reason)
+    login?.disconnect()
     if (extendsClosing) return end("closed", false)
     const settle = requests.disconnect(invalidReply)
     credentials.disconnect(dependencies.elapsedMs())
@@ -267,7 +269,7 @@ export const sessionOf = (settings: SessionSettings, watches: Watches, dependenc
     liveness.begin(timeoutMs)
     if (login === undefined) return begin()
     phase = "login"
-    login.begin()
+    login.begin(dialer.server() as Address)
   }
 
   /** Begins to send requests, after the session was created or resumed and the client is logged in. */
@@ -380,7 +382,8 @@ export const sessionOf = (settings: SessionSettings, watches: Watches, dependenc
       if (phase === "open") return keepAlive(now)
       giveUp(now - timeoutMs)
       if (phase === "dialing") dialer.wake(now)
-      else if (now >= replyByMs) return disconnect("no reply in time")
+      else if (now >= replyByMs)
+        return disconnect(login?.isPending() === true ? "no Kerberos ticket in time; check the KDC" : "no reply in time")
       scheduleWake()
     },
     foundWritable: (endpoint) => {

@@ -1,14 +1,15 @@
 /**
- * Authenticates clients that send a password (scheme digest), use SASL (DIGEST-MD5), or name their ensemble. A client also has the
+ * Authenticates clients that send a password (scheme digest), use SASL (DIGEST-MD5 or GSSAPI), or name their ensemble. A client also has the
  * identities of its IP address and of its certificate, without any request. (Apache: DigestAuthenticationProvider,
  * SASLAuthenticationProvider, EnsembleAuthenticationProvider, IPAuthenticationProvider; ZooKeeperServer.processSasl.)
  */
 import { createHash, type X509Certificate } from "node:crypto"
 import type { Identity } from "../../prepare/access.ts"
-import type { Authentication, SaslExchange } from "../../service/dependencies.ts"
+import type { Authentication, SaslAnswer, SaslExchange } from "../../service/dependencies.ts"
 import type { AuthenticationSettings } from "../config/service-settings.ts"
+import type { AcceptorExchange } from "../kerberos/exchange.ts"
 import { type Element, elementsIn, identifierOf, tag } from "./der.ts"
-import { challengeOf, isKerberos, kerberosRefusal, newNonce, verifyResponse } from "./digest-md5.ts"
+import { challengeOf, isKerberos, kerberosRefusal, newNonce, passwordRefusal, verifyResponse } from "./digest-md5.ts"
 
 // Formats the names in certificates as Java does, because access control lists contain them in this form. It is the form of RFC 2253 with
 // Java's deviations. (Java: X500Principal.getName, sun.security.x509.AVA.toRFC2253String.)
@@ -106,31 +107,63 @@ const digest = (
   return [...(id === superDigest ? [superUser] : []), { scheme: "digest", id }]
 }
 
-/** Starts a SASL exchange with a client. */
+/** The parts of the authentication that only a running server has. */
+type SaslOfServer = {
+  /** Begins a login with Kerberos; undefined without it. */
+  readonly kerberos?: (() => AcceptorExchange) | undefined
+  /** Logs a failed login whose client stays connected. */
+  readonly warn?: (text: string) => void
+}
+
+/** Starts a SASL exchange with a client. Its first token decides the mechanism. */
 const exchangeWith = (
   users: ReadonlyMap<string, string>,
   { saslSuperUsers, failedSaslAllowed, requiredSchemes }: AuthenticationSettings,
+  { kerberos, warn }: SaslOfServer,
 ): SaslExchange => {
   // After a failure, the client may stay connected without an identity if the configuration allows it.
   const mayStay = failedSaslAllowed && !requiredSchemes.includes("sasl")
-  const refused = (why: string) => (mayStay ? { token: null, identities: [] } : why)
-  let nonce: string | undefined
-  let isOver = false
-  return {
-    answer: (token) => {
-      if (isOver) return refused("its SASL login is already over")
-      if (nonce === undefined && token.length === 0) {
-        nonce = newNonce()
-        return { token: challengeOf(nonce), identities: [] }
-      }
-      isOver = true
-      if (nonce === undefined && isKerberos(token)) return refused(kerberosRefusal)
-      const verified = nonce === undefined ? undefined : verifyResponse(token, nonce, users)
-      if (verified === undefined) return refused("its SASL login has a wrong user or password")
-      const { user, proof } = verified
-      return { token: proof, identities: [{ scheme: "sasl", id: user }, ...(saslSuperUsers.includes(user) ? [superUser] : [])] }
-    },
+  const refused = (why: string): SaslAnswer => {
+    if (!mayStay) return why
+    warn?.(`a client continues without a login, as allowSaslFailedClients permits: ${why}`)
+    return { token: null, identities: [] }
   }
+  const loggedIn = (id: string, token: Uint8Array | null): SaslAnswer => ({
+    token,
+    identities: [{ scheme: "sasl", id }, ...(saslSuperUsers.includes(id) ? [superUser] : [])],
+  })
+  const withKerberos =
+    (exchange: AcceptorExchange): SaslExchange["answer"] =>
+    (token) => {
+      const step = exchange(Uint8Array.from(token))
+      return (done) =>
+        void step.then((next) => {
+          if (next._tag === "Send") done({ token: next.token, identities: [] })
+          // After an empty token, the requests of Java's client would fail.
+          else if (next._tag === "Accepted") done(loggedIn(next.id, null))
+          else done(next._tag === "Refused" ? refused(`Kerberos: ${next.why}`) : { interrupted: `Kerberos: ${next.why}` })
+        })
+    }
+  const over: SaslExchange["answer"] = () => refused("its SASL login is already over")
+  const verify = (token: Uint8Array, nonce: string | undefined): SaslAnswer => {
+    answer = over
+    const verified = nonce === undefined ? undefined : verifyResponse(token, nonce, users)
+    return verified === undefined ? refused("its SASL login has a wrong user or password") : loggedIn(verified.user, verified.proof)
+  }
+  let answer: SaslExchange["answer"] = (token) => {
+    answer = over
+    if (isKerberos(token)) {
+      if (kerberos === undefined) return refused(kerberosRefusal("Server"))
+      answer = withKerberos(kerberos())
+      return answer(token)
+    }
+    if (kerberos !== undefined && users.size === 0) return refused(passwordRefusal)
+    if (token.length > 0) return verify(token, undefined)
+    const nonce = newNonce()
+    answer = (response) => verify(response, nonce)
+    return { token: challengeOf(nonce), identities: [] }
+  }
+  return { answer: (token) => answer(token) }
 }
 
 const numberIn = (bytes: Uint8Array): number => {
@@ -146,7 +179,11 @@ const isMultiple = (auth: Uint8Array, key: Uint8Array | null): boolean => {
 }
 
 /** Creates the authentication with these settings. `keyNode` returns the data of the node `/key`, for the scheme `key`. */
-export const authenticationOf = (settings: AuthenticationSettings, keyNode: () => Uint8Array | null = () => null): Authentication => {
+export const authenticationOf = (
+  settings: AuthenticationSettings,
+  keyNode: () => Uint8Array | null = () => null,
+  server: SaslOfServer = {},
+): Authentication => {
   const { saslUsers, ensembleNames } = settings
   return {
     authenticate: (scheme, auth) => {
@@ -161,7 +198,9 @@ export const authenticationOf = (settings: AuthenticationSettings, keyNode: () =
       if (scheme === "key" && settings.keyEnabled) return isMultiple(auth, keyNode()) ? [{ scheme, id: "" }] : undefined
       return undefined
     },
-    sasl: saslUsers === null ? undefined : () => exchangeWith(saslUsers, settings),
+    sasl: saslUsers === null ? undefined : () => exchangeWith(saslUsers, settings, server),
+    ignoredSasl: (token) =>
+      isKerberos(token) ? server.warn?.(`a client continues without a login: ${kerberosRefusal("Server")}`) : undefined,
   }
 }
 

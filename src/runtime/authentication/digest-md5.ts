@@ -46,8 +46,12 @@ const directivesOf = (text: string): ReadonlyMap<string, string> | undefined => 
 /** True for the first token of a client that uses Kerberos (SASL GSSAPI). With DIGEST-MD5, the first token is empty. */
 export const isKerberos = (token: Uint8Array): boolean => token[0] === 0x60
 
-/** The reason why a login with Kerberos is refused. */
-export const kerberosRefusal = "it uses Kerberos, which is not supported; use DigestLoginModule in its JAAS file"
+/** The reason why a caller with Kerberos is refused by a server without it. */
+export const kerberosRefusal = (section: string): string =>
+  `it uses Kerberos, but this server's JAAS file has no section ${section} with a usable keytab; add one with Krb5LoginModule`
+
+/** The reason why a caller with a password is refused by a server that has only Kerberos. */
+export const passwordRefusal = "it sends no Kerberos ticket, and this server has no passwords; use Krb5LoginModule in its JAAS file"
 
 /** The server's challenge. Each nonce must be used only once. */
 export const challengeOf = (nonce: string, { realm }: Realm = realms.clients): Uint8Array =>

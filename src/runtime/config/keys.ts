@@ -53,6 +53,7 @@ const fileKeys = [
   "quorum.auth.learnerRequireSasl",
   "quorum.auth.server.saslLoginContext",
   "quorum.auth.learner.saslLoginContext",
+  "quorum.auth.kerberos.servicePrincipal",
   "clientPort",
   "clientPortAddress",
   "secureClientPort",
@@ -137,6 +138,11 @@ const propertyKeys = [
   "ensembleAuthName",
   "sasl.serverconfig",
   "SASLAuthenticationProvider.superPassword",
+  "kerberos.removeHostFromPrincipal",
+  "kerberos.removeRealmFromPrincipal",
+  "kerberos.canonicalizeHostNames",
+  "security.auth_to_local",
+  "server.realm",
   "db.autocreate",
   "root.logger",
   "console.threshold",
@@ -189,6 +195,7 @@ const bareKeys = [
   "znode.container.maxPerMinute",
   "znode.container.maxNeverUsedIntervalMs",
   "java.security.auth.login.config",
+  "java.security.krb5.conf",
 ] as const
 
 /** All keys that have an effect. */
@@ -260,9 +267,9 @@ export const ignoredKeys: Readonly<Record<string, readonly string[]>> = {
     "jvm.pause.monitor jvm.pause.warn-threshold.ms jvm.pause.info-threshold.ms jvm.pause.sleep.time.ms",
     "jmx.log4j.disable jmx.log4j.mbean",
   ),
-  "clients and servers can authenticate with passwords or certificates, but not with Kerberos": words(
-    "quorum.auth.kerberos.servicePrincipal kerberos.removeHostFromPrincipal kerberos.removeRealmFromPrincipal kerberos.canonicalizeHostNames kerberos.minReLoginTimeMs",
-    "security.auth_to_local requireKerberosConfig server.realm kinit jaasLoginRenew",
+  "a server gets a new Kerberos ticket from its keytab whenever it needs one": words("kerberos.minReLoginTimeMs kinit jaasLoginRenew"),
+  "realms and their KDCs come from krb5.conf, which java.security.krb5.conf can name": words(
+    "requireKerberosConfig java.security.krb5.realm java.security.krb5.kdc",
   ),
   "sessionRequireClientSASLAuth and enforce.auth.schemes decide which clients must authenticate": words("requireClientAuthScheme"),
   "a client's address is always taken from its connection": words("IPAuthenticationProvider.usexforwardedfor"),
@@ -334,6 +341,8 @@ const bare: ReadonlySet<string> = new Set([
   "follower.nodelay",
   "leader.nodelay",
   "requestTraceFile",
+  "java.security.krb5.realm",
+  "java.security.krb5.kdc",
 ])
 const prefix = "zookeeper."
 

@@ -1,6 +1,6 @@
 /**
- * Reads names and passwords for SASL DIGEST-MD5 from a JAAS login configuration, from which Apache's servers and clients read them, too. (Java:
- * sun.security.provider.ConfigFile. Apache: SaslServerCallbackHandler.)
+ * Reads passwords and Kerberos principals for SASL from a JAAS login configuration, from which Apache's servers and clients read them, too. (Java:
+ * sun.security.provider.ConfigFile, Krb5LoginModule. Apache: SaslServerCallbackHandler.)
  */
 import { fatal, type Parsed, shown, value, withWarning, wrong } from "./settings-reader.ts"
 
@@ -123,16 +123,39 @@ const rightServer = (section: string): string =>
 /** The first module for Kerberos. */
 const kerberosIn = (modules: readonly Module[]): Module | undefined => modules.find(({ name }) => name.endsWith("Krb5LoginModule"))
 
-const kerberosProblem = ({ name, line }: Module): string => `line ${line} has ${name}, but Kerberos is not supported`
+/** The origin of somebody's Kerberos tickets. With both, the ticket cache comes first. With neither, the default cache counts. */
+export type KerberosLogin = {
+  /** The own principal. A keytab needs it, and a ticket cache has a default. */
+  readonly principal?: string | undefined
+  /** The path of a keytab. Tickets are then requested and renewed automatically. */
+  readonly keytab?: string | undefined
+  /** The path of a ticket cache, or true for that of `kinit`. */
+  readonly ticketCache?: string | true | undefined
+}
+
+/** The principal of a server, and the path of its keytab. */
+export type KerberosKeys = { readonly principal: string; readonly keytab: string }
+
+const rightKerberos = 'write useKeyTab=true keyTab="/path/of/keytab" principal="name/host@REALM"'
+
+/** Reads the options of a module for Kerberos. */
+const kerberosLoginOf = ({ options, line }: Module): Parsed<KerberosLogin> => {
+  const isOn = (key: string): boolean => options.get(key)?.toLowerCase() === "true"
+  const [principal, keytab, cache] = [options.get("principal"), options.get("keyTab"), options.get("ticketCache")]
+  const ticketCache = isOn("useTicketCache") ? (cache ?? true) : undefined
+  if (isOn("useKeyTab") && keytab !== undefined && principal !== undefined)
+    return value({ principal, keytab: loginFile(keytab), ticketCache })
+  if (ticketCache !== undefined) return value({ principal, ticketCache })
+  return fatal(`the module for Kerberos in line ${line} has no keytab with a principal, and no ticket cache`, rightKerberos)
+}
+
+/** The logins that a section accepts. `keys` is null without Kerberos. */
+export type Logins = { readonly users: ReadonlyMap<string, string>; readonly keys: KerberosKeys | null }
 
 /**
- * Reads the users and passwords from all modules of a section. Returns null if the section is missing. That needs no warning if the file is for clients or for other servers.
+ * Reads the users, passwords and Kerberos keys from all modules of a section. Returns null if the section is missing. That needs no warning if the file is for clients or for other servers.
  */
-export const readLogins = (
-  text: string,
-  section: string,
-  properties: Properties = () => undefined,
-): Parsed<ReadonlyMap<string, string> | null> => {
+export const readLogins = (text: string, section: string, properties: Properties = () => undefined): Parsed<Logins | null> => {
   try {
     const modules = modulesOf(text, section, properties)
     if (modules === undefined)
@@ -147,11 +170,17 @@ export const readLogins = (
     const kerberosModule = kerberosIn(modules)
     if (kerberosModule === undefined)
       return users.size > 0
-        ? value(users)
-        : withWarning(users, `its section ${section} has no users, so nobody can log in; ${rightServer(section)}`)
-    if (users.size > 0)
-      return withWarning(users, `${kerberosModule.name} has no effect; clients authenticate with the passwords in the same section`)
-    return wrong(kerberosProblem(kerberosModule), rightServer(section))
+        ? value({ users, keys: null })
+        : withWarning({ users, keys: null }, `its section ${section} has no users, so nobody can log in; ${rightServer(section)}`)
+    const login = kerberosLoginOf(kerberosModule)
+    const { principal, keytab } = login._tag === "Value" ? login.value : {}
+    if (principal !== undefined && keytab !== undefined) {
+      const logins = { users, keys: { principal, keytab } }
+      return users.size === 0 ? value(logins) : withWarning(logins, `its section ${section} accepts passwords as well as Kerberos`)
+    }
+    const problem = `the module for Kerberos in line ${kerberosModule.line} has no keytab with a principal`
+    if (users.size === 0) return wrong(problem, rightKerberos)
+    return withWarning({ users, keys: null }, `${problem}, so only passwords are accepted; ${rightKerberos}`)
   } catch (error) {
     if (error instanceof Unreadable) return problemOf(error, text, rightServer(section))
     throw error
@@ -165,10 +194,14 @@ const rightClient = (section: string): string =>
   `write ${section} { org.apache.zookeeper.server.auth.DigestLoginModule required username="bob" password="…"; }; into the file`
 
 /**
- * Reads the login of a client from a section; null if the section is missing. A section for Kerberos is a fatal problem. (Apache:
+ * Reads the login of a client from a section; null if the section is missing. A wrong module for Kerberos is a fatal problem. (Apache:
  * DigestLoginModule.initialize.)
  */
-export const readClientLogin = (text: string, section: string, properties: Properties = () => undefined): Parsed<ClientLogin | null> => {
+export const readClientLogin = (
+  text: string,
+  section: string,
+  properties: Properties = () => undefined,
+): Parsed<ClientLogin | KerberosLogin | null> => {
   try {
     const modules = modulesOf(text, section, properties)
     if (modules === undefined) return value(null)
@@ -177,7 +210,7 @@ export const readClientLogin = (text: string, section: string, properties: Prope
       if (username !== undefined && password !== undefined) return value({ username, password })
     }
     const kerberosModule = kerberosIn(modules)
-    if (kerberosModule !== undefined) return fatal(kerberosProblem(kerberosModule), rightClient(section))
+    if (kerberosModule !== undefined) return kerberosLoginOf(kerberosModule)
     return wrong(`its section ${section} has no username and password`, rightClient(section))
   } catch (error) {
     if (error instanceof Unreadable) return problemOf(error, text, rightClient(section))

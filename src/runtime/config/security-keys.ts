@@ -3,7 +3,16 @@ import { getHashes } from "node:crypto"
 import type { AcceptedLogins } from "../peer-security/login.ts"
 import { clientVariables, type Environment, propertiesOf } from "./java-properties.ts"
 import type { ReadKey, TlsKey, TlsPrefix } from "./keys.ts"
-import { type ClientLogin, loginFile, type Properties, readClientLogin, readLogins } from "./login-config.ts"
+import {
+  type ClientLogin,
+  type KerberosKeys,
+  type KerberosLogin,
+  loginFile,
+  type Logins,
+  type Properties,
+  readClientLogin,
+  readLogins,
+} from "./login-config.ts"
 import { type AuthenticationSettings, defaultServiceSettings, type KeyFile, type TlsSettings } from "./service-settings.ts"
 import {
   atLeast,
@@ -189,8 +198,17 @@ const requiredSchemes = ({ get, refuse, warn }: SettingsReader, available: reado
   return schemes
 }
 
-/** Reads SASL users and their passwords; null if SASL is not configured. */
-const readSaslUsers = ({ get, refuse, warn, readFile }: SettingsReader, properties: Properties): AuthenticationSettings["saslUsers"] => {
+/** Reads the path of krb5.conf. The library would ignore a missing file, and know no realm. */
+const readKerberosConfig = ({ get, refuse, isRefused, readFile }: SettingsReader): string | undefined => {
+  const key = "java.security.krb5.conf"
+  const file = get<string | undefined>(key, text, undefined)
+  const found = file === undefined ? "" : readFile(file)
+  if (typeof found !== "string" && !isRefused(key)) refuse(key, `${file}: ${found.wrong}`, "name a file that this user can read")
+  return file
+}
+
+/** Reads the logins of clients by SASL; null if SASL is not configured. */
+const readClientLogins = ({ get, refuse, warn, readFile }: SettingsReader, properties: Properties): Logins | null => {
   const section = get("sasl.serverconfig", text, "Server")
   const superPassword = get<string | null>("SASLAuthenticationProvider.superPassword", text, null)
   const file = loginFile(get("java.security.auth.login.config", text, ""))
@@ -205,8 +223,8 @@ const readSaslUsers = ({ get, refuse, warn, readFile }: SettingsReader, properti
   if (read.warning !== undefined) warn("java.security.auth.login.config", `${file}: ${read.warning}`)
   // The configured password replaces the super user's password in the file. If the file has no super user, the configured password has no
   // effect.
-  const isReplaced = superPassword !== null && read.value?.has("super") === true
-  return isReplaced ? new Map([...(read.value ?? []), ["super", superPassword]]) : read.value
+  if (superPassword === null || read.value?.users.has("super") !== true) return read.value
+  return { ...read.value, users: new Map([...read.value.users, ["super", superPassword]]) }
 }
 
 /** Reads the authentication settings. */
@@ -221,7 +239,12 @@ export const readAuthentication = (
     warnings.push(warningLine(given, `has no effect; ${shown(given.value)} is a Java class, which cannot be loaded here`))
   const optional = (key: ReadKey): string | null => get<string | null>(key, text, null)
   const superUser = optional("superUser")
-  const saslUsers = readSaslUsers(reading, properties)
+  const { users: saslUsers = null, keys = null } = readClientLogins(reading, properties) ?? {}
+  const naming = {
+    rules: get("security.auth_to_local", value, "DEFAULT"),
+    removesHost: get("kerberos.removeHostFromPrincipal", flag(false), false),
+    removesRealm: get("kerberos.removeRealmFromPrincipal", flag(false), false),
+  }
   const isDigestEnabled = get("DigestAuthenticationProvider.enabled", flag(true), defaults.digest.enabled)
   const hasSasl = saslUsers !== null || reading.isRefused("java.security.auth.login.config")
   const keyEnabled = named.some((given) => given.value === keyProvider)
@@ -244,6 +267,7 @@ export const readAuthentication = (
     },
     x509SuperUser: optional("X509AuthenticationProvider.superUser"),
     saslUsers,
+    kerberos: keys && { keys, config: readKerberosConfig(reading), ...naming },
     saslSuperUsers: [
       ...(superUser === null ? [] : [superUser]),
       ...family("superUser.").flatMap(([, given]) => (given.value === "" ? [] : [given.value])),
@@ -283,11 +307,31 @@ export const readPeerTls = (reading: SettingsReader): PeerTlsSettings | null => 
   return null
 }
 
+/** Settings of Kerberos between servers. */
+export type PeerKerberosSettings = {
+  /** The keys with which this server checks others; null if they use passwords. */
+  readonly keys: KerberosKeys | null
+  /** The login of this server; null if it uses a password, or does not log in. */
+  readonly own: KerberosLogin | null
+  /** The principal in the section QuorumLearner, also if this server does not log in. */
+  readonly learnerPrincipal: string | undefined
+  /** The principal of the other servers, in which `_HOST` stands for the called host. */
+  readonly servicePrincipal: string
+  /** The realm of `servicePrincipal`, unless it has one. */
+  readonly realm: string | undefined
+  /** True if principals have the canonical names of the hosts in the `server.N` lines. */
+  readonly canonicalizes: boolean
+  /** The path of krb5.conf; undefined for the system's. */
+  readonly config: string | undefined
+}
+
 /** Settings of SASL between servers. */
 export type PeerLoginSettings = {
   readonly accepted: AcceptedLogins
-  /** The login of this server; null if it does not log in (`quorum.auth.learnerRequireSasl=false`). */
+  /** The password of this server; null if it uses Kerberos, or does not log in (`quorum.auth.learnerRequireSasl=false`). */
   readonly own: ClientLogin | null
+  /** Null if neither section has Kerberos. */
+  readonly kerberos: PeerKerberosSettings | null
 }
 
 /** Reads the settings of SASL between servers; null without SASL. */
@@ -301,6 +345,11 @@ export const readPeerLogin = (reading: SettingsReader, properties: Properties): 
   const sections = {
     server: get("quorum.auth.server.saslLoginContext", sectionName, "QuorumServer"),
     learner: get("quorum.auth.learner.saslLoginContext", sectionName, "QuorumLearner"),
+  }
+  const names = {
+    servicePrincipal: get("quorum.auth.kerberos.servicePrincipal", text, "zkquorum/localhost"),
+    realm: get<string | undefined>("server.realm", text, undefined),
+    canonicalizes: get("kerberos.canonicalizeHostNames", flag(false), false),
   }
   const needed = (key: ReadKey, other: ReadKey): null => {
     refuse(key, `needs ${other}=true`, `add this line, or write ${key}=false`)
@@ -329,9 +378,15 @@ export const readPeerLogin = (reading: SettingsReader, properties: Properties): 
     [sections.server, users],
     [sections.learner, own],
   ] as const)
-    if (read.value === null) return fail(`${file}: has no section ${section}`, "add it, with the same password in all servers")
+    if (read.value === null)
+      return fail(`${file}: has no section ${section}`, "add it, with a keytab or with the same password in all servers")
+  if (users.value === null || own.value === null) return null
+  const { keys } = users.value
+  const [password, learner] = "password" in own.value ? [own.value, null] : [null, own.value]
+  const logins = { keys, own: isCalling ? learner : null, learnerPrincipal: learner?.principal }
   return {
-    accepted: { users: users.value ?? new Map(), isRequired: areRequired },
-    own: isCalling ? own.value : null,
+    accepted: { users: users.value.users, isRequired: areRequired },
+    own: isCalling ? password : null,
+    kerberos: (keys ?? logins.own) === null ? null : { ...logins, ...names, config: readKerberosConfig(reading) },
   }
 }

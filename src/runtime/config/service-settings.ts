@@ -2,6 +2,7 @@
  * The settings for clients and administration. Each type contains the settings for one part of the server. The defaults are ZooKeeper's.
  */
 import { noThrottle, type ThrottleSettings } from "../../service/throttle.ts"
+import type { KerberosKeys } from "./login-config.ts"
 import type { Address } from "./server-line.ts"
 
 /** The client ports, and the limits for their connections. */
@@ -64,6 +65,17 @@ export type TlsSettings = {
   readonly detectionTimeoutMs: number
 }
 
+/** The logins of clients with Kerberos. */
+export type KerberosSettings = {
+  readonly keys: KerberosKeys
+  /** The path of krb5.conf; undefined for the system's. */
+  readonly config: string | undefined
+  /** The rules for short names (`security.auth_to_local`). */
+  readonly rules: string
+  readonly removesHost: boolean
+  readonly removesRealm: boolean
+}
+
 /** The authentication of clients. */
 export type AuthenticationSettings = {
   /** The authentication scheme `digest`. `superDigest` is the digest of the super user; null if there is none. */
@@ -72,6 +84,8 @@ export type AuthenticationSettings = {
   readonly x509SuperUser: string | null
   /** Users and passwords for SASL DIGEST-MD5; null if SASL is not configured. */
   readonly saslUsers: ReadonlyMap<string, string> | null
+  /** The settings of SASL GSSAPI; null without it. */
+  readonly kerberos: KerberosSettings | null
   /** The SASL users that have all permissions. */
   readonly saslSuperUsers: readonly string[]
   /** An id that matches every SASL user in access control lists; null for none. */
@@ -199,6 +213,7 @@ export const defaultServiceSettings = (tickTimeMs: number): ServiceSettings => (
     digest: { enabled: true, algorithm: "SHA1", superDigest: null },
     x509SuperUser: null,
     saslUsers: null,
+    kerberos: null,
     saslSuperUsers: [],
     anySaslUser: null,
     failedSaslAllowed: false,

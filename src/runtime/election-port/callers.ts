@@ -3,7 +3,7 @@
  * incomplete. (Apache: QuorumCnxManager.Listener, receiveConnection.)
  */
 import { type Handshake, takeHandshake } from "../../wire/handshake.ts"
-import { accepted as isAccepted, type AcceptedLogins, loginExchange } from "../peer-security/login.ts"
+import { accepted as isAccepted, type AcceptedLogins, type LoginAnswer, loginExchange } from "../peer-security/login.ts"
 import type { Connection } from "./connection.ts"
 import type { Settings } from "./election-port.ts"
 import type { Rejection } from "./events.ts"
@@ -40,9 +40,15 @@ export const callers = ({ settings, introduced, reject }: CallersOptions): ((con
       stopWaiting(connection)
       introduced(connection, handshake)
     }
+    let hasBegun = false
     const missing = (why: string): void => {
-      if (accepted.isRequired) rejectWaiting(connection, "security", why)
+      if (accepted.isRequired || hasBegun) rejectWaiting(connection, "security", why)
       else admit()
+    }
+    const answer = ({ reply, outcome }: LoginAnswer): void => {
+      if (reply !== undefined) connection.write(reply, () => undefined)
+      if (outcome === isAccepted) admit()
+      else if (outcome !== undefined) rejectWaiting(connection, "security", outcome)
     }
     clearTimeout(waiting.get(connection))
     waiting.set(
@@ -52,10 +58,10 @@ export const callers = ({ settings, introduced, reject }: CallersOptions): ((con
     connection.enter({
       take: (bytes) => {
         if (bytes.length === 0) return 0
-        const { taken, reply, outcome } = next(bytes)
-        if (reply !== undefined) connection.write(reply, () => undefined)
-        if (outcome === isAccepted) admit()
-        else if (outcome !== undefined) rejectWaiting(connection, "security", outcome)
+        const { taken, later, ...now } = next(bytes)
+        hasBegun ||= taken > 0
+        answer(now)
+        void later?.then((then) => (waiting.has(connection) ? answer(then) : undefined))
         return taken
       },
       closed: (_left, byPeer) => {

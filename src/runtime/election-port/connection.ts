@@ -127,8 +127,8 @@ type DialingOptions = {
   readonly name: string | undefined
   /** Called for each socket that is created. */
   readonly opened: (socket: Socket) => void
-  /** Called if the attempt succeeds. Must add an error listener to the socket, which has none. */
-  readonly connected: (socket: Socket) => void
+  /** Called if the attempt succeeds. Must add an error listener to the socket, which has none. `host` is the name of the peer. */
+  readonly connected: (socket: Socket, host: string) => void
   /** Called if no address answers. */
   readonly failed: (why: string, isMistake: boolean) => void
 }
@@ -193,7 +193,7 @@ export const dial = ({ addresses, timeoutMs, keepAlive, secure, name, opened, co
         over = true
         clearTimeout(deadline)
         clearTimeout(shareEnds)
-        connected(ready)
+        connected(ready, name ?? addresses[0]?.host ?? host)
         socket.off("error", broken)
       }
       socket.once("connect", () => {

@@ -239,13 +239,13 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
     }
   }
 
-  const answered = (socket: Socket): void => {
+  const answered = (socket: Socket, host: string): void => {
     const handshake = encodeHandshake({ layout: "V1", sid: self, addresses: [ownAddress()] })
     const logIn = settings.security?.logIn ?? null
     if (logIn === null || (id > self && connection !== null)) return begin(socket, handshake)
     dialing = { cancel: () => socket.destroy() }
     socket.write(handshake)
-    logIn(socket, settings.connectTimeoutMs, (wrong) => {
+    logIn(socket, host, settings.connectTimeoutMs, (wrong) => {
       if (closed) return
       if (wrong === null) begin(socket, new Uint8Array(0))
       else dialFailed(wrong, true)

@@ -11,11 +11,10 @@ import { type CheckClientNames, clientNamesCheck, nameServiceFor } from "../clie
 import { openRenewals, type Renewals } from "../client-port/tls/renewal.ts"
 import { type RevocationCheck, revocationCheckOf } from "../client-port/tls/revocation.ts"
 import { readTls, type TlsError } from "../client-port/tls/security.ts"
-import type { ClientLogin } from "../config/login-config.ts"
-import type { PeerLoginSettings, PeerTlsSettings } from "../config/security-keys.ts"
+import type { PeerTlsSettings } from "../config/security-keys.ts"
 import { formatIp, withoutFinalDot } from "../host-addresses.ts"
 import type { Log } from "../server/log.ts"
-import { type AcceptedLogins, acceptLogin, type LoggedIn, logIn } from "./login.ts"
+import { type AcceptedLogins, acceptLogin, type LoggedIn, logIn, type OwnLogin } from "./login.ts"
 
 type TlsOfPeers = {
   /** Keys and trusted certificates, for accepted connections. */
@@ -39,14 +38,15 @@ type TlsOfPeers = {
   readonly detectionTimeoutMs: number
 }
 
-/** The parts that are configured; null for the others. */
-type PeerSecurityOptions = {
-  readonly tls: TlsOfPeers | null
+export type PeerLogins = {
   /** The logins that this server accepts. */
   readonly logins: AcceptedLogins | null
   /** The login of this server. */
-  readonly own: ClientLogin | null
+  readonly own: OwnLogin | null
 }
+
+/** The parts that are configured; null for the others. */
+type PeerSecurityOptions = PeerLogins & { readonly tls: TlsOfPeers | null }
 
 /** Called once: with the secured socket, or with the reason why the handshake has failed. */
 type Secured = (result: TLSSocket | string) => void
@@ -68,8 +68,8 @@ export type PeerSecurity = {
   readonly accept: (options: Acceptance) => { readonly arrived: (socket: Socket) => void; readonly close: () => void }
   /** Performs the handshake on a new connection to `host`. Null if this server opens connections without TLS. */
   readonly dial: ((socket: Socket, host: string, secured: Secured) => void) | null
-  /** Logs in on a new connection. Null if this server does not log in. */
-  readonly logIn: ((socket: Socket, timeoutMs: number, done: LoggedIn) => void) | null
+  /** Logs in on a new connection to `host`. Null if this server does not log in. */
+  readonly logIn: ((socket: Socket, host: string, timeoutMs: number, done: LoggedIn) => void) | null
   /** The logins that this server accepts; null if others cannot log in. */
   readonly logins: AcceptedLogins | null
 }
@@ -149,7 +149,8 @@ const acceptTls = (
 /** Creates the security of all connections between servers. */
 export const peerSecurityOf = ({ tls, logins, own }: PeerSecurityOptions): PeerSecurity => ({
   dial: tls === null || tls.client === null ? null : dialer(tls.client, tls.names.ofServers, tls.checkRevocation),
-  logIn: own === null ? null : (socket, timeoutMs, done) => logIn(socket, own, timeoutMs, done),
+  logIn:
+    own === null ? null : (socket, host, timeoutMs, done) => logIn(socket, typeof own === "function" ? own(host) : own, timeoutMs, done),
   logins,
   accept: ({ handshakeTimeoutMs, pendingMax, beginsWithLogin, accepted, refused }) => {
     /** The connections that cannot be used yet, by the address of the caller, which a TLS socket shares with the original socket. */
@@ -230,15 +231,14 @@ const readPeerTls = Effect.fnUntraced(function* (
   return { server, client, renewals, checkRevocation, acceptsPlain, names, members, detectionTimeoutMs: tls.detectionTimeoutMs }
 })
 
-type PeerSettings = { readonly peerTls: PeerTlsSettings | null; readonly peerLogin: PeerLoginSettings | null }
-
 /** Returns null if the servers use neither TLS nor SASL. `members` returns the hosts in the `server.N` lines. */
 export const openPeerSecurity: (
-  settings: PeerSettings,
+  peerTls: PeerTlsSettings | null,
+  logins: PeerLogins | null,
   members: () => readonly string[],
   log: Log,
-) => Effect.Effect<PeerSecurity | null, TlsError, Scope.Scope> = Effect.fnUntraced(function* ({ peerTls, peerLogin }, members, log) {
-  if (peerTls === null && peerLogin === null) return null
+) => Effect.Effect<PeerSecurity | null, TlsError, Scope.Scope> = Effect.fnUntraced(function* (peerTls, logins, members, log) {
+  if (peerTls === null && logins === null) return null
   const tls = peerTls === null ? null : yield* readPeerTls(peerTls, members, log)
-  return peerSecurityOf({ tls, logins: peerLogin?.accepted ?? null, own: peerLogin?.own ?? null })
+  return peerSecurityOf({ tls, logins: null, own: null, ...logins })
 })

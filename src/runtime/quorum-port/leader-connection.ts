@@ -118,7 +118,7 @@ export const connectToLeader = ({ leader, address, settings, counters, id, on }:
       if (typeof ready === "string") why = ready
       else if (logIn === null) opened(ready)
       else
-        logIn(ready, settings.initLimitMs, (wrong) => {
+        logIn(ready, address.host, settings.initLimitMs, (wrong) => {
           if (wrong === null) opened(ready)
           else why = wrong
         })

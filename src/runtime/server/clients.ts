@@ -15,7 +15,7 @@ import type { Clocks } from "../administration/server-stats.ts"
 import { readClock } from "../clock.ts"
 import type { LogSettings } from "../config/log-keys.ts"
 import type { ServiceSettings } from "../config/service-settings.ts"
-import { auditPart, type Log } from "./log.ts"
+import { auditPart, type Log, warnOnce } from "./log.ts"
 import { logRefusals, treeLimits } from "./tree-limits.ts"
 
 /** The server id that a standalone server puts into its session ids. */
@@ -74,6 +74,16 @@ export const accessSettingsOf = ({ requests, authentication }: ServiceSettings):
   x509SuperUser: authentication.x509SuperUser ?? undefined,
 })
 
+/** Explains the usual reason for NoAuth after a login with Kerberos. */
+const logShortNames = (log: Log): ((id: string, listed: string) => void) => {
+  const warn = warnOnce(log)
+  return (id, listed) => {
+    const keys = Object.entries({ Host: "/", Realm: "@" }).filter(([, sign]) => id.includes(sign) && !listed.includes(sign))
+    const lines = keys.map(([part]) => `kerberos.remove${part}FromPrincipal=true`).join(" and ")
+    warn(`NoAuth for the client ${id}, because the access control list has ${listed}; if both are the same user, set ${lines}`)
+  }
+}
+
 /** Derives the service's settings from the configuration. `reconfigure` is undefined unless `reconfigEnabled` is set. */
 export const serviceSettingsOf = (
   settings: ServiceSettings,
@@ -102,6 +112,7 @@ export const serviceSettingsOf = (
     ttlOf353Enabled: requests.ttlEnabled && requests.ttlOf353Enabled,
     prepare: {
       ...accessSettingsOf(settings),
+      nearlyAdmitted: authentication.kerberos === null ? undefined : logShortNames(log),
       extendedTypesEnabled: requests.ttlEnabled,
       enforceQuota: requests.quotaEnforced,
       reconfigure,

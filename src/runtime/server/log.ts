@@ -97,6 +97,16 @@ export const logRejections = (log: Log, port: string): ((reason: string, detail:
   }
 }
 
+/** Creates a function that logs each warning only once, and only a limited number of them, because clients cause them. */
+export const warnOnce = (log: Log): ((text: string) => void) => {
+  const logged = new Set<string>()
+  return (text) => {
+    if (logged.has(text) || logged.size >= detailsMax) return
+    logged.add(text)
+    log("WARN", text, "Clients")
+  }
+}
+
 /** The number of closed connections for each reason, such as `frame-length 3, own-id 1`; undefined if there are none. */
 export const rejectionsText = (rejected: Readonly<Record<string, number>>): string | undefined => {
   const occurred = Object.entries(rejected).filter(([, count]) => count > 0)

@@ -5,10 +5,11 @@ import type { ElectionPortError } from "../election-port/election-port.ts"
 import type { QuorumPortError } from "../quorum-port/connections.ts"
 import type { EndpointError } from "./endpoints.ts"
 import type { DiskError } from "./files.ts"
+import type { KerberosError } from "./logins.ts"
 import type { TraceFileError } from "./tracing.ts"
 
 /** The server cannot start or continue. The message is one line. */
-export type ServerError = EndpointError | ElectionPortError | QuorumPortError | TraceFileError | DiskError
+export type ServerError = EndpointError | ElectionPortError | QuorumPortError | TraceFileError | DiskError | KerberosError
 
 /** True if the error is about an address in the server's own `server.N` line. */
 const isOfOwnLine = ({ client }: ServerLine, error: ServerError): boolean =>

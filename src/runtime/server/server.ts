@@ -17,7 +17,6 @@ import { createZab } from "../../zab/zab.ts"
 import { contentBytesOf } from "../../tree/limits.ts"
 import { protocolMetrics } from "../administration/protocol-metrics.ts"
 import { serverStats } from "../administration/server-stats.ts"
-import { authenticationOf } from "../authentication/authentication.ts"
 import type { ServerConfig } from "../config/load.ts"
 import type { Database } from "../disk/database.ts"
 import * as ElectionPort from "../election-port/election-port.ts"
@@ -28,6 +27,7 @@ import { openEndpoints } from "./endpoints.ts"
 import { eventLogOf } from "./event-log.ts"
 import { DiskError, openFiles } from "./files.ts"
 import type { Log } from "./log.ts"
+import { openAuthentication, openPeerLogins } from "./logins.ts"
 import { electionPortSettings, quorumPortSettings, stateMachineSettings } from "./part-settings.ts"
 import { reconfigurationOf } from "./reconfiguration.ts"
 import type { ServerError } from "./server-error.ts"
@@ -185,7 +185,7 @@ export const open = Effect.fnUntraced(function* ({
     leaderServes: settings.service.sessions.leaderServes,
     dependencies: {
       tree,
-      authentication: authenticationOf(settings.service.authentication, keyNodeIn(tree)),
+      authentication: yield* openAuthentication(settings, keyNodeIn(tree), log),
       audit: yield* openAuditLog(settings.log.audit, log),
       failOver: settings.service.sessions.keepConnections
         ? {
@@ -210,7 +210,8 @@ export const open = Effect.fnUntraced(function* ({
   // The ports between servers have a scope of their own, which closes first. Closing the client port may take seconds, and followers must
   // notice at once that their leader stops.
   const peers = yield* Scope.fork(yield* Effect.scope)
-  const security = yield* openPeerSecurity(settings, () => reconfiguration.servers().map((line) => line.host), log)
+  const hosts = (): readonly string[] => reconfiguration.servers().map((line) => line.host)
+  const security = yield* openPeerSecurity(settings.peerTls, yield* openPeerLogins(settings, hosts, log), hosts, log)
   const zabHost = yield* openZabHost({
     self: own.id,
     members: reconfiguration.servers(),

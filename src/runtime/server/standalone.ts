@@ -5,13 +5,13 @@ import * as Random from "effect/Random"
 import type * as Scope from "effect/Scope"
 import type { Service } from "../../service/service.ts"
 import { serverStats } from "../administration/server-stats.ts"
-import { authenticationOf } from "../authentication/authentication.ts"
 import type { StandaloneConfig } from "../config/load.ts"
 import type { Database } from "../disk/database.ts"
 import { clocks, keyNodeIn, openAuditLog, openService, refuseReconfig, serviceSettingsOf } from "./clients.ts"
 import { type EndpointError, openEndpoints } from "./endpoints.ts"
 import { DiskError, openFiles } from "./files.ts"
 import type { Log } from "./log.ts"
+import { type KerberosError, openAuthentication } from "./logins.ts"
 import { type StandaloneLog, standaloneLog } from "./standalone-log.ts"
 
 export type StandaloneServer = {
@@ -28,7 +28,7 @@ export const openStandalone = Effect.fnUntraced(function* ({
 }: {
   readonly config: StandaloneConfig
   readonly log: Log
-}): Effect.fn.Return<StandaloneServer, DiskError | EndpointError, Scope.Scope> {
+}): Effect.fn.Return<StandaloneServer, DiskError | EndpointError | KerberosError, Scope.Scope> {
   const { settings } = config
   const random = yield* Random.Random
   const defect = yield* Deferred.make<never, DiskError>()
@@ -48,7 +48,7 @@ export const openStandalone = Effect.fnUntraced(function* ({
     leaderServes: true,
     dependencies: {
       tree,
-      authentication: authenticationOf(settings.service.authentication, keyNodeIn(tree)),
+      authentication: yield* openAuthentication(settings, keyNodeIn(tree), log),
       audit: yield* openAuditLog(settings.log.audit, log),
       propose: transactions.propose,
       forward: () => undefined,

@@ -54,10 +54,32 @@ describe("the login of the shell", () => {
     expect(loginWith(text)).toEqual({ sasl: undefined, warnings: [expect.stringMatching(warning)] })
   })
 
-  it("is refused if it needs Kerberos", () => {
-    const kerberos = 'Client { com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true principal="zk"; };'
-    expect(() => loginWith(kerberos)).toThrow(
-      /jaas\.conf: line 1 has com\.sun\.security\.auth\.module\.Krb5LoginModule, but Kerberos is not supported; write .* or set -Dzookeeper\.sasl\.client=false/,
+  const kerberos = (options: string): string => `Client { com.sun.security.auth.module.Krb5LoginModule required ${options}; };`
+
+  it("reads a keytab or a ticket cache, and the name of the servers", () => {
+    expect(loginWith(kerberos('useKeyTab=true keyTab="/a" principal="zk"')).sasl).toEqual({
+      mechanism: "GSSAPI",
+      principal: "zk",
+      keytab: "/a",
+      serverPrincipal: "zookeeper/_HOST",
+      canonicalizeHostName: true,
+    })
+    const flags = "-Dzookeeper.sasl.client.username=zk -Dzookeeper.server.realm=R -Dzookeeper.sasl.client.canonicalize.hostname=false"
+    expect(loginWith(kerberos("useTicketCache=true"), flags).sasl).toEqual({
+      mechanism: "GSSAPI",
+      ticketCache: true,
+      serverPrincipal: "zk/_HOST@R",
+      canonicalizeHostName: false,
+    })
+    expect(loginWith(kerberos("useTicketCache=true"), "-Dzookeeper.server.principal=a/b@C").sasl).toMatchObject({
+      serverPrincipal: "a/b@C",
+    })
+  })
+
+  it("is refused if its settings for Kerberos are wrong", () => {
+    expect(() => loginWith(kerberos('useKeyTab=true principal="zk"'))).toThrow(
+      /jaas\.conf: the module for Kerberos in line 1 has no keytab with a principal, and no ticket cache; write .* or set -Dzookeeper\.sasl\.client=false/,
     )
+    expect(() => loginWith(kerberos("useTicketCache=true"), "-Djava.security.krb5.conf=/missing")).toThrow("there is no such file")
   })
 })

@@ -136,7 +136,8 @@ describe("SASL DIGEST-MD5", () => {
   it("sends a challenge after an empty token, and accepts one response to it", () => {
     const { sasl } = authentication({ saslUsers: new Map([["bob", "pw"]]) })
     const exchange = sasl?.()
-    const challenge = (answer: ReturnType<SaslExchange["answer"]> | undefined) => (typeof answer === "object" ? text(answer.token) : answer)
+    const challenge = (answer: ReturnType<SaslExchange["answer"]> | undefined) =>
+      typeof answer === "object" && "token" in answer ? text(answer.token) : answer
     const first = exchange?.answer(bytes(""))
     expect(challenge(first)).toMatch(/^realm="zk-sasl-md5",nonce="[A-Za-z0-9+/]{40}",charset=utf-8,algorithm=md5-sess$/)
     expect(first).toMatchObject({ identities: [] })
@@ -146,11 +147,11 @@ describe("SASL DIGEST-MD5", () => {
     expect(challenge(sasl?.().answer(bytes("")))).not.toBe(challenge(first))
   })
 
-  it("refuses a client that uses Kerberos with the reason", () => {
+  it("refuses a client that uses Kerberos if there is no keytab", () => {
     const { sasl } = authentication({ saslUsers: new Map([["bob", "pw"]]) })
     // The beginning of an initial GSSAPI token: its tag, its length and the OID of Kerberos 5.
     const token = Uint8Array.from(Buffer.from("6082020006092a864886f712010202", "hex"))
-    expect(sasl?.().answer(token)).toBe("it uses Kerberos, which is not supported; use DigestLoginModule in its JAAS file")
+    expect(sasl?.().answer(token)).toMatch(/^it uses Kerberos, but this server's JAAS file has no section Server with a usable keytab; /)
   })
 
   it("lets a client continue after a failure if that is allowed and SASL is not required", () => {

@@ -138,6 +138,7 @@ describe("the settings of the service", () => {
         ["super", 'admin "secret"'],
         ["bob", "caf\u00e9"],
       ]),
+      kerberos: null,
       saslSuperUsers: ["super", "root"],
       anySaslUser: "any",
       keyEnabled: false,
@@ -217,9 +218,9 @@ describe("the error message for", () => {
       'DigestAuthenticationProvider.digestAlg: "rot13" is not a known hash; write a hash algorithm such as SHA1 or SHA-256',
     ],
     [
-      "a login configuration with only Kerberos",
+      "a module for Kerberos without a keytab",
       ["java.security.auth.login.config=/kerberos.conf"],
-      'java.security.auth.login.config: /kerberos.conf: line 1 has com.sun.security.auth.module.Krb5LoginModule, but Kerberos is not supported; write Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_bob="password"; };',
+      'java.security.auth.login.config: /kerberos.conf: the module for Kerberos in line 1 has no keytab with a principal; write useKeyTab=true keyTab="/path/of/keytab" principal="name/host@REALM"',
     ],
   ]
   for (const [name, lines, expected] of cases) it(name, () => expect(wrongWith(...lines)).toBe(expected))
@@ -337,7 +338,7 @@ describe("a JAAS login configuration", () => {
   const krb5 = 'com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true principal="zookeeper/zk1@EXAMPLE.ORG";'
   const users = (text: string, properties?: (name: string) => string | undefined): unknown => {
     const read = readLogins(text, "Server", properties)
-    return read._tag === "Value" ? Object.fromEntries(read.value ?? []) : read.wrong
+    return read._tag === "Value" ? Object.fromEntries(read.value?.users ?? []) : read.wrong
   }
 
   it("can have several modules in a section, and other sections", () => {
@@ -349,11 +350,15 @@ describe("a JAAS login configuration", () => {
   })
 
   it("can have Kerberos in addition to passwords, with a warning", () => {
-    const read = readLogins(`Server { ${krb5} ${digest} required user_a="1"; };`, "Server")
-    expect(read).toEqual({
+    const read = (module: string) => readLogins(`Server { ${module} ${digest} required user_a="1"; };`, "Server")
+    expect(read(krb5.replace(";", ' keyTab="file:///zk.keytab";'))).toEqual({
       _tag: "Value",
-      value: new Map([["a", "1"]]),
-      warning: "com.sun.security.auth.module.Krb5LoginModule has no effect; clients authenticate with the passwords in the same section",
+      value: { users: new Map([["a", "1"]]), keys: { principal: "zookeeper/zk1@EXAMPLE.ORG", keytab: "/zk.keytab" } },
+      warning: "its section Server accepts passwords as well as Kerberos",
+    })
+    expect(read(krb5)).toMatchObject({
+      value: { keys: null },
+      warning: expect.stringContaining("so only passwords are accepted") as unknown,
     })
   })
 

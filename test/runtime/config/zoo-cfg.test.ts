@@ -203,10 +203,11 @@ describe("SASL between servers", () => {
 
   it("reads the users and the server's own login", () => {
     const accepted = { users: new Map([["zoo", "secret"]]), isRequired: false }
-    expect(parse("/jaas", "enableSasl").config?.peerLogin).toEqual({ accepted, own: null })
+    expect(parse("/jaas", "enableSasl").config?.peerLogin).toEqual({ accepted, own: null, kerberos: null })
     expect(parse("/jaas", "enableSasl", "learnerRequireSasl", "serverRequireSasl").config?.peerLogin).toEqual({
       accepted: { ...accepted, isRequired: true },
       own: { username: "zoo", password: "secret" },
+      kerberos: null,
     })
   })
 

@@ -3,6 +3,8 @@ import { readFileSync } from "node:fs"
 import type { AddressInfo } from "node:net"
 import { createServer } from "node:tls"
 import { describe, expect, it, onTestFinished } from "vitest"
+import type { AcceptorStep } from "../../../src/runtime/kerberos/exchange.ts"
+import { encodeLoginPacket } from "../../../src/runtime/peer-security/login.ts"
 import { peerSecurityOf } from "../../../src/runtime/peer-security/peer-security.ts"
 import { encodeNotification, frame } from "../../../src/wire/notification.ts"
 import { encodeHandshake } from "../../../src/wire/handshake.ts"
@@ -30,6 +32,26 @@ describe("a caller without a login", () => {
     peer.socket.end()
     await port.untilEvent("Disconnected")
     expect(port.connected()).toEqual([])
+  })
+})
+
+describe("a caller whose ticket is still being checked", () => {
+  const ticket = encodeLoginPacket({ status: 0, token: Uint8Array.of(0x60) })
+
+  it.each([
+    ["sends a notification", frame(encodeNotification(note(7))), 60_000],
+    ["waits until the time limit", new Uint8Array(0), 500],
+  ])("is not admitted if it %s, although no login is required", async (_, behind, handshakeTimeoutMs) => {
+    const answers: ((step: AcceptorStep) => void)[] = []
+    const kerberos = () => () => new Promise<AcceptorStep>((resolve) => void answers.push(resolve))
+    const security = peerSecurityOf({ tls: null, logins: { users: new Map(), kerberos, isRequired: false }, own: null })
+    const port = await openPort({ self: 1, members: [member(1), member(2, 1)], settings: { security, handshakeTimeoutMs } })
+    const peer = await rawCaller(port.address.port)
+    peer.write(Buffer.concat([encodeHandshake({ layout: "V1", sid: 2, addresses: [{ host: "127.0.0.1", port: 1 }] }), ticket, behind]))
+    await port.untilEvent("Rejected")
+    for (const answer of answers) answer({ _tag: "Accepted", id: "late" })
+    await peer.closed
+    expect([port.counters.connected, port.receivedFrom(2)]).toEqual([0, []])
   })
 })
 

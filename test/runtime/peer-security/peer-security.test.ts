@@ -31,7 +31,7 @@ const settingsOf = (change: Partial<PeerTlsSettings> = {}, keys: Partial<TlsSett
 const noLog = (): void => undefined
 
 const securityOf = async (settings: PeerTlsSettings, members: readonly string[] = []) => {
-  const security = await Effect.runPromise(Effect.scoped(openPeerSecurity({ peerTls: settings, peerLogin: null }, () => members, noLog)))
+  const security = await Effect.runPromise(Effect.scoped(openPeerSecurity(settings, null, () => members, noLog)))
   if (security === null) throw new Error("there is no TLS")
   return security
 }
@@ -203,11 +203,7 @@ describe("TLS between servers", () => {
 
   it("names the key if a file cannot be read", async () => {
     const error = await Effect.runPromise(
-      Effect.flip(
-        Effect.scoped(
-          openPeerSecurity({ peerTls: settingsOf({}, { keys: { ...own, path: "/missing.pem" } }), peerLogin: null }, () => [], noLog),
-        ),
-      ),
+      Effect.flip(Effect.scoped(openPeerSecurity(settingsOf({}, { keys: { ...own, path: "/missing.pem" } }), null, () => [], noLog))),
     )
     expect(error.message).toMatch(/^ssl\.quorum\.keyStore\.location: \/missing\.pem: /)
   })

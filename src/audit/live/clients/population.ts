@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from "node:timers/promises"
 import type { Client } from "../../../client/client.ts"
 import { unlessAborted } from "../../../client/clock.ts"
-import { clientAt, type SaslOptions } from "../../../client/connect.ts"
+import { clientAt, type LoginOptions } from "../../../client/connect.ts"
 import { isOver } from "../../../client/protocol/session-types.ts"
 import { nodeTransport, type Transport } from "../../../client/transport.ts"
 import { Random } from "../../../base/random.ts"
@@ -46,7 +46,7 @@ export type PopulationOptions = {
   /** Called with each new client, before its first request. */
   readonly prepare?: ((client: Client) => void) | undefined
   /** The login of the clients by SASL; undefined without one. */
-  readonly sasl?: SaslOptions | undefined
+  readonly sasl?: LoginOptions | undefined
   /** Actions that not every server supports. The default is that of all releases of ZooKeeper. */
   readonly features?: readonly Feature[] | undefined
   /** False if the servers do not support persistent watches. */
