@@ -230,6 +230,8 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
   const answer = (connection: Connection, tree: Tree, result: Applied): void => {
     const { txn } = result
     const pending = firstPending(connection)
+    // The answer to the sync is lost with the leader. The reads after it must not see this write, but the tree contains it already.
+    if (pending?.awaits === "sync" && context.hold !== undefined) return closeConnection(context, connection, "server_stops_serving")
     if (pending?.awaits !== "commit" || pending.xid !== txn.cxid) return
     if (connection.after !== Zxid.zero && Zxid.compare(zxidOf(txn), connection.after) <= 0) return
     dequeue(context, connection, pending)

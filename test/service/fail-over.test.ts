@@ -169,6 +169,17 @@ describe("a follower that loses its leader", () => {
     expect([xids(client), sent(), client.isPaused(), client.closed()]).toEqual([[2, 3, -1], [4, 5, 6], false, undefined])
   })
 
+  it("does not repeat a write that the new history contains, if the answer to an earlier sync is lost", () => {
+    const { service, client, sessionId, apply, sent } = follower()
+    client.say(asking(1, { _tag: "sync", path: "/" }))
+    client.say(asking(2, create("/a")))
+    sent()
+    service.suspend()
+    apply(sessionId, 2, created("/a"))
+    service.serve("follower", 1)
+    expect([sent(), client.closed()]).toEqual([[], "server_stops_serving"])
+  })
+
   it("orders the unanswered writes itself if it becomes the leader", () => {
     const { service, client, flush } = follower()
     client.say(asking(1, create("/a")))
