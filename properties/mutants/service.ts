@@ -67,22 +67,14 @@ service/requests.ts
 +  dequeue(context, connection, pending)
 +  writeReplyHeader(beginFrame(), pending.xid, context.proposed.epoch, context.proposed.counter, errorCode.ok)
 +  send(context, connection)`,
-  WriteMadeTwice: mutant("a held write is repeated although the new history contains it")`
+  WriteMadeTwice: mutant("a held write is repeated although the new history contains it", { conditions: ["counters"] })`
 service/service.ts
 -        if (!wasAbandoned) answer(connection, dependencies.tree(), result)
 +        if (!wasAbandoned && context.hold === undefined) answer(connection, dependencies.tree(), result)`,
-  AnswersUncommitted: mutant("a held client is answered from a tree that was truncated later")`
-service/service.ts
--(context.hold === undefined ? undefined : closeAll(context))
-+undefined`,
-  HeldMissesEvent: mutant("a held client gets no events for the transactions of the synchronization")`
+  HeldMissesEvent: mutant("a held client gets no events for the transactions of the synchronization", { conditions: ["counters"] })`
 service/service.ts
 -    sendEvents(context, result)
 +    if (context.hold === undefined) sendEvents(context, result)`,
-  MovesNotRecorded: mutant("a held connection repeats its writes although its session has moved")`
-service/connecting.ts
--isValid && hasMoved
-+false`,
   PingWithoutRenewal: mutant("a server answers without a lease")`
 service/gate.ts
 - && nowMs < connection.leaseEndsAtMs) return connection

@@ -29,8 +29,8 @@ const write = async (servers: Growing, ids: readonly number[], name: string): Pr
 }
 
 it("records steps that the specification allows, also after a truncation, a snapshot, and the removal of the leader", async () => {
-  // The end of a session would be a transaction of the next leader, which then sends a snapshot instead of a truncation.
-  const servers = (ensemble = await growing(4, ["minSessionTimeout=120000", "maxSessionTimeout=240000"]))
+  // The end or the move of a session would be a transaction of the next leader, which then sends a snapshot instead of a truncation.
+  const servers = (ensemble = await growing(4, ["minSessionTimeout=120000", "maxSessionTimeout=240000", "keepConnections=false"]))
   const first = [1, 2, 3]
   await Promise.all(first.map((id) => servers.start(id, first)))
   const leader = await servers.leads(...first)

@@ -56,7 +56,7 @@ describe("a server in the foreground", () => {
         .trimEnd()
         .split("\n")
         .map((line) => (JSON.parse(line) as { readonly action?: string }).action)
-      expect(actions.slice(0, 2)).toEqual([undefined, "Start"])
+      expect(actions.slice(0, 3)).toEqual([undefined, "LoseDisk", "Start"])
       expect(actions).toContain("Finalize")
     })
 

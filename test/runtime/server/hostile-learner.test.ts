@@ -212,7 +212,7 @@ describe("a learner that reconnects before its old connection has ended", () => 
 })
 
 describe("the answer to REVALIDATE", () => {
-  it("contains the last proposed zxid, which observers do not know", async () => {
+  it("contains the zxid that the service names, which observers do not know", async () => {
     const server = await zabServer()
     const round = await begin(server)
     const learner = await rawLearner(server.connections)
@@ -222,6 +222,6 @@ describe("the answer to REVALIDATE", () => {
     const answers = learner.received.entries.flatMap((one) =>
       one._tag === "Packet" && one.packet._tag === "REVALIDATE" ? [one.packet] : [],
     )
-    expect(answers).toMatchObject([{ zxid: zxid(round.epoch, 1), body: { sessionId: 1n, valid: false } }])
+    expect(answers).toMatchObject([{ zxid: zxid(7, 7), body: { sessionId: 1n, valid: false } }])
   })
 })

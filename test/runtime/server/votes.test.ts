@@ -57,7 +57,8 @@ describe("a server that agrees with server 2, which may already lead", () => {
 
   it("follows server 3 if it has newer data", async () => {
     const { three, server, third } = await agreed()
-    third.notify(votes(3, data))
+    // The data of a former standalone server. With that of an ensemble, this empty server would not vote.
+    third.notify(votes(3, { epoch: 0, counter: 1 }))
     expect(await leaderOf(three, server)).toBe(3)
   })
 })
