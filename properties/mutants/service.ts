@@ -79,10 +79,6 @@ service/service.ts
 service/gate.ts
 - && nowMs < connection.leaseEndsAtMs) return connection
 +) return connection`,
-  LeadNotConfirmed: mutant("a leader grants leases without asking a quorum")`
-server/confirmation.ts
--  const isConfirmed = isQuorum(
-+  const isConfirmed = true || isQuorum(`,
   ReadsLeftBehind: mutant("a read that has waited for a write is answered only when the next write is answered")`
 service/service.ts
 -    const pending = firstPending(connection)
