@@ -13,8 +13,8 @@ import { variables } from "../zab/world/abstraction.ts"
 /** The options of a run in which the checks of the campaign `machine` are off. */
 const unchecked = { mutant: undefined, only: "none", validate: 0 }
 
-/** An ensemble, and a schedule with writes and faults. */
-export const scenarios = machineWalk.scenarios(unchecked, 0)
+/** An ensemble, and a schedule with writes and faults. With this seed no server loses files, which the formulas do not allow. */
+export const scenarios = machineWalk.scenarios(unchecked, 1)
 
 export type EnsembleRun = Run<Event, Bound> & { readonly first: World; readonly steps: readonly Step<World, Event>[] }
 
