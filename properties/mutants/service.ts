@@ -82,10 +82,8 @@ service/gate.ts
   ReadsLeftBehind: mutant("a read that has waited for a write is answered only when the next write is answered")`
 service/service.ts
 -    const pending = firstPending(connection)
--    if (pending?.awaits !== "commit"
 +    answerReady(context, connection)
 +    const pending = firstPending(connection)
-+    if (pending?.awaits !== "commit"
 service/service.ts
 -closeConnection(context, connection, "client_closed_session")
 -    else answerReady(context, connection)
