@@ -3,7 +3,6 @@ import { describe, expect, it } from "vitest"
 import type { Zxid } from "../../src/base/zxid.ts"
 import { errorCode } from "../../src/request/error-code.ts"
 import { opCode, type Request } from "../../src/request/request.ts"
-import type { Settings } from "../../src/service/dependencies.ts"
 import { probeSession } from "../../src/service/leases.ts"
 import { moveXid } from "../../src/service/ordering.ts"
 import { openAcl } from "../../src/tree/acl.ts"
@@ -22,7 +21,7 @@ const xids = (talk: Talk): readonly number[] => answered(talk).map(({ xid }) => 
 const timeOut = 12_000
 
 /** A follower in epoch 0 with one client. */
-const follower = ({ recordsMoves = true, settings = {} as Partial<Settings>, leaderServes = true } = {}) => {
+const follower = ({ recordsMoves = true, settings = {}, leaderServes = true } = {}) => {
   const forwarded: ForwardedRequest[] = []
   const revalidations: bigint[] = []
   const reported: bigint[] = []
