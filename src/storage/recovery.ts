@@ -278,7 +278,7 @@ function* fromFiles<S>(
               file: missing.file.name,
               offset: undefined,
               what: `${missing.what}; starting without it; check dataLogDir`,
-              isAssumption: true,
+              isAssumption: true as const,
             },
           ]
         : []),
