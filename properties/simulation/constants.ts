@@ -95,6 +95,7 @@ export const notLowered: Readonly<Record<string, RegExp>> = {
   "it is an estimate for the limits of a tree's memory": /^tree\/(?:nodesInPlaceMax|sessionBytes|quotaBytes)$/,
   "only logs of Apache ZooKeeper reach it": /^storage\/separateBytesMax$/,
   "runs reach it with the setting preAllocSize": /^storage\/(?:defaultPreallocBytes|unusedBytesMin)$/,
+  "above it, a login only fails, as simulated ones do": /^runtime\/waitingCallsMax$/,
   "the requests for revocations are not simulated": /^runtime\/keptMax$/,
   "above it, the server only closes a connection, as faults do at any time":
     /^runtime\/(?:behind|queue|watch)BytesMax$|^service\/withheldBytesMax$/,

@@ -44,7 +44,7 @@ const checkKeys = async (gss: Gss, keys: KerberosKeys): Promise<CheckedKeys | st
 }
 
 /** The limit for the tickets of one port that wait for their check. It bounds their memory if the replay cache hangs. */
-const waitingMax = 2000
+const waitingCallsMax = 2000
 
 const acceptorOf = (
   gss: Gss,
@@ -55,7 +55,7 @@ const acceptorOf = (
   const own = { principal, keytab, replayCache: resolve(dataDir, "kerberos.rcache") }
   let waiting = 0
   const accept: Acceptor["accept"] = async (token) => {
-    if (waiting >= waitingMax) return { _tag: "Failed", cause: "interrupted", text: `${waitingMax} other tickets wait for their check` }
+    if (waiting >= waitingCallsMax) return { _tag: "Failed", cause: "interrupted", text: `${waitingCallsMax} other tickets wait for their check` }
     waiting += 1
     const result = await gss.accept({ ...own, token })
     waiting -= 1
