@@ -9,7 +9,10 @@ export const recipesMutants: SourceMutants = {
 client/recipes/retry.ts
 -if (client.multi === undefined) return
 +if (client.sync !== undefined) return`,
-  LostWriteUnawaited: mutant("a client that gets no reply to a transaction asks the next server, which may not have it yet")`
+  // Only with keepConnections=false: otherwise, the next server has committed the move of the session, and so everything before it.
+  LostWriteUnawaited: mutant("a client that gets no reply to a transaction asks the next server, which may not have it yet", {
+    conditions: ["recipes", "settings"],
+  })`
 client/recipes/retry.ts
 -  if (client.multi === undefined) return client.sync?.(path, options)
 -  await unless([NoAuth, NoNode], client.multi([{ _tag: "check", path }], options))`,

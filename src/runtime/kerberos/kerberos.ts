@@ -55,7 +55,8 @@ const acceptorOf = (
   const own = { principal, keytab, replayCache: resolve(dataDir, "kerberos.rcache") }
   let waiting = 0
   const accept: Acceptor["accept"] = async (token) => {
-    if (waiting >= waitingCallsMax) return { _tag: "Failed", cause: "interrupted", text: `${waitingCallsMax} other tickets wait for their check` }
+    if (waiting >= waitingCallsMax)
+      return { _tag: "Failed", cause: "interrupted", text: `${waitingCallsMax} other tickets wait for their check` }
     waiting += 1
     const result = await gss.accept({ ...own, token })
     waiting -= 1
