@@ -15,7 +15,14 @@ import { opCode } from "../request/request.ts"
 import { type Connection, isIdle } from "./connection.ts"
 import { beginSession } from "./connecting.ts"
 import { repeatRequests } from "./requests.ts"
-import { closeConnection, continueReading, removeOutstanding, resumeReading, type ServiceContext } from "./service-context.ts"
+import {
+  closeConnection,
+  continueReading,
+  ordersTransactions,
+  removeOutstanding,
+  resumeReading,
+  type ServiceContext,
+} from "./service-context.ts"
 import type { Mode } from "./statistics.ts"
 
 /** The epoch of the role that has ended, and the time until which its connections are held. */
@@ -30,6 +37,10 @@ export const beginHold = (context: ServiceContext): void => {
   if (!leases.recordsMoves) return
   context.hold = { epoch, endsAtMs: dependencies.elapsedMs() + Math.max(settings.tickTimeMs, holdMinMs) }
   context.gate.shut()
+  // A leader answers pings before earlier requests. From a learner, such an answer would keep a client whose write is stuck from moving.
+  if (ordersTransactions(context))
+    for (const connection of context.connections)
+      if (connection.withheld?.hasAnswer === true) closeConnection(context, connection, "server_stops_serving")
   // A new connection may still send a four-letter word.
   for (const { phase, transport } of context.connections) if (phase !== "new") transport.pause()
 }

@@ -143,6 +143,28 @@ describe("a leader", () => {
     expect([xids(client), client.closed()]).toEqual([[], "session_expired"])
   })
 
+  it("does not send a ping's answer as a follower that has overtaken a write while it led", () => {
+    const { service, client, pass } = leader()
+    pass(5000)
+    client.say(asking(1, create("/a")))
+    client.say(asking(-2, { _tag: "ping" }))
+    service.suspend()
+    service.serve("follower", 1)
+    service.revalidated(probeSession, true)
+    service.revalidated(probeSession, true)
+    expect([xids(client), client.closed()]).toEqual([[], "server_stops_serving"])
+  })
+
+  it("names its last proposal in the answer to a move, which an observer does not know", () => {
+    const { service, client, sessionId, flush } = leader()
+    client.say(asking(1, create("/a")))
+    const zxids: Zxid[] = []
+    service.revalidate(2, { sessionId, timeoutMs: timeOut }, (_, proposed) => void zxids.push(proposed))
+    flush()
+    // The session, the write, and the record of the move.
+    expect(zxids).toEqual([{ epoch: 0, counter: 3 }])
+  })
+
   it("confirms the move of a session when its record is committed, and then closes the former connection", () => {
     const { service, client, sessionId, flush } = leader()
     const answers: boolean[] = []
