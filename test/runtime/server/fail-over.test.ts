@@ -1,4 +1,4 @@
-/** Processes of an ensemble whose leader ends while the clients of the other servers write and watch. */
+/** Processes of an ensemble whose leader ends while the clients of the other servers write. */
 import { expect, it, onTestFinished } from "vitest"
 import { openEnsemble } from "../../../properties/processes/real/ensemble.ts"
 import { connect } from "../../../src/client/index.ts"
