@@ -7,6 +7,7 @@ import { idOf, isClientPort, isQuorumPort, type SimulatedEnsemble } from "./ense
 import { leaseCheck } from "./leases.ts"
 import type { Endpoint } from "./network.ts"
 import type { TimeLimits } from "./settings.ts"
+import { seconds } from "./troubles.ts"
 import type { World } from "./world.ts"
 
 export type ClaimsOptions = TimeLimits & {
@@ -62,8 +63,6 @@ const frameHeads = (head: (bytes: Buffer) => void): ((bytes: Uint8Array) => void
     }
   }
 }
-
-const seconds = (ms: number): string => `${(ms / 1000).toFixed(3)} s`
 
 /** Creates the checks of one ensemble. */
 export const claimsOf = (world: World, { tickMs, syncLimitMs, participants, hasLocalSessions, hasLeases, ensemble }: ClaimsOptions) => {

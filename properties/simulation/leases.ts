@@ -6,6 +6,7 @@ import { zxidText, numberOf } from "../../src/audit/live/clients/history.ts"
 import { errorCode } from "../../src/request/error-code.ts"
 import { txnType } from "../../src/tree/txn.ts"
 import type { WirePacket } from "../../src/wire/quorum-packet-contents.ts"
+import { seconds } from "./troubles.ts"
 
 /** The last frame to the client of a session. All times are simulated ones, in ms. */
 type Claim = { readonly server: number; readonly atMs: number; readonly timeoutMs: number }
@@ -18,8 +19,6 @@ const refusals: readonly number[] = [errorCode.authFailed, errorCode.unimplement
 
 /** Servers read their clocks in whole milliseconds. */
 const toleranceMs = 2
-
-const seconds = (ms: number): string => `${(ms / 1000).toFixed(3)} s`
 
 /** Creates the check of one ensemble. */
 export const leaseCheck = (now: () => number, found: (what: string) => void) => {

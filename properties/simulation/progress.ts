@@ -11,10 +11,8 @@ import { idOf, type SimulatedEnsemble } from "./ensemble.ts"
 import type { LogEntry } from "./judging.ts"
 import type { Endpoint } from "./network.ts"
 import type { TimeLimits } from "./settings.ts"
-import { isTroubled, type Trouble } from "./troubles.ts"
+import { isTroubled, seconds, type Trouble } from "./troubles.ts"
 import type { World } from "./world.ts"
-
-const seconds = (ms: number): string => `${(ms / 1000).toFixed(3)} s`
 
 /** All subsets of these servers with this size. */
 const subsetsOf = (ids: readonly number[], size: number): readonly (readonly number[])[] =>

@@ -3,7 +3,7 @@
  * again and again still converges, so no other property notices needless elections.
  */
 import type { LogEntry } from "./judging.ts"
-import { isTroubled, type Trouble } from "./troubles.ts"
+import { isTroubled, seconds, type Trouble } from "./troubles.ts"
 
 /** The time in which a server leads or follows in an established epoch. `ending` is the line of its log at the end. */
 type Term = {
@@ -56,8 +56,6 @@ export type StabilityOptions = {
 
 /** After the effects of the last trouble, a server can still follow a leader that fails, and then wait in vain for another one. */
 const electionsMax = 3
-
-const seconds = (ms: number): string => `${(ms / 1000).toFixed(3)} s`
 
 /** Finds leaders and learners that leave their roles without a reason, and elections that do not end. */
 export const stabilityProblems = (

@@ -33,3 +33,6 @@ export const troublesOf = (now: () => number) => {
 /** True if one of these servers, or a link between two of them, was faulty at some time in this period. */
 export const isTroubled = (troubles: readonly Trouble[], servers: readonly number[], fromMs: number, untilMs: number): boolean =>
   troubles.some((one) => one.fromMs <= untilMs && one.untilMs >= fromMs && one.servers.every((id) => servers.includes(id)))
+
+/** A simulated time in a report. */
+export const seconds = (ms: number): string => `${(ms / 1000).toFixed(3)} s`
