@@ -22,7 +22,8 @@
  * - a currentEpoch that has changed to a higher number, up to acceptedEpoch;
  * - in ZooKeeper's logs, damage that looks like an interrupted write;
  * - missing logs between a snapshot from the beginning of an epoch and a log of a later epoch;
- * - in files of ZooKeeper 3.4 and 3.5, a missing log before the first transaction of an epoch.
+ * - in files of ZooKeeper 3.4 and 3.5, a missing log before the first transaction of an epoch;
+ * - without digests, a first log that a misdirected write has overwritten with the next epoch's log, if that log is missing as well.
  */
 import * as Zxid from "../base/zxid.ts"
 import {
@@ -209,6 +210,19 @@ function* hasLeftItsLogs(directories: FileNames): FileReading<boolean> {
 /** True once a received snapshot has its final name. Until then a file of that name is an older snapshot. */
 const isInstalled = (names: readonly string[], name: string): boolean => names.includes(name) && !names.includes(temporaryName(name))
 
+/**
+ * Refuses a marker file whose snapshot exists under neither name. The snapshot is durable before the marker file is created, so it was lost
+ * afterwards, when the server may already have removed some of the files that it replaces.
+ */
+const lostReplacement = (names: readonly string[]): Refusal | undefined => {
+  const lost = unfinishedReplacements(names)
+    .map(snapshotName)
+    .find((name) => !names.includes(name) && !names.includes(temporaryName(name)))
+  return lost === undefined
+    ? undefined
+    : refused(inData(lost), "this snapshot was replacing all other files, and is missing", restoreAdvice)
+}
+
 /** Recovers a server from files that are in the right folders. */
 function* fromFiles<S>(
   directories: FileNames,
@@ -217,6 +231,8 @@ function* fromFiles<S>(
 ): FileReading<Recovered<S> | Refusal> {
   const { data, log } = directories
   const { rules } = settings
+  const lost = lostReplacement(data.names)
+  if (lost !== undefined) return lost
   const present = snapshotsIn(data.names)
   // Once a received snapshot has its final name, it is the only valid file: the others belong to another history.
   const replacing = unfinishedReplacements(data.names).find((label) => isInstalled(data.names, snapshotName(label)))

@@ -120,3 +120,10 @@ it("an unreadable snapshot from the beginning of an epoch is replaced by the log
   expect(recovered(damaged).last).toEqual(recovered(files).last)
   expect(refusalOf(withFiles(damaged, { "log.100000001": undefined, "log.100000011": undefined }))).toMatch(/^snapshot\.100000000: /)
 })
+
+it("a received snapshot that is lost while it replaces the other files is missed, because they can be incomplete", () => {
+  const older = { "snapshot.0": emptySnapshot(), "replacing-200000002": new Uint8Array() }
+  const found = recover(directories(older, {}), replica)
+  expect(found._tag === "Refused" && refusalText(found)).toMatch(/^snapshot\.200000002: this snapshot was replacing all other files/)
+  expect(recover(directories({ ...older, "snapshot-200000002.tmp": emptySnapshot() }, {}), replica)._tag).toBe("Recovered")
+})

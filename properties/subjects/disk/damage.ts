@@ -237,6 +237,7 @@ async function* cases(enterWorld: EnterWorld, { script, seed, stride }: DamageAt
   /** Repeats the script with a wrong effect of one write, if this is possible. */
   async function* withWrongWrite(place: number, how: (typeof astray)[number]): Cases {
     let what: string | undefined
+    let replacesFirstLog = false
     const { moments, last, violation } = await run(empty, 0, nothing, (number, { text, write: done }, before) => {
       if (number !== place || done === undefined) return
       const others = filesIn(before).filter(({ name }) => name !== done.name)
@@ -248,12 +249,17 @@ async function* cases(enterWorld: EnterWorld, { script, seed, stride }: DamageAt
       const file = target && fileIn(root, target.folder, target.name)
       const offset = done.offset + (how === "shifted" ? sectorBytes * random.between(1, 4) : 0)
       if (how !== "lost" && file !== undefined) write(file, offset, done.bytes, 0)
+      const firstLog = logsIn(directoriesOf(before).log.names)[0]?.name
+      replacesFirstLog = how === "in another file" && other?.name === firstLog && offset === headerBytes
     })
     if (what === undefined) return
     const name = moments[place]?.next?.write?.name ?? ""
     const isUnseen = isLastOfLog(moments, last.image, place) || name.includes("Epoch")
     const verdict = violation ? verdictOf(violation) : judge(await recoveryOf(last.image), last.situation.expected)
-    yield { damage: how === "lost" ? "lost write" : "misdirected write", what, verdict, unseeable: isUnseen ? losses : [] }
+    // The log that the write was meant for shows the error, unless the script loses it. The first log has no link, and these transactions no digests.
+    const hidesGap = replacesFirstLog && script.some((one) => one._tag === "Lose" && one.what === "newest log")
+    const unseeable = [...(isUnseen ? losses : []), ...(hidesGap ? (["RecoveryIsPrefix"] as const) : [])]
+    yield { damage: how === "lost" ? "lost write" : "misdirected write", what, verdict, unseeable }
   }
 
   /** Repeats the script with an error in one system call, or from that call on. Returns false if the script has too few calls. */
