@@ -1,5 +1,8 @@
 /** The ensemble of a round. Its servers are processes, or simulated. */
 import type { Random } from "../../src/base/random.ts"
+import type { LinkState, Proxy } from "../../src/proxy/link-state.ts"
+
+export { type LinkState, noFaults, type Proxy } from "../../src/proxy/link-state.ts"
 
 /** The command of another server than zoocheck, such as Apache ZooKeeper. */
 export type OtherProgram = { readonly command: string; readonly arguments: readonly string[] }
@@ -17,24 +20,6 @@ export type ServerProcess = {
   /** Limits the size of its files, like a full disk. It may then end. Returns false if the system does not support it. */
   readonly limitFiles: (bytes: number) => boolean
   readonly ended: () => Promise<number | NodeJS.Signals | null>
-}
-
-/** The state of a link. `forward` is the direction from the client of a connection to its server, `backward` the other one. */
-export type LinkState = {
-  /** If false, bytes in this direction wait in the proxy. */
-  readonly forward: boolean
-  readonly backward: boolean
-  readonly refuses: boolean
-  readonly delayMs: number
-}
-
-export const noFaults: LinkState = { forward: true, backward: true, refuses: false, delayMs: 0 }
-
-export type Proxy = {
-  readonly port: number
-  readonly set: (state: LinkState) => void
-  readonly cut: () => void
-  readonly close: () => Promise<void>
 }
 
 export type EnsembleOptions = {

@@ -7,11 +7,12 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
 import { statusOf } from "../../../src/audit/live/clients/status.ts"
+import { openLinks } from "../../../src/proxy/links.ts"
+import { openProxy } from "../../../src/proxy/proxy.ts"
 import { findApache, type Installation } from "../../../test/apache/installation.ts"
 import { UsageError } from "../../options.ts"
 import { freePort } from "./ports.ts"
 import { losePower } from "./power-loss.ts"
-import { openProxy } from "./proxy.ts"
 import { serverProcess } from "./server-process.ts"
 import { type Ensemble, type EnsembleOptions, type Member, noFaults, type OtherProgram, type Proxy } from "../../rounds/ensemble.ts"
 
@@ -63,7 +64,7 @@ export type ProcessOptions = {
   readonly settings?: Readonly<Record<string, string | number | boolean>>
   /** False if no server loses power. Flushes are then not recorded, so that the servers are as fast as usual. */
   readonly recordsFlushes?: boolean
-  /** True for servers without proxies between them. A proxy accepts a follower before its leader does, which can cost Apache's an election. */
+  /** True for servers without proxies between them. A proxy accepts connections even if its server does not run. */
   readonly isDirect?: boolean
 }
 
@@ -85,31 +86,26 @@ export const openEnsemble = async (
   const ports = new Map<number, { readonly quorum: number; readonly election: number; readonly client: number }>()
   for (const id of ids) ports.set(id, { quorum: await freePort(), election: await freePort(), client: await freePort() })
   const portsOf = (id: number) => ports.get(id) ?? { quorum: 0, election: 0, client: 0 }
-  /** The proxies to the quorum port and to the election port, by `from-to`. */
-  const proxies = new Map<string, readonly [Proxy, Proxy]>()
-  for (const from of isDirect ? [] : ids)
-    for (const to of ids)
-      if (from !== to) proxies.set(`${from}-${to}`, [await openProxy(portsOf(to).quorum), await openProxy(portsOf(to).election)])
+  const links = await openLinks(isDirect ? new Map() : ports, (id) => others?.has(id) === true)
   const clientProxies: (readonly Proxy[])[] = []
   for (let place = 0; place < clientGroups; place += 1) {
-    const links: Proxy[] = []
-    for (const id of ids) links.push(await openProxy(portsOf(id).client))
-    clientProxies.push(links)
+    const proxies: Proxy[] = []
+    for (const id of ids) proxies.push(await openProxy(portsOf(id).client))
+    clientProxies.push(proxies)
   }
   const lineOf: Ensemble["lineOf"] = (id, role) => {
     const { quorum, election, client } = portsOf(id)
     return `server.${id}=127.0.0.1:${quorum}:${election}:${role};127.0.0.1:${client}`
   }
-  const all = (): readonly Proxy[] => [...proxies.values(), ...clientProxies].flat()
-  const between = (from: number, to: number): readonly Proxy[] => proxies.get(`${from}-${to}`) ?? []
+  const all = (): readonly Proxy[] => [links.proxies, ...clientProxies].flat()
+  const { between } = links
 
   const placeOf = (id: number): string => join(folder, `server-${id}`)
   /** Writes the configuration of a server again, with only these members. */
   const configure = (id: number, known: readonly number[]): void => {
     const lines = known.map((to) => {
       if (reconfigures) return lineOf(to, to > participants ? "observer" : "participant")
-      const [quorum, election] =
-        to === id || isDirect ? [portsOf(to).quorum, portsOf(to).election] : between(id, to).map(({ port }) => port)
+      const { quorum, election } = links.portsOf(id, to) ?? portsOf(to)
       return `server.${to}=127.0.0.1:${quorum}:${election}${observerIf(to > participants)}`
     })
     const changing = reconfigures ? { reconfigEnabled: true, skipACL: "yes" } : {}
@@ -190,5 +186,5 @@ export const openEnsemble = async (
       else removeFolder()
     },
   }
-  return { ...ensemble, configure, untilServing }
+  return { ...ensemble, configure, untilServing, drop: links.drop, addToLog: (line: string): void => void log.push(line) }
 }

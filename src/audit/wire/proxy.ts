@@ -1,7 +1,7 @@
 /** The proxy between the servers of an ensemble. Each server has two ports here: one for its quorum port, and one for its election port. */
-import { connect, createServer, type Server, type Socket } from "node:net"
+import { createServer, type Server, type Socket } from "node:net"
+import { open, quorumAttempts, withProxyAddress } from "../../proxy/calls.ts"
 import type { Address } from "../../wire/address.ts"
-import { encodeHandshake, handshakeBytesMax, takeHandshake } from "../../wire/handshake.ts"
 import { NotAudited } from "../not-audited.ts"
 import type { Checker } from "./checker.ts"
 import type { WirePlan } from "./configuration.ts"
@@ -70,63 +70,6 @@ type RelayOptions = {
 
 /** Faults, and all directions of connections that must be flushed when a fault ends. */
 export type Disturbance = { readonly faults: Faults; readonly lanes: Set<Lane> }
-
-/**
- * The number of attempts to connect to a quorum port. A learner can call its leader before the leader listens. Without the proxy, the
- * learner repeats the call itself for about 4 seconds. (Apache: Learner.connectToLeader.)
- */
-const quorumAttempts = 40
-const attemptIntervalMs = 100
-/**
- * The time limit of an attempt. An unreachable machine does not answer, and the system would try for two minutes. Until then, a server would
- * take its election connection for open, and not call again. (Apache: QuorumCnxManager, zookeeper.cnxTimeout.)
- */
-const connectTimeoutMs = 5000
-
-/** Connects to the first address that accepts. Passes each socket to `opening`, which can destroy it to give up. */
-const open = (
-  targets: readonly Address[],
-  attempts: number,
-  isNeeded: () => boolean,
-  opening: (socket: Socket) => void,
-): Promise<Socket | undefined> =>
-  new Promise((resolve) => {
-    const attempt = (number: number): void => {
-      const target = targets[number % targets.length]
-      if (target === undefined || number === attempts * targets.length || !isNeeded()) return resolve(undefined)
-      // If a host has several addresses, three of them get an equal share of the time limit. By default, Node.js gives each 250 ms.
-      const socket = connect({
-        ...target,
-        allowHalfOpen: true,
-        noDelay: true,
-        autoSelectFamilyAttemptTimeout: Math.ceil(connectTimeoutMs / 3),
-      })
-      opening(socket)
-      const failed = (): void => {
-        const isLast = number % targets.length === targets.length - 1
-        setTimeout(() => attempt(number + 1), isLast && attempts > 1 ? attemptIntervalMs : 0)
-      }
-      socket.once("error", failed)
-      socket.setTimeout(connectTimeoutMs, () => socket.destroy(new Error("no answer")))
-      socket.once("connect", () => {
-        socket.off("error", failed)
-        socket.setTimeout(0).removeAllListeners("timeout")
-        resolve(socket)
-      })
-    }
-    attempt(0)
-  })
-
-/** Replaces the address in a handshake. Returns undefined while it is incomplete. Returns other bytes unchanged. */
-const withProxyAddress = (bytes: Buffer, addressOf: (id: number) => Address | undefined): Uint8Array | undefined => {
-  const taken = takeHandshake(bytes)
-  if (taken._tag === "Incomplete" && bytes.length < handshakeBytesMax) return undefined
-  if (taken._tag !== "Decoded" || taken.value.layout === "id" || taken.value.sid === "anonymous") return bytes
-  const address = addressOf(taken.value.sid)
-  return address === undefined
-    ? bytes
-    : Buffer.concat([encodeHandshake({ ...taken.value, addresses: [address] }), bytes.subarray(taken.taken)])
-}
 
 /** Writes bytes, and stops reading from the other side while the buffer is full. */
 const write = (bytes: Uint8Array, from: Socket, to: Socket): void => {
