@@ -1,10 +1,11 @@
-/** Ensembles for tests, whose servers can be killed, restarted and paused. (Curator: TestingCluster.) */
+/** Ensembles for tests, whose servers can be killed, restarted, paused and isolated. (Curator: TestingCluster.) */
 import { deferred } from "../base/deferred.ts"
 import { askWord } from "../runtime/administration/word-client.ts"
 import { processClock } from "../client/clock.ts"
+import { type Links, openLinks } from "../proxy/links.ts"
 import { formatAddress } from "../wire/address.ts"
 import { temporaryFolder } from "./cleanup.ts"
-import { checkKeys, type Configuration, type TestServerLayout, writeConfigurations } from "./layout.ts"
+import { checkIsolation, checkKeys, choosePorts, type Configuration, type TestServerLayout, writeConfigurations } from "./layout.ts"
 import { type ServerProcess, serverProcess } from "./server-process.ts"
 
 export type EnsembleOptions = {
@@ -16,6 +17,11 @@ export type EnsembleOptions = {
   readonly config?: Configuration
   /** Time limit for a started server to serve clients, and for `leader` to find a leader. The default is 60 s. */
   readonly startWithinMs?: number
+  /**
+   * Enables `isolate`. The servers then reach each other through proxies in this process, so a test that blocks its event loop interrupts
+   * them. Does not work with `reconfigEnabled` or `sslQuorum`.
+   */
+  readonly isolation?: boolean
 }
 
 export type TestServer = {
@@ -32,7 +38,7 @@ export type TestEnsemble = AsyncDisposable & {
   /** The addresses of all servers, for any ZooKeeper client. */
   readonly connectString: string
   readonly servers: readonly TestServer[]
-  /** Waits for a leader, and returns its id. */
+  /** Waits for a leader that is not isolated, and returns its id. */
   readonly leader: () => Promise<number>
   /** Kills a server like `kill -9`, and returns its id. Its data is kept. */
   readonly kill: (which: ServerSelector) => Promise<number>
@@ -43,6 +49,13 @@ export type TestEnsemble = AsyncDisposable & {
   /** Suspends the process of a server, like a long garbage collection, until `resume`. Returns its id. */
   readonly pause: (which: ServerSelector) => Promise<number>
   readonly resume: (id: number) => void
+  /**
+   * Separates a server from all other servers until `rejoin`, like a network that drops their packets. No connection is closed, and clients
+   * still reach the server. Needs the option `isolation`. Returns the server's id.
+   */
+  readonly isolate: (which: ServerSelector) => Promise<number>
+  /** Ends the isolation of a server. `start` waits until the server serves clients again. */
+  readonly rejoin: (id: number) => void
   /** Kills all servers and removes their files, except those in a configured `dataDir` or `dataLogDir`. */
   readonly stop: () => Promise<void>
 }
@@ -57,15 +70,18 @@ const closingTurns = 3
 const clock = processClock()
 const pause = (ms: number): Promise<void> => new Promise((resolve) => void clock.after(ms, resolve))
 
-/** The mode of a server in its answer to `srvr`; undefined while it does not serve clients. */
-const modeOf = async ({ client }: TestServerLayout): Promise<string | undefined> => {
+type Status = { readonly id: number; readonly mode: string; readonly zxid: number }
+
+/** The answer of a server to `srvr`; undefined while it does not serve clients. */
+const statusOf = async ({ id, client }: TestServerLayout): Promise<Status | undefined> => {
   const { promise: answer, resolve } = deferred<string>()
   // If the test uses fake timers, the timeout of `askWord` never fires. `clock` uses real timers.
   const cancel = clock.after(statusTimeoutMs, () => resolve(""))
   askWord("srvr", client, statusTimeoutMs).then(resolve, () => resolve(""))
-  const mode = /^Mode: (.*)$/m.exec(await answer)?.[1]
+  const text = await answer
   cancel()
-  return mode
+  const mode = /^Mode: (.*)$/m.exec(text)?.[1]
+  return mode === undefined ? undefined : { id, mode, zxid: Number(/^Zxid: (.*)$/m.exec(text)?.[1]) }
 }
 
 type Member = { readonly layout: TestServerLayout; readonly process: ServerProcess }
@@ -98,18 +114,30 @@ const until = async <A>(
   }
 }
 
-const startEnsemble = async (size: number, config: Configuration, startWithinMs: number): Promise<TestEnsemble> => {
+const startEnsemble = async (size: number, { config, startWithinMs, isolation }: Required<EnsembleOptions>): Promise<TestEnsemble> => {
   const { folder, removeFolder } = temporaryFolder()
-  const layouts = await writeConfigurations(folder, size, config).catch((error: unknown) => {
+  let links: Links | undefined
+  let layouts: readonly TestServerLayout[]
+  const release = async (): Promise<void> => {
+    await links?.close()
     removeFolder()
+  }
+  try {
+    const ports = await choosePorts(size)
+    if (isolation) links = await openLinks(ports)
+    layouts = writeConfigurations(folder, ports, config, links)
+  } catch (error) {
+    await release()
     throw error
-  })
+  }
   const members = layouts.map((layout) => ({ layout, process: serverProcess(`server ${layout.id}`, layout.configFile, layout.folder) }))
 
   const stop = async (): Promise<void> => {
     await Promise.all(members.map(({ process }) => process.kill()))
-    removeFolder()
+    await release()
   }
+  const isolated = new Set<number>()
+  const dropPackets = (): void => links?.drop((from, to) => isolated.has(from) || isolated.has(to))
   const member = (id: number): Member => {
     const found = members.find(({ layout }) => layout.id === id)
     if (found === undefined) throw new RangeError(`unknown server ${id}: the servers have the ids 1 to ${size}`)
@@ -121,8 +149,12 @@ const startEnsemble = async (size: number, config: Configuration, startWithinMs:
     // If the test kills a server during this wait, that is not an error.
     const needed = (): readonly Member[] => before.filter(({ process }) => !process.wasKilled())
     return until("a leader", startWithinMs, needed, async () => {
-      const modes = await Promise.all(running().map(async ({ layout }) => [layout.id, await modeOf(layout)] as const))
-      return modes.find(([, mode]) => mode === "leader" || mode === "standalone")?.[0]
+      const statuses = await Promise.all(running().map(({ layout }) => statusOf(layout)))
+      const leaders = statuses
+        .filter((status) => status !== undefined)
+        .filter(({ id, mode }) => (mode === "leader" || mode === "standalone") && !isolated.has(id))
+      // After `resume` or `rejoin`, a former leader can still believe that it leads.
+      return leaders.toSorted((a, b) => b.zxid - a.zxid)[0]?.id
     })
   }
   const idOf = async (selector: ServerSelector): Promise<number> => (selector === "leader" ? leader() : member(selector).layout.id)
@@ -136,7 +168,7 @@ const startEnsemble = async (size: number, config: Configuration, startWithinMs:
       `server ${layout.id} to serve clients`,
       startWithinMs,
       () => [started],
-      async () => (isListening ? modeOf(layout) : undefined),
+      async () => (isListening ? statusOf(layout) : undefined),
     )
     // If the server ends before it listens, `process.start` rejects before `serving`, and its error contains the exit reason.
     await Promise.race([serving, listening.then(() => serving)])
@@ -173,6 +205,17 @@ const startEnsemble = async (size: number, config: Configuration, startWithinMs:
       return id
     },
     resume: (id) => member(id).process.resume(),
+    isolate: async (selector) => {
+      if (links === undefined) throw new Error("isolate needs an option: start the servers with ensemble(n, { isolation: true })")
+      const id = await idOf(selector)
+      isolated.add(id)
+      dropPackets()
+      return id
+    },
+    rejoin: (id) => {
+      isolated.delete(member(id).layout.id)
+      dropPackets()
+    },
     stop,
     [Symbol.asyncDispose]: stop,
   }
@@ -188,13 +231,14 @@ const attemptsMax = 3
 /** Starts an ensemble of `size` servers. Resolves when all of them serve clients. A single server is standalone. */
 export const ensemble = async (
   size = 3,
-  { config = {}, startWithinMs = defaultStartWithinMs }: EnsembleOptions = {},
+  { config = {}, startWithinMs = defaultStartWithinMs, isolation = false }: EnsembleOptions = {},
 ): Promise<TestEnsemble> => {
   if (!Number.isInteger(size) || size < 1) throw new RangeError(`the size of an ensemble must be a whole number above 0, not ${size}`)
   checkKeys(Object.keys(config))
+  if (isolation) checkIsolation(size, config)
   for (let attempt = 1; ; attempt += 1) {
     try {
-      return await startEnsemble(size, config, startWithinMs)
+      return await startEnsemble(size, { config, startWithinMs, isolation })
     } catch (error) {
       if (attempt === attemptsMax || !isPortInUse(error)) throw error
     }

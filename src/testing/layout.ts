@@ -3,6 +3,7 @@ import { randomInt } from "node:crypto"
 import { writeFileSync } from "node:fs"
 import { join, resolve } from "node:path"
 import { freePortsFrom, loopback } from "../cli/ensemble/layout.ts"
+import type { Links, PeerPorts } from "../proxy/links.ts"
 import { reachableAddress } from "../runtime/administration/word-client.ts"
 import { knownKeys, suggestedKey, supportOf } from "../runtime/config/keys.ts"
 import { isMembershipKey } from "../runtime/config/membership.ts"
@@ -55,18 +56,39 @@ const settingsOf = (id: number, size: number, config: Configuration): Configurat
     }),
   )
 
-/** Writes the configurations of `size` servers below a folder. A single server is standalone. */
-export const writeConfigurations = async (root: string, size: number, config: Configuration): Promise<readonly TestServerLayout[]> => {
+/** The ports of each server, by its id. */
+export type ServerPorts = ReadonlyMap<number, PeerPorts & { readonly client: number }>
+
+/** Finds free ports for `size` servers. */
+export const choosePorts = async (size: number): Promise<ServerPorts> => {
   const portsPerServer = 3
   const free = await freePortsFrom(randomInt(ports.first, ports.last), portsPerServer * size)
-  const port = (id: number, at: number): number => free[portsPerServer * (id - 1) + at] ?? 0
-  const ids = Array.from({ length: size }, (_, index) => index + 1)
-  const members = size === 1 ? {} : Object.fromEntries(ids.map((id) => [`server.${id}`, `${loopback}:${port(id, 1)}:${port(id, 2)}`]))
-  return ids.map((id) => {
+  return new Map(
+    Array.from({ length: size }, (_, index) => {
+      const [client = 0, quorum = 0, election = 0] = free.slice(portsPerServer * index)
+      return [index + 1, { client, quorum, election }]
+    }),
+  )
+}
+
+/** Writes the configurations of the servers below a folder. A single server is standalone. With `links`, the servers call its proxies. */
+export const writeConfigurations = (
+  root: string,
+  servers: ServerPorts,
+  config: Configuration,
+  links?: Links,
+): readonly TestServerLayout[] => {
+  const { size } = servers
+  return Array.from(servers, ([id, { client }]) => {
+    const lines = Array.from(servers, ([to, direct]) => {
+      const { quorum, election } = links?.portsOf(id, to) ?? direct
+      return [`server.${to}`, `${loopback}:${quorum}:${election}`] as const
+    })
+    const members = size === 1 ? {} : Object.fromEntries(lines)
     const folder = join(root, `server-${id}`)
     const given = settingsOf(id, size, config)
     // Port 0 means any free port.
-    const clientPort = given["clientPort"] === undefined || Number(given["clientPort"]) === 0 ? port(id, 0) : given["clientPort"]
+    const clientPort = given["clientPort"] === undefined || Number(given["clientPort"]) === 0 ? client : given["clientPort"]
     const [dataDir, host] = [String(given["dataDir"] ?? join(folder, "data")), String(given["clientPortAddress"] ?? loopback)]
     const settings = { ...defaults, ...members, ...given, dataDir, clientPort, clientPortAddress: host }
     makeFolder(folder)
@@ -99,5 +121,22 @@ export const checkKeys = (keys: readonly string[]): void => {
     const text = `config: ${JSON.stringify(key)} is not a key of ZooKeeper`
     if (suggested !== null) throw new TypeError(`${text}; did you mean ${JSON.stringify(suggested)}?`)
     process.emitWarning(`${text}, and has no effect`)
+  }
+}
+
+/**
+ * Checks that an ensemble can have the option `isolation`. With this option, each server has other addresses for the members, and the proxies
+ * must read the handshakes of the election ports.
+ * @throws a TypeError with the reason
+ */
+export const checkIsolation = (size: number, config: Configuration): void => {
+  if (size === 1) throw new TypeError("isolation needs at least 2 servers")
+  for (const [given, value] of Object.entries(config)) {
+    const key = writtenKey(given)
+    const isOn = String(value).trim().toLowerCase() === "true"
+    const conflict = (reason: string): TypeError => new TypeError(`isolation does not work with ${key}=${value}: ${reason}`)
+    if (key === "sslQuorum" && isOn) throw conflict("the proxies between the servers cannot read encrypted connections")
+    if ((key === "reconfigEnabled" && isOn) || key === "dynamicConfigFile" || key.startsWith("server."))
+      throw conflict("each server needs its own list of members, with the addresses of its proxies")
   }
 }

@@ -6,8 +6,9 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { setTimeout as pause } from "node:timers/promises"
 import { afterAll, afterEach, describe, expect, it, vi } from "vitest"
-import { connect, ConnectionLoss, counter, lead, lock, queue, SessionExpired } from "../../src/client/index.ts"
-import { ensemble, expireSession, standalone } from "../../src/testing/index.ts"
+import { ask } from "../../src/audit/live/clients/status.ts"
+import { connect, ConnectionLoss, counter, ensurePath, lead, lock, queue, retry, SessionExpired } from "../../src/client/index.ts"
+import { type Configuration, ensemble, expireSession, standalone } from "../../src/testing/index.ts"
 import { freePorts } from "../../properties/processes/real/ports.ts"
 
 // A separate folder for temporary files, because test files that run at the same time also start servers.
@@ -266,5 +267,36 @@ describe("ensemble", () => {
     while ((await client.exists("/a")) === null) await create()
     expect(await servers.leader()).not.toBe(paused)
     servers.resume(paused)
+  })
+})
+
+describe("isolate", () => {
+  it("separates the leader from the other servers, but not from its clients, until `rejoin`, also with fake timers", async () => {
+    vi.useFakeTimers()
+    await using servers = await ensemble(3, { isolation: true, config: { syncLimit: 4 } })
+    const isolated = await servers.isolate("leader")
+    const addressOf = (id: number): string => servers.servers[id - 1]?.connectString ?? ""
+    const leader = await servers.leader()
+    expect(leader).not.toBe(isolated)
+    await using other = await connect(addressOf(leader))
+    await retry(other, () => ensurePath(other, "/without"))
+    expect(await ask(Number(addressOf(isolated).split(":")[1]), "ruok", 60_000)).toBe("imok")
+    await expect(connect(addressOf(isolated), { connectTimeoutMs: 200 })).rejects.toBeInstanceOf(ConnectionLoss)
+
+    servers.rejoin(isolated)
+    await using client = await connect(addressOf(isolated))
+    await retry(client, () => client.sync())
+    expect(await client.exists("/without")).not.toBeNull()
+  })
+
+  it("names the option that it needs", async () => {
+    await using server = await standalone()
+    await expect(server.isolate(1)).rejects.toThrow("ensemble(n, { isolation: true })")
+  })
+
+  it("refuses ensembles in which the proxies cannot separate the servers", async () => {
+    await expect(standalone({ isolation: true })).rejects.toThrow("isolation needs at least 2 servers")
+    for (const config of [{ reconfigEnabled: true }, { sslQuorum: "true" }, { "server.4": "127.0.0.1:2888:3888" }] as Configuration[])
+      await expect(ensemble(3, { isolation: true, config })).rejects.toThrow(`isolation does not work with ${Object.keys(config)[0]}=`)
   })
 })
