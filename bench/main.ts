@@ -11,6 +11,7 @@ import {
   readWords,
   runWithHelp,
   someOf,
+  text,
   UsageError,
   type Values,
 } from "../properties/options.ts"
@@ -21,6 +22,8 @@ import { benchElection, electionParts } from "./election/bench.ts"
 import { benchReal } from "./election/real.ts"
 import { benchExamples, benchWorkers } from "../packages/tla/bench/examples.ts"
 import { examples } from "../packages/tla/bench/example-models.ts"
+import { benchFailover, failoverServers } from "./failover/bench.ts"
+import { rowNames, rowsText } from "./failover/rows.ts"
 import { benchLimit } from "./limit/bench.ts"
 import { benchRelease, releaseParts } from "./release/bench.ts"
 import { benchService } from "./service/bench.ts"
@@ -145,6 +148,18 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
       return benchService({ ...values, parts: part })
     },
   ),
+  failover: benchmark(
+    `pauses and errors of clients when a server or the network fails, with zoocheck and Apache ZooKeeper. The rows are:\n${rowsText()}`,
+    {
+      row: someOf("rows", rowNames, "all"),
+      server: someOf("servers", failoverServers, "both"),
+      rounds: roundsOf("runs of each row, of which the range is printed", 1),
+      hold: integer("seconds for which a fault continues after all clients write again", 0, 3),
+      logs: text("FOLDER", "keeps the log of each run, with the events of the clients"),
+      write: flag("replaces the measured rows in docs/failover.md"),
+    },
+    ({ row = rowNames, server = failoverServers, ...values }) => benchFailover({ ...values, rows: row, servers: server }),
+  ),
   limit: benchmark(
     "writes, new sessions and watch events in comparison with a bare server",
     {
@@ -174,8 +189,8 @@ ${Object.entries(benchmarks)
   .map(([name, { about, word = "", options }]) => `${`${name} ${word}`.trim()}: ${about}\n${optionLines(options)}`)
   .join("\n\n")}
 
-Exit code 0: measured; 1: the engines differ, a mutant is not found, an election took too long, or a figure is much
-worse than in the last release; 2: nothing could be measured.
+Exit code 0: measured; 1: the engines differ, a mutant is not found, an election took too long, a write is lost, or a
+figure is much worse than in the last release; 2: nothing could be measured.
 `
 
 const args = process.argv.slice(2)

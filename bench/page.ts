@@ -1,4 +1,4 @@
-/** Tables of measured figures, and their places in docs/performance.md and in README.md of this folder. */
+/** Tables of measured figures, and their places in docs/performance.md, docs/failover.md and README.md of this folder. */
 import { readFileSync, writeFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 
@@ -39,8 +39,10 @@ export const withTable = (page: string, name: string, table: Table, caption: str
 const ofDevelopers: ReadonlySet<string> = new Set(["loads", "pauses", "limit", "release"])
 
 /** The page with a table. */
-export const pageWith = (name: string): string =>
-  fileURLToPath(new URL(ofDevelopers.has(name) ? "README.md" : "../docs/performance.md", import.meta.url))
+export const pageWith = (name: string): string => {
+  const ofUsers = name === "failover" ? "../docs/failover.md" : "../docs/performance.md"
+  return fileURLToPath(new URL(ofDevelopers.has(name) ? "README.md" : ofUsers, import.meta.url))
+}
 
 /** Replaces a table on its page. */
 export const writeTable = (name: string, table: Table, caption: string, isKept: (row: string) => boolean = () => false): void => {
