@@ -1,0 +1,247 @@
+----------------------------- MODULE Partitions -----------------------------
+(***************************************************************************)
+(* The rules by which a server leaves its role or becomes leader while     *)
+(* some links between voters are broken, and the hand-over of a leader.    *)
+(*                                                                         *)
+(* The module has no packets. Heartbeats tell each server the state of the *)
+(* servers that are linked to it, and votes are a function of that state.  *)
+(* Links change a limited number of times, and then stay.                  *)
+(***************************************************************************)
+EXTENDS Naturals, Sequences, FiniteSets
+
+CONSTANTS
+    Voter,          \* positive numbers; a quorum is a majority
+    Networks,       \* the possible values of `links`
+    FirstLeaders,   \* the servers that can lead in the initial state
+    MaxLag,         \* the number of writes that a follower can lack in the initial state
+    MaxChanges, MaxWrites, MaxHandOvers,
+    SyncLimit,      \* TRUE if links can stay broken for longer than syncLimit
+    Mutants         \* the active errors; {} for the correct protocol
+
+Mutant(name) == name \in Mutants
+
+VARIABLES
+    \* links[s]: s itself, and the servers with which it exchanges packets in both directions.
+    links,
+    \* leader[s]: the server that s follows, s itself if it leads, or None if it looks for a leader.
+    leader,
+    \* The leaders that have established their epochs.
+    established,
+    \* history[s]: a sequence of epochs, with one element for the start of an epoch and one for each write.
+    history,
+    \* The numbers of changes of links, of writes and of hand-overs that can still happen.
+    left
+
+vars == <<links, leader, established, history, left>>
+
+None == 0
+
+Majorities        == {servers \in SUBSET Voter : 2 * Cardinality(servers) > Cardinality(Voter)}
+IsQuorum(servers) == servers \in Majorities
+
+Linked(a, b) == b \in links[a]
+Looks(s)     == leader[s] = None
+Leads(s)     == leader[s] = s
+IsElected(s) == Leads(s) /\ s \notin established
+
+\* The leader itself, and its linked followers.
+Followers(l) == {s \in links[l] : leader[s] = l}
+Healthy(l)   == l \in established /\ IsQuorum(Followers(l))
+
+Epoch(s)     == history[s][Len(history[s])]
+Newer(a, b)  == Epoch(a) > Epoch(b) \/ (Epoch(a) = Epoch(b) /\ Len(history[a]) > Len(history[b]))
+Better(a, b) == Newer(a, b) \/ (a > b /\ ~Newer(b, a))
+
+Spend(kind) == left[kind] > 0 /\ left' = [left EXCEPT ![kind] = @ - 1]
+-----------------------------------------------------------------------------
+\* The server has no leader that works. A leader that is still establishing its epoch is not free.
+Free(s) ==
+    IF Looks(s) \/ ~Linked(s, leader[s]) \/ ~Leads(leader[s]) THEN TRUE
+    ELSE leader[s] \in established /\ ~Healthy(leader[s])
+
+Ready(s) == Free(s) /\ IsQuorum({t \in links[s] : Free(t)})
+
+EndRole(s) ==
+    /\ leader' = [leader EXCEPT ![s] = None]
+    /\ established' = established \ {s}
+    /\ UNCHANGED <<links, history, left>>
+
+(***************************************************************************)
+(* A free server leaves if an election can succeed, if it has missed one,  *)
+(* or if its leader has closed the connection.                             *)
+(*                                                                         *)
+(*   LeavesWithoutAsking: every free server leaves.                        *)
+(*   LeavesForOneServer: a server leaves as soon as a linked one is free.  *)
+(***************************************************************************)
+LeaveRole(s) ==
+    /\ ~Looks(s)
+    /\ \/ /\ Free(s)
+          /\ \/ \E t \in links[s] : Ready(t) \/ (~Looks(t) /\ Epoch(t) > Epoch(s))
+             \/ Linked(s, leader[s]) /\ ~Leads(leader[s])
+             \/ Mutant("LeavesWithoutAsking")
+       \/ Mutant("LeavesForOneServer") /\ \E t \in links[s] : Free(t)
+    /\ EndRole(s)
+
+\* After syncLimit, a server leaves without asking.
+TimeOut(s) ==
+    /\ SyncLimit /\ ~Looks(s)
+    /\ ~Linked(s, leader[s]) \/ (s \in established /\ ~Healthy(s))
+    /\ EndRole(s)
+-----------------------------------------------------------------------------
+ReachesQuorum(s) == IsQuorum(links[s])
+CanLead(s)       == IsQuorum({t \in links[s] : ~Newer(t, s)})
+
+\* FitIgnoresHistory: linked servers count although their histories are newer.
+Fit(s) == IF Mutant("FitIgnoresHistory") THEN ReachesQuorum(s) ELSE CanLead(s)
+
+(***************************************************************************)
+(* The best candidate that s accepts, or None. For a fit server, this is   *)
+(* the vote at which the ordinary election arrives.                        *)
+(*                                                                         *)
+(*   UnfitVotesCount: a candidate need not be fit or linked. Its votes     *)
+(*   arrive over a one-way link, or through other servers.                 *)
+(***************************************************************************)
+Choice(s) ==
+    LET accepted   == IF Mutant("UnfitVotesCount") THEN Voter ELSE {c \in links[s] : Fit(c)}
+        candidates == {c \in accepted : (Looks(c) \/ IsElected(c)) /\ ~Newer(s, c)}
+    IN  IF candidates = {} THEN None ELSE CHOOSE c \in candidates : \A d \in candidates : ~Better(d, c)
+
+\* In the ordinary election, a server never votes for a candidate that is worse than itself.
+VotesFor(s, c) == Choice(s) = c /\ ~Better(s, c)
+
+(***************************************************************************)
+(* A fit server that votes for itself becomes leader. Besides its voters,  *)
+(* it counts the servers that are not fit and have no newer history.       *)
+(*                                                                         *)
+(*   NoAppointment: only votes count.                                      *)
+(***************************************************************************)
+Lead(c) ==
+    LET Supports(s) == VotesFor(s, c) \/ (~Fit(s) /\ ~Newer(s, c) /\ ~Mutant("NoAppointment"))
+    IN  /\ Looks(c) /\ Choice(c) = c
+        /\ IsQuorum({s \in links[c] : Looks(s) /\ Supports(s)})
+        /\ leader' = [leader EXCEPT ![c] = c]
+        /\ UNCHANGED <<links, established, history, left>>
+
+(***************************************************************************)
+(* A looking server follows a linked leader that is established and not    *)
+(* free, or that is its choice. It need not see a quorum itself.           *)
+(*                                                                         *)
+(*   FollowerNeedsQuorum: a fit server waits for a quorum of votes, as in  *)
+(*   the ordinary election.                                                *)
+(*   FollowsAnyLeader: a server that is not fit follows any linked leader. *)
+(*   FollowsFreeLeader: a server joins a leader that has lost its quorum.  *)
+(***************************************************************************)
+MayFollow(s, l) ==
+    /\ Looks(s) /\ Leads(l) /\ Linked(s, l)
+    /\ IF l \in established THEN ~Free(l) \/ (Mutant("FollowsFreeLeader") /\ Epoch(l) >= Epoch(s))
+       ELSE Choice(s) = l \/ (Mutant("FollowsAnyLeader") /\ ~Fit(s))
+    /\ Mutant("FollowerNeedsQuorum") /\ Fit(s)
+           => IsQuorum({t \in links[s] : leader[t] = l \/ (Looks(t) /\ VotesFor(t, l))})
+
+Follow(s) ==
+    /\ \E l \in Voter : MayFollow(s, l) /\ leader' = [leader EXCEPT ![s] = l]
+    /\ UNCHANGED <<links, established, history, left>>
+
+\* Zab's rule: only followers without a newer history count.
+Founders(l) == {s \in Followers(l) : ~Newer(s, l)}
+
+Establish(l) ==
+    /\ IsElected(l) /\ IsQuorum(Founders(l))
+    /\ established' = established \cup {l}
+    /\ history' = [s \in Voter |-> IF s \in Founders(l) THEN Append(history[l], Epoch(l) + 1) ELSE history[s]]
+    /\ UNCHANGED <<links, leader, left>>
+
+\* The leader's timer is timely: it expires only after all willing servers have followed.
+GiveUp(l) ==
+    /\ IsElected(l) /\ ~IsQuorum(Founders(l))
+    /\ \A s \in Voter : ~MayFollow(s, l)
+    /\ EndRole(l)
+-----------------------------------------------------------------------------
+Write(l) ==
+    /\ l \in established /\ Spend("writes")
+    /\ history' = [history EXCEPT ![l] = Append(@, Epoch(l))]
+    /\ UNCHANGED <<links, leader, established>>
+
+Synchronize(s) ==
+    /\ leader[s] \in established /\ Linked(s, leader[s]) /\ history[s] # history[leader[s]]
+    /\ history' = [history EXCEPT ![s] = history[leader[s]]]
+    /\ UNCHANGED <<links, leader, established, left>>
+
+(***************************************************************************)
+(* The leader names a follower that has its whole history. The message can *)
+(* be lost for any follower, also for the successor.                       *)
+(*                                                                         *)
+(*   SuccessorLacksHistory: the leader does not wait for the follower.     *)
+(***************************************************************************)
+HandOver(l) ==
+    /\ l \in established /\ Spend("handOvers")
+    /\ \E successor \in Followers(l) \ {l}, lost \in SUBSET (Followers(l) \ {l}) :
+           /\ history[successor] = history[l] \/ Mutant("SuccessorLacksHistory")
+           /\ leader' = [s \in Voter |-> IF s \in Followers(l) \ lost THEN successor ELSE leader[s]]
+    /\ established' = established \ {l}
+    /\ UNCHANGED <<links, history>>
+
+ChangeLinks ==
+    /\ Spend("changes")
+    /\ links' \in Networks \ {links}
+    /\ UNCHANGED <<leader, established, history>>
+-----------------------------------------------------------------------------
+Allowed == [changes |-> MaxChanges, writes |-> MaxWrites, handOvers |-> MaxHandOvers]
+
+\* A history of epoch 1.
+WithWrites(count) == [i \in 1..(count + 1) |-> 1]
+
+\* All servers follow one leader, and the links have just changed.
+Init ==
+    /\ links \in Networks
+    /\ \E l \in FirstLeaders, writes \in [Voter -> 0..MaxLag] :
+           /\ writes[l] = MaxLag
+           /\ leader = [s \in Voter |-> l]
+           /\ established = {l}
+           /\ history = [s \in Voter |-> WithWrites(writes[s])]
+    /\ left = Allowed
+
+Progress(s) == LeaveRole(s) \/ Lead(s) \/ Follow(s) \/ Establish(s) \/ GiveUp(s)
+
+Next ==
+    \/ \E s \in Voter : Progress(s) \/ TimeOut(s) \/ Write(s) \/ Synchronize(s) \/ HandOver(s)
+    \/ ChangeLinks
+
+\* TimeOut is not fair, so liveness does not rely on syncLimit.
+Fairness == \A s \in Voter : WF_vars(Progress(s))
+
+Spec == Init /\ [][Next]_vars /\ Fairness
+-----------------------------------------------------------------------------
+\* A leader establishes its epoch with a quorum in which no history is newer than its own.
+LeaderIsNewest ==
+    [][\A l \in established' \ established :
+           IsQuorum({s \in Voter : history'[s] = history'[l] /\ ~Newer(s, l)})]_vars
+
+\* True if a quorum has the first `length` elements of `whole`, which are then committed.
+OnQuorum(histories, whole, length) ==
+    IsQuorum({s \in Voter : Len(histories[s]) >= length /\ SubSeq(histories[s], 1, length) = SubSeq(whole, 1, length)})
+
+\* No committed history is lost.
+CommitsStay ==
+    [][\A s \in Voter : \A length \in 1..Len(history[s]) :
+           OnQuorum(history, history[s], length) => OnQuorum(history', history[s], length)]_history
+
+\* A leader that is linked with a quorum of its followers keeps it, until links change or it hands over.
+HealthyLeaderStays ==
+    [][\A l \in established : Healthy(l) /\ links' = links /\ left'.handOvers = left.handOvers => Healthy(l)']_vars
+
+\* A leader becomes a follower in one step only by a hand-over.
+SuccessorHasHistory ==
+    [][\A l \in established : leader'[l] \notin {l, None} => history[leader'[l]] = history[l]]_vars
+
+\* The first leader stays. This holds if one link at a time breaks, for less than syncLimit.
+NoElection == \E l \in established : Epoch(l) = 1
+
+HasLeader == \E l \in Voter : Healthy(l)
+
+\* In the end there is a leader with a quorum, unless Zab's rule allows none.
+LeaderIfPossible == <>[]((\E s \in Voter : CanLead(s)) => HasLeader)
+
+\* This stronger promise does not hold: all servers that reach a quorum can have old histories.
+LeaderIfConnected == <>[]((\E s \in Voter : ReachesQuorum(s)) => HasLeader)
+=============================================================================

@@ -1,0 +1,31 @@
+---------------------------- MODULE MCPartitions ----------------------------
+EXTENDS Partitions
+
+Pairs == {pair \in SUBSET Voter : Cardinality(pair) = 2}
+
+\* The network in which exactly these pairs of servers are linked.
+Network(pairs) == [s \in Voter |-> {t \in Voter : t = s \/ {s, t} \in pairs}]
+
+AnyNetwork == {Network(pairs) : pairs \in SUBSET Pairs}
+OneBadLink == {Network(Pairs \ {pair}) : pair \in Pairs}
+
+\* The server with the highest id has no link that works in both directions.
+Deaf == {Network({pair \in Pairs : Cardinality(Voter) \notin pair})}
+
+\* Networks of five voters.
+Star       == {Network({pair \in Pairs : 1 \in pair})}
+Chain      == {Network({{1, 2}, {2, 3}, {3, 4}, {4, 5}})}
+TwoCentres == {Network({{1, 3}, {1, 4}, {2, 3}, {2, 4}})}
+Shapes     == Deaf \cup Star \cup Chain \cup TwoCentres
+
+\* All servers look for a leader. Votes only depend on the order of the servers, so higher ids have no older histories here.
+ColdInit ==
+    /\ links \in Networks
+    /\ leader = [s \in Voter |-> None]
+    /\ established = {}
+    /\ \E newer \in SUBSET (Voter \ {1}) :
+           history = [s \in Voter |-> WithWrites(Cardinality({t \in newer : t <= s}))]
+    /\ left = Allowed
+
+ColdSpec == ColdInit /\ [][Next]_vars /\ Fairness
+=============================================================================
