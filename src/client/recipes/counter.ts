@@ -6,8 +6,8 @@ import type { Options } from "../ask.ts"
 import { withJson } from "../client.ts"
 import { BadArguments, BadVersion, NoNode } from "../error.ts"
 import type { TransactionPart } from "../operations.ts"
-import { keepNode } from "./parents.ts"
-import { provideNode, retryOnLoss, unless } from "./retry.ts"
+import { below, keepNode } from "./parents.ts"
+import { isOneOf, provideNode, repeatIf, retryOnLoss, unless } from "./retry.ts"
 import { inBatch, type MakeChanges, type TransactionClient, transactOnce } from "./transactions.ts"
 
 /** The values before and after a change. */
@@ -51,28 +51,25 @@ export const counter = (client: TransactionClient, path: string): Counter => {
     if (found.isEmpty) await keepNode(client, path, options)
     return found
   }
-  const makeAll: MakeChanges<Change, CounterChange> = async ({ changes, outdated, signal }) => {
-    while (true) {
-      try {
-        const { value, version } = await retryOnLoss(() => readToChange({ signal }))
-        let made: readonly CounterChange[] = []
-        // Calls can be aborted while the client creates its receipt, so each attempt computes the value again.
-        const parts = (): readonly TransactionPart[] => {
-          let after = value
-          made = changes().map((next) => {
-            const before = after
-            after = next(before)
-            return withJson({ before, after })
-          })
-          return [{ _tag: "setData", path, data: String(after), version }]
-        }
-        await transactOnce(client, path, parts, { signal, outdated })
-        return made
-      } catch (error) {
-        if (error instanceof NoNode) await provideNode(client, path, "0", { parents: true, signal })
-        else if (!(error instanceof BadVersion)) throw error
+  const makeAll: MakeChanges<Change, CounterChange> = ({ changes, outdated, signal }) => {
+    const attempt = async (): Promise<readonly CounterChange[]> => {
+      const { value, version } = await retryOnLoss(() => readToChange({ signal }))
+      let made: readonly CounterChange[] = []
+      // Calls can be aborted while the client creates its receipt, so each attempt computes the value again.
+      const parts = (): readonly TransactionPart[] => {
+        let after = value
+        made = changes().map((next) => {
+          const before = after
+          after = next(before)
+          return withJson({ before, after })
+        })
+        return [{ _tag: "setData", path, data: String(after), version }]
       }
+      await transactOnce(client, path, parts, { signal, outdated })
+      return made
     }
+    const provide = (): Promise<void> => provideNode(client, path, "0", { parents: true, signal })
+    return repeatIf(isOneOf(BadVersion), () => below(client, path, attempt, provide))
   }
   const change = (next: Change, { signal }: Options = {}): Promise<CounterChange> =>
     inBatch(client, ["counter", path], { change: next, signal }, makeAll)

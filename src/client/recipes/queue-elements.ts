@@ -10,13 +10,12 @@ import type { Options } from "../ask.ts"
 import { isRecoverable, type NodeData, type Stat } from "../client.ts"
 import { unlessAborted } from "../clock.ts"
 import { ConnectionLoss, NoNode, SessionClosed, SessionExpired, SessionMoved, ThrottledOp } from "../error.ts"
-import { isClientError } from "../failure.ts"
 import type { TransactionPart } from "../operations.ts"
 import { childOf, nameOf } from "../protocol/path.ts"
 import { type Lease, leaseOf } from "./lease.ts"
 import type { RecipeClient } from "./recipe-client.ts"
 import { keptDuring } from "./parents.ts"
-import { cleanUp, isOneOf, retryOnLoss, unless } from "./retry.ts"
+import { cleanUp, isOneOf, mayBeDone, retryOnLoss, unless } from "./retry.ts"
 import { type TransactionClient, transactOnce } from "./transactions.ts"
 
 /** Priorities of elements. Elements with a smaller number are taken first. */
@@ -149,24 +148,17 @@ export const leaseFrom =
     const outdated = children.filter((child) => child.startsWith(proofPrefix)).map((child) => childOf(path, child))
     await unlessAborted(options.signal, Promise.all(outdated.map((node) => cleanUp(client, () => client.delete(node)))))
     const isOwn = ({ data }: NodeData): boolean => data.toString() === id
-    /** The transaction parts that rename the element, and those that undo it. */
-    const renaming = async (): Promise<readonly [readonly TransactionPart[], readonly TransactionPart[]]> => {
-      if (leased === name) return [[{ _tag: "check", path: element }], []]
-      const known = childOf(path, name)
-      const { data } = await retryOnLoss(() => client.getData(known, options))
-      const created = (at: string): TransactionPart => ({ _tag: "create", path: at, data })
-      return [
-        [deletionOf(known), created(element), ...sameQueue(path, stat)],
-        [deletionOf(element), created(known)],
-      ]
-    }
-    const [prepare, undo] = await renaming()
+    const known = childOf(path, name)
+    const old = leased === name ? undefined : await retryOnLoss(() => client.getData(known, options))
+    /** The transaction parts that rename the element; none if it keeps its name. */
+    const renaming = (from: string, to: string): readonly TransactionPart[] =>
+      old === undefined ? [] : [deletionOf(from), { _tag: "create", path: to, data: old.data }]
     const removeClaim = async (): Promise<void> => {
-      if (isOwn(await client.getData(claim))) await client.multi([deletionOf(proof), deletionOf(claim), ...undo])
+      if (isOwn(await client.getData(claim))) await client.multi([deletionOf(proof), deletionOf(claim), ...renaming(element, known)])
     }
     const formerSession = client.session?.id
     const claimed = transactOnce(client, path, [
-      ...prepare,
+      ...(old === undefined ? [{ _tag: "check", path: element } as const] : [...renaming(known, element), ...sameQueue(path, stat)]),
       { _tag: "create", path: claim, data: id, ephemeral: true },
       { _tag: "create", path: proof, ephemeral: true },
     ])
@@ -195,19 +187,19 @@ export const leaseFrom =
         }
       }
       const claimLease = leaseOf(client, { path: claim, token: own.stat.czxid }, { remove: giveBack, isEnding: isFinishing })
-      const check = (): void => {
-        if (isReleased || claimLease.lost.aborted || client.session?.id !== session)
-          throw new SessionExpired({ operation: "finish a task", path: element, detail: "another client may have taken the task" })
+      const checkedParts = (): readonly TransactionPart[] => {
+        if (!isReleased && !claimLease.lost.aborted && client.session?.id === session) return parts
+        throw new SessionExpired({ operation: "finish a task", path: element, detail: "another client may have taken the task" })
       }
       const doneParts = (): readonly TransactionPart[] => {
-        check()
+        checkedParts()
         hasParts = true
         return parts
       }
       const done = async ({ signal }: Options = {}): Promise<void> => {
         isEnding = true
         try {
-          await transactOnce(client, path, parts, { signal, check, removes: true })
+          await transactOnce(client, path, checkedParts, { signal, removes: true })
         } catch (error) {
           isEnding = false
           // The lease was doubtful, so the worker must not finish the task. If its session still exists, only this client can return the element.
@@ -223,15 +215,10 @@ export const leaseFrom =
       }
       return { ...claimLease, data, done, doneParts, release, [Symbol.asyncDispose]: () => release() }
     } catch (error) {
-      const isUnknown = (failure: unknown): boolean => isClientError(failure) && failure.mayBeDone
-      void claimed
-        .then(
-          () => cleanUp(client, removeClaim),
-          (failure: unknown) => (isUnknown(failure) ? cleanUp(client, removeClaim) : undefined),
-        )
-        .catch(() => undefined)
+      const mayBeClaimed = claimed.then(() => true, mayBeDone)
+      mayBeClaimed.then((exists) => (exists ? cleanUp(client, removeClaim) : undefined)).catch(() => undefined)
       // The session has ended, and the servers have deleted its claim. The client continues with the next element.
-      if (isUnknown(error) && isRecoverable(client, error)) return undefined
+      if (mayBeDone(error) && isRecoverable(client, error)) return undefined
       throw error
     }
   }

@@ -7,7 +7,6 @@ import type { Options } from "../ask.ts"
 import { type Children, isRecoverable } from "../client.ts"
 import { clockOf, sleep } from "../clock.ts"
 import { BadArguments, BadVersion, NodeExists, NoNode, NoWatcher } from "../error.ts"
-import { isClientError } from "../failure.ts"
 import { bytesOf, type Data, type TransactionPart } from "../operations.ts"
 import { childOf, nameOf } from "../protocol/path.ts"
 import {
@@ -27,7 +26,7 @@ import {
 } from "./queue-elements.ts"
 import { endWatch, perClient, type Watching } from "./recipe-client.ts"
 import { below, keptDuring, provideParent } from "./parents.ts"
-import { childrenOf, ifExists, unless, untilChanged, untilCurrent } from "./retry.ts"
+import { childrenOf, ifExists, mayBeDone, unless, untilChanged, untilCurrent } from "./retry.ts"
 import { inBatch, type MakeChanges, transactOnce } from "./transactions.ts"
 import { type ContenderNodes, createContender, leave } from "./wait-queue.ts"
 
@@ -310,8 +309,7 @@ const nextElement = async <A>(
         if (found !== undefined) finish(() => resolve(found))
       } catch (error) {
         // The caller must know that an element may have been taken.
-        const isUnknown = isClientError(error) && error.mayBeDone
-        if (!(error instanceof BadVersion) && (!waits || isUnknown || !isRecoverable(client, error))) finish(() => reject(error))
+        if (!(error instanceof BadVersion) && (!waits || mayBeDone(error) || !isRecoverable(client, error))) finish(() => reject(error))
         // The element may still be free, and no change would report it to the other calls.
         calls.wake()
       }
@@ -329,8 +327,6 @@ const nextElement = async <A>(
   }
   return promise
 }
-
-export type { Task } from "./queue-elements.ts"
 
 // The queue that applications use.
 

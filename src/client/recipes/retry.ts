@@ -14,7 +14,7 @@ import {
   SessionMoved,
   ThrottledOp,
 } from "../error.ts"
-import { detailOf, isClientError, withDetails } from "../failure.ts"
+import { type ClientError, detailOf, isClientError, withDetails } from "../failure.ts"
 import { endWatch, type Reads } from "./recipe-client.ts"
 
 /** Options of `retry`. */
@@ -46,21 +46,27 @@ export const isOneOf =
 const isTransient = (client: object, error: unknown): boolean =>
   error instanceof ConnectionLoss || error instanceof ThrottledOp || error instanceof SessionMoved || isRecoverable(client, error)
 
+/** True if the connection was lost between a request and its reply. */
+export const isReplyLost = (error: unknown): error is ConnectionLoss => error instanceof ConnectionLoss && error.sent
+
+/** True for the error of a change that the servers may have made. */
+export const mayBeDone = (error: unknown): error is ClientError => isClientError(error) && error.mayBeDone
+
 /**
- * Creates a function for the errors of repeated attempts. If an earlier attempt may have made a change, a later error says so, too. Otherwise an
+ * Wraps an attempt that is repeated. If an earlier attempt may have made a change, a later error says so, too. Otherwise an
  * application would believe that nothing was done, because the last attempt was not even sent.
  */
-const errorsOfAttempts = (): ((error: unknown) => unknown) => {
-  let mayBeDone = false
-  return (error) => {
-    if (!isClientError(error)) return error
-    if (mayBeDone && !error.mayBeDone)
-      return withDetails(error, {
-        mayBeDone,
-        detail: [detailOf(error), "an earlier attempt may have made the change"].filter(Boolean).join("; "),
-      })
-    mayBeDone = error.mayBeDone
-    return error
+const notingChanges = <A>(attempt: () => Promise<A>): (() => Promise<A>) => {
+  let isUnknown = false
+  return async () => {
+    try {
+      return await attempt()
+    } catch (error) {
+      isUnknown ||= mayBeDone(error)
+      if (!isUnknown || !isClientError(error) || error.mayBeDone) throw error
+      const detail = [detailOf(error), "an earlier attempt may have made the change"].filter(Boolean).join("; ")
+      throw withDetails(error, { mayBeDone: true, detail })
+    }
   }
 }
 
@@ -75,13 +81,12 @@ export const retryAcquiring = async <A>(
 ): Promise<A> => {
   const { elapsedMs, random } = clockOf(client)
   const endsMs = elapsedMs() + withinMs
-  const noted = errorsOfAttempts()
+  const noted = notingChanges(attempt)
   for (let number = 1; ; number += 1) {
     signal?.throwIfAborted()
     try {
-      return await attempt()
-    } catch (caught) {
-      const error = noted(caught)
+      return await noted()
+    } catch (error) {
       const pauseMs = Math.min(delayMaxMs, delayMs * 2 ** (number - 1)) * (0.5 + random() / 2)
       const isLast = number >= tries || elapsedMs() + pauseMs > endsMs
       if (isLast || signal?.aborted === true || !(isTransient(client, error) || when(error))) throw error
@@ -102,17 +107,7 @@ export const retry = <A>(client: object, attempt: () => Promise<A>, options: Ret
  * Repeats an idempotent request as long as the connection is lost before its reply.
  * @throws ConnectionLoss if there was no connection for the whole session timeout
  */
-export const retryOnLoss = async <A>(attempt: () => Promise<A>): Promise<A> => {
-  const noted = errorsOfAttempts()
-  while (true) {
-    try {
-      return await attempt()
-    } catch (caught) {
-      const error = noted(caught)
-      if (!(error instanceof ConnectionLoss && error.sent)) throw error
-    }
-  }
-}
+export const retryOnLoss = <A>(attempt: () => Promise<A>): Promise<A> => repeatIf(isReplyLost, notingChanges(attempt))
 
 /** Repeats an attempt as long as it fails with an expected error. Calls `remedy` before each repetition. */
 export const repeatIf = async <A>(
@@ -166,7 +161,7 @@ export const provided = async <A>(creation: () => Promise<A>): Promise<A | undef
   try {
     return await unless(NodeExists, retryOnLoss(creation))
   } catch (error) {
-    throw isClientError(error) && error.mayBeDone ? withDetails(error, { mayBeDone: false }) : error
+    throw mayBeDone(error) ? withDetails(error, { mayBeDone: false }) : error
   }
 }
 

@@ -1,7 +1,7 @@
 /** The transactions of counters and queues: executed exactly once, and in batches. */
 import { randomUUID } from "node:crypto"
 import { type AskOptions, checkPath, type Options } from "../ask.ts"
-import { type Client, isRecoverable, type PartResult } from "../client.ts"
+import { type Client, isRecoverable } from "../client.ts"
 import { sleep, unlessAborted } from "../clock.ts"
 import { BadArguments, BadVersion, ConnectionLoss, MarshallingError, NoAuth, NoNode, QuotaExceeded } from "../error.ts"
 import { isClientError, withDetails } from "../failure.ts"
@@ -9,7 +9,7 @@ import type { TransactionPart } from "../operations.ts"
 import { childOf, parentOf, upwards } from "../protocol/path.ts"
 import { perClient, type Reads } from "./recipe-client.ts"
 import { below, provideContainer } from "./parents.ts"
-import { isOneOf, provideNode, repeatIf, retryOnLoss, retryOnOverload, unless, untilWritten } from "./retry.ts"
+import { isOneOf, isReplyLost, provideNode, repeatIf, retryOnLoss, retryOnOverload, unless, untilWritten } from "./retry.ts"
 
 // Transactions that are executed exactly once, even if connections are lost. Each transaction also writes a number to an
 // ephemeral node of this client, the receipt. If the reply is lost, the number in the receipt shows if the transaction was
@@ -94,8 +94,6 @@ const revert = async (client: TransactionClient, path: string, number: number, p
 }
 
 type TransactionOptions = Options & {
-  /** Called before each attempt. Can throw an error to prevent the attempt. */
-  readonly check?: () => void
   /**
    * Reverts the transaction. If the signal is aborted before the result is known, `parts` are executed if, and only if, the transaction was
    * executed. They are sent during the abort, so that the application can close the client directly afterwards. `begun` gets the promise of this work.
@@ -107,37 +105,28 @@ type TransactionOptions = Options & {
   readonly outdated?: () => AbortSignal
 }
 
-/**
- * Sends a transaction once. If the transaction was executed but the reply was lost, the result is empty. If the transaction was not
- * executed and can be repeated, the result is undefined.
- */
+/** Sends a transaction once. False if the transaction was not executed and can be repeated. */
 const attempt = async (
   client: TransactionClient,
   receipt: Receipt,
   own: string,
   partsOf: () => readonly TransactionPart[],
   { signal, undo, outdated }: TransactionOptions,
-): Promise<readonly PartResult[] | undefined> => {
+): Promise<boolean> => {
   const number = receipt.number + 1
   // The signal comes first, because reading the signals of the calls can abort one of them: see `checkedSignal`.
   const options: AskOptions = { signal, withdrawal: outdated?.() }
-  const parts = partsOf()
-  const execute = async (): Promise<readonly PartResult[] | undefined> => {
-    try {
-      const results = await client.multi([...parts, { _tag: "setData", path: own, data: String(number) }], options)
-      return results.slice(0, -1)
-    } catch (error) {
-      if (options.withdrawal?.aborted === true && error === options.withdrawal.reason) return undefined
-      if (error instanceof NoNode && error.path === own) {
-        // The session of the receipt has ended, or another client has deleted the receipt.
-        receipt.path = undefined
-        return undefined
-      }
-      if (!(error instanceof ConnectionLoss && error.sent)) throw error
-      const isDone = await wasExecuted(client, own, number, { signal })
-      if (isDone === undefined) throw error
-      return isDone ? [] : undefined
+  const parts = [...partsOf(), { _tag: "setData", path: own, data: String(number) } as const]
+  const isDoneDespite = async (error: unknown): Promise<boolean> => {
+    if (options.withdrawal?.aborted === true && error === options.withdrawal.reason) return false
+    if (error instanceof NoNode && error.path === own) {
+      // The session of the receipt has ended, or another client has deleted the receipt.
+      receipt.path = undefined
+      return false
     }
+    const isDone = isReplyLost(error) ? await wasExecuted(client, own, number, { signal }) : undefined
+    if (isDone === undefined) throw error
+    return isDone
   }
   let isReverted = false
   const abort = (): void => {
@@ -147,10 +136,10 @@ const attempt = async (
   }
   signal?.addEventListener("abort", abort, { once: true })
   try {
-    const results = await execute()
+    const isDone = await client.multi(parts, options).then(() => true, isDoneDespite)
     if (isReverted) throw signal?.reason
-    if (results !== undefined) receipt.number = number
-    return results
+    if (isDone) receipt.number = number
+    return isDone
   } catch (error) {
     if (!isClientError(error) || error.mayBeDone || signal?.aborted === true) {
       // The version of the receipt is unknown.
@@ -164,18 +153,18 @@ const attempt = async (
 }
 
 /**
- * Executes a transaction exactly once. The result is empty if the reply was lost. A function as `parts` is called before each attempt. If the client has no folder for receipts yet, the folder
- * is created below the node `path` or below one of its ancestors. @throws the error of the transaction. `mayBeDone` is true if the result
- * is unknown, because the session has ended or there was no connection for the session timeout
+ * Executes a transaction exactly once. A function as `parts` is called before each attempt, and can throw an error to prevent it. If the client has
+ * no folder for receipts yet, the folder is created below the node `path` or below one of its ancestors. @throws the error of the transaction.
+ * `mayBeDone` is true if the result is unknown, because the session has ended or there was no connection for the session timeout
  */
 export const transactOnce = async (
   client: TransactionClient,
   path: string,
   parts: readonly TransactionPart[] | (() => readonly TransactionPart[]),
   options: TransactionOptions = {},
-): Promise<readonly PartResult[]> => {
+): Promise<void> => {
   checkPath("multi", path)
-  const { signal, check } = options
+  const { signal } = options
   const partsOf = typeof parts === "function" ? parts : () => parts
   const receipts = receiptsOf(client)
   const receipt = receipts.free.pop() ?? { path: undefined, number: 0 }
@@ -191,19 +180,13 @@ export const transactOnce = async (
     }
   }
   try {
-    while (true) {
-      signal?.throwIfAborted()
-      const own = receipt.path ?? (await create())
-      check?.()
-      const results = await attempt(client, receipt, own, partsOf, options)
-      if (results !== undefined) return results
-    }
+    do signal?.throwIfAborted()
+    while (!(await attempt(client, receipt, receipt.path ?? (await create()), partsOf, options)))
   } catch (error) {
     if (!(error instanceof QuotaExceeded && options.removes === true)) throw error
-    check?.()
     // Without a receipt, the transaction cannot be reverted. So an abort only counts until it is sent.
     const once: AskOptions = { withdrawal: signal }
-    return await client.multi(partsOf(), once)
+    await client.multi(partsOf(), once)
   } finally {
     if (receipts.free.length < freeMax) receipts.free.push(receipt)
     else if (receipt.path !== undefined) discard(client, receipt.path)

@@ -6,12 +6,12 @@ import { randomUUID } from "node:crypto"
 import type { Options } from "../ask.ts"
 import { isRecoverable, type Stat } from "../client.ts"
 import { unlessAborted } from "../clock.ts"
-import { BadArguments, ConnectionLoss, NoAuth, NoNode, SessionExpired } from "../error.ts"
+import { BadArguments, NoAuth, NoNode, SessionExpired } from "../error.ts"
 import type { CreateOptions, Data } from "../operations.ts"
 import { childOf, nameOf } from "../protocol/path.ts"
 import { perClient, type Reads, type RecipeClient } from "./recipe-client.ts"
 import { below, keeperName, type Provide, provideContainer } from "./parents.ts"
-import { childrenOf, cleanUp, retryOnLoss, unless, untilChanged, untilWritten } from "./retry.ts"
+import { childrenOf, cleanUp, isReplyLost, retryOnLoss, unless, untilChanged, untilWritten } from "./retry.ts"
 
 // Names of the nodes of contenders, which are clients that wait for a lock or a leadership. Clients with other libraries can wait in the same
 // queue. The server appends a sequence number to each name, and all libraries sort by this number. But each one finds it only after certain texts:
@@ -190,7 +190,7 @@ export const createContender = async (
     try {
       return await below(client, queue, create, kind.provide ?? provideContainer)
     } catch (error) {
-      if (!(error instanceof ConnectionLoss && error.sent)) throw error
+      if (!isReplyLost(error)) throw error
       const found = error.mayBeDone ? await retryOnLoss(find).catch(giveUp) : undefined
       if (found !== undefined) return found
     }
