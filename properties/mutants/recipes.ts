@@ -20,14 +20,13 @@ client/recipes/retry.ts
     "a client takes a lock as soon as the client before it has left the queue, although earlier ones may remain",
   )`
 client/recipes/wait-queue.ts
--    await untilChanged(client, childOf(queue, name), { signal })
-+    await untilChanged(client, childOf(queue, name), { signal })
+-    await untilChanged(client, childOf(queue, blocker), { signal })
++    await untilChanged(client, childOf(queue, blocker), { signal })
 +    return true`,
   PlaceKept: mutant("a client that stops waiting for a lock stays in the queue")`
 client/recipes/wait-queue.ts
--    void joined.then((contender) => leave(client, contender)).catch(() => undefined)
--    if (!isRecoverable(client, error)) throw error
-+    if (!isRecoverable(client, error)) throw error`,
+-    joined.then((nodes) => leave(client, nodes)).catch(() => undefined)
++`,
   CacheNotRefreshed: mutant("a cache does not read its nodes again after a lost connection")`
 client/recipes/cache.ts
 -    if (type === "missed") return void refresh()
@@ -85,10 +84,10 @@ client/recipes/counter.ts
     "a client that waits for a lock deletes the node of a holder that has not released it after a second, although the holder may only be paused",
   )`
 client/recipes/wait-queue.ts
--    await untilChanged(client, childOf(queue, name), { signal })
+-    await untilChanged(client, childOf(queue, blocker), { signal })
 +    const isSlow = new Promise((resolve) => setTimeout(resolve, 1000, "slow"))
-+    const first = await Promise.race([untilChanged(client, childOf(queue, name), { signal }), isSlow])
-+    if (first === "slow") await unless(NoNode, client.delete(childOf(queue, name), { signal }))`,
++    const first = await Promise.race([untilChanged(client, childOf(queue, blocker), { signal }), isSlow])
++    if (first === "slow") await unless(NoNode, client.delete(childOf(queue, blocker), { signal }))`,
   ResultsOfAborted: mutant("the results of a shared transaction go to the first calls, also to aborted ones that it has left out", inRaces)`
 client/recipes/transactions.ts
 -of made.entries()) resolve(

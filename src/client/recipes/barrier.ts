@@ -5,9 +5,19 @@ import { unlessAborted } from "../clock.ts"
 import { BadArguments, BadVersion, NodeExists, NoNode } from "../error.ts"
 import { childOf, nameOf, parentOf } from "../protocol/path.ts"
 import { below } from "./parents.ts"
-import { endWatch, named, type Reads, type RecipeClient, type Watching } from "./recipe-client.ts"
-import { childrenOf, retryOnLoss, throughOutages, unless, untilCurrent, untilDeleted, untilWritten } from "./retry.ts"
-import { inQueueOrder, join, leave } from "./wait-queue.ts"
+import { endWatch, named, type Reads, type RecipeClient } from "./recipe-client.ts"
+import {
+  childrenOf,
+  readWatched,
+  retryOnLoss,
+  throughOutages,
+  unless,
+  untilCurrent,
+  untilDeleted,
+  untilResult,
+  untilWritten,
+} from "./retry.ts"
+import { inQueue, inQueueOrder, join, leave } from "./wait-queue.ts"
 
 // A barrier: a node that blocks clients as long as it exists. (Curator: DistributedBarrier.)
 
@@ -49,7 +59,7 @@ export const barrier = (
     }),
   pass: (options = {}) =>
     named("pass", path, () =>
-      throughOutages(client, async () => {
+      throughOutages(client, options, async () => {
         // The client's server may not have the node yet, although the barrier was raised before the call.
         await untilCurrent(client, path, options)
         await untilDeleted(client, path, options)
@@ -79,19 +89,6 @@ const read = (data: Buffer): Rounds =>
     .split("\n")
     .map((line) => line.split(" "))
 
-/** The list of rounds, and its next change. `version` is null if the list does not exist. */
-type WatchedRounds = Watching & { readonly rounds: Rounds; readonly version: number | null }
-
-const readRounds = async (client: BarrierClient, path: string, signal: AbortSignal | undefined): Promise<WatchedRounds> => {
-  while (true) {
-    const found = await unless(NoNode, client.getData(path, { watch: true, signal }))
-    if (found !== undefined) return { ...found, rounds: read(found.data), version: found.stat.version }
-    const { stat, ...watching } = await client.exists(path, { watch: true, signal })
-    if (stat === null) return { ...watching, rounds: [], version: null }
-    endWatch(watching)
-  }
-}
-
 /** Waits until the list contains the node `own`, and returns its round; undefined if that node was deleted. */
 const untilListed = async (
   client: BarrierClient,
@@ -102,8 +99,8 @@ const untilListed = async (
 ): Promise<readonly string[] | undefined> => {
   const listPath = childOf(path, "ready")
   while (true) {
-    const list = await readRounds(client, listPath, signal)
-    const { rounds, version, changed } = list
+    const list = await readWatched(client, listPath, (watched) => client.getData(listPath, watched), { signal })
+    const [rounds, version] = [list.data === undefined ? [] : read(list.data), list.stat?.version]
     const waited = new AbortController()
     try {
       const round = rounds.find((names) => names.includes(own))
@@ -115,13 +112,13 @@ const untilListed = async (
       if (waiting.length >= count && last === own) {
         const text = write([...rounds.filter((names) => names.some((name) => present.includes(name))), waiting])
         const written: Promise<unknown> =
-          version === null ? client.create(listPath, text, { signal }) : client.setData(listPath, text, { version, signal })
+          version === undefined ? client.create(listPath, text, { signal }) : client.setData(listPath, text, { version, signal })
         await unless([NoNode, NodeExists, BadVersion], written)
       } else {
         // The last client writes the list. If that client's node is deleted before, another client becomes the last one and writes the
         // list.
         const gone = [own, last].map((name) => untilDeleted(client, childOf(path, name), waited))
-        await unlessAborted(signal, Promise.race([changed, ...gone]))
+        await unlessAborted(signal, Promise.race([list.changed, ...gone]))
       }
     } finally {
       waited.abort()
@@ -130,15 +127,14 @@ const untilListed = async (
   }
 }
 
-const enterRound = async (client: BarrierClient, path: string, count: number, { signal }: Options): Promise<Round> => {
+/** Waits for the next round. Undefined if the client's node was deleted. */
+const enterRound = (client: BarrierClient, path: string, count: number, { signal }: Options): Promise<Round | undefined> => {
   signal?.throwIfAborted()
-  const joined = join(client, path, { kind: "enter-" })
-  try {
-    const contender = await unlessAborted(signal, joined)
+  return inQueue(client, join(client, path, { kind: "enter-" }), { signal }, async (contender) => {
     const own = nameOf(contender.path)
     // The client keeps its node after an outage, because the others may already have begun a round with it.
-    const round = await throughOutages(client, () => retryOnLoss(() => untilListed(client, path, count, own, signal)))
-    if (round === undefined) return await enterRound(client, path, count, { signal })
+    const round = await throughOutages(client, { signal }, () => retryOnLoss(() => untilListed(client, path, count, own, signal)))
+    if (round === undefined) return undefined
     return {
       leave: (leaving = {}) =>
         named("leave", path, async () => {
@@ -146,18 +142,15 @@ const enterRound = async (client: BarrierClient, path: string, count: number, { 
           // Each client begins with the node after its own, so that not all clients watch the same node.
           const at = round.indexOf(own)
           for (const name of [...round.slice(at + 1), ...round.slice(0, at)])
-            await throughOutages(client, () => untilDeleted(client, childOf(path, name), leaving))
+            await throughOutages(client, leaving, () => untilDeleted(client, childOf(path, name), leaving))
         }),
     }
-  } catch (error) {
-    void joined.then((contender) => leave(client, contender)).catch(() => undefined)
-    throw error
-  }
+  })
 }
 
 /** Waits until `count` clients have entered the barrier at the node `path`. All clients must call `enter` with the same `count`. */
 export const enter = async (client: BarrierClient, path: string, count: number, options: Options = {}): Promise<Round> => {
   if (!Number.isInteger(count) || count < 1)
     throw new BadArguments({ operation: "enter", path, detail: `the count must be a positive integer: ${count}` })
-  return named("enter", path, () => throughOutages(client, () => enterRound(client, path, count, options)))
+  return named("enter", path, () => untilResult(client, options, () => enterRound(client, path, count, options)))
 }

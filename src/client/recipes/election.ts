@@ -4,14 +4,14 @@
  */
 import type { Options } from "../ask.ts"
 import type { Client } from "../client.ts"
-import { checkedSignal, clockOf, sleep, unlessAborted } from "../clock.ts"
+import { clockOf, sleep } from "../clock.ts"
 import { NoNode, SessionClosed } from "../error.ts"
 import { eventQueue } from "../events.ts"
 import { childOf } from "../protocol/path.ts"
-import { endWatch, named, type Reads, type RecipeClient } from "./recipe-client.ts"
-import { contenderKinds, contenderNames, contendersIn, lastContender, waitForTurn } from "./wait-queue.ts"
+import { named, type Reads, type RecipeClient } from "./recipe-client.ts"
+import { contenderKinds, contenderNames, contendersIn, untilContenders, waitForTurn } from "./wait-queue.ts"
 import { type Lease, leaseOf } from "./lease.ts"
-import { childrenOf, retry, retryAcquiring, retryOnLoss, unless, untilDeleted } from "./retry.ts"
+import { childrenOf, linkedTo, retry, retryAcquiring, retryOnLoss, unless, untilDeleted } from "./retry.ts"
 
 type ReadingClient = Pick<Reads, "getChildren" | "getData">
 
@@ -22,11 +22,8 @@ export type CandidateOptions = Options & {
 }
 
 /** Waits until this client is the leader. It leads until it calls `release`, or `lost` is aborted. */
-export const lead = (client: RecipeClient, path: string, { name, signal }: CandidateOptions): Promise<Lease> =>
-  named("lead", path, async () => {
-    const turn = { ...contenderKinds.latch, data: name, blocker: lastContender, signal }
-    return leaseOf(client, await waitForTurn(client, path, turn))
-  })
+export const lead = (client: RecipeClient, path: string, options: CandidateOptions): Promise<Lease> =>
+  named("lead", path, async () => leaseOf(client, await waitForTurn(client, path, contenderKinds.latch, options)))
 
 /** The leader's node and name; undefined if there is no candidate. */
 const firstOf = async (client: ReadingClient, path: string, options: Options): Promise<{ node: string; name: string } | undefined> => {
@@ -62,16 +59,6 @@ export const leaders = (
   const queue = eventQueue<string | null>(null, () => stop.abort())
   queue.abortOn(options.signal)
 
-  const untilCandidate = async (): Promise<void> => {
-    const found = await unless(NoNode, client.getChildren(path, { watch: true, signal }))
-    const watched = found ?? (await client.exists(path, { watch: true, signal }))
-    try {
-      const isEmpty = found === undefined ? watched.stat === null : (await contendersIn(client, path, found.children, stop)).length === 0
-      if (isEmpty) await unlessAborted(signal, watched.changed)
-    } finally {
-      endWatch(watched)
-    }
-  }
   /** The node of the last reported leader. */
   let last: string | null | undefined
   const follow = async (): Promise<never> => {
@@ -80,7 +67,7 @@ export const leaders = (
       const node = first?.node ?? null
       if (node !== last) queue.push(first?.name ?? null)
       last = node
-      if (node === null) await retryOnLoss(untilCandidate)
+      if (node === null) await untilContenders(client, path, { signal }, (names) => names.length > 0)
       else await untilDeleted(client, node, { signal })
     }
   }
@@ -94,26 +81,6 @@ const isAbortOf = (signal: AbortSignal | undefined, error: unknown): boolean =>
 
 /** The shortest time between the starts of two terms. Without it, work that returns at once would run in an endless loop. */
 const termMsMin = 1000
-
-/** Calls `work` with a leadership whose signal `lost` is also aborted when `signal` is aborted. */
-const workUntilAborted = async (
-  leading: Lease,
-  signal: AbortSignal | undefined,
-  work: (leading: Lease) => Promise<void>,
-): Promise<void> => {
-  const [ended, returned] = [new AbortController(), new AbortController()]
-  const causes = signal === undefined ? [leading.lost] : [leading.lost, signal]
-  const end = (): void => {
-    const cause = causes.find(({ aborted }) => aborted)
-    if (cause !== undefined) ended.abort(cause.reason)
-  }
-  for (const cause of causes) cause.addEventListener("abort", end, returned)
-  try {
-    await work({ ...leading, lost: checkedSignal(ended, end) })
-  } finally {
-    returned.abort()
-  }
-}
 
 /**
  * Takes part in one election after the other, and calls `work` each time this client becomes the leader. The client leads until `work`
@@ -147,7 +114,7 @@ export const campaign = async (
     try {
       if (isStopped()) return
       // After a pause of the process, the leadership can be over before the client learns of it.
-      if (!leading.lost.aborted) await workUntilAborted(leading, signal, work)
+      if (!leading.lost.aborted) await linkedTo([leading.lost, signal], (ended) => work({ ...leading, lost: ended.signal }))
     } catch (error) {
       if (!leading.lost.aborted) {
         if (error instanceof SessionClosed || isAbortOf(signal, error)) return

@@ -8,7 +8,7 @@ import type { CreateOptions, Data } from "../operations.ts"
 import { nameOf, parentOf } from "../protocol/path.ts"
 import { below, provideParent } from "./parents.ts"
 import { cleanUp, ifExists, retry, unless, untilDeleted, untilWritten } from "./retry.ts"
-import { createContender, leave } from "./wait-queue.ts"
+import { createContender, leaveSoon } from "./wait-queue.ts"
 
 /** Options of a persistent node. */
 export type PersistentNodeOptions = Options &
@@ -44,7 +44,7 @@ const create = async (
 ): Promise<Created> => {
   if (sequential) {
     const node = await createContender(client, parentOf(path), { kind: nameOf(path), provide: provideParent }, data, acl)
-    if (signal?.aborted === true) void leave(client, node).catch(() => undefined)
+    if (signal?.aborted === true) leaveSoon(client, node)
     return { path: node.path, data }
   }
   while (true) {

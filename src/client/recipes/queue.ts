@@ -28,7 +28,7 @@ import { endWatch, perClient, type Watching } from "./recipe-client.ts"
 import { below, keptDuring, provideParent } from "./parents.ts"
 import { childrenOf, ifExists, mayBeDone, unless, untilChanged, untilCurrent } from "./retry.ts"
 import { inBatch, type MakeChanges, transactOnce } from "./transactions.ts"
-import { type ContenderNodes, createContender, leave } from "./wait-queue.ts"
+import { type ContenderNodes, createContender, leaveSoon } from "./wait-queue.ts"
 
 // Finds elements for a client's calls of `take`, `poll` and `lease`. All calls at a queue share one loop, so that they read the queue together, and
 // do not try the same element.
@@ -199,7 +199,7 @@ const serveAll = async (client: QueueClient, path: string, calls: Calls): Promis
   /** True for the first look, in which a client takes any element, as it does with `poll`. */
   let isFirst = true
   const leaveLine = (): void => {
-    if (own !== undefined) void leave(client, own).catch(() => undefined)
+    if (own !== undefined) leaveSoon(client, own)
     own = undefined
     watches = false
     void watchLine([])

@@ -1,8 +1,8 @@
 /** Helps recipes through lost connections: repeats requests, handles expected errors, waits for earlier changes, and deletes own nodes. */
 import { deferred } from "../../base/deferred.ts"
 import type { Options } from "../ask.ts"
-import { type Client, isRecoverable, type Stat } from "../client.ts"
-import { clockOf, sleep, unlessAborted } from "../clock.ts"
+import { type Client, isRecoverable, type Stat, type WatchedReadOptions } from "../client.ts"
+import { checkedSignal, clockOf, sleep, unlessAborted } from "../clock.ts"
 import {
   ConnectionLoss,
   NoAuth,
@@ -15,7 +15,7 @@ import {
   ThrottledOp,
 } from "../error.ts"
 import { type ClientError, detailOf, isClientError, withDetails } from "../failure.ts"
-import { endWatch, type Reads } from "./recipe-client.ts"
+import { endWatch, type Reads, type Watching } from "./recipe-client.ts"
 
 /** Options of `retry`. */
 export type RetryOptions = Options & {
@@ -125,9 +125,28 @@ export const repeatIf = async <A>(
   }
 }
 
-/** Repeats a wait after a long outage or an expired session, if the client renews its session. */
-export const throughOutages = <A>(client: object, wait: () => Promise<A>): Promise<A> =>
-  repeatIf((error) => isRecoverable(client, error), wait)
+/** Repeats a wait after a long outage or an expired session, if the client renews its session. The reason of an abort can be such an error, too. */
+export const throughOutages = <A>(client: object, { signal }: Options, wait: () => Promise<A>): Promise<A> =>
+  repeatIf((error) => isRecoverable(client, error) && error !== signal?.reason, wait)
+
+/** Like `throughOutages`, and also repeats a wait that ends without a result. */
+export const untilResult = async <A>(client: object, options: Options, wait: () => Promise<A | undefined>): Promise<A> =>
+  (await throughOutages(client, options, wait)) ?? untilResult(client, options, wait)
+
+/** Runs work with a controller that is also aborted by each of the signals, with its reason. Reading `aborted` checks them: see `checkedSignal`. */
+export const linkedTo = async <A>(signals: readonly Options["signal"][], work: (linked: AbortController) => Promise<A>): Promise<A> => {
+  const linked = new AbortController()
+  const check = (): void => {
+    for (const signal of signals) if (signal?.aborted === true) linked.abort(signal.reason)
+  }
+  checkedSignal(linked, check)
+  for (const signal of signals) signal?.addEventListener("abort", check)
+  try {
+    return await work(linked)
+  } finally {
+    for (const signal of signals) signal?.removeEventListener("abort", check)
+  }
+}
 
 /** The longest pause before an overloaded server gets the same request again. */
 const overloadPauseMs = 500
@@ -168,6 +187,22 @@ export const provided = async <A>(creation: () => Promise<A>): Promise<A | undef
 /** Creates a node with `provided`. */
 export const provideNode = async (client: Pick<Client, "create">, ...creation: Parameters<Client["create"]>): Promise<void> =>
   void (await provided(() => client.create(...creation)))
+
+/** Reads a node with a watch. If the node does not exist, the result has only a watch for its creation. */
+export const readWatched = async <A>(
+  client: Pick<Reads, "exists">,
+  path: string,
+  read: (options: WatchedReadOptions) => Promise<A & Watching>,
+  { signal }: Options,
+): Promise<Partial<A> & Watching> => {
+  while (true) {
+    const found = await unless(NoNode, read({ watch: true, signal }))
+    if (found !== undefined) return found
+    const { stat, ...watching } = await client.exists(path, { watch: true, signal })
+    if (stat === null) return watching as Partial<A> & Watching
+    endWatch(watching)
+  }
+}
 
 /**
  * Waits for the next change of a node. Returns false at once if the node does not exist, or if `isSame` returns false for it. Another client can

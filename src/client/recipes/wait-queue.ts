@@ -4,14 +4,25 @@
  */
 import { randomUUID } from "node:crypto"
 import type { Options } from "../ask.ts"
-import { isRecoverable, type Stat } from "../client.ts"
+import type { Stat } from "../client.ts"
 import { unlessAborted } from "../clock.ts"
 import { BadArguments, NoAuth, NoNode, SessionExpired } from "../error.ts"
 import type { CreateOptions, Data } from "../operations.ts"
 import { childOf, nameOf } from "../protocol/path.ts"
-import { perClient, type Reads, type RecipeClient } from "./recipe-client.ts"
+import { endWatch, perClient, type Reads, type RecipeClient } from "./recipe-client.ts"
 import { below, keeperName, type Provide, provideContainer } from "./parents.ts"
-import { childrenOf, cleanUp, isReplyLost, retryOnLoss, unless, untilChanged, untilWritten } from "./retry.ts"
+import {
+  childrenOf,
+  cleanUp,
+  isReplyLost,
+  linkedTo,
+  readWatched,
+  retryOnLoss,
+  unless,
+  untilChanged,
+  untilResult,
+  untilWritten,
+} from "./retry.ts"
 
 // Names of the nodes of contenders, which are clients that wait for a lock or a leadership. Clients with other libraries can wait in the same
 // queue. The server appends a sequence number to each name, and all libraries sort by this number. But each one finds it only after certain texts:
@@ -102,7 +113,7 @@ export const contendersIn = async (
 }
 
 /** True for contenders that exclude readers: all but other readers. */
-export const isWriter = (name: string): boolean => !/(?:__READ__|__rlock__)-?\d{10}$/.test(name)
+const isWriter = (name: string): boolean => !/(?:__READ__|__rlock__)-?\d{10}$/.test(name)
 
 /** The highest sequence number. After it, old servers continue with -2^31. Newer servers give the highest number to all later nodes. */
 const numberMax = 2 ** 31 - 1
@@ -226,85 +237,93 @@ export const deleteNodes = async (client: Pick<RecipeClient, "delete" | "multi">
 export const leave = (client: RecipeClient, contender: ContenderNodes, options?: Options): Promise<void> =>
   cleanUp(client, () => deleteNodes(client, contender), options)
 
-/** Chooses the earlier contender that a client must wait for; undefined if it is the client's turn. */
-export type Blocker = (before: readonly string[]) => string | undefined
-
-/** The blocker for an exclusive turn. */
-export const lastContender: Blocker = (before) => before.at(-1)
-
-/** Options of a contender. */
-export type TurnOptions = Options &
-  ContenderKind & {
-    readonly data?: Data | undefined
-    readonly blocker: Blocker
-  }
-
-/** The names of the nodes below a queue. The queue's node is missing if it was deleted with the last contender. */
-const list = (client: Pick<Reads, "getChildren">, queue: string, options: Options): Promise<readonly string[]> =>
-  retryOnLoss(() => childrenOf(client, queue, options))
+/** Leaves the queue in the background. */
+export const leaveSoon = (client: RecipeClient, contender: ContenderNodes): void => void leave(client, contender).catch(() => undefined)
 
 /**
- * Waits until no contender blocks this one. Each client watches only one other client, so that not all clients wake when one of them
- * leaves. False if a node of the client was deleted.
+ * Calls `wait` with the nodes of a client that has joined a queue. The client stays in the queue only if `wait` has a result. After an error or an
+ * abort, the client leaves the queue, even if the server's reply to the request to join arrives later.
  */
-const untilFirst = async (client: RecipeClient, queue: string, own: ContenderNodes, { blocker, signal }: TurnOptions): Promise<boolean> => {
-  while (true) {
-    const children = await list(client, queue, { signal })
-    if (!nodesOf(own).every((path) => children.includes(nameOf(path)))) return false
-    const names = await contendersIn(client, queue, children, { signal })
-    const name = blocker(names.slice(0, names.indexOf(nameOf(own.path))))
-    if (name === undefined) return true
-    await untilChanged(client, childOf(queue, name), { signal })
-  }
-}
-
-/** Joins a queue. If it is not this client's turn immediately, leaves the queue and returns undefined. */
-export const tryTurn = async (client: RecipeClient, queue: string, options: TurnOptions): Promise<Contender | undefined> => {
-  const { signal } = options
-  const joined = join(client, queue, options, options.data)
+export const inQueue = async <A>(
+  client: RecipeClient,
+  joined: Promise<ContenderNodes>,
+  options: Options,
+  wait: (nodes: ContenderNodes) => Promise<A | undefined>,
+): Promise<A | undefined> => {
   try {
-    const nodes = await unlessAborted(signal, joined)
-    const [contender, listed] = await Promise.all([withToken(client, nodes, { signal }), list(client, queue, { signal })])
-    const names = await contendersIn(client, queue, listed, { signal })
-    const at = names.indexOf(nameOf(nodes.path))
-    if (at !== -1 && options.blocker(names.slice(0, at)) === undefined) return contender
-    await leave(client, nodes)
-    return undefined
+    const nodes = await unlessAborted(options.signal, joined)
+    const result = await wait(nodes)
+    if (result === undefined) await leave(client, nodes, options)
+    return result
   } catch (error) {
-    void joined.then((contender) => leave(client, contender)).catch(() => undefined)
+    joined.then((nodes) => leave(client, nodes)).catch(() => undefined)
     throw error
   }
 }
 
+/** Watches the contenders in a queue until `isDone` returns true for their names, and returns these names. */
+export const untilContenders = async (
+  client: Reads,
+  queue: string,
+  options: Options,
+  isDone: (names: readonly string[]) => boolean,
+): Promise<readonly string[]> => {
+  while (true) {
+    const found = await retryOnLoss(() => readWatched(client, queue, (watched) => client.getChildren(queue, watched), options))
+    try {
+      const names = await contendersIn(client, queue, found.children ?? [], options)
+      if (isDone(names)) return names
+      await unlessAborted(options.signal, found.changed)
+    } finally {
+      endWatch(found)
+    }
+  }
+}
+
+/** Options of a contender. `name` is the data of its nodes. */
+type TurnOptions = Options & { readonly name?: string | undefined }
+
+/**
+ * Joins a queue, and returns the contender when no earlier one blocks it. Leaves the queue and returns undefined if a node of the client was
+ * deleted, or if it is not the client's turn and `waits` is false.
+ */
+export const tryTurn = (
+  client: RecipeClient,
+  queue: string,
+  kind: ContenderKind,
+  { name, signal }: TurnOptions,
+  waits = false,
+): Promise<Contender | undefined> => {
+  const isFirst = async (own: ContenderNodes): Promise<boolean> => {
+    while (true) {
+      const children = await retryOnLoss(() => childrenOf(client, queue, { signal }))
+      if (!nodesOf(own).every((path) => children.includes(nameOf(path)))) return false
+      const names = await contendersIn(client, queue, children, { signal })
+      const before = names.slice(0, names.indexOf(nameOf(own.path)))
+      // Each client watches only one other client, so that not all clients wake when one of them leaves.
+      const blocker = kind === contenderKinds.read ? before.findLast(isWriter) : before.at(-1)
+      if (blocker === undefined) return true
+      if (!waits) return false
+      await untilChanged(client, childOf(queue, blocker), { signal })
+    }
+  }
+  return inQueue(client, join(client, queue, kind, name), { signal }, async (nodes) => {
+    const [contender, hasTurn] = await Promise.all([withToken(client, nodes, { signal }), isFirst(nodes)])
+    return hasTurn ? contender : undefined
+  })
+}
+
 /**
  * Joins a queue and waits for this client's turn. Joins again if another client has deleted a node of this client. With `renewSession`, also
- * joins again after the session has expired. After an error or an abort, the client leaves the queue, even if the server's reply to the
- * request to join arrives later.
+ * joins again after the session has expired.
  */
-export const waitForTurn = async (client: RecipeClient, queue: string, options: TurnOptions): Promise<Contender> => {
-  const { signal } = options
-  signal?.throwIfAborted()
-  const waiting = new AbortController()
-  const abort = (): void => waiting.abort(signal?.reason)
-  const forget = client.onState((state) => {
-    if (state === "expired") waiting.abort(new SessionExpired({ operation: "wait for a turn", path: queue }))
-  })
-  signal?.addEventListener("abort", abort, { once: true })
-  const joined = join(client, queue, options, options.data)
-  try {
-    const nodes = await unlessAborted(waiting.signal, joined)
-    const [contender, isFirst] = await Promise.all([
-      withToken(client, nodes, waiting),
-      untilFirst(client, queue, nodes, { ...options, signal: waiting.signal }),
-    ])
-    if (isFirst && contender !== undefined) return contender
-    void leave(client, nodes).catch(() => undefined)
-  } catch (error) {
-    void joined.then((contender) => leave(client, contender)).catch(() => undefined)
-    if (!isRecoverable(client, error)) throw error
-  } finally {
-    forget()
-    signal?.removeEventListener("abort", abort)
+export const waitForTurn = (client: RecipeClient, queue: string, kind: ContenderKind, options: TurnOptions): Promise<Contender> => {
+  const inSession = (waiting: AbortController): Promise<Contender | undefined> => {
+    waiting.signal.throwIfAborted()
+    const forget = client.onState((state) => {
+      if (state === "expired") waiting.abort(new SessionExpired({ operation: "wait for a turn", path: queue }))
+    })
+    return tryTurn(client, queue, kind, { name: options.name, signal: waiting.signal }, true).finally(forget)
   }
-  return waitForTurn(client, queue, options)
+  return untilResult(client, options, () => linkedTo([options.signal], inSession))
 }
