@@ -4,7 +4,7 @@ import { type Client, hasEnded, type NodeData, type Stat } from "../client.ts"
 import { clockOf, sleep, unlessAborted } from "../clock.ts"
 import { NoAuth } from "../error.ts"
 import { type EventQueue, eventQueue, listenerOf } from "../events.ts"
-import type { ClientError } from "../failure.ts"
+import { isClientError } from "../failure.ts"
 import { childOf, parentOf } from "../protocol/path.ts"
 import type { WatchEvent } from "../protocol/watches.ts"
 import { ifExists, untilCurrent } from "./retry.ts"
@@ -24,12 +24,6 @@ export type CachedNode = NodeData & { readonly path: string }
 /** The copied part of the tree: one node, the node and its children, or the whole subtree. */
 type Scope = "node" | "children" | "tree"
 
-/** Listeners of a mirror. */
-type MirrorListener = {
-  readonly changed: (change: CacheChange) => void
-  readonly ended: (error: ClientError) => void
-}
-
 /** Limit of nodes that are read in parallel. */
 const readsMax = 256
 /** The longest pause before everything is read again after a failure. */
@@ -41,25 +35,17 @@ const checkMs = 10_000
 const checkedMax = 10
 
 /** The result of a read; undefined if the node does not exist, and the error if this client may not read it. */
-const readable = async <A>(request: () => Promise<A>): Promise<A | NoAuth | undefined> => {
-  try {
-    return await ifExists(request)
-  } catch (error) {
-    if (error instanceof NoAuth) return error
-    throw error
-  }
-}
+const readable = <A>(request: () => Promise<A>): Promise<A | NoAuth | undefined> =>
+  ifExists(request).catch((error: unknown) => (error instanceof NoAuth ? error : Promise.reject(error)))
+
+/** The copied nodes. The reason of `stopped` is a ClientError if the updates have ended by themselves. */
+type Mirror = Pick<Cache, "nodes" | "unreadable" | "close"> & { readonly stopped: AbortSignal }
 
 /**
  * Copies nodes, keeps the copies up to date, and resolves when all nodes have been read. The function `close` stops the updates.
  * @throws NoAuth if this client may not read the root
  */
-const mirror = async (
-  client: MirrorClient,
-  root: string,
-  scope: Scope,
-  { changed, ended }: MirrorListener,
-): Promise<Pick<Cache, "nodes" | "unreadable" | "close">> => {
+const mirror = async (client: MirrorClient, root: string, scope: Scope, changed: (change: CacheChange) => void): Promise<Mirror> => {
   const nodes = new Map<string, CachedNode>()
   const unreadable = new Map<string, NoAuth>()
   /** True if the children of a node are copied. */
@@ -113,10 +99,7 @@ const mirror = async (
     return listed === undefined || listed instanceof NoAuth ? [] : listed.children.map((name) => childOf(path, name))
   }
   const readAll = async (): Promise<void> => {
-    const before = new Map<string, CachedNode | undefined>([
-      ...Array.from(unreadable.keys(), (path) => [path, undefined] as const),
-      ...nodes,
-    ])
+    const before = new Map([...unreadable.keys(), ...nodes.keys()].map((path) => [path, nodes.get(path)]))
     let paths: readonly string[] = [root]
     while (paths.length > 0 && !isStopped()) {
       const batch = paths.slice(0, readsMax)
@@ -180,13 +163,7 @@ const mirror = async (
     }
   }
 
-  const watch = await client.watch(root, notify, {
-    recursive: scope !== "node",
-    ended: (error) => {
-      stopped.abort()
-      ended(error)
-    },
-  })
+  const watch = await client.watch(root, notify, { recursive: scope !== "node", ended: (error) => stopped.abort(error) })
   const stop = async (): Promise<void> => {
     stopped.abort()
     await watch.stop()
@@ -204,7 +181,7 @@ const mirror = async (
   isReading = false
   if (isOutdated) await refresh()
   check().catch(() => undefined)
-  return { nodes, unreadable, close: stop }
+  return { nodes, unreadable, close: stop, stopped: stopped.signal }
 }
 
 // Local copies of a node, of its children or of a subtree, which are kept up to date. (Curator: CuratorCache, NodeCache,
@@ -251,27 +228,19 @@ const cacheOf = async (client: MirrorClient, root: string, scope: Scope, { signa
   signal?.throwIfAborted()
   const listeners = new Set<(change: CacheChange) => void>()
   const queues = new Set<EventQueue<CacheChange>>()
-  /** Ends iterations that begin after the updates have stopped. Undefined as long as the cache is updated. */
-  let endLate: ((queue: EventQueue<CacheChange>) => void) | undefined
-  const mirrored = mirror(client, root, scope, {
-    changed: (change) => {
-      for (const listener of listeners) listener(change)
-      for (const queue of queues) queue.push(change)
-    },
-    ended: (error) => {
-      endLate ??= (queue) => queue.fail(error)
-      for (const queue of queues) queue.fail(error)
-    },
+  const mirrored = mirror(client, root, scope, (change) => {
+    for (const listener of listeners) listener(change)
+    for (const queue of queues) queue.push(change)
   })
-  const close = async (): Promise<void> => {
-    endLate ??= (queue) => queue.end()
-    for (const { events } of queues) void events.return(undefined as never)
-    listeners.clear()
-    await (await mirrored).close()
-  }
-  const { nodes, unreadable } = await unlessAborted(signal, mirrored).catch((error: unknown) => {
-    close().catch(() => undefined)
+  const { nodes, unreadable, stopped, close } = await unlessAborted(signal, mirrored).catch((error: unknown) => {
+    mirrored.then((late) => late.close()).catch(() => undefined)
     throw error
+  })
+  stopped.addEventListener("abort", () => {
+    listeners.clear()
+    for (const queue of queues)
+      if (isClientError(stopped.reason)) queue.fail(stopped.reason)
+      else void queue.events.return(undefined as never)
   })
   return {
     get: (path = root) => {
@@ -291,7 +260,9 @@ const cacheOf = async (client: MirrorClient, root: string, scope: Scope, { signa
       const queue: EventQueue<CacheChange> = eventQueue({ type: "reset", path: root }, () => queues.delete(queue), current)
       queues.add(queue)
       queue.abortOn(options.signal)
-      endLate?.(queue)
+      // An iteration that begins after the updates have stopped still reports the current nodes.
+      if (isClientError(stopped.reason)) queue.fail(stopped.reason)
+      else if (stopped.aborted) queue.end()
       return queue.events
     },
     close,

@@ -96,7 +96,7 @@ export type DiscoveryOptions = {
 /** Converts instances to the data of their nodes and back. */
 type Format<Payload> = {
   readonly write: (instance: ServiceInstance<Payload>) => string
-  /** Undefined if the data is not an instance. */
+  /** Undefined if the data is not an instance, or a disabled one. */
   readonly read: (data: Buffer) => ServiceInstance<Payload> | undefined
 }
 
@@ -120,8 +120,8 @@ const formatOf = <Payload>({ payloadClass }: DiscoveryOptions): Format<Payload> 
     read: (data) => {
       try {
         const found: unknown = JSON.parse(data.toString())
-        if (!isObject(found) || !("id" in found && "name" in found)) return undefined
         const instance = found as ServiceInstance<Payload>
+        if (!isObject(found) || !("id" in found && "name" in found) || instance.enabled === false) return undefined
         return "payload" in found ? { ...instance, payload: untyped(found.payload) as Payload } : instance
       } catch {
         return undefined
@@ -129,7 +129,6 @@ const formatOf = <Payload>({ payloadClass }: DiscoveryOptions): Format<Payload> 
     },
   }
 }
-const isEnabled = ({ enabled }: ServiceInstance): boolean => enabled !== false
 
 const providerOf = <Payload>(
   client: Client,
@@ -145,10 +144,7 @@ const providerOf = <Payload>(
 
   cache.onChange(() => (current = undefined))
   const instances = (): readonly ServiceInstance<Payload>[] =>
-    (current ??= [...cache.nodes.values()]
-      .flatMap(({ data }) => read(data) ?? [])
-      .filter(isEnabled)
-      .toSorted((a, b) => (a.id < b.id ? -1 : 1)))
+    (current ??= [...cache.nodes.values()].flatMap(({ data }) => read(data) ?? []).toSorted((a, b) => (a.id < b.id ? -1 : 1)))
   const works = ({ id }: ServiceInstance): boolean => {
     const recent = (failures.get(id) ?? []).filter((atMs) => elapsedMs() - atMs < downMs)
     if (recent.length === 0) failures.delete(id)
@@ -215,7 +211,7 @@ export const discovery = <Payload = unknown>(client: Client, path: string, disco
     names: (options = {}) => retryOnLoss(() => childrenOf(client, path, options)),
     instances: async (name, options = {}) => {
       const members = await group(client, childOf(path, name)).members(options)
-      return [...members.values()].flatMap((data) => format.read(data) ?? []).filter(isEnabled)
+      return [...members.values()].flatMap((data) => format.read(data) ?? [])
     },
     provider: async (name, options = {}) => providerOf(client, await childrenCache(client, childOf(path, name), options), format, options),
   }

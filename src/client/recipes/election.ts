@@ -8,12 +8,10 @@ import { clockOf, sleep } from "../clock.ts"
 import { NoNode, SessionClosed } from "../error.ts"
 import { eventQueue } from "../events.ts"
 import { childOf } from "../protocol/path.ts"
-import { named, type Reads, type RecipeClient } from "./recipe-client.ts"
+import { named, type ReadingClient, type Reads, type RecipeClient } from "./recipe-client.ts"
 import { contenderKinds, contenderNames, contendersIn, untilContenders, waitForTurn } from "./wait-queue.ts"
 import { type Lease, leaseOf } from "./lease.ts"
 import { childrenOf, linkedTo, retry, retryAcquiring, retryOnLoss, unless, untilDeleted } from "./retry.ts"
-
-type ReadingClient = Pick<Reads, "getChildren" | "getData">
 
 /** Options of a candidate. */
 export type CandidateOptions = Options & {

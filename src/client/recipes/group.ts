@@ -1,5 +1,4 @@
 /** Groups of clients: their members, and the division of shards among them. */
-import { deferred } from "../../base/deferred.ts"
 import { checkPath, type Options } from "../ask.ts"
 import { type Client, hasEnded } from "../client.ts"
 import { checkedSignal, sleep } from "../clock.ts"
@@ -11,7 +10,7 @@ import { isOver } from "../protocol/session-types.ts"
 import { type Cache, childrenCache } from "./cache.ts"
 import { lock } from "./lock.ts"
 import { type PersistentNode, persistentNode, type PersistentNodeOptions } from "./persistent-node.ts"
-import { childrenOf, ifExists, retryAcquiring, retryOnLoss } from "./retry.ts"
+import { childrenOf, forever, ifExists, retryAcquiring, retryOnLoss } from "./retry.ts"
 
 // Group membership. (Curator: GroupMember; kazoo: Party.)
 
@@ -52,8 +51,6 @@ export type ShardWork = (shard: string, stop: AbortSignal) => Promise<void>
 /** The pause between two calls of the work on a shard. Without it, work that returns at once would run in an endless loop. */
 const workPauseMs = 1000
 
-const forever = { tries: Number.POSITIVE_INFINITY, delayMaxMs: 1000 }
-
 /** The name of the group's node. */
 const membersName = "members"
 
@@ -91,40 +88,35 @@ export const partition = async (
   const removeListener = client.onState((state) => (hasEnded(client, state) ? end() : undefined))
   const waiting = { ...forever, signal: ended.signal }
 
+  /** Locks a shard, and calls `work` until `stop` is aborted. */
+  const workOn = async (shard: string, stop: AbortController): Promise<void> => {
+    const hold = await retryAcquiring(client, () => lock(client, childOf(path, shard), stop), { ...forever, signal: stop.signal })
+    hold.lost.addEventListener("abort", () => stop.abort(), { once: true })
+    const checked = checkedSignal(stop, () => (hold.lost.aborted ? stop.abort() : undefined))
+    try {
+      while (!checked.aborted) {
+        await work(shard, checked)
+        await sleep(client, workPauseMs, checked)
+      }
+    } finally {
+      await hold.release()
+    }
+  }
   const serve = async (members: Cache, shard: string, index: number): Promise<void> => {
     const isOwn = (): boolean => !ended.signal.aborted && isAssigned(members, root, index, name)
+    /** Ends the work if the shard has moved away, or ends the wait for the shard. */
+    let check = (): void => undefined
+    members.onChange(() => check())
+    ended.signal.addEventListener("abort", () => check())
     while (!ended.signal.aborted) {
       const stop = new AbortController()
-      const { promise: changed, resolve } = deferred<void>()
-      const check = (): void => {
-        if (isOwn()) return resolve()
-        stop.abort()
-        if (ended.signal.aborted) resolve()
-      }
-      const forget = members.onChange(check)
-      ended.signal.addEventListener("abort", check, { once: true })
+      check = () => (isOwn() ? undefined : stop.abort())
       try {
-        check()
-        await changed
-        if (stop.signal.aborted) continue
-        const hold = await retryAcquiring(client, () => lock(client, childOf(path, shard), stop), { ...forever, signal: stop.signal })
-        hold.lost.addEventListener("abort", () => stop.abort(), { once: true })
-        const checked = checkedSignal(stop, () => (hold.lost.aborted ? stop.abort() : undefined))
-        try {
-          while (!checked.aborted) {
-            await work(shard, checked)
-            await sleep(client, workPauseMs, checked)
-          }
-        } finally {
-          await hold.release()
-        }
+        await (isOwn() ? workOn(shard, stop) : new Promise<void>((resolve) => (check = resolve)))
       } catch (error) {
         if (stop.signal.aborted) continue
         end()
         throw error
-      } finally {
-        forget()
-        ended.signal.removeEventListener("abort", check)
       }
     }
   }

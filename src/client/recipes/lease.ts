@@ -4,7 +4,7 @@ import type { Stat } from "../client.ts"
 import { checkedSignal, sleep } from "../clock.ts"
 import { nameOf } from "../protocol/path.ts"
 import { type RecipeClient, reportsChanges } from "./recipe-client.ts"
-import { cleanUp, retry, untilDeleted } from "./retry.ts"
+import { cleanUp, forever, retry, untilDeleted } from "./retry.ts"
 import { type Contender, deleteNodes, nodesOf } from "./wait-queue.ts"
 
 /** A lock, a leadership or a permit of a semaphore. */
@@ -59,7 +59,7 @@ export const leaseOf = (
   }
   checkState(client.state)
   // Sets the watch again after every error, such as ThrottledOp. `checkState` handles the end of the session.
-  const always = { tries: Number.POSITIVE_INFINITY, delayMaxMs: 1000, when: () => true, signal: released.signal }
+  const always = { ...forever, when: () => true, signal: released.signal }
   const isOwn = ({ czxid }: Stat): boolean => czxid === contender.token
   const watchNode = async (path: string): Promise<void> => {
     await retry(client, () => untilDeleted(client, path, released, isOwn), always)

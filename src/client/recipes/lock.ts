@@ -4,7 +4,7 @@ import { BadArguments } from "../error.ts"
 import { childOf, nameOf } from "../protocol/path.ts"
 import { type Lease, leaseOf } from "./lease.ts"
 import { type Provide, provideContainer } from "./parents.ts"
-import { named, type Reads, type RecipeClient } from "./recipe-client.ts"
+import { named, type ReadingClient, type RecipeClient } from "./recipe-client.ts"
 import { untilResult } from "./retry.ts"
 import {
   contenderKinds,
@@ -46,11 +46,8 @@ export const writeLock = (client: RecipeClient, path: string, options: LockOptio
   named("writeLock", path, async () => leaseOf(client, await waitForTurn(client, path, contenderKinds.write, options)))
 
 /** The names of the clients that hold a lock or wait for it, in the order of their requests. */
-export const contendersOf = (
-  client: Pick<Reads, "getChildren" | "getData">,
-  path: string,
-  options: Options = {},
-): Promise<readonly string[]> => named("contendersOf", path, () => contenderNames(client, path, options))
+export const contendersOf = (client: ReadingClient, path: string, options: Options = {}): Promise<readonly string[]> =>
+  named("contendersOf", path, () => contenderNames(client, path, options))
 
 // A semaphore. Clients with Curator's InterProcessSemaphoreV2 can use the same semaphore.
 

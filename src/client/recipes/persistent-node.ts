@@ -7,7 +7,7 @@ import { NodeExists, NoNode } from "../error.ts"
 import type { CreateOptions, Data } from "../operations.ts"
 import { nameOf, parentOf } from "../protocol/path.ts"
 import { below, provideParent } from "./parents.ts"
-import { cleanUp, ifExists, retry, unless, untilDeleted, untilWritten } from "./retry.ts"
+import { cleanUp, forever, ifExists, retry, unless, untilDeleted, untilWritten } from "./retry.ts"
 import { createContender, leaveSoon } from "./wait-queue.ts"
 
 /** Options of a persistent node. */
@@ -108,15 +108,9 @@ export const persistentNode = async (
     await untilDeleted(client, current, { signal }, ({ ephemeralOwner }) => ephemeralOwner === session)
   }
   const keep = async (): Promise<never> => {
-    while (true) {
-      const deleted = retry(client, () => createAndWait().finally(() => (owner = undefined)), {
-        tries: Number.POSITIVE_INFINITY,
-        delayMaxMs: 1000,
-        when: () => hasExisted && !hasEnded(client, client.state),
-        signal,
-      })
-      await unless(NoNode, deleted)
-    }
+    const again = { ...forever, when: () => hasExisted && !hasEnded(client, client.state), signal }
+    const attempt = (): Promise<void> => createAndWait().finally(() => (owner = undefined))
+    while (true) await unless(NoNode, retry(client, attempt, again))
   }
   const release = async (leaving?: Options): Promise<void> => {
     released.abort()

@@ -174,6 +174,7 @@ export const leaseFrom =
       const parts = [element, claim, proof].map(deletionOf)
       /** Moves the element to the end, so that an element whose work always fails does not block the others. */
       const giveBack = async (): Promise<void> => {
+        isReleased = true
         if (isFinished || (hasParts && (await client.exists(proof)) === null)) return
         const last = { _tag: "create", path: childOf(path, samePrefix(leased)), data, sequential: true } as const
         try {
@@ -203,17 +204,13 @@ export const leaseFrom =
         } catch (error) {
           isEnding = false
           // The lease was doubtful, so the worker must not finish the task. If its session still exists, only this client can return the element.
-          if (error instanceof SessionExpired && !error.mayBeDone) void release().catch(() => undefined)
+          if (error instanceof SessionExpired && !error.mayBeDone) void claimLease.release().catch(() => undefined)
           throw error
         }
         isFinished = true
-        await release()
+        await claimLease.release()
       }
-      const release = async (ending?: Options): Promise<void> => {
-        isReleased = true
-        await claimLease.release(ending)
-      }
-      return { ...claimLease, data, done, doneParts, release, [Symbol.asyncDispose]: () => release() }
+      return { ...claimLease, data, done, doneParts }
     } catch (error) {
       const mayBeClaimed = claimed.then(() => true, mayBeDone)
       mayBeClaimed.then((exists) => (exists ? cleanUp(client, removeClaim) : undefined)).catch(() => undefined)

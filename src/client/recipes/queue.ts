@@ -226,7 +226,7 @@ const serveAll = async (client: QueueClient, path: string, calls: Calls): Promis
   }
 
   /** Looks at the queue once, and waits for the next time. */
-  const look = async (listed: Listed, present: readonly Call[], woken: Promise<void>): Promise<void> => {
+  const look = async (listed: Listed, present: () => readonly Call[], woken: Promise<void>): Promise<void> => {
     const { children, stat } = listed
     const line = waitingIn(children)
     const place = own === undefined ? -1 : line.indexOf(nameOf(own.path))
@@ -236,11 +236,7 @@ const serveAll = async (client: QueueClient, path: string, calls: Calls): Promis
 
     const elements = freeElements(listed, line, place)
     isFirst = false
-    const offerAll = (): Promise<boolean> =>
-      offer(
-        present.filter((call) => open.has(call)),
-        elements,
-      )
+    const offerAll = (): Promise<boolean> => offer(present(), elements)
     // A new node of the queue would number its elements from 0 again, so a client could read one element and delete another one with the same name.
     const isFound = await (stat === undefined || elements.size === 0
       ? offerAll()
@@ -258,13 +254,14 @@ const serveAll = async (client: QueueClient, path: string, calls: Calls): Promis
     const woken = new Promise<void>((resolve) => (calls.wake = resolve))
     // Calls of the same turn of the event loop begin together.
     await Promise.resolve()
-    const present = [...open]
+    const begun = [...open]
+    const present = (): readonly Call[] => begun.filter((call) => open.has(call))
     let listed: Listed | undefined
     try {
       listed = await list()
       await look(listed, present, woken)
     } catch (error) {
-      for (const call of present) if (!call.waits || !isRecoverable(client, error)) call.end(error)
+      for (const call of present()) if (!call.waits || !isRecoverable(client, error)) call.end(error)
     } finally {
       if (listed !== undefined) endWatch(listed)
     }

@@ -10,21 +10,21 @@ import type { WatchEvent } from "../protocol/watches.ts"
 /** The watch that a read has set. */
 export type Watching = { readonly changed: Promise<WatchEvent>; readonly unwatch?: () => void }
 
+/** A read that returns `A`, or `Watched` if it sets a watch. */
+type Read<A, Watched = A> = {
+  (path: string, options: WatchedReadOptions): Promise<Watched & Watching>
+  (path: string, options?: ReadOptions): Promise<A>
+}
+
 /** The reads of a client, or of an object that replaces one. */
 export type Reads = {
-  readonly exists: {
-    (path: string, options: WatchedReadOptions): Promise<{ readonly stat: Stat | null } & Watching>
-    (path: string, options?: ReadOptions): Promise<Stat | null>
-  }
-  readonly getData: {
-    (path: string, options: WatchedReadOptions): Promise<NodeData & Watching>
-    (path: string, options?: ReadOptions): Promise<NodeData>
-  }
-  readonly getChildren: {
-    (path: string, options: WatchedReadOptions): Promise<Children & Watching>
-    (path: string, options?: ReadOptions): Promise<Children>
-  }
+  readonly exists: Read<Stat | null, { readonly stat: Stat | null }>
+  readonly getData: Read<NodeData>
+  readonly getChildren: Read<Children>
 }
+
+/** The operations that read the contenders in a queue. */
+export type ReadingClient = Pick<Reads, "getChildren" | "getData">
 
 /** The operations of the client that most recipes need. */
 export type RecipeClient = Pick<Client, "create" | "delete" | "onState" | "state" | "sync"> &

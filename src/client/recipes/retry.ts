@@ -31,6 +31,9 @@ export type RetryOptions = Options & {
   readonly when?: (error: unknown) => boolean
 }
 
+/** Options for work in the background, which never gives up and continues soon after an outage. */
+export const forever = { tries: Number.POSITIVE_INFINITY, delayMaxMs: 1000 }
+
 type ErrorClass = abstract new (...of: never) => Error
 
 /** Creates a test for errors of these classes. */
@@ -253,9 +256,16 @@ export const untilCurrent = async (client: Partial<Pick<Client, "sync">>, path: 
 const silenceMs = 2000
 
 /**
- * Waits for a promise. Returns early if the client has no connection, or after `silenceMs`; the work then continues in the background.
+ * Deletes ephemeral nodes of this client. Repeats `remove` if the connection is lost or the server is overloaded. Stops when `remove`
+ * succeeds, or when the session has ended, because the servers then delete the nodes. Without a connection, resolves at once. If the server
+ * does not reply, resolves after `silenceMs`. In both cases, the deletion continues in the background.
  */
-const whileConnected = async (client: Pick<Client, "onState" | "state">, done: Promise<unknown>): Promise<void> => {
+export const cleanUp = async (
+  client: Pick<Client, "onState" | "state">,
+  remove: () => Promise<unknown>,
+  { signal }: Options = {},
+): Promise<void> => {
+  const removed = repeatIf(isOneOf(ConnectionLoss), () => retryOnOverload(client, remove))
   const { promise: offline, resolve } = deferred<void>()
   const check = (state: Client["state"]): void => {
     if (state !== "connected" && state !== "read-only") resolve()
@@ -264,24 +274,9 @@ const whileConnected = async (client: Pick<Client, "onState" | "state">, done: P
   const cancel = clockOf(client).after(silenceMs, resolve)
   check(client.state)
   try {
-    await Promise.race([done, offline])
+    await unlessAborted(signal, Promise.race([unless([NoNode, SessionExpired, SessionClosed], removed), offline]))
   } finally {
     forget()
     cancel()
-    done.catch(() => undefined)
   }
-}
-
-/**
- * Deletes ephemeral nodes of this client. Repeats `remove` if the connection is lost or the server is overloaded. Stops when `remove`
- * succeeds, or when the session has ended, because the servers then delete the nodes. Without a connection, resolves at once. If the server
- * does not reply, resolves after `silenceMs`. In both cases, the deletion continues in the background.
- */
-export const cleanUp = (
-  client: Pick<Client, "onState" | "state">,
-  remove: () => Promise<unknown>,
-  { signal }: Options = {},
-): Promise<void> => {
-  const removed = repeatIf(isOneOf(ConnectionLoss), () => retryOnOverload(client, remove))
-  return unlessAborted(signal, whileConnected(client, unless([NoNode, SessionExpired, SessionClosed], removed)))
 }

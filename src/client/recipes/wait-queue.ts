@@ -9,7 +9,7 @@ import { unlessAborted } from "../clock.ts"
 import { BadArguments, NoAuth, NoNode, SessionExpired } from "../error.ts"
 import type { CreateOptions, Data } from "../operations.ts"
 import { childOf, nameOf } from "../protocol/path.ts"
-import { endWatch, perClient, type Reads, type RecipeClient } from "./recipe-client.ts"
+import { endWatch, perClient, type ReadingClient, type Reads, type RecipeClient } from "./recipe-client.ts"
 import { below, keeperName, type Provide, provideContainer } from "./parents.ts"
 import {
   childrenOf,
@@ -145,11 +145,7 @@ export const withToken = async (client: Pick<Reads, "exists">, nodes: ContenderN
 }
 
 /** Reads the names of the clients in a queue, in the order of the queue. The name of a client is the data of its node. */
-export const contenderNames = async (
-  client: Pick<Reads, "getChildren" | "getData">,
-  queue: string,
-  options: Options,
-): Promise<readonly string[]> => {
+export const contenderNames = async (client: ReadingClient, queue: string, options: Options): Promise<readonly string[]> => {
   const names = await contendersIn(client, queue, await childrenOf(client, queue, options), options)
   const found = await Promise.all(names.map((name) => unless(NoNode, client.getData(childOf(queue, name), options))))
   return found.flatMap((node) => (node === undefined ? [] : [node.data.toString()]))
