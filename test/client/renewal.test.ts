@@ -1,7 +1,7 @@
 /** Clients with `renewSession` after an expired session. */
 import { describe, expect, it } from "vitest"
 import { SessionClosed, SessionExpired } from "../../src/client/error.ts"
-import { barrier, enter, lock, retry } from "../../src/client/recipes/index.ts"
+import { barrier, enter, lock, retry, semaphore } from "../../src/client/recipes/index.ts"
 import { connected, lasting, sessionTimeoutMs, worldOf } from "./world.ts"
 
 const outage = 3 * sessionTimeoutMs
@@ -48,6 +48,22 @@ describe("a client that renews its session", () => {
     expect(changes.map(({ type, path }) => `${type} ${path}`)).toEqual(["dataChanged /a", "childrenChanged /a", "created /b"])
     await world.until(client.sync())
     expect(told.slice(-2)).toEqual(["missed /a", "created /a/c"])
+  })
+
+  it("ends the waits of recipes if the reason of their abort is an expired session", async () => {
+    const world = worldOf(1)
+    const client = await lasting(world)
+    await world.until(Promise.all([lock(client, "/lock"), semaphore(client, "/licenses", 1), barrier(client, "/gate").raise()]))
+    const stop = new AbortController()
+    const waits = [
+      lock(client, "/lock", stop),
+      semaphore(client, "/licenses", 1, stop),
+      barrier(client, "/gate").pass(stop),
+      enter(client, "/round", 2, stop),
+    ].map(failure)
+    await world.until(world.pause(200))
+    stop.abort(new SessionExpired({ operation: "a request of another client", path: undefined }))
+    for (const error of await world.until(Promise.all(waits))) expect(error).toBeInstanceOf(SessionExpired)
   })
 
   it("authenticates in the new session", async () => {

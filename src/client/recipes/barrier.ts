@@ -6,18 +6,8 @@ import { BadArguments, BadVersion, NodeExists, NoNode } from "../error.ts"
 import { childOf, nameOf, parentOf } from "../protocol/path.ts"
 import { below } from "./parents.ts"
 import { endWatch, named, type Reads, type RecipeClient } from "./recipe-client.ts"
-import {
-  childrenOf,
-  readWatched,
-  retryOnLoss,
-  throughOutages,
-  unless,
-  untilCurrent,
-  untilDeleted,
-  untilResult,
-  untilWritten,
-} from "./retry.ts"
-import { inQueue, inQueueOrder, join, leave } from "./wait-queue.ts"
+import { childrenOf, readWatched, retryOnLoss, throughOutages, unless, untilCurrent, untilDeleted, untilWritten } from "./retry.ts"
+import { inQueue, inQueueOrder, join, leave, rejoining } from "./wait-queue.ts"
 
 // A barrier: a node that blocks clients as long as it exists. (Curator: DistributedBarrier.)
 
@@ -152,5 +142,5 @@ const enterRound = (client: BarrierClient, path: string, count: number, { signal
 export const enter = async (client: BarrierClient, path: string, count: number, options: Options = {}): Promise<Round> => {
   if (!Number.isInteger(count) || count < 1)
     throw new BadArguments({ operation: "enter", path, detail: `the count must be a positive integer: ${count}` })
-  return named("enter", path, () => untilResult(client, options, () => enterRound(client, path, count, options)))
+  return named("enter", path, () => rejoining(client, options, () => enterRound(client, path, count, options)))
 }

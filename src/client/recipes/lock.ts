@@ -5,13 +5,13 @@ import { childOf, nameOf } from "../protocol/path.ts"
 import { type Lease, leaseOf } from "./lease.ts"
 import { type Provide, provideContainer } from "./parents.ts"
 import { named, type ReadingClient, type RecipeClient } from "./recipe-client.ts"
-import { untilResult } from "./retry.ts"
 import {
   contenderKinds,
   contenderNames,
   createContender,
   inQueue,
   leaveSoon,
+  rejoining,
   tryTurn,
   untilContenders,
   waitForTurn,
@@ -75,5 +75,5 @@ const acquire = async (client: RecipeClient, path: string, count: number, { sign
 export const semaphore = async (client: RecipeClient, path: string, count: number, options: Options = {}): Promise<Lease> => {
   if (!Number.isInteger(count) || count < 1)
     throw new BadArguments({ operation: "semaphore", path, detail: `the count must be a positive integer: ${count}` })
-  return named("semaphore", path, () => untilResult(client, options, () => acquire(client, path, count, options)))
+  return named("semaphore", path, () => rejoining(client, options, () => acquire(client, path, count, options)))
 }

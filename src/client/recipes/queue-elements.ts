@@ -172,7 +172,7 @@ export const leaseFrom =
       /** True if this client finishes the task. A transaction with `doneParts` can fail, so the element shows if the task is finished. */
       const isFinishing = async (): Promise<boolean> => isEnding || (hasParts && (await client.exists(element)) === null)
       const parts = [element, claim, proof].map(deletionOf)
-      /** Moves the element to the end, so that an element whose work always fails does not block the others. */
+      /** Begins directly in `release`. Moves the element to the end, so that an element whose work always fails does not block the others. */
       const giveBack = async (): Promise<void> => {
         isReleased = true
         if (isFinished || (hasParts && (await client.exists(proof)) === null)) return

@@ -132,10 +132,6 @@ export const repeatIf = async <A>(
 export const throughOutages = <A>(client: object, { signal }: Options, wait: () => Promise<A>): Promise<A> =>
   repeatIf((error) => isRecoverable(client, error) && error !== signal?.reason, wait)
 
-/** Like `throughOutages`, and also repeats a wait that ends without a result. */
-export const untilResult = async <A>(client: object, options: Options, wait: () => Promise<A | undefined>): Promise<A> =>
-  (await throughOutages(client, options, wait)) ?? untilResult(client, options, wait)
-
 /** Runs work with a controller that is also aborted by each of the signals, with its reason. Reading `aborted` checks them: see `checkedSignal`. */
 export const linkedTo = async <A>(signals: readonly Options["signal"][], work: (linked: AbortController) => Promise<A>): Promise<A> => {
   const linked = new AbortController()

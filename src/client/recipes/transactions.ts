@@ -180,8 +180,10 @@ export const transactOnce = async (
     }
   }
   try {
-    do signal?.throwIfAborted()
-    while (!(await attempt(client, receipt, receipt.path ?? (await create()), partsOf, options)))
+    while (true) {
+      signal?.throwIfAborted()
+      if (await attempt(client, receipt, receipt.path ?? (await create()), partsOf, options)) return
+    }
   } catch (error) {
     if (!(error instanceof QuotaExceeded && options.removes === true)) throw error
     // Without a receipt, the transaction cannot be reverted. So an abort only counts until it is sent.

@@ -18,9 +18,9 @@ import {
   linkedTo,
   readWatched,
   retryOnLoss,
+  throughOutages,
   unless,
   untilChanged,
-  untilResult,
   untilWritten,
 } from "./retry.ts"
 
@@ -210,15 +210,13 @@ export const createContender = async (
  * several clients could get their turn at the same time
  */
 export const join = async (client: RecipeClient, queue: string, kind: ContenderKind, data?: Data): Promise<ContenderNodes> => {
-  for (let isRepeated = false; ; isRepeated = true) {
+  for (let tries = 0; tries < 2; tries += 1) {
     const contender = await createContender(client, queue, kind, data)
     if (!nodesOf(contender).some(hasLastNumber)) return contender
     await leave(client, contender)
-    if (isRepeated) {
-      const detail = `the sequence numbers below ${queue} are used up: use another node, or delete this one when no client uses it`
-      throw new BadArguments({ operation: "join a queue", path: queue, detail })
-    }
   }
+  const detail = `the sequence numbers below ${queue} are used up: use another node, or delete this one when no client uses it`
+  throw new BadArguments({ operation: "join a queue", path: queue, detail })
 }
 
 /** Deletes the nodes of a contender, in one transaction if all of them still exist. */
@@ -256,6 +254,10 @@ export const inQueue = async <A>(
     throw error
   }
 }
+
+/** Repeats `wait`, which joins a queue, until it has a result. With `renewSession`, also repeats it after an outage. */
+export const rejoining = async <A>(client: RecipeClient, options: Options, wait: () => Promise<A | undefined>): Promise<A> =>
+  (await throughOutages(client, options, wait)) ?? rejoining(client, options, wait)
 
 /** Watches the contenders in a queue until `isDone` returns true for their names, and returns these names. */
 export const untilContenders = async (
@@ -321,5 +323,5 @@ export const waitForTurn = (client: RecipeClient, queue: string, kind: Contender
     })
     return tryTurn(client, queue, kind, { name: options.name, signal: waiting.signal }, true).finally(forget)
   }
-  return untilResult(client, options, () => linkedTo([options.signal], inSession))
+  return rejoining(client, options, () => linkedTo([options.signal], inSession))
 }
