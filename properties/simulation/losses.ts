@@ -56,8 +56,8 @@ const kindNames = Object.keys(kinds) as readonly LossKind[]
 
 /**
  * A limit of the repair: without their record, missing logs beside both epoch files look like the directory of an earlier version. So the record
- * stays in this case. If the server is not intact, an earlier loss can have taken the record, and the logs stay. It can also have
- * lowered an epoch, so the record of the epochs stays.
+ * stays in this case. If the server is not intact, an earlier loss can have taken the record, and the logs stay. It can also have taken the logs or
+ * lowered an epoch, so both records stay.
  */
 const withinLimit = (files: readonly OwnFile[], loss: Loss, isIntact: boolean): Loss => {
   const { removed, changed } = loss
@@ -67,7 +67,7 @@ const withinLimit = (files: readonly OwnFile[], loss: Loss, isIntact: boolean): 
   if (!keepsEpochs) return loss
   const losesNewestLog = newestLogs.some((one) => removed.includes(one))
   const showsLoss = isIntact || files.some(isRecord) ? isRecord : isLog
-  const stays = (one: OwnFile): boolean => (losesNewestLog && showsLoss(one)) || (!isIntact && isEpochRecord(one))
+  const stays = (one: OwnFile): boolean => (losesNewestLog && showsLoss(one)) || (!isIntact && (isRecord(one) || isEpochRecord(one)))
   return { changed, removed: removed.filter((one) => !stays(one)) }
 }
 
