@@ -96,14 +96,14 @@ runtime/server/incoming.ts
 -    })
 +    })`,
   ServesWithoutLeader: mutant("a follower that has lost its leader continues to serve")`
-server/server.ts
+server/steps.ts
 -if (isEstablished(step.state.zab)) step.outputs.push
 +if (isEstablished(step.state.zab) && step.state.zab.role === "LEADING") step.outputs.push`,
   LeavesOnce: mutant("a server notices only the first loss of a leader")`
-server/server.ts
+server/steps.ts
 -|| leaving || end.isPausing) return
 +|| leaving || end.pauseMs !== 0) return
-server/server.ts
+server/steps.ts
 -end: { ...end, pauseMs: 0 }
 +end`,
   LaterAckLost: mutant("of several acknowledgements that arrive together, only the first counts")`
@@ -122,7 +122,7 @@ zab/leader.ts
 -      return ignored(Zxid.compare(zxid, learner.told) > 0 ? withLearner(state, position, { ...learner, told: zxid }) : state)
 +      return violation(state, from, "ACK of a proposal before the ACK of NEWLEADER")`,
   EpochNeverEnds: mutant("a leader continues its epoch after the last transaction counter")`
-server/server.ts
+server/steps.ts
 -  endRole(step, \`epoch \${zab.epoch} has no zxid left\`)
 -  leaveWhenDiskIsIdle(step)
 +`,
@@ -193,7 +193,7 @@ server/roles.ts
 -lacksQuorum(leader) && (leader.phase === "BROADCAST" || (isRegular && lackedQuorum))
 +leader.phase === "BROADCAST" ? !isRegular || lacksQuorum(leader) : lacksQuorum(leader) && isRegular && lackedQuorum`,
   StableRoleEnds: mutant("the timer after which a follower's role counts as stable ends this role")`
-server/server.ts
+server/steps.ts
 -end.isPausing ? leaveWhenDiskIsIdle(step) : update(step, { end: { ...end, pauseMs: 0 } })
 +(update(step, { end: { ...end, pauseMs: 0 } }), leaveWhenDiskIsIdle(step))`,
   CompactionCutsData: mutant("the compaction of the tree's memory moves the path of a node without its data", { conditions: ["amounts"] })`
@@ -207,10 +207,10 @@ runtime/server/backups.ts
 -backupParts(snapshot, digest)
 +backupParts({ [Symbol.iterator]: () => database.snapshot() }, digest)`,
   ServesUntilDiskIsIdle: mutant("a server whose role has ended serves clients until its disk has finished", { conditions: ["hangs"] })`
-server/server.ts
+server/steps.ts
 -if (isEstablished(step.state.zab)) step.outputs.push
 +if (isEstablished(step.state.zab) && step.state.unfinishedTasks === 0) step.outputs.push
-server/server.ts
+server/steps.ts
 -  step.outputs.push({ _tag: "Disconnect", wasEstablished: isEstablished(before) })
 +  step.outputs.push({ _tag: "StopServing" }, { _tag: "Disconnect", wasEstablished: isEstablished(before) })`,
   WriteBlocks: mutant("the main thread writes to the log", { conditions: ["hangs"] })`
@@ -230,7 +230,7 @@ service/service.ts
 -    if (silentMs <= settings.tickTimeMs) return
 +    if (silentMs >= 0) return`,
   KeepsStalledFollower: mutant("a leader keeps a follower that answers PING, but acknowledges nothing", { conditions: ["hangs"] })`
-server/server.ts
+server/steps.ts
 -step.outputs.push({ _tag: "DropFollower", follower, why })
 +void [follower, why]`,
   NeverAbstains: mutant("a server that reaches only one other of five wins every election", { conditions: ["outages"] })`
@@ -246,7 +246,7 @@ service/own-requests.ts
 -  finish(context, "ended")
 +`,
   DiscardedUnsaved: mutant("a server that the ensemble has continued without discards its data silently", withShortages)`
-server/server.ts
+server/steps.ts
 -if (why !== undefined) step.outputs.push({ _tag: "Repair", task: { _tag: "SaveTree" }, why })
 +void why`,
   MissingNotAwaited: mutant("a server under repair votes although a server is missing", withShortages)`

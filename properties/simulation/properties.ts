@@ -35,6 +35,7 @@ const general = {
   QuorumCommits: /^no write was acknowledged/,
   StalledFollowersLeave: /still follows, but has acknowledged nothing/,
   StopIsBrief: /is stopped, and refuses writes/,
+  FailOverIsBrief: /^after "[^"]+" of server \d+ at /,
   NewServersWait: /^the new servers have established |does not report the standalone server/,
   CredentialsApply: /^a visit of server /,
   TicketsDecide: /^at server \d+, /,

@@ -21,6 +21,7 @@ import {
   routeIn,
   type SimulatedEnsemble,
 } from "./ensemble.ts"
+import { failOverFaults, handOverFault } from "./fail-over.ts"
 import { advanceClocks, drawFaults, lateData, longFaults, type SimulatedFault, simulatedFaults } from "./faults.ts"
 import { phases } from "./event-queue.ts"
 import { fileTree } from "./file-tree.ts"
@@ -102,6 +103,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     hasLongFaults = false,
     hasHangs = false,
     hangsLong = false,
+    hasFailOvers = false,
     certainFault,
     tickTimeMs,
     firstCounter,
@@ -201,6 +203,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
   const faults: readonly SimulatedFault[] = [
     ...faultsOf(kinds),
     ...simulatedFaults(simulation, tickTimeMs),
+    handOverFault,
     ...(hasLongFaults ? longFaults : []),
     ...(apacheLearners === undefined ? [] : [lateData(tickTimeMs)]),
     ...(certainFault === flipName ? [flippedByte(simulation)] : []),
@@ -224,6 +227,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
   const drawn = sparesQuorum
     ? minorityFaults([...faults, ...hangs], shape.participants, tickTimeMs)
     : [...drawFaults(new Random(seed), faults, shape.faultKinds), ...faults.filter(({ name }) => name === certainFault), ...hangs]
+  const failOvers = hasFailOvers ? failOverFaults(simulation, shape.participants, tickTimeMs) : undefined
   const lose = loseOf(simulation, durability, () => repairs!)
   const losses = hasLosses && !sparesQuorum ? lossFaults({ ...shape, lose, repairs: () => repairs!, tickTimeMs, others: faults }) : []
   const shortages = hasShortages ? shortagesOf(simulation, { ...shape, lose, continues: packets.acceptLostCommits }) : undefined
@@ -270,7 +274,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
       ...((checkedLimits ?? credentials ?? kerberos) && { checkServers }),
       // With many other kinds of faults, losses would be rare.
       faults: [
-        ...drawn,
+        ...(failOvers?.faults ?? drawn),
         ...losses,
         ...(drawn.length > 10 ? [...losses, ...losses] : []),
         ...(tls === "switched on" ? [tlsChange()] : []),
@@ -313,6 +317,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     ...followers.wrong(),
     ...(repairs?.wrong() ?? []),
     ...(probe?.wrong() ?? []),
+    ...(failOvers?.wrong() ?? []),
     ...(ensemble?.blockingCalls.slice(0, 1) ?? []),
     ...stopProblems(log, ensemble?.troubles.all ?? [], timeLimits),
     ...leaderProblems(log),

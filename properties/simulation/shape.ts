@@ -28,6 +28,8 @@ export type Shape = Required<
   readonly hasHangs?: boolean
   /** True if all these faults last longer than the ensemble may need to acknowledge writes again. */
   readonly hangsLong?: boolean
+  /** True if the only faults are those of fail-over.ts. */
+  readonly hasFailOvers?: boolean
   /** True for faults that are useful only in long runs. */
   readonly hasLongFaults?: boolean
   /** True for clients that use the recipes of `src/client`. */
@@ -277,11 +279,11 @@ const replacing: readonly (readonly [Condition, (random: Random, shape: Shape) =
   ["shortages", () => ({ hasShortages: true, hasOperator: false, reconfigures: false })],
 ]
 
-/** The servers of a run whose conditions select them. Losses have other effects with each number of voters, so these are equally frequent. */
+/** The servers of a run whose conditions select them. Losses and partitions have other effects with each number of voters, so these are equally frequent. */
 const sizeIn = (random: Random, conditions: readonly Condition[]): Partial<Shape> => {
   const all = [3, 4, 5]
   const selected = all.filter((_, at) => conditions.includes(sizeConditions[at]!))
-  if (selected.length === 0 && !conditions.includes("losses") && !conditions.includes("shortages")) return {}
+  if (selected.length === 0 && !conditions.some((one) => one === "losses" || one === "shortages" || one === "failover")) return {}
   return { participants: pick(random, selected.length === 0 ? all : selected), observers: random.chance(0.25) ? 1 : 0 }
 }
 
@@ -314,8 +316,24 @@ const withKerberos = (shape: Shape): Shape =>
     ? shape
     : { ...shape, hasKerberos: true, reconfigures: false, settings: [...shape.settings, loginLine] }
 
+/** The targets of a fail-over hold for an ordinary zoo.cfg, and without other faults. So only the size and TLS remain of the other conditions. */
+const failOverShape = ({ conditions = [], ...plan }: Drawing): Shape => {
+  const shape = firstShapeOf({ ...plan, conditions: [] })
+  return {
+    ...shape,
+    ...sizeIn(new Random(plan.seed * 10_000 + 9400), conditions),
+    ...(conditions.includes("tls") && { tls: "always" }),
+    hasFailOvers: true,
+    // The disks are in memory.
+    settings: ["preAllocSize=16"],
+    reconfigures: false,
+    faultMaxMs: shape.tickTimeMs,
+  }
+}
+
 /** Draws the servers, clients and faults of a run. */
 export const shapeOf = (plan: Drawing): Shape => {
+  if (plan.conditions?.includes("failover") === true) return failOverShape(plan)
   let shape = firstShapeOf(plan)
   for (const [index, [condition, change]] of replacing.entries())
     if (plan.conditions?.includes(condition) === true) shape = { ...shape, ...change(new Random(plan.seed * 10_000 + 9000 + index), shape) }

@@ -25,6 +25,7 @@ const conditions = {
   pauses: "clients with leases are paused until their sessions expire, while servers have no faults",
   hangs: "disks also hang, and links also fail in one direction or between random pairs",
   outages: "all faults are hangs and partial partitions, and last long enough to show if writes continue",
+  failover: "single failures of a leader or a link, in which clients must stay connected and wait only briefly",
   scrubbing: "servers check their files every few ticks, and bytes of these files flip",
   losses: "a minority of the servers lose files, or bytes in them change, also during a repair",
   shortages: "at the end, too few servers are intact: first all are present, and then an operator continues without the leader",
@@ -55,6 +56,7 @@ const available: Readonly<Record<Subject, readonly Condition[]>> = {
     "losses",
     "shortages",
     "kerberos",
+    "failover",
   ],
   service: [
     "counters",
@@ -106,6 +108,7 @@ const furtherShares: { readonly [condition in Condition]?: number } = {
   administration: 0.15,
   pauses: 0,
   outages: 0,
+  failover: 0,
   scrubbing: 0,
   losses: 0.15,
   shortages: 0,

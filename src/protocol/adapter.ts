@@ -7,7 +7,8 @@ import { epochMax } from "../base/zxid.ts"
 import type { Configuration, VersionedConfiguration } from "../server/membership.ts"
 import type { RoleSettings as ProcessRoleSettings } from "../server/roles.ts"
 import type { Rules } from "../server/rules.ts"
-import { type Draft, machineOf, steps } from "../server/server.ts"
+import { machineOf, take as takeAsProcess } from "../server/server.ts"
+import * as steps from "../server/steps.ts"
 import type { Input as ProcessInput, Recovered, Settings as ProcessSettings, State, StepResult } from "../server/state.ts"
 import type { Input as ZabInput } from "../zab/state.ts"
 import { createZab, type Zab } from "../zab/zab.ts"
@@ -54,13 +55,15 @@ const settingsIn = (state: State): RoleSettings => state.end.settings
 /** The inputs that a Zab with other rules can have; see `ZabPartInput`. */
 const ofOtherZab: ReadonlySet<string> = new Set(["Flushed", "Apply"])
 
-const take = (step: Draft, input: Input): void => {
+const take = (step: steps.Draft, input: Input): void => {
   const { role } = step.state.zab
   switch (input._tag) {
     case "LeaderLost":
       return steps.leaveLeader(step, input.why ?? "lost its leader")
     case "LearnerLost":
-      return role === "LEADING" ? steps.take(step, { _tag: "ConnectionLost", other: input.learner, why: "", isReplaced: false }) : undefined
+      return role === "LEADING"
+        ? takeAsProcess(step, { _tag: "ConnectionLost", other: input.learner, why: "", isReplaced: false })
+        : undefined
     case "QuorumLost":
       return steps.resign(step, input.why ?? "lost its quorum")
     case "SuccessorNamed":
@@ -70,12 +73,12 @@ const take = (step: Draft, input: Input): void => {
     case "Committed":
       return steps.committed(step, input.configuration)
     default:
-      return ofOtherZab.has(input._tag) ? void steps.runZab(step, input as ZabInput) : steps.take(step, input)
+      return ofOtherZab.has(input._tag) ? void steps.runZab(step, input as ZabInput) : takeAsProcess(step, input)
   }
 }
 
 /** Takes an input without the decisions that depend on earlier notifications. */
-const takeAndForget = (step: Draft, input: Input): void => {
+const takeAndForget = (step: steps.Draft, input: Input): void => {
   const { peers, leaving, isWithdrawn, zab } = step.state
   if (input._tag === "PeerDisconnected" || input._tag === "PeerUnreachable") return
   const promised = input._tag === "Received" && "acceptedEpoch" in input.packet ? input.packet.acceptedEpoch : epochMax
@@ -89,7 +92,8 @@ const takeAndForget = (step: Draft, input: Input): void => {
 
 /** Creates the state machine for a set of rules. `zab` is the part between two elections. */
 export const createServer = (rules: Rules, zab: Zab = createZab(rules.zab)): Server => {
-  const handle = (step: Draft, input: Input): void => (settingsIn(step.state).remembersVotes === false ? takeAndForget : take)(step, input)
+  const handle = (step: steps.Draft, input: Input): void =>
+    (settingsIn(step.state).remembersVotes === false ? takeAndForget : take)(step, input)
   const { start, step } = machineOf(rules, zab, handle)
   // A resignation is the last part of a step. If the disk is never idle, it only adds outputs and sets `leaving`, which can be undone.
   const staying = machineOf({ ...rules, mayLeave: () => false }, zab, (draft, input: Input) => {

@@ -5,7 +5,7 @@
 import { assert } from "../base/assert.ts"
 import type { ServerId } from "../base/ensemble.ts"
 import type { Zxid } from "../base/zxid.ts"
-import type { Notification } from "../election/notification.ts"
+import type { Heartbeat, Notification } from "../election/notification.ts"
 import type { DiskTask } from "../zab/disk-task.ts"
 import type { Packet, Txn } from "../zab/packet.ts"
 import type { Output as ZabOutput } from "../zab/state.ts"
@@ -37,6 +37,7 @@ export type ZabHost = {
 export type Host = ZabHost & {
   // The network
   notify?(to: ServerId, notification: Notification): void
+  sendHeartbeat?(to: ServerId, heartbeat: Heartbeat): void
   call?(peer: ServerId): void
   acceptLearners?(): void
   connect(leader: ServerId): void
@@ -57,7 +58,10 @@ export type Host = ZabHost & {
   serve?(mode: ServingMode, epoch: number): void
   established?(members: Members | undefined): void
   stopServing?(): void
+  stopReading?(): void
+  cutOff?(isCutOff: boolean): void
   leadConfirmed?(): void
+  handOverRefused?(why: string): void
   readyToStop?(): void
 }
 
@@ -92,6 +96,8 @@ export const execute = (host: Host, output: Output): void => {
       if (asked._tag === "Send") return host.notify?.(asked.to, asked.notification)
       return asked._tag === "SetTimer" ? host.setTimer?.("election", asked.afterMs, 0) : host.stopTimer?.("election")
     }
+    case "Heartbeat":
+      return host.sendHeartbeat?.(output.to, output.heartbeat)
     case "Call":
       return host.call?.(output.peer)
     case "AcceptLearners":
@@ -125,6 +131,12 @@ export const execute = (host: Host, output: Output): void => {
       return host.established?.(output.members)
     case "StopServing":
       return host.stopServing?.()
+    case "StopReading":
+      return host.stopReading?.()
+    case "CutOff":
+      return host.cutOff?.(output.isCutOff)
+    case "HandOverRefused":
+      return host.handOverRefused?.(output.why)
     case "LeadConfirmed":
       return host.leadConfirmed?.()
     case "ReadyToStop":

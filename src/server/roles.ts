@@ -5,7 +5,7 @@
  * happens again and again. For example, a leader whose configuration does not contain this server closes the connection at once. In the next
  * election, the other servers name the same leader. Without a pause, this server would connect and be refused as fast as the machine allows.
  *
- * Some servers need no election to find their next leader. A leader that a reconfiguration removes names its successor. The successor then
+ * Some servers need no election to find their next leader. A leader that is stopped or removed names its successor. The successor then
  * leads, and the others follow it. A learner that cannot truncate its log returns to its leader, because the leader may need it for a quorum.
  */
 import { isVoter, positionOf, type ServerId } from "../base/ensemble.ts"
@@ -87,8 +87,11 @@ export const timerOfPhase = ({ settings, pauseMs }: RoleEnd, before: ZabState, {
   return before.role !== role && role === "FOLLOWING" && pauseMs > 0 ? timer(settings.settledMs) : undefined
 }
 
-/** The time for which a removed leader continues to lead, so that the commit of the reconfiguration reaches its learners and clients. */
-const handOverMs = 50
+/** The time for which a leader continues to lead after it has named its successor, so that its last packets reach its learners and clients. */
+export const handOverMs = 50
+
+/** The epoch in the zxid of the PING that names a successor. The counter is its id. */
+export const successorEpoch = -3
 
 /** The values of a leader that a reconfiguration has removed from the participants, and the timer after which it resigns. */
 export const afterRemoval = (end: RoleEnd): { readonly end: RoleEnd; readonly pause: SetTimer } => ({
@@ -157,9 +160,10 @@ export const senderOfClientTraffic = (state: State, peer: ServerId): "leader" | 
  *
  * - `synchronizing`: a participant is being synchronized. This can take long and shows no progress, so the leader still accepts writes.
  * - `waiting`: the leader proposes nothing more, and waits for the followers that make progress.
+ * - `handingOver`: the leader has named its successor.
  * - `ready`: the process can end.
  */
-export type Shutdown = "none" | "synchronizing" | "waiting" | "ready"
+export type Shutdown = "none" | "synchronizing" | "waiting" | "handingOver" | "ready"
 
 const noLearners: readonly ServerId[] = []
 
@@ -194,6 +198,9 @@ export const participantsBehind = ({ zab: leader, synchronizedLast: upToDate }: 
 
 /** True while a server leads an established epoch. */
 export const leads = (state: State): boolean => state.zab.role === "LEADING" && servesInRole(state)
+
+/** True while a leader proposes transactions. */
+export const acceptsWrites = (state: State): boolean => leads(state) && (state.shutdown === "none" || state.shutdown === "synchronizing")
 
 /** True if a leader has a connected participant that has not got UPTODATE yet. */
 export const synchronizesParticipant = ({ settings: { ensemble }, learners }: ZabState): boolean =>

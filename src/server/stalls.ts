@@ -8,6 +8,7 @@
 import { isQuorum, type ServerId } from "../base/ensemble.ts"
 import * as Zxid from "../base/zxid.ts"
 import { isSynchronized, lastKnown, type State as ZabState } from "../zab/state.ts"
+import { isBroken } from "./heartbeats.ts"
 import { limitsOf, participantsBehind } from "./roles.ts"
 import type { State } from "./state.ts"
 
@@ -92,5 +93,8 @@ export const hasNothingToAwait = (state: State): boolean => {
   const { zab, stalls, end } = state
   const limitMs = Math.max(limitsOf(end.settings).tickMs, stopWaitMinMs)
   const isStalled = (stall: Stall | undefined): boolean => stall !== undefined && stall.ms >= limitMs
-  return (zab.pending.length === 0 || isStalled(stalls.commits)) && participantsBehind(state).every((id) => isStalled(stalls.followers[id]))
+  return (
+    (zab.pending.length === 0 || isStalled(stalls.commits)) &&
+    participantsBehind(state).every((id) => isStalled(stalls.followers[id]) || isBroken(state, id))
+  )
 }

@@ -8,6 +8,7 @@ import {
   type Settings as ElectionSettings,
   type State as ElectionState,
 } from "../election/election.ts"
+import type { Heartbeat } from "../election/notification.ts"
 import type { Packet, Txn } from "../zab/packet.ts"
 import {
   actions as zabActions,
@@ -19,6 +20,7 @@ import {
 } from "../zab/state.ts"
 import type { HeldSnapshot } from "../zab/arrival.ts"
 import type { Confirmation } from "./confirmation.ts"
+import type { Heartbeats } from "./heartbeats.ts"
 import type { Configuration, ConfigurationReader, Members, VersionedConfiguration } from "./membership.ts"
 import type { KnownCommit, Loss, Repair, RepairResult, RepairTask } from "./repair.ts"
 import type { RoleEnd, RoleSettings, ServingMode, Shutdown } from "./roles.ts"
@@ -78,6 +80,10 @@ export type State = {
   readonly confirmation?: Confirmation | undefined
   /** Missing until an established role has ended. */
   readonly knownCommit?: KnownCommit | undefined
+  /** Missing until the first `Beat`. Without beats, a server behaves as ZooKeeper's do. */
+  readonly heartbeats?: Heartbeats | undefined
+  /** Present while `shutdown` is not the end of the process, but a hand-over at an operator's request. */
+  readonly transfer?: { readonly to: ServerId | undefined } | undefined
 }
 
 /**
@@ -88,7 +94,7 @@ export type State = {
  * - `calls`: the next attempts to reach other servers
  * - `members`: attempts to find a leader with the configuration of another server, and the pauses between them
  * - `readOnly`: the time without a leader after which read-only clients are served
- * - `shutdown`: the time for which a stopped leader waits for its followers
+ * - `shutdown`: the time for which a leader that stops or hands over waits for its followers
  * - `repair`: the next poll of a server under repair
  */
 export const timerNames = ["role", "founding", "calls", "members", "readOnly", "shutdown", "repair"] as const
@@ -111,6 +117,11 @@ export type Input =
   | { readonly _tag: "Notified"; readonly notification: Extract<ElectionInput, { _tag: "Received" }> }
   /** The process must stop. It can end when the server answers with `ReadyToStop`. */
   | { readonly _tag: "StopRequested" }
+  /** An operator asks this leader to hand over, to the server `to` or to any. */
+  | { readonly _tag: "HandOverRequested"; readonly to: ServerId | undefined }
+  /** `beatMs` have passed. `busyMs` is the longest step that the process expects. */
+  | { readonly _tag: "Beat"; readonly busyMs: number }
+  | { readonly _tag: "HeartbeatReceived"; readonly from: ServerId; readonly heartbeat: Heartbeat }
   /** The service must know that this server still leads. The answer is `LeadConfirmed`, unless the role ends first. */
   | { readonly _tag: "ConfirmationRequested" }
   /** An operator lets this server under repair vote, although intact servers are missing. */
@@ -183,6 +194,14 @@ export type Output =
   /** Starts or stops the service for clients. In every mode except `read-only`, the epoch is established. */
   | { readonly _tag: "Serve"; readonly mode: ServingMode; readonly epoch: number }
   | { readonly _tag: "StopServing" }
+  /** The process is about to end, so the service must read no more requests, and answer those that it has. */
+  | { readonly _tag: "StopReading" }
+  /** While `isCutOff` is true, this server has no working leader, and its clients must move. `Serve` ends this, too. */
+  | { readonly _tag: "CutOff"; readonly isCutOff: boolean }
+  /** Sends a heartbeat on the election port, if that is possible at once. */
+  | { readonly _tag: "Heartbeat"; readonly to: ServerId; readonly heartbeat: Heartbeat }
+  /** The answer to `HandOverRequested`, unless the hand-over begins. `why` is for the operator. */
+  | { readonly _tag: "HandOverRefused"; readonly why: string }
   /** No later epoch was established at the time of the last `ConfirmationRequested`. */
   | { readonly _tag: "LeadConfirmed" }
   /** The process can end. This is the answer to `StopRequested`. */

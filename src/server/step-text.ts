@@ -11,8 +11,10 @@ import type { State, Step } from "./state.ts"
  */
 export const roleText = ({ election: { state, vote, clock } }: Pick<State, "election">): string => {
   const known = vote.leader !== nobody
-  const epoch = known ? String(vote.peerEpoch) : "none"
-  const zxid = known ? Zxid.format(vote.zxid) : "none"
+  // An observer that was told its leader has no history in its vote.
+  const hasHistory = known && !Zxid.equal(vote.zxid, Zxid.none)
+  const epoch = hasHistory ? String(vote.peerEpoch) : "none"
+  const zxid = hasHistory ? Zxid.format(vote.zxid) : "none"
   return `${state} leader=${known ? vote.leader : "none"} round=${clock} peerEpoch=${epoch} zxid=${zxid}`
 }
 
@@ -38,8 +40,9 @@ export const shortageText = (state: State): string | undefined => {
 
 /** Names the servers for which a stopped leader waits, or has waited in vain. */
 const shutdownLines = (state: State): readonly string[] => {
+  if (state.shutdown === "handingOver") return [`hands over to server ${state.end.successor}`]
   const behind = state.zab.role === "LEADING" ? participantsBehind(state) : []
-  if (state.shutdown === "none" || behind.length === 0) return noLines
+  if (state.shutdown === "none" || state.transfer !== undefined || behind.length === 0) return noLines
   const servers = serversText(behind)
   const lines = {
     synchronizing: `continues to lead until ${servers} can follow`,
@@ -73,6 +76,11 @@ const linesOf = (before: State | undefined, state: State, reason: string | undef
     ...(state.abstainsMs > 0 && before?.abstainsMs === 0
       ? ["hears too few voters to lead, and abstains; check the links to the others"]
       : []),
+    ...(state.heartbeats?.isCutOff === true && before?.heartbeats?.isCutOff === false
+      ? [
+          `reaches ${state.zab.role === "LEADING" ? "too few followers" : "no leader with a quorum"}, and lets its clients move; check the links to the others`,
+        ]
+      : []),
     ...repairLines(before, state),
     ...(before?.shutdown === state.shutdown ? noLines : shutdownLines(state)),
   ]
@@ -88,6 +96,7 @@ export const isUsual = ({ before, state, moves }: Step): boolean =>
   before.isWithdrawn === state.isWithdrawn &&
   before.abstainsMs === state.abstainsMs &&
   before.repair === state.repair &&
+  before.heartbeats?.isCutOff === state.heartbeats?.isCutOff &&
   before.shutdown === state.shutdown
 
 /**

@@ -90,13 +90,17 @@ export const withNotification = (peers: Peers, from: ServerId, notification: Not
 export const withoutLearners = (peers: Peers): Peers =>
   Object.entries(peers).reduce((all, [id, { isLearner }]) => (isLearner ? withPeer(all, Number(id), { isLearner: false }) : all), peers)
 
-/** True while the election waits for a better vote, but every other voter has sent the same vote or is gone. */
-const hasAllVotes = (peers: Peers, election: Election): boolean =>
+/** True while the election waits for a better vote, but every other voter has sent the same vote, is gone or is silent. */
+const hasAllVotes = (peers: Peers, election: Election, isSilent?: (id: ServerId) => boolean): boolean =>
   election.state === "LOOKING" &&
   election.waiting &&
   otherVoters(election).every((id) => {
     const { last, connection } = peerOf(peers, id)
-    return (last !== undefined && last.electionEpoch === election.clock && equal(last, election.vote)) || connection === "gone"
+    return (
+      (last !== undefined && last.electionEpoch === election.clock && equal(last, election.vote)) ||
+      connection === "gone" ||
+      isSilent?.(id) === true
+    )
   })
 
 /** The voters that propose a worse vote than this server, and have not shortened a delay yet. */
@@ -109,8 +113,13 @@ const behind = (peers: Peers, election: Election): readonly ServerId[] =>
       })
 
 /** The length of the election timer. `usualMs` is the delay that the protocol asks for. */
-export const timerLength = (peers: Peers, election: Election, usualMs: number): { readonly peers: Peers; readonly afterMs: number } => {
-  if (hasAllVotes(peers, election)) return { peers, afterMs: 0 }
+export const timerLength = (
+  peers: Peers,
+  election: Election,
+  usualMs: number,
+  isSilent?: (id: ServerId) => boolean,
+): { readonly peers: Peers; readonly afterMs: number } => {
+  if (hasAllVotes(peers, election, isSilent)) return { peers, afterMs: 0 }
   const worse = behind(peers, election)
   if (worse.length === 0) return { peers, afterMs: usualMs }
   const answered = worse.reduce((all, id) => withPeer(all, id, { isAnswered: true }), peers)
@@ -145,6 +154,12 @@ export const mustWait = (peers: Peers, election: Election, from: ServerId, { sta
 /** The votes that wait, with their senders. */
 export const waitingVotes = (peers: Peers): readonly (readonly [ServerId, Notification])[] =>
   Object.entries(peers).flatMap(([id, { isWaiting, last }]) => (isWaiting && last !== undefined ? [[Number(id), last] as const] : []))
+
+/** The votes of the present round that have arrived while this server still had its role. Their senders repeat them only after a timeout. */
+export const earlyVotes = (peers: Peers, { clock }: Election): readonly (readonly [ServerId, Notification])[] =>
+  Object.entries(peers).flatMap(([id, { last, connection }]) =>
+    connection === "open" && last?.state === "LOOKING" && last.electionEpoch >= clock ? [[Number(id), last] as const] : [],
+  )
 
 /** True if this server leads, but the voters that look for another leader prevent a quorum of followers. */
 export const isAbandoned = (peers: Peers, { state, clock, settings: { ensemble, self } }: Election): boolean => {
@@ -292,12 +307,12 @@ const ahead = ({ founding, election, peers }: State): readonly Output[] =>
     return isAhead ? [{ _tag: "AwaitStandalone", server, zxid }] : []
   })
 
+/** True if a standalone member may have newer data than the proposed leader. */
+export const mustAsk = (state: State): boolean =>
+  state.founding.isActive && (unheard(state.peers, state.election).length > 0 || ahead(state).length > 0)
+
 /** True if a quorum agrees on a leader, but the checks are not complete. */
-export const isDeciding = (state: State): boolean => {
-  const { founding, election, peers } = state
-  if (!founding.isActive || election.state !== "LOOKING" || !election.waiting) return false
-  return unheard(peers, election).length > 0 || ahead(state).length > 0
-}
+export const isDeciding = (state: State): boolean => state.election.state === "LOOKING" && state.election.waiting && mustAsk(state)
 
 /** True if `isDeciding` returns true, and the proposed leader has no transaction. */
 const isFounding = (state: State): boolean => {

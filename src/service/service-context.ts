@@ -27,6 +27,10 @@ export type ServiceContext = {
   epoch: number
   /** Undefined unless the server keeps its connections between two roles. */
   hold: Hold | undefined
+  /** True if the process is about to end, and reads no more requests. */
+  isStopping: boolean
+  /** True while the server has no working leader, and expects none soon. */
+  isCutOff: boolean
   readonly gate: Gate
   leases: Leases
   readonly connections: Set<Connection>
@@ -98,8 +102,11 @@ export const removeOutstanding = (context: ServiceContext, { bytes }: Pending): 
 export const withheldBytesPaused = 65_536
 
 /** Reads a connection again, unless another reason against it remains. */
-export const continueReading = ({ hold }: ServiceContext, { phase, paused, awaitsLogin, withheld, transport }: Connection): void => {
-  if (awaitsLogin) return
+export const continueReading = (
+  { hold, isStopping }: ServiceContext,
+  { phase, paused, awaitsLogin, withheld, transport }: Connection,
+): void => {
+  if (awaitsLogin || isStopping) return
   if (phase === "open" && hold === undefined && !paused && (withheld?.bytes ?? 0) < withheldBytesPaused) transport.resume()
 }
 

@@ -37,6 +37,7 @@ import { type Connection, firstPending, newConnection } from "./connection.ts"
 import { gateOf } from "./gate.ts"
 import { beginHold, canContinue, closeAll, endHold } from "./holding.ts"
 import { confirmRenewals, leadConfirmed, noLeases, probeAnswered, probeSession, releaseWaiters, whenConfirmed } from "./leases.ts"
+import { cutOff, owesAnswers, stopReading } from "./leaving.ts"
 import { continueMemberChange, moveXid, orderRequest, parseWrite } from "./ordering.ts"
 import { endOwn, leaveOwn, orderForLearner, orderOwn, syncSelf } from "./own-requests.ts"
 import {
@@ -82,6 +83,12 @@ export type Service = {
   readonly stop: () => void
   /** Ends the role, but holds the connections for the next one if that is possible. */
   readonly suspend: () => void
+  /** Reads no more requests, and accepts no connection, because the process is about to end. */
+  readonly stopReading: () => void
+  /** True while a request that was read has no answer, in a role. */
+  readonly owesAnswers: () => boolean
+  /** Disconnects and refuses clients while this server has no working leader, so that they keep their sessions elsewhere. */
+  readonly cutOff: (isCutOff: boolean) => void
   /** Must be called when the log was truncated or replaced, because the answers that wait for the next role may then be wrong. */
   readonly treeReplaced: () => void
   /** On a leader: handles the answer to `confirmLead`. */
@@ -139,6 +146,8 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
     mode: undefined,
     epoch: 0,
     hold: undefined,
+    isStopping: false,
+    isCutOff: false,
     gate: gateOf({
       elapsedMs: dependencies.elapsedMs,
       renew: (connection) => void renewSession(connection),
@@ -368,7 +377,7 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
 
   return {
     accept: (transport) => {
-      if (context.mode === undefined && context.hold === undefined) return undefined
+      if ((context.mode === undefined && context.hold === undefined) || context.isStopping || context.isCutOff) return undefined
       const connection = newConnection(transport, dependencies.wallClockMs())
       context.connections.add(connection)
       return {
@@ -387,6 +396,7 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
       if (context.hold !== undefined && !continues) closeAll(context)
       context.mode = mode
       context.epoch = epoch
+      context.isCutOff = false
       reportedAtMs = dependencies.elapsedMs()
       context.preparation.forget()
       if (settings.ttlOf353Enabled) adoptTtlNodesOf353(dependencies.tree())
@@ -403,6 +413,9 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
       if (context.hold === undefined) stop()
       else endRole()
     },
+    stopReading: () => stopReading(context),
+    owesAnswers: () => owesAnswers(context),
+    cutOff: (isCutOff) => cutOff(context, isCutOff),
     treeReplaced: () => (context.hold === undefined ? undefined : closeAll(context)),
     leadConfirmed: () => leadConfirmed(context),
     applied,

@@ -60,7 +60,7 @@ export const takeFrame = (bytes: Uint8Array): StreamDecoding<Uint8Array> => {
 // The message in a frame.
 
 /** The server states in the order of their numbers. */
-const states: readonly ServerState[] = ["LOOKING", "FOLLOWING", "LEADING", "OBSERVING"]
+export const serverStates: readonly ServerState[] = ["LOOKING", "FOLLOWING", "LEADING", "OBSERVING"]
 
 const shortBytes = 28
 const middleBytes = 40
@@ -81,7 +81,7 @@ export const encodeNotification = (notification: Notification): Uint8Array => {
   assert(text.length <= configurationBytesMax, "a notification with its configuration fits into a message")
   const bytes = new Uint8Array(version === 0 ? middleBytes : headerBytes + text.length)
   const view = viewOf(bytes)
-  view.setInt32(0, states.indexOf(notification.state))
+  view.setInt32(0, serverStates.indexOf(notification.state))
   writeLong(view, 4, notification.leader)
   writeZxid(view, 12, notification.zxid)
   writeLong(view, 20, notification.electionEpoch)
@@ -121,7 +121,7 @@ export const decodeNotification = (bytes: Uint8Array): Decoding<Notification> =>
     return refused("notification-length", `a notification has ${shortBytes}, ${middleBytes} or more bytes, not ${bytes.length}`)
   }
   const view = viewOf(bytes)
-  const state = states[view.getInt32(0)]
+  const state = serverStates[view.getInt32(0)]
   if (state === undefined) return refused("notification-state", `the server state is ${view.getInt32(0)}; it must be between 0 and 3`)
   const leader = readLong(view, 4)
   if (leader === undefined) return outOfRange("leader", view, 4)

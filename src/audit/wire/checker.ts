@@ -88,9 +88,8 @@ const observedElection = (
         onViolation({ ...found, packet, from: nameOf(from), to: nameOf(to), phase: "election", timeMs, before: last.list() })
       }
       const unreadable = readers[side].read(bytes, (item, end) => {
-        if (item._tag === "Handshake") {
-          const { sid } = item.handshake
-          if (sid !== "anonymous") caller = sid
+        if (item._tag !== "Notification") {
+          if (item._tag === "Handshake" && item.handshake.sid !== "anonymous") caller = item.handshake.sid
           gate?.({ ...item, ...ends() }, end, () => undefined)
           return
         }

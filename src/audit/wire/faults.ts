@@ -182,6 +182,8 @@ export const faultsOf = ({ rules, now, wake, onFault }: FaultsOptions): Faults =
 
   return {
     decide: (message) => {
+      // Rules count the messages of ZooKeeper's protocol.
+      if (message._tag === "Heartbeat") return passes
       if (open.size > 0) endOpenFaults(message)
       for (const state of states) {
         const { rule } = state

@@ -10,6 +10,7 @@ export type Message = { readonly from: ServerId | undefined; readonly to: Server
   | { readonly _tag: "Packet"; readonly packet: WirePacket }
   | { readonly _tag: "Handshake"; readonly handshake: Handshake }
   | { readonly _tag: "Notification"; readonly notification: Notification }
+  | { readonly _tag: "Heartbeat" }
 )
 
 /**
@@ -92,6 +93,6 @@ export const messageText = (message: Message): string => {
       ? packetText(message.packet)
       : message._tag === "Notification"
         ? `notification: ${notificationText(message.notification)}`
-        : "handshake"
+        : message._tag.toLowerCase()
   return `${nameOf(message.from)} to ${nameOf(message.to)}: ${text}`
 }

@@ -2,6 +2,7 @@
 import type { Notification } from "../../election/notification.ts"
 import { type Decoding, type StreamDecoding, viewOf } from "../../wire/decoding.ts"
 import { type Handshake, takeHandshake } from "../../wire/handshake.ts"
+import { isHeartbeat } from "../../wire/heartbeat.ts"
 import { decodeNotification, takeFrame } from "../../wire/notification.ts"
 import { snapshotScanner } from "../../wire/packet-stream-snapshot.ts"
 import type { PacketSender } from "../../wire/quorum-packet.ts"
@@ -121,6 +122,7 @@ type ElectionItem =
   | { readonly _tag: "Handshake"; readonly handshake: Handshake }
   /** The notification can be invalid, because only the frame is needed to find the next one. */
   | { readonly _tag: "Notification"; readonly notification: Decoding<Notification> }
+  | { readonly _tag: "Heartbeat" }
 
 /** Creates the reader for one direction. */
 export const electionReader = (isCaller: boolean): StreamReader<ElectionItem> => {
@@ -163,7 +165,8 @@ export const electionReader = (isCaller: boolean): StreamReader<ElectionItem> =>
         const frame = next(takeFrame(bytes))
         if (frame === undefined) return keep()
         if ("what" in frame) return frame
-        each({ _tag: "Notification", notification: decodeNotification(frame) }, before)
+        if (isHeartbeat(frame)) each({ _tag: "Heartbeat" }, before)
+        else each({ _tag: "Notification", notification: decodeNotification(frame) }, before)
       }
     },
   }

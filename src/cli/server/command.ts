@@ -16,6 +16,7 @@ import { clientKeysIn } from "../../runtime/config/security-keys.ts"
 import type { TlsSettings } from "../../runtime/config/service-settings.ts"
 import { requestContinue } from "./continue.ts"
 import { type CommandContext, commandLine, startInBackground, stopInBackground } from "./control.ts"
+import { requestHandOver } from "./hand-over.ts"
 import { configFileOf } from "./script-paths.ts"
 import { startServer } from "./start.ts"
 
@@ -36,7 +37,23 @@ const foregroundParameters = {
   ),
 }
 
+const successor = Flag.Int("to").pipe(
+  Flag.withDescription("Id of the next leader (default: a follower that has the whole log)"),
+  Flag.optional,
+)
+
 type Run = (file: string, context: CommandContext) => Effect.Effect<number, never, FileSystem.FileSystem>
+
+/** Gives a subcommand the function that returns the server's answer to `srvr`. */
+const withAnswers =
+  (run: (file: string, ask: () => Promise<string>, context: CommandContext) => Promise<number>): Run =>
+  (file, context) =>
+    Effect.promise(async () => {
+      const found = await findClientAddress(file, context.environment)
+      if ("address" in found) return run(file, () => askServer(found, context.environment), context)
+      for (const line of [...found, `${file}: names no port for clients`]) context.err(`${line}\n`)
+      return failed
+    })
 
 /** The subcommands whose only argument is the configuration. */
 const controls: readonly { readonly name: string; readonly description: string; readonly run: Run }[] = [
@@ -67,7 +84,7 @@ const controls: readonly { readonly name: string; readonly description: string; 
   {
     name: "continue",
     description: "Lets a server that has lost its files vote, although intact servers are missing. This can lose acknowledged writes",
-    run: (file, context) => Effect.promise(() => continueServer(file, context)),
+    run: withAnswers(async (file, ask, context) => requestContinue(file, await ask(), context)),
   },
   {
     name: "print-cmd",
@@ -82,16 +99,22 @@ const controls: readonly { readonly name: string; readonly description: string; 
 
 /** The command for `effect/cli`. It passes its exit code to `finish`. */
 export const serverCommand = (context: CommandContext, finish: (exitCode: number) => void) => {
+  const control = (named: Option.Option<string>, run: Run) =>
+    Effect.suspend(() => {
+      const { environment, err } = context
+      const file = configFileOf(Option.getOrUndefined(named), environment, existsSync)
+      if (environment["ZOOCFGDIR"] !== undefined) err(`Using config: ${file}\n`)
+      return Effect.map(run(file, context), finish)
+    })
   const controlCommands = controls.map(({ name, description, run }) =>
-    Command.make(name, { config }, ({ config: named }) =>
-      Effect.suspend(() => {
-        const { environment, err } = context
-        const file = configFileOf(Option.getOrUndefined(named), environment, existsSync)
-        if (environment["ZOOCFGDIR"] !== undefined) err(`Using config: ${file}\n`)
-        return Effect.map(run(file, context), finish)
-      }),
-    ).pipe(Command.withDescription(description)),
+    Command.make(name, { config }, ({ config: named }) => control(named, run)).pipe(Command.withDescription(description)),
   )
+  const handOver = Command.make("hand-over", { config, to: successor }, ({ config: named, to }) =>
+    control(
+      named,
+      withAnswers((file, ask) => requestHandOver(file, Option.getOrUndefined(to), ask, context)),
+    ),
+  ).pipe(Command.withDescription("Lets the server pass its role to a follower, if it leads. Its clients stay connected"))
   const foreground = Command.make("start-foreground", foregroundParameters, ({ config: named, trace, traceZab }) =>
     Effect.map(
       startServer(
@@ -107,7 +130,7 @@ export const serverCommand = (context: CommandContext, finish: (exitCode: number
   )
   return Command.make("server").pipe(
     Command.withDescription("Runs and controls a server, standalone or in an ensemble"),
-    Command.withSubcommands([foreground, version, ...controlCommands]),
+    Command.withSubcommands([foreground, version, ...controlCommands, handOver]),
   )
 }
 
@@ -184,11 +207,4 @@ const printHealth = async (file: string, { out, err, environment }: CommandConte
   if (hang !== undefined) return fail(hang)
   out("imok\n")
   return 0
-}
-
-const continueServer = async (file: string, context: CommandContext): Promise<number> => {
-  const found = await findClientAddress(file, context.environment)
-  if ("address" in found) return requestContinue(file, await askServer(found, context.environment), context)
-  for (const line of [...found, `${file}: names no port for clients`]) context.err(`${line}\n`)
-  return failed
 }

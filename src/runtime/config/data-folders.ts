@@ -20,6 +20,10 @@ export const initialize = "initialize"
 /** A file in dataDir with which `zkServer.sh continue` lets a server under repair vote. The server deletes it. */
 export const continueFile = "continue"
 
+/** A file in dataDir with which `zkServer.sh hand-over` names the next leader, and the file with the leader's reason to refuse that. */
+export const handOverFile = "hand-over"
+export const refusalFile = "hand-over.refused"
+
 /**
  * Finds data folders that ZooKeeper has created under a wrong name. ZooKeeper decodes every configuration file as ISO-8859-1, even if it is
  * in UTF-8. So for `dataDir=/données`, it creates the folder `/donnÃ©es`. Such a folder is used only if it has data and the folder with the

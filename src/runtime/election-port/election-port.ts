@@ -6,7 +6,7 @@ import * as Schedule from "effect/Schedule"
 import type * as Scope from "effect/Scope"
 import { assert } from "../../base/assert.ts"
 import type { ServerId } from "../../base/ensemble.ts"
-import type { Notification } from "../../election/notification.ts"
+import type { Heartbeat, Notification } from "../../election/notification.ts"
 import { type Address, formatAddress, isWildcard } from "../../wire/address.ts"
 import { bindFailure } from "../bind-failure.ts"
 import type { PeerSecurity } from "../peer-security/peer-security.ts"
@@ -183,6 +183,8 @@ export type ElectionPortOptions = {
    * oldest.) The sender may be an observer that is not in the configuration.
    */
   readonly onNotification: (from: ServerId, notification: Notification) => void
+  /** Called for each heartbeat. Without it, the port announces none, and refuses them. */
+  readonly onHeartbeat?: ((from: ServerId, heartbeat: Heartbeat) => void) | undefined
   readonly onEvent?: (event: ElectionPortEvent) => void
   readonly settings?: Partial<Settings>
   /** Shares the processing time between all connections. */
@@ -197,6 +199,11 @@ export type ElectionPort = {
    * that still waits to be sent. Notifications to servers that are not members are dropped unless these servers are connected.
    */
   readonly send: (to: ServerId, notification: Notification) => void
+  /**
+   * Sends a heartbeat if the other server has announced them on the present connection. That server sends its own at least every few seconds, so
+   * a connection that stays silent is closed.
+   */
+  readonly sendHeartbeat: (to: ServerId, heartbeat: Heartbeat) => void
   /** The connected servers. */
   readonly connected: () => readonly ServerId[]
   /** Connects to a member that is not connected. The last notification is sent again on the new connection. */
@@ -209,9 +216,9 @@ export type ElectionPort = {
   readonly lookingAgain: () => void
   /**
    * Must be called when an epoch is established. The votes that have founded the ensemble are no longer sent on new connections, because a
-   * server that has lost its files would take the ensemble for a new one.
+   * server that has lost its files would take the ensemble for a new one. `standing` is the present vote of this server.
    */
-  readonly established: () => void
+  readonly established: (standing: Notification) => void
   /** Replaces the members. The port continues to listen on the same address. */
   readonly configure: (members: readonly Elector[]) => void
   /** Live counters. */
@@ -226,7 +233,7 @@ const addressesOf = (members: readonly Elector[]): ReadonlyMap<ServerId, Address
  * the reason. The data has no other effect.
  */
 export const open: (options: ElectionPortOptions) => Effect.Effect<ElectionPort, ElectionPortError, Scope.Scope> = Effect.fnUntraced(
-  function* ({ self, members, onNotification, onEvent = () => undefined, settings: given = {}, slices = timeSlicesOf() }) {
+  function* ({ self, members, onNotification, onHeartbeat, onEvent = () => undefined, settings: given = {}, slices = timeSlicesOf() }) {
     const addresses = addressesOf(members)
     const own = addresses.get(self)
     assert(own !== undefined, "a server is a member of its own configuration")
@@ -250,6 +257,7 @@ export const open: (options: ElectionPortOptions) => Effect.Effect<ElectionPort,
       slices,
       counters,
       onNotification,
+      onHeartbeat,
       onEvent,
       reject,
       opened: sockets.add,
@@ -297,7 +305,17 @@ export const open: (options: ElectionPortOptions) => Effect.Effect<ElectionPort,
       }),
     )
     yield* listener.listen
-    const { send, connected, call, lookingAgain, established } = peers
-    return { address, send, connected, call, lookingAgain, established, configure: (now) => peers.configure(addressesOf(now)), counters }
+    const { send, sendHeartbeat, connected, call, lookingAgain, established } = peers
+    return {
+      address,
+      send,
+      sendHeartbeat,
+      connected,
+      call,
+      lookingAgain,
+      established,
+      configure: (now) => peers.configure(addressesOf(now)),
+      counters,
+    }
   },
 )

@@ -8,11 +8,12 @@
  */
 import type { Socket } from "node:net"
 import type { ServerId } from "../../base/ensemble.ts"
-import type { Notification } from "../../election/notification.ts"
+import { type Heartbeat, heartbeatVersion, type Notification } from "../../election/notification.ts"
 import type { Address } from "../../wire/address.ts"
 import type { Refused } from "../../wire/decoding.ts"
 import { decodeNotification, encodeNotification, frame, takeFrame } from "../../wire/notification.ts"
 import { encodeHandshake } from "../../wire/handshake.ts"
+import { decodeHeartbeat, encodeHeartbeat, isHeartbeat } from "../../wire/heartbeat.ts"
 import type { TimeSlices } from "../time-slices.ts"
 import { type Connection, connectionOver, dial, type Dialing } from "./connection.ts"
 import type { Settings } from "./election-port.ts"
@@ -28,6 +29,7 @@ export type PeerDependencies = {
   readonly slices: TimeSlices
   readonly counters: CountersInUse
   readonly onNotification: (from: ServerId, notification: Notification) => void
+  readonly onHeartbeat: ((from: ServerId, heartbeat: Heartbeat) => void) | undefined
   readonly onEvent: (event: ElectionPortEvent) => void
   /** Closes the connection and counts the reason. */
   readonly reject: (connection: Connection, reason: Rejection, detail: string, peer?: ServerId) => void
@@ -47,6 +49,8 @@ export type Peer = {
   readonly isUsed: () => boolean
   /** Sends a notification, now or when the peer is connected. Connects to the peer if it is a member and not connected. */
   readonly send: (notification: Notification) => void
+  /** See `ElectionPort.sendHeartbeat`. */
+  readonly sendHeartbeat: (heartbeat: Heartbeat) => void
   /**
    * Handles a connection whose handshake is complete. If the peer is already connected, the new connection replaces the old one only after
    * a notification has arrived on the new one.
@@ -59,7 +63,7 @@ export type Peer = {
   /** Must be called when this server begins to look for a leader; see `ElectionPort.lookingAgain`. */
   readonly lookingAgain: () => void
   /** See `ElectionPort.established`. */
-  readonly established: () => void
+  readonly established: (standing: Notification) => void
   /** Closes the connection and prevents new ones. */
   readonly close: () => void
 }
@@ -67,9 +71,12 @@ export type Peer = {
 /** A notification and its encoding. */
 type Outgoing = { readonly notification: Notification; readonly bytes: Uint8Array }
 
+/** The heartbeats and the time without an answer after which a connection is closed. The time alone would include pauses of this process. */
+const unansweredMax = { count: 3, ms: 5000 }
+
 /** Creates a peer without a connection. */
 export const peerOf = (id: ServerId, configured: Address | null, dependencies: PeerDependencies): Peer => {
-  const { self, ownAddress, settings, slices, counters, onNotification, onEvent, reject, opened, unused } = dependencies
+  const { self, ownAddress, settings, slices, counters, onNotification, onHeartbeat, onEvent, reject, opened, unused } = dependencies
   let connection: Connection | null = null
   /** A second connection, on which no notification has arrived yet. */
   let claimant: { readonly connection: Connection; readonly openedBy: "us" | "peer" } | null = null
@@ -81,15 +88,32 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
    * The time at which the oldest unanswered notification was sent; null if there is none. Every received notification counts as an answer.
    */
   let unansweredSinceMs: number | null = null
+  /** The connection on which the peer has announced heartbeats. A new one can lead to another version. */
+  let announced: Connection | null = null
+  /** The heartbeat that waits until the system has taken the last message. */
+  let heartbeat: Heartbeat | null = null
+  /** The heartbeats since the last one of the peer. */
+  let unanswered: { readonly count: number; readonly sinceMs: number } | null = null
   let closed = false
 
+  const outgoing = (notification: Notification): Outgoing => ({
+    notification,
+    bytes: frame(encodeNotification(onHeartbeat === undefined ? notification : { ...notification, version: heartbeatVersion })),
+  })
+
   const flush = (): void => {
-    if (connection === null || queued === null || !connection.idle()) return
-    last = queued
-    queued = null
-    counters.sent += 1
-    unansweredSinceMs ??= performance.now()
-    connection.write(last.bytes, flush)
+    if (connection === null || !connection.idle()) return
+    if (queued !== null) {
+      last = queued
+      queued = null
+      counters.sent += 1
+      unansweredSinceMs ??= performance.now()
+      connection.write(last.bytes, flush)
+    } else if (heartbeat !== null && connection === announced) {
+      const bytes = frame(encodeHeartbeat(heartbeat))
+      heartbeat = null
+      connection.write(bytes, flush)
+    }
   }
 
   const disconnect = (): void => {
@@ -139,6 +163,14 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
         const taking = takeFrame(bytes)
         if (taking._tag === "Incomplete") return 0
         if (taking._tag === "Refused") return refuse(taking)
+        if (onHeartbeat !== undefined && connection === current && isHeartbeat(taking.value)) {
+          const heard = decodeHeartbeat(taking.value)
+          if (heard._tag === "Refused") return refuse(heard)
+          unansweredSinceMs = null
+          unanswered = null
+          onHeartbeat(id, heard.value)
+          return taking.taken
+        }
         const decoding = decodeNotification(taking.value)
         if (decoding._tag === "Refused") return refuse(decoding)
         counters.received += 1
@@ -148,6 +180,7 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
           claimant = null
           use(current, openedBy)
         }
+        if (decoding.value.version === heartbeatVersion && connection === current) announced = current
         onNotification(id, decoding.value)
         return taking.taken
       },
@@ -177,6 +210,8 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
     const old = connection
     connection = next
     unansweredSinceMs = null
+    heartbeat = null
+    unanswered = null
     if (old !== null) {
       counters.replaced += 1
       old.close()
@@ -278,12 +313,20 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
     isUsed,
     send: (notification) => {
       if (queued !== null) counters.overwritten += 1
-      queued = { notification, bytes: frame(encodeNotification(notification)) }
+      queued = outgoing(notification)
       disconnectIfSilent()
       flush()
       // While the system accepts no data, the notification waits, and cannot be answered either.
       if (connection !== null) unansweredSinceMs ??= performance.now()
       callMember()
+    },
+    sendHeartbeat: (next) => {
+      if (connection === null) return
+      const nowMs = performance.now()
+      unanswered = { count: (unanswered?.count ?? 0) + 1, sinceMs: unanswered?.sinceMs ?? nowMs }
+      if (unanswered.count > unansweredMax.count && nowMs - unanswered.sinceMs > unansweredMax.ms) return disconnect()
+      heartbeat = next
+      flush()
     },
     establish,
     call,
@@ -291,9 +334,11 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
     lookingAgain: () => {
       unansweredSinceMs = null
     },
-    established: () => {
-      if (last?.notification.peerEpoch === 0) last = null
-      if (queued?.notification.peerEpoch === 0) queued = null
+    established: (standing) => {
+      // A connection without a notification would get no heartbeats.
+      const instead = onHeartbeat === undefined ? null : outgoing(standing)
+      if (last?.notification.peerEpoch === 0) last = instead
+      if (queued?.notification.peerEpoch === 0) queued = instead
     },
     close: () => {
       closed = true

@@ -8,7 +8,7 @@
  */
 import { assert } from "../../base/assert.ts"
 import type { ServerId } from "../../base/ensemble.ts"
-import type { Notification } from "../../election/notification.ts"
+import type { Heartbeat, Notification } from "../../election/notification.ts"
 import { type Address, isWildcard } from "../../wire/address.ts"
 import type { Handshake } from "../../wire/handshake.ts"
 import type { Connection } from "./connection.ts"
@@ -17,6 +17,7 @@ import { type Peer, peerOf, type PeerDependencies } from "./peer.ts"
 /** All peers of one server. */
 export type Peers = {
   readonly send: (to: ServerId, notification: Notification) => void
+  readonly sendHeartbeat: (to: ServerId, heartbeat: Heartbeat) => void
   /** Handles an incoming connection whose handshake is complete. */
   readonly introduced: (connection: Connection, handshake: Handshake) => void
   readonly connected: () => readonly ServerId[]
@@ -27,7 +28,7 @@ export type Peers = {
   /** Must be called when this server begins to look for a leader; see `ElectionPort.lookingAgain`. */
   readonly lookingAgain: () => void
   /** See `ElectionPort.established`. */
-  readonly established: () => void
+  readonly established: (standing: Notification) => void
   /** Ends all connections and attempts, and prevents new ones. */
   readonly close: () => void
 }
@@ -113,14 +114,15 @@ export const peersOf = (members: ReadonlyMap<ServerId, Address>, given: Omit<Pee
       if (closed || peer === undefined) counters.undeliverable += 1
       else peer.send(notification)
     },
+    sendHeartbeat: (to, heartbeat) => peers.get(to)?.sendHeartbeat(heartbeat),
     connected: () => [...peers.values()].filter((peer) => peer.connected()).map(({ id }) => id),
     call: (id) => {
       const peer = peers.get(id)
       if (peer !== undefined && peer.configured !== null) peer.call([peer.configured])
     },
     configure,
-    established: () => {
-      for (const peer of peers.values()) peer.established()
+    established: (standing) => {
+      for (const peer of peers.values()) peer.established(standing)
     },
     lookingAgain: () => {
       for (const peer of peers.values()) peer.lookingAgain()

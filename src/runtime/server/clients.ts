@@ -170,6 +170,16 @@ export const openService = ({ settings, leaderServes, dependencies }: ServiceOpt
       }),
   ).pipe(Effect.map(({ service }) => service))
 
+/** The time for which a stopped learner waits for the results of its clients' requests, and the pause between two looks, in ms. */
+const answersWithinMs = 1000
+const answersEveryMs = 5
+
+/** Waits until the service has answered the requests that it has read, or until no answer can come. */
+export const answerAccepted = Effect.fnUntraced(function* (service: Service, mayAnswer: () => boolean) {
+  for (let leftMs = answersWithinMs; leftMs > 0 && mayAnswer() && service.owesAnswers(); leftMs -= answersEveryMs)
+    yield* Effect.sleep(answersEveryMs)
+})
+
 // Connects the service with the audit log. (Apache: ZKAuditProvider.)
 
 const serverUser = (): string => {

@@ -72,7 +72,7 @@ export const quorumPortSettings = ({ settings }: ServerConfig, isNew: boolean): 
     // If the learner gave up, the leader might miss its quorum, and wait in vain until initLimit is over.
     connectAttempts: 20,
     ...(isNew ? { firstCallerWaitMs: foundingMs } : {}),
-    acceptWhileFollowing: settings.reconfigEnabled,
+    acceptWhileFollowing: settings.reconfigEnabled || settings.service.sessions.keepConnections,
     nonMembersMax,
     limits: { ...defaultLimits, dataBytesMax: Math.max(defaultLimits.dataBytesMax, 2 * settings.service.clientPort.frameBytesMax) },
   }

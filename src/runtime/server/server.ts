@@ -8,6 +8,7 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Random from "effect/Random"
 import * as Scope from "effect/Scope"
+import { standing } from "../../election/election.ts"
 import { driverOf, type Host } from "../../server/executor.ts"
 import { rules } from "../../server/rules.ts"
 import { createServer, proposalOf } from "../../server/server.ts"
@@ -22,10 +23,12 @@ import type { Database } from "../disk/database.ts"
 import * as ElectionPort from "../election-port/election-port.ts"
 import { openPeerSecurity } from "../peer-security/peer-security.ts"
 import type { Connections } from "../quorum-port/connections.ts"
-import { clocks, keyNodeIn, openAuditLog, openService, serviceSettingsOf } from "./clients.ts"
+import { startBeats } from "./beats.ts"
+import { answerAccepted, clocks, keyNodeIn, openAuditLog, openService, serviceSettingsOf } from "./clients.ts"
 import { openEndpoints } from "./endpoints.ts"
 import { eventLogOf } from "./event-log.ts"
 import { DiskError, openFiles } from "./files.ts"
+import { openHandOver } from "./hand-over.ts"
 import type { Log } from "./log.ts"
 import { openAuthentication, openPeerLogins } from "./logins.ts"
 import { electionPortSettings, quorumPortSettings, stateMachineSettings } from "./part-settings.ts"
@@ -76,6 +79,7 @@ export const open = Effect.fnUntraced(function* ({
   lastCounter,
 }: ServerOptions): Effect.fn.Return<Server, ServerError, Scope.Scope> {
   const { settings, own } = config
+  const openedAtMs = performance.now()
   const random = yield* Random.Random
   const defect = yield* Deferred.make<never, DiskError>()
   const moved = yield* Deferred.make<void>()
@@ -86,6 +90,9 @@ export const open = Effect.fnUntraced(function* ({
   const updateMetrics = protocolMetrics(stats)
   const eventLog = eventLogOf(log, config)
   let started = false
+  // A trace of elections has no events for a leader that was not elected.
+  const hasHeartbeats = settings.service.sessions.keepConnections && trace === undefined
+  let stopBeats: (() => void) | undefined
 
   const database = yield* openFiles(settings, () => random.nextDoubleUnsafe(), stats, log, {
     hasOtherVoters: settings.servers.some(({ id, role }) => id !== own.id && role === "participant"),
@@ -127,11 +134,19 @@ export const open = Effect.fnUntraced(function* ({
     log,
   })
 
+  const handOverRefused = yield* openHandOver({
+    dataDir: settings.dataDir,
+    state: () => (started ? driver.state() : undefined),
+    feed: (input) => driver.feed(input),
+    log,
+  })
+
   const host = (): Host => ({
     ...zabHost.host,
     setTimer: timers.setTimer,
     stopTimer: timers.stopTimer,
     notify: electionPort.send,
+    sendHeartbeat: electionPort.sendHeartbeat,
     call: electionPort.call,
     disconnect: (wasEstablished) => {
       if (wasEstablished) electionPort.lookingAgain()
@@ -150,11 +165,14 @@ export const open = Effect.fnUntraced(function* ({
       service.serve(mode, epoch)
     },
     established: (members) => {
-      electionPort.established()
+      electionPort.established(standing(driver.state().election))
       zabHost.connections.established()
       reconfiguration.established(members)
     },
     stopServing: service.suspend,
+    stopReading: service.stopReading,
+    cutOff: service.cutOff,
+    handOverRefused,
     leadConfirmed: service.leadConfirmed,
     // The last packets for the followers are sent at the end of this turn of the event loop.
     readyToStop: () => void setImmediate(() => Deferred.doneUnsafe(readyToStop, Effect.void)),
@@ -232,6 +250,7 @@ export const open = Effect.fnUntraced(function* ({
     self: own.id,
     members: reconfiguration.servers(),
     onNotification: (from, notification) => driver.feed({ _tag: "Notified", notification: { _tag: "Received", from, notification } }),
+    onHeartbeat: hasHeartbeats ? (from, heartbeat) => driver.feed({ _tag: "HeartbeatReceived", from, heartbeat }) : undefined,
     onEvent: (event) => {
       if (event._tag === "Connected") driver.feed({ _tag: "PeerConnected", peer: event.peer })
       else if (event._tag === "Disconnected") driver.feed({ _tag: "PeerDisconnected", peer: event.peer })
@@ -248,7 +267,10 @@ export const open = Effect.fnUntraced(function* ({
       if (started && (Exit.isSuccess(exit) || Cause.hasInterruptsOnly(exit.cause))) {
         driver.feed({ _tag: "StopRequested" })
         yield* Deferred.await(readyToStop)
+        // A leader has answered its clients before it was ready.
+        if (hasHeartbeats) yield* answerAccepted(service, () => driver.state().zab.role === "FOLLOWING")
       }
+      stopBeats?.()
       driver.stop()
       timers.close()
       zabHost.stop()
@@ -263,6 +285,7 @@ export const open = Effect.fnUntraced(function* ({
   eventLog.listening(electionPort, zabHost.connections)
   started = true
   driver.start()
+  if (hasHeartbeats) stopBeats = startBeats(driver.feed, () => tree().table.count, openedAtMs)
   return {
     state: driver.state,
     database,

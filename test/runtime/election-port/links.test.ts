@@ -303,7 +303,7 @@ describe("a message at the election port", () => {
     await port.untilEvent("Connected")
     port.send(2, { ...note(1), peerEpoch: 0 })
     await first.notification()
-    port.established()
+    port.established(note(2))
     first.socket.destroy()
     await port.untilEvent("Disconnected")
     const second = await introducedCaller(port.address.port, 2)

@@ -246,7 +246,8 @@ const surveyOf = (): { readonly read: (segment: Segment) => void; readonly end: 
       return (isCaller, bytes) =>
         void both[isCaller ? 1 : 0].read(bytes, (item) => {
           if (item._tag === "Handshake") learnHost(item.handshake.sid, connection.caller)
-          else if (item.notification._tag === "Decoded") learnConfiguration(item.notification.value.configuration)
+          else if (item._tag === "Notification" && item.notification._tag === "Decoded")
+            learnConfiguration(item.notification.value.configuration)
         })
     }
     let leader: StreamReader<WirePacket> | undefined = quorumReader("leader")

@@ -1,0 +1,54 @@
+/** Takes an operator's request to hand over. It arrives as a file in dataDir, so that nobody can depose leaders over the network. */
+import { readFile, rm, writeFile } from "node:fs/promises"
+import { join } from "node:path"
+import * as Effect from "effect/Effect"
+import { leads } from "../../server/roles.ts"
+import type { Input, State } from "../../server/state.ts"
+import { handOverFile, refusalFile } from "../config/data-folders.ts"
+import type { Log } from "./log.ts"
+
+/** The pause between two looks for the file, in ms. */
+const lookEveryMs = 1000
+
+export type HandOverOptions = {
+  readonly dataDir: string
+  /** Undefined before the first step. */
+  readonly state: () => State | undefined
+  readonly feed: (input: Input) => void
+  readonly log: Log
+}
+
+/** Looks for requests while this server leads. Returns the function that carries out `HandOverRefused`. */
+export const openHandOver = Effect.fnUntraced(function* ({ dataDir, state, feed, log }: HandOverOptions) {
+  const file = join(dataDir, handOverFile)
+  let isLooking = false
+
+  const refuse = (why: string): void => {
+    log("WARN", `does not hand over: ${why}`)
+    // The log has the reason if the disk fails.
+    writeFile(join(dataDir, refusalFile), `${why}\n`).catch(() => undefined)
+  }
+
+  const take = async (): Promise<void> => {
+    const text = (await readFile(file, "utf8")).trim()
+    await rm(file)
+    if (!/^\d{0,15}$/.test(text)) return refuse(`${file} must contain the id of a server, or nothing`)
+    log("INFO", `an operator asks this server to hand over${text === "" ? "" : ` to server ${text}`}`)
+    feed({ _tag: "HandOverRequested", to: text === "" ? undefined : Number(text) })
+  }
+
+  const look = (): void => {
+    const now = state()
+    if (isLooking || now === undefined || !leads(now)) return
+    isLooking = true
+    const done = (): void => {
+      isLooking = false
+    }
+    take().then(done, done)
+  }
+  yield* Effect.acquireRelease(
+    Effect.sync(() => setInterval(look, lookEveryMs)),
+    (timer) => Effect.sync(() => clearInterval(timer)),
+  )
+  return refuse
+})
