@@ -2,6 +2,7 @@
 import { mutant, type SourceMutants } from "./edit.ts"
 
 const withOperator = { conditions: ["amounts", "administration"] } as const
+const withFailOvers = { conditions: ["failover"] } as const
 const withShortages = { conditions: ["shortages"] } as const
 
 export const runtimeMutants: SourceMutants = {
@@ -249,6 +250,18 @@ service/own-requests.ts
 server/steps.ts
 -if (why !== undefined) step.outputs.push({ _tag: "Repair", task: { _tag: "SaveTree" }, why })
 +void why`,
+  UnfitVotesCount: mutant("votes count for a server that hears nobody", withFailOvers)`
+server/reach.ts
+- && selects(state) && isUnfit(state, leader)
++ && selects(state) && false`,
+  NoAppointment: mutant("the centre of a star waits for the votes of servers that cannot lead", withFailOvers)`
+server/reach.ts
+-own.isFit && hasSilentQuorum(state) ? self
++false ? self`,
+  CutOffKeepsClients: mutant("a server that is cut off keeps its clients", withFailOvers)`
+service/leaving.ts
+-  if (!isCutOff) return
++  return`,
   MissingNotAwaited: mutant("a server under repair votes although a server is missing", withShortages)`
 server/repair.ts
 -shortage?.missing.length === 0 && !shortage.hasCertainLoss

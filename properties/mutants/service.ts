@@ -71,6 +71,11 @@ service/requests.ts
 service/service.ts
 -        if (!wasAbandoned) answer(connection, dependencies.tree(), result)
 +        if (!wasAbandoned && context.hold === undefined) answer(connection, dependencies.tree(), result)`,
+  AnswersUncommitted: mutant("a server answers from the transactions that it applies when its role ends", { conditions: ["counters"] })`
+service/holding.ts
+-holdMinMs) }
+-  context.gate.shut()
++holdMinMs) }`,
   HeldMissesEvent: mutant("a held client gets no events for the transactions of the synchronization", { conditions: ["counters"] })`
 service/service.ts
 -    sendEvents(context, result)

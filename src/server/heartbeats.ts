@@ -25,6 +25,9 @@ export const usualBeats = 2
 /** The limit grows by this multiple of a delay, because TCP doubles its pause after each lost packet. */
 const delayFactor = 3
 
+/** A link that has failed for this many beats had an outage. It would be no use to wait as long the next time. */
+const outageBeats = 20
+
 /** The share of the added time that remains after each beat. Half of it is gone after half a minute. */
 const decay = 0.995
 
@@ -106,7 +109,7 @@ export const afterBeat = (link: Link, isWatched: boolean): Link => {
 export const afterMessage = (link: Link, heartbeat?: Heartbeat): Link => {
   const heard: Link = { ...link, silentBeats: 0, ...(heartbeat && { last: heartbeat, isFresh: true }) }
   if (lapseOf(heard) > usualBeats) return heard
-  const delayMs = link.last === undefined ? 0 : link.lateBeats * beatMs
+  const delayMs = link.last === undefined || lapseOf(link) >= outageBeats ? 0 : link.lateBeats * beatMs
   return { ...heard, lateBeats: 0, addedMs: Math.max(link.addedMs, delayFactor * delayMs) }
 }
 

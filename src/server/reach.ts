@@ -74,7 +74,9 @@ const isFree = (state: State): boolean => {
   if (zab.role === "LOOKING" || hasEnded(state) || (isEstablished(zab) && laterVoter(state) !== undefined)) return true
   if (zab.role === "FOLLOWING") {
     const leader = standingOf(state, zab.leader)
-    return isUnfit(state, zab.leader) || (leader?.state === "LEADING" && leader.isFree)
+    // A server can choose its leader by votes that are outdated a moment later.
+    const followsAnother = leader?.state === "FOLLOWING" && leader.epoch > zab.currentEpoch
+    return isUnfit(state, zab.leader) || (leader?.state === "LEADING" && leader.isFree) || followsAnother
   }
   if (!isEstablished(zab)) return !isFit(state) || (isSuccessor && zab.epoch === 0 && beatsInState(state) > appointedBeatsMax)
   const { members } = zab.settings.ensemble
@@ -191,7 +193,11 @@ export const appointedLeader = (state: State, own: Standing): ServerId | undefin
   const { ensemble, self } = election.settings
   const isAlone = !own.isFit && isVoter(ensemble, self)
   const established = voterWith(state, (other) => leads(other) && other.epoch > 0)
-  if (established !== undefined) return isAlone || isLate(state) ? established : undefined
+  if (established !== undefined) {
+    // The voters do not tell an observer when they change their votes.
+    const isNews = !isVoter(ensemble, self) && (standingOf(state, established)?.epoch ?? 0) > state.zab.currentEpoch
+    return isAlone || isLate(state) || isNews ? established : undefined
+  }
   const choice = isAlone ? choiceOf(state) : isLate(state) ? election.vote.leader : undefined
   if (choice !== undefined && leads(standingOf(state, choice))) return choice
   // This server may have missed the last PING of its leader.

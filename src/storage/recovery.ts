@@ -217,7 +217,7 @@ const isInstalled = (names: readonly string[], name: string): boolean => names.i
 const lostReplacement = (names: readonly string[]): Refusal | undefined => {
   const lost = unfinishedReplacements(names)
     .map(snapshotName)
-    .find((name) => !names.includes(name) && !names.includes(temporaryName(name)))
+    .find((name) => ![name, temporaryName(name)].some((one) => names.includes(one)))
   return lost === undefined
     ? undefined
     : refused(inData(lost), "this snapshot was replacing all other files, and is missing", restoreAdvice)

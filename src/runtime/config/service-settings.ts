@@ -116,7 +116,7 @@ export type SessionSettings = {
   readonly readOnlyEnabled: boolean
   /** True if a server also accepts clients while it leads. */
   readonly leaderServes: boolean
-  /** True if a member keeps its clients during an election, and answers them only with a lease. */
+  /** True if a member keeps its clients during an election, answers them only with a lease, and exchanges heartbeats. */
   readonly keepConnections: boolean
 }
 

@@ -1,12 +1,17 @@
 /** Processes of an ensemble whose leader ends while the clients of the other servers write. */
+import { join } from "node:path"
+import { fileURLToPath } from "node:url"
 import { expect, it, onTestFinished } from "vitest"
 import { openEnsemble } from "../../../properties/processes/real/ensemble.ts"
 import { connect } from "../../../src/client/index.ts"
+import { startCommand } from "../../cli/server/process.ts"
 
-/** A tick is longer than any election on a busy machine, so no server stops holding its connections. */
-const settings = { tickTime: 60_000, initLimit: 5, syncLimit: 5 }
+const script = fileURLToPath(new URL("../../../bin/zkServer.sh", import.meta.url))
 
-const started = async (more = {}) => {
+/** A tick is longer than any election on a busy machine, so no server stops holding its connections. syncLimit is longer than a test. */
+const settings = { tickTime: 60_000, initLimit: 5, syncLimit: 10 }
+
+const started = async (more = {}, hasLeaderClient = false) => {
   const options = { participants: 3, observers: 1, clientGroups: 0, skipsFlushes: false }
   const ensemble = await openEnsemble(options, { settings: { ...settings, ...more }, recordsFlushes: false })
   onTestFinished(() => ensemble.close(false))
@@ -15,7 +20,7 @@ const started = async (more = {}) => {
   const states: string[] = []
   const clients = await Promise.all(
     ensemble.members
-      .filter(({ id }) => id !== leader)
+      .filter(({ id }) => hasLeaderClient || id !== leader)
       .map(async ({ clientPort }) => {
         const client = await connect(`127.0.0.1:${clientPort}`, { connectTimeoutMs: 60_000 })
         onTestFinished(() => client.close().catch(() => undefined))
@@ -25,11 +30,15 @@ const started = async (more = {}) => {
         return client
       }),
   )
-  return { leader: ensemble.members[leader - 1]!.process, clients, states }
+  const handOver = async (id: number, ...options: readonly string[]) => {
+    const { ended, out, err } = startCommand(["hand-over", ...options, join(ensemble.folder, `server-${id}`, "zoo.cfg")], script)
+    return { code: await ended, text: (out() + err()).replace(/^Using config.*\n/m, "") }
+  }
+  return { ensemble, leaderId: leader, leader: ensemble.members[leader - 1]!.process, clients, states, handOver }
 }
 
-it.each(["kill", "stop"] as const)("no client of another server notices a %s of the leader, and each write is made once", async (end) => {
-  const { leader, clients, states } = await started()
+/** Expects that the clients stay connected during a change of the leader, and that each write is made once. */
+const expectUnnoticed = async ({ clients, states }: Awaited<ReturnType<typeof started>>, change: () => unknown): Promise<void> => {
   await clients[0]!.create("/all")
   let hasEnded = false
   const write = async (client: (typeof clients)[number]): Promise<readonly string[]> => {
@@ -39,13 +48,30 @@ it.each(["kill", "stop"] as const)("no client of another server notices a %s of 
   }
   const writing = Promise.all(clients.flatMap((client) => [write(client), write(client)]))
   await clients[0]!.create("/begun")
-  await leader[end]()
+  await change()
   hasEnded = true
   const written = (await writing).flat()
   await clients[0]!.sync("/")
   const { children } = await clients[0]!.getChildren("/all")
   expect(children.map((name) => `/all/${name}`).toSorted()).toEqual(written.toSorted())
   expect(states).toEqual([])
+}
+
+it.each(["kill", "stop", "pause"] as const)("no client of another server notices a %s of the leader", async (end) => {
+  const all = await started()
+  await expectUnnoticed(all, () => all.leader[end]())
+})
+
+it("hand-over moves the role to the named server, and no client notices it", async () => {
+  const all = await started({}, true)
+  const { ensemble, leaderId, handOver } = all
+  const next = leaderId === 1 ? 2 : 1
+  expect(await handOver(next)).toEqual({ code: 0, text: "This server does not lead.\n" })
+  expect(await handOver(leaderId, "--to", "4")).toEqual({ code: 1, text: expect.stringContaining("server 4 is no participant") })
+  await expectUnnoticed(all, async () => {
+    expect(await handOver(leaderId, "--to", String(next))).toEqual({ code: 0, text: "This server follows the next leader now.\n" })
+  })
+  expect(await ensemble.untilServing([1, 2, 3, 4])).toBe(next)
 })
 
 it("keepConnections=false disconnects them, as ZooKeeper does", async () => {
