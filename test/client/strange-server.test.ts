@@ -74,6 +74,19 @@ describe("a client with an invalid server", () => {
     expect(session.facts().state).toBe("connecting")
   })
 
+  it("reports the end of its session if a server answers with another one", () => {
+    const { session } = talk()
+    session.received(welcome)
+    session.ended("the connection is lost")
+    session.opened()
+    session.received(
+      frame((writer) =>
+        writeConnectResponse(writer, { protocolVersion: 0, timeOut: 4000, sessionId: 6n, passwd: new Uint8Array(16), readOnly: false }),
+      ),
+    )
+    expect(session.facts()).toMatchObject({ state: "expired", id: 5n })
+  })
+
   it("disconnects if a reply is not for the oldest request", () => {
     const { session, dialed, ask } = talk()
     session.received(welcome)

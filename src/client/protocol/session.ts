@@ -261,6 +261,8 @@ export const sessionOf = (settings: SessionSettings, watches: Watches, dependenc
     const response = readConnectResponse(reader)
     if (Jute.isMalformed(response)) return disconnect("invalid reply to the connect request")
     if (response.timeOut <= 0) return isGlobal ? expire() : disconnect("the server refused to create a session")
+    // Some servers answer with a new session instead of reporting the end of the old one, whose ephemeral nodes and watches are gone.
+    if (isGlobal && response.sessionId !== id) return expire()
     id = response.sessionId
     password = response.passwd
     timeoutMs = response.timeOut
