@@ -21,7 +21,7 @@ const remedies: readonly (readonly [reason: RegExp, remedy: string])[] = [
   [/EHOSTUNREACH|ENETUNREACH|ETIMEDOUT|: no reply/, "Check the address, and that a firewall permits the connection"],
   [/certificate|SSL|TLS/i, "Check the TLS properties in --client-configuration, and that this is the server's secureClientPort"],
   [
-    /closed the connection|ECONNRESET|invalid/,
+    /close[ds] the connection|ECONNRESET|invalid/,
     "Check that this is its clientPort, and that maxClientCnxns permits more connections. A secureClientPort needs --client-configuration with zookeeper.client.secure=true",
   ],
 ]

@@ -58,7 +58,7 @@ const reasonOf = (error: Error & { readonly library?: string; readonly reason?: 
  * Opens a socket. Options that Node.js refuses are reported like a failed connection. If the address of the host is known, Node.js gets it as
  * the result of a lookup. With the address as the host, Node.js would call `process.nextTick`, which does nothing in tests with fake timers.
  */
-const open = ({ host, port, ip }: Endpoint, tls: ConnectionOptions | undefined): Socket => {
+export const openSocket = ({ host, port, ip }: Endpoint, tls: ConnectionOptions | undefined): Socket => {
   const lookup: LookupFunction = (_host, _options, found) => found(null, ip ?? host, isIP(ip ?? host))
   const target = { host, port, ...(ip === undefined ? {} : { lookup, autoSelectFamily: false }) }
   try {
@@ -153,7 +153,7 @@ const connectionOf = (socket: Socket, session: Session, isTls: boolean) => {
 /** True if a server has a quorum and accepts writes. Asks with the four-letter word `isro`. */
 const canWrite = (endpoint: Endpoint, tls: ConnectionOptions | undefined): Promise<boolean> =>
   new Promise((resolve) => {
-    const socket = open(endpoint, tls)
+    const socket = openSocket(endpoint, tls)
     let answer = ""
     socket.setTimeout(isroTimeoutMs, () => socket.destroy())
     socket.on("error", () => undefined)
@@ -203,7 +203,7 @@ export const nodeTransport = (
     dial: (endpoint) => {
       connection?.hangUp()
       if (session === undefined) return
-      const socket = open(endpoint, tls)
+      const socket = openSocket(endpoint, tls)
       if (!holdsProcess) socket.unref()
       connection = connectionOf(socket, session, tls !== undefined)
     },

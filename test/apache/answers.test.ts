@@ -1,45 +1,40 @@
-/** zoocheck answers random requests like Apache's server, in every role. */
-import { afterEach, describe, expect, it } from "vitest"
+/** Apache's server, zoocheck, and ensembles of both answer like the reference of `audit answers`. */
+import { afterEach, expect, it } from "vitest"
 import { compare } from "../../properties/processes/answers/main.ts"
-import { type Pair, roles, startPair } from "../../properties/processes/answers/pair.ts"
-import { requestText } from "../../src/audit/answers/comparison.ts"
-import { isDeep, isRepetition } from "../deep.ts"
+import { type Role, roles, type Servers, startServers } from "../../properties/processes/answers/servers.ts"
+import { allAreas } from "../../src/audit/answers/cases.ts"
+import { deep, isDeep, isRepetition } from "../deep.ts"
 import { apacheFor } from "./servers.ts"
 
-const pairs: Pair[] = []
+const running: Servers[] = []
 afterEach(async () => {
-  await Promise.all(pairs.splice(0).map((pair) => pair.stop()))
+  await Promise.all(running.splice(0).map((servers) => servers.stop()))
 })
 
-const started = async (...given: Parameters<typeof startPair>): Promise<Pair> => {
-  const pair = await startPair(...given)
-  pairs.push(pair)
-  return pair
+const started = async (...given: Parameters<typeof startServers>): Promise<Servers> => {
+  const servers = await startServers(...given)
+  running.push(servers)
+  return servers
 }
 
-const runs = isDeep ? 12 : 5
+const conversationsMax = isDeep ? 40 : 10
+/** The results of these cases depend on real time. */
+const areas = allAreas.filter((area) => area !== "expiry")
+/** test/audit/answers/command.test.ts has a standalone server of zoocheck. */
+const tested: readonly Role[] = isRepetition ? ["apache"] : [...roles.filter((role) => role !== "alone"), ...deep<Role>("alone")]
 
-describe("random requests", () => {
-  it.for(isRepetition ? (["alone"] as const) : roles)(
-    "get the same answers from zoocheck and Apache's server, with zoocheck in the role: %s",
-    { timeout: 600_000 },
-    async (role, context) => {
-      apacheFor(context)
-      const pair = await started(role)
-      const { finding, runs: played, requests } = await compare(pair, { seed: 20261218, numRuns: runs })
-      expect(finding).toBeUndefined()
-      expect(played).toBe(runs)
-      expect(requests).toBeGreaterThan(20 * runs)
-      expect(pair.readDisk()).toBeUndefined()
-    },
-  )
+it.for(tested)("the suite finds no difference in the role: %s", { timeout: 600_000 }, async (role, context) => {
+  apacheFor(context)
+  const servers = await started(role)
+  const { rows, generated, undecided, left } = await compare(servers, { seed: 20261218, conversationsMax, areas })
+  expect(rows.filter(({ verdict }) => verdict !== "supported")).toEqual([])
+  expect([generated.conversations, undecided, left]).toEqual([conversationsMax, [], []])
+  expect(rows.length).toBeGreaterThan(100)
+  expect(servers.readDisk()).toBeUndefined()
+})
 
-  it("reveal a server that ignores permissions", { timeout: 600_000 }, async (context) => {
-    apacheFor(context)
-    const pair = await started("alone", ["-Dzookeeper.skipACL=yes"])
-    const { finding } = await compare(pair, { seed: 23, numRuns: 6, endOnFailure: !isDeep })
-    const { at, apache, zoocheck } = finding?.difference ?? expect.fail("nothing is found")
-    expect(apache[at]).not.toEqual(zoocheck[at])
-    expect(requestText(finding?.steps ?? [])).toMatch(/"perms":(1|30)|"scheme":"(ip|digest|auth|unknown)"/)
-  })
+it.skipIf(isRepetition)("the suite reveals a server that ignores permissions", { timeout: 600_000 }, async (context) => {
+  apacheFor(context)
+  const { rows } = await compare(await started("alone", ["-Dzookeeper.skipACL=yes"]), { seed: 1, caseIds: ["permissions/write"] })
+  expect(rows).toMatchObject([{ verdict: "different", finding: { difference: { here: "ok", expected: "NoAuth" } } }])
 })

@@ -1,177 +1,139 @@
-/** Converts the replies and events of a server to a form that can be compared between servers. */
-import { isDeepStrictEqual } from "node:util"
-import { equal, zero, type Zxid } from "../../base/zxid.ts"
+/**
+ * Converts replies and watch events to a form that is equal on all correct servers. A zxid becomes the step that has caused it, so only the
+ * order of zxids counts. Session ids become clients, times are only checked, and lists without an order are sorted.
+ */
+import { crc32 } from "node:zlib"
+import { compare, equal, zero, type Zxid } from "../../base/zxid.ts"
 import { errorCode } from "../../request/error-code.ts"
-import { readReply, readReplyHeader, readWatchEvent } from "../../request/reply.ts"
+import { type ClientStat, eventType, type OperationResult, type Reply } from "../../request/reply.ts"
 import type { Request } from "../../request/request.ts"
-import { openAcl } from "../../tree/acl.ts"
-import * as Jute from "../../wire/jute.ts"
-import { undecodableReply } from "../undecodable-reply.ts"
-import { asItIs, ofQuota } from "./cases.ts"
+import type { Connection, Received } from "./connection.ts"
+import { dataText, entryText, jsonText } from "./conversation.ts"
 
-/** The values that differ although both servers behave in the same way: the zxid at the beginning of the run, and the session ids. */
-export type Origin = { readonly began: Zxid; readonly sessions: readonly bigint[] }
+/** The fields of a reply by their names, such as `result`, `stat.version`, or `part 2 result` in a multi. */
+export type Fields = Readonly<Record<string, string>>
 
-/** A reply or a watch event. `to` is the index of the session that received it, and `said` is the content as text. */
-export type Answer = {
-  readonly to: number
-  readonly isEvent: boolean
-  readonly request: Request["_tag"] | undefined
-  /** True for a `multi` that creates a node with null as its access control list. */
-  readonly hasNullAcl?: boolean
-  readonly err: number
-  readonly said: string
-  /** The transaction that caused a watch event. Absent if the server does not report it, like Apache's servers before 3.9. */
-  readonly cause?: string
-  /** The number of the request and the zxid, which `said` begins with. */
-  readonly header?: { readonly xid: number; readonly zxid: string }
-  /** The content of a reply, as far as it can be compared. */
-  readonly body?: unknown
-}
+/** A watch event. `zxid` is that of its change, which servers before 3.9 do not report. */
+export type Notification = { readonly client: number; readonly text: string; readonly zxid: string }
 
-const eventXid = -1
-const pingXid = -2
-/** The zxid of an event whose cause the server does not report. */
-const unknownZxid: Zxid = { epoch: -1, counter: 0xffff_ffff }
-/** The fields that contain lists whose order has no meaning. */
-const unordered: ReadonlySet<string> = new Set(["children", "ephemerals", "clientInfo"])
-const isZxid = (value: object): value is Zxid => "epoch" in value && "counter" in value
+/** The reply to a step, and the watch events of all clients up to the next step. */
+export type Answer = { readonly fields: Fields; readonly events: readonly Notification[] }
 
-/** Replaces zxids and session ids by values that do not depend on the server. Leaves times out, and sorts unordered lists. */
-const words = (value: unknown, name: string, of: Origin): unknown => {
-  if (name === "ctime" || name === "mtime") return "time"
-  if (typeof value === "bigint") {
-    const session = of.sessions.indexOf(value)
-    return session === -1 ? `${value}` : `session ${session}`
+/** The result of a successful request. */
+export const ok = "ok"
+
+const errorNames = new Map<number, string>(
+  Object.entries(errorCode).map(([name, code]) => [code, code === errorCode.ok ? ok : name.replace(/^./, (one) => one.toUpperCase())]),
+)
+
+/** The name of an error code, such as NoNode. */
+export const resultOf = (err: number): string => errorNames.get(err) ?? `error ${err}`
+
+const eventNames = new Map<number, string>([
+  [eventType.created, "NodeCreated"],
+  [eventType.deleted, "NodeDeleted"],
+  [eventType.dataChanged, "NodeDataChanged"],
+  [eventType.childrenChanged, "NodeChildrenChanged"],
+])
+
+/** KeeperState.SyncConnected. */
+const connected = 3
+/** The greatest distance between a time in a stat and this machine's clock: a year, so that only another unit or origin is reported. */
+const skewMaxMs = 365 * 86_400_000
+
+const changes: ReadonlySet<string> = new Set(["create", "create2", "createContainer", "createTTL", "delete", "setData", "setACL"])
+
+/** True if a request changes nodes when it succeeds. */
+export const isChange = (request: Request): boolean =>
+  request._tag === "multi" ? request.operations.some(({ _tag }) => changes.has(_tag)) : changes.has(request._tag)
+
+/** Clients ignore the zxids in the replies to these requests. */
+const withoutZxid: ReadonlySet<string> = new Set(["ping", "auth", "closeSession", "setWatches"])
+
+const listText = (texts: readonly string[]): string => `[${texts.toSorted().join(", ")}]`
+
+/** Converts the answers of one conversation, in their order. `created` is the zxid of its root. */
+export const answersBelow = (root: string, created: Zxid) => {
+  /** The zxids of the replies to changes. A change has a zxid above the preceding one, and at most this one. */
+  const marks = [{ zxid: created, name: "that of the root's creation" }]
+  const owners = new Map([[0n, "0"]])
+  const times = new Map<string, bigint>()
+  let pausedAfter = zero
+  const newest = (): Zxid => marks.at(-1)?.zxid ?? created
+  const mark = (step: number, zxid: Zxid): void => void marks.push({ zxid, name: `that of step ${step + 1}` })
+
+  const zxidText = (zxid: Zxid): string =>
+    compare(zxid, zero) <= 0 ? "none" : (marks.find((one) => compare(zxid, one.zxid) <= 0)?.name ?? "higher than that of the reply")
+  const pathText = (path: string): string =>
+    path === root ? "/" : path.startsWith(`${root}/`) ? path.slice(root.length) : path.replace(root, "/ROOT")
+
+  /** Checks the time of the change with this zxid. */
+  const timeText = (field: string, zxid: Zxid, time: bigint): string => {
+    if (Math.abs(Number(time) - Date.now()) > skewMaxMs) return "not the present time in milliseconds"
+    const key = `${field} ${jsonText(zxid)}`
+    if (!times.has(key)) times.set(key, time)
+    return times.get(key) === time ? "the time of the change" : "another time than in an earlier reply"
   }
-  if (value instanceof Uint8Array) return Buffer.from(value).toString("latin1")
-  if (Array.isArray(value)) {
-    const all = value.map((element) => words(element, "", of))
-    return unordered.has(name) ? all.map((element) => JSON.stringify(element)).toSorted() : all
+
+  const statFields = ({ czxid, mzxid, pzxid, ctime, mtime, ephemeralOwner, ...counts }: ClientStat): Fields => {
+    const isAfterPause = compare(czxid, pausedAfter) <= 0 && compare(mzxid, pausedAfter) > 0
+    const isOld = isAfterPause ? mtime <= ctime : equal(czxid, mzxid) && mtime < ctime
+    return {
+      "stat.czxid": zxidText(czxid),
+      "stat.mzxid": zxidText(mzxid),
+      "stat.pzxid": zxidText(pzxid),
+      "stat.ctime": timeText("ctime", czxid, ctime),
+      "stat.mtime": isOld ? "older than the change" : timeText("mtime", mzxid, mtime),
+      "stat.ephemeralOwner": owners.get(ephemeralOwner) ?? "an unknown session",
+      ...Object.fromEntries(Object.entries(counts).map(([name, count]) => [`stat.${name}`, `${count}`])),
+    }
   }
-  if (typeof value !== "object" || value === null) return value
-  if (isZxid(value) && equal(value, zero)) return "none"
-  if (isZxid(value)) return value.epoch === of.began.epoch ? `+${value.counter - of.began.counter}` : `epoch ${value.epoch}`
-  return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, words(inner, key, of)]))
-}
 
-const hasNullAcl = (request: Request | undefined): boolean =>
-  request?._tag === "multi" && request.operations.some((operation) => "acl" in operation && operation.acl === null)
-
-/** Decodes a frame received by a session. `asked` has the requests by xid. */
-export const answerOf = (bytes: Uint8Array, to: number, asked: ReadonlyMap<number, Request>, of: Origin): Answer => {
-  const reader = Jute.readerOf(bytes)
-  const header = readReplyHeader(reader)
-  if (Jute.isMalformed(header)) return { to, isEvent: false, request: undefined, err: 0, said: `unreadable: ${header.what}` }
-  const { xid, zxid, err } = header
-  if (xid === eventXid) {
-    const event = { to, isEvent: true, request: undefined, err, said: `event ${JSON.stringify(readWatchEvent(reader))}` }
-    return equal(zxid, unknownZxid) ? event : { ...event, cause: String(words(zxid, "", of)) }
+  const bodyFields = (body: Reply | OperationResult): Fields => {
+    if ("results" in body) {
+      const parts = body.results.flatMap((part, index) =>
+        Object.entries({ result: part._tag === "error" ? `error: ${resultOf(part.err)}` : part._tag, ...bodyFields(part) }).map(
+          ([name, text]) => [`part ${index + 1} ${name}`, text] as const,
+        ),
+      )
+      return Object.fromEntries(parts)
+    }
+    const fields: Record<string, string> = {}
+    if ("path" in body) fields["path"] = pathText(body.path)
+    if ("data" in body) fields["data"] = dataText(body.data).replace(/ bytes\)$/, () => ` bytes, CRC ${crc32(body.data ?? "")})`)
+    if ("acl" in body) fields["acl"] = listText(body.acl.map(entryText))
+    if ("children" in body) fields["children"] = listText(body.children)
+    if ("ephemerals" in body) fields["ephemerals"] = listText(body.ephemerals.map(pathText))
+    if ("totalNumber" in body) fields["totalNumber"] = `${body.totalNumber}`
+    // The server can see any address of the client.
+    if ("clientInfo" in body)
+      fields["clientInfo"] = listText(body.clientInfo.map(({ authScheme, user }) => (authScheme === "ip" ? "ip" : `${authScheme}:${user}`)))
+    return "stat" in body ? { ...fields, ...statFields(body.stat) } : fields
   }
-  const request = asked.get(xid)
-  const body = err !== errorCode.ok || request === undefined ? undefined : readReply(reader, request)
-  if (request !== undefined && body !== undefined && Jute.isMalformed(body))
-    return { to, isEvent: false, request: request._tag, err, said: undecodableReply(bytes, request._tag, body) }
-  const rest = reader.end - reader.at
-  const shown = { header: { xid, zxid: String(words(zxid, "", of)) }, body: words(body, "", of) }
-  const said = `${xid} at ${shown.header.zxid}: ${JSON.stringify(shown.body)}${rest === 0 ? "" : ` and ${rest} bytes`}`
-  return { to, isEvent: false, request: isPing(shown) ? "ping" : request?._tag, hasNullAcl: hasNullAcl(request), err, said, ...shown }
-}
 
-/** True for the reply to a ping. */
-export const isPing = ({ header }: Pick<Answer, "header">): boolean => header?.xid === pingXid
-
-/** The name of a difference that docs/apache.md explains; undefined for any other difference. */
-const known = (apache: Answer, zoocheck: Answer): string | undefined => {
-  if (apache.request === "exists" && apache.err === errorCode.ok && zoocheck.err === errorCode.noAuth)
-    return "exists without the permission to read"
-  if (apache.request === "multi" && apache.err === errorCode.marshallingError && apache.hasNullAcl)
-    return "a multi with a node whose access control list is null"
-  const isElse = apache.err === errorCode.ok || apache.err === errorCode.marshallingError
-  if (apache.request === "checkWatches" && isElse && zoocheck.err === errorCode.noWatcher)
-    return "checkWatches for watches of other clients or another type, or with an invalid path"
-  return undefined
-}
-
-/** True if both answers are equal. The expected answer may name the cause of an event when the other one does not. */
-const isSameAnswer = (apache: Answer | undefined, zoocheck: Answer | undefined): boolean => {
-  if (apache?.isEvent !== true || apache.cause !== undefined || zoocheck?.isEvent !== true) return isDeepStrictEqual(apache, zoocheck)
-  const { cause: _, ...rest } = zoocheck
-  return isDeepStrictEqual(apache, rest)
-}
-
-/** Finds the first difference; undefined if there is none. `known` is its name if docs/apache.md explains it. */
-export const difference = (
-  apache: readonly Answer[],
-  zoocheck: readonly Answer[],
-): { readonly at: number; readonly known: string | undefined } | undefined => {
-  const length = Math.max(apache.length, zoocheck.length)
-  for (let at = 0; at < length; at += 1) {
-    const [one, other] = [apache[at], zoocheck[at]]
-    if (!isSameAnswer(one, other)) return { at, known: one && other && known(one, other) }
+  return {
+    /** The zxid of the last change. */
+    newest,
+    /** Records that a step has caused all changes up to this zxid. */
+    mark,
+    /** Records that later changes have a later time. */
+    pause: (): void => void (pausedAfter = newest()),
+    /** Records a new session. Returns false if the conversation has had this id before. */
+    open: (client: number, step: number, id: bigint): boolean =>
+      !owners.has(id) && owners.set(id, `the session that client ${client} has opened in step ${step + 1}`).has(id),
+    reply: (step: number, request: Request, { zxid, err, body }: Received): Fields => {
+      if (body === undefined || withoutZxid.has(request._tag)) return { result: resultOf(err) }
+      const hasChanged = isChange(request) && !("results" in body && body.results.some(({ _tag }) => _tag === "error"))
+      const order = compare(zxid, newest())
+      if (hasChanged) mark(step, zxid)
+      const isInOrder = hasChanged ? order > 0 : order >= 0
+      const wrong = `${order < 0 ? "lower than" : "equal to"} that of an earlier change`
+      return { result: ok, ...bodyFields(body), zxid: isInOrder ? "in order" : wrong }
+    },
+    event: (client: number, { type, state, path, zxid }: Connection["events"][number], suffix = ""): Notification => ({
+      client,
+      text: `${eventNames.get(type) ?? `event ${type}`} ${pathText(path)}${state === connected ? "" : ` with state ${state}`}${suffix}`,
+      zxid: zxidText(zxid),
+    }),
   }
-  return undefined
-}
-
-// Describes requests, and what is different in two replies.
-
-const errorNames = new Map<number, string>(Object.entries(errorCode).map(([name, code]) => [code, name]))
-
-const valueText = (value: unknown): string =>
-  JSON.stringify(value, (_, inner: unknown) =>
-    typeof inner === "bigint" ? Number(inner) : inner instanceof Uint8Array ? Buffer.from(inner).toString("latin1") : inner,
-  )
-
-/** The usual values of fields, which are left out. */
-const usual: Readonly<Record<string, string>> = { acl: valueText(openAcl), flags: "0", ttl: "-1", version: "-1", watch: "false" }
-
-/** The path without the root node of the run. */
-const pathText = (path: string): string => {
-  if (path.startsWith(asItIs)) return path.slice(asItIs.length)
-  return path.startsWith(ofQuota) ? `/zookeeper/quota${path.slice(ofQuota.length)}` : path === "" ? "/" : path
-}
-
-/** Describes a request in one line, for example `create /a data="1" flags=1`. */
-export const requestLine = ({ _tag, ...fields }: Request): string => {
-  const { path, operations, ...others } = fields as Readonly<Record<string, unknown>>
-  const parts = Array.isArray(operations) ? operations.map((part) => requestLine(part as Request)).join("; ") : ""
-  const rest = Object.entries(others).flatMap(([name, value]) => {
-    const text = valueText(value)
-    return text === undefined || text === usual[name] ? [] : [`${name}=${text}`]
-  })
-  return [`${_tag}${parts === "" ? "" : ":"}`, ...(typeof path === "string" ? [pathText(path)] : []), parts, ...rest]
-    .filter((text) => text !== "")
-    .join(" ")
-}
-
-/** The fields of a reply with their paths, for example `stat.version`. */
-const fieldsOf = (value: unknown, name = ""): readonly (readonly [string, string])[] =>
-  typeof value === "object" && value !== null && !Array.isArray(value)
-    ? Object.entries(value).flatMap(([key, inner]) => fieldsOf(inner, name === "" ? key : `${name}.${key}`))
-    : [[name, valueText(value)]]
-
-const isReply = (answer: Answer): answer is Answer & Required<Pick<Answer, "header">> => answer.header !== undefined
-
-/** The fields of a reply that differ from those of the other one. */
-const differing = (answer: Answer, other: Answer): string | undefined => {
-  const others = new Map(fieldsOf(other.body))
-  const some = fieldsOf(answer.body).filter(([name, text]) => name !== "_tag" && others.get(name) !== text)
-  return some.length === 0 ? undefined : some.map(([name, text]) => `${name} = ${text}`).join(", ")
-}
-
-/** Describes a reply or an event. If `other` is a reply to the same request, too, it only names the fields that differ. */
-export const answerText = (answer: Answer | undefined, other: Answer | undefined): string => {
-  if (answer === undefined) return "nothing"
-  const { request, err, said, to, cause } = answer
-  const receiver = other !== undefined && other.to === to ? "" : `, to session ${to}`
-  if (!isReply(answer)) return `${said}${cause === undefined || said !== other?.said ? "" : ` with zxid ${cause}`}${receiver}`
-  const isSame = other !== undefined && isReply(other) && other.request === request && other.err === err && other.to === to
-  const zxid = `the reply has zxid ${answer.header.zxid}, counted from the beginning of the test`
-  if (err !== errorCode.ok)
-    return `${request} is refused with error ${err} (${errorNames.get(err) ?? "unknown"})${isSame ? `, and ${zxid}` : receiver}`
-  const found = isSame ? differing(answer, other) : undefined
-  if (found !== undefined) return `${request}: ${found}`
-  if (isSame && other.header.zxid !== answer.header.zxid) return `${request}: ${zxid}`
-  if (isSame) return `${request}: ${said}`
-  return `${request} succeeds${receiver}`
 }

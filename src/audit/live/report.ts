@@ -2,8 +2,9 @@
 import { pageOf, pageParts } from "../../page/page.ts"
 import { type Change, type Run, standing, type Step } from "../../page/run.ts"
 import { formatAddress } from "../../wire/address.ts"
+import { type Exercise, extentOf } from "./exercise.ts"
 import { evidenceOf, explain, type Shown } from "./explanation.ts"
-import type { Judgement, Violation } from "./judging/verdict.ts"
+import type { Guarantee, Judgement, Violation } from "./judging/verdict.ts"
 import { firstOfEach, guarantees, promises } from "./judging/violation.ts"
 import type { LiveReport } from "./run.ts"
 import type { JudgedFile } from "./saved-history.ts"
@@ -13,28 +14,76 @@ import type { JudgedFile } from "./saved-history.ts"
 const count = (value: number): string => value.toLocaleString("en-US")
 const plural = (value: number, one: string): string => `${count(value)} ${one}${value === 1 ? "" : "s"}`
 
+/** A judgement with the extent of its run, and the user's options. */
+type Result = Judgement & {
+  readonly exercised: Exercise
+  /** The violations of accepted guarantees, which are not in `violations`. */
+  readonly accepted?: readonly Violation[]
+  /** True if a hardly exercised guarantee makes the whole result undecided. */
+  readonly isStrict?: boolean
+}
+
+/** Separates the violations of accepted guarantees from the others. */
+export const withAccepted = <A extends Judgement>(found: A, names: ReadonlySet<string>, isStrict: boolean) => ({
+  ...found,
+  violations: found.violations.filter(({ guarantee }) => !names.has(guarantee)),
+  accepted: found.violations.filter(({ guarantee }) => names.has(guarantee)),
+  isStrict,
+})
+
+/** The verdict for each guarantee. */
+const verdictsOf = ({ violations, accepted = [], exercised }: Result) =>
+  (Object.keys(guarantees) as readonly Guarantee[]).map((name) => {
+    const has = (some: readonly Violation[]): boolean => some.some(({ guarantee }) => guarantee === name)
+    const extent = extentOf(name, exercised)
+    const verdict = has(violations) ? "violated" : has(accepted) ? "accepted" : extent.count < extent.needed ? "undecided" : "holds"
+    return { name, verdict, ...extent }
+  })
+
+const hardlyExercised = (result: Result) => verdictsOf(result).filter(({ verdict }) => verdict === "undecided")
+
 /** The exit code: 0 without violations, 1 with violations, 2 if the result is undecided. */
-export const exitCodeOf = ({ violations, undecided }: Judgement): number => (violations.length > 0 ? 1 : undecided.length > 0 ? 2 : 0)
+export const exitCodeOf = (result: Result): number => {
+  if (result.violations.length > 0) return 1
+  return result.undecided.length > 0 || (result.isStrict === true && hardlyExercised(result).length > 0) ? 2 : 0
+}
 
 /** The verdict in one sentence. */
-const summaryOf = ({ violations, undecided }: Judgement): string => {
+const summaryOf = (result: Result): string => {
+  const { violations, undecided } = result
   const names = new Set(violations.map(({ guarantee }) => guarantee))
   if (names.size > 0) return `${plural(violations.length, "violation")} of ${[...names].join(", ")}.`
   if (undecided.length > 0) return "Undecided: not all checks were finished."
-  return `No violations of the ${Object.keys(guarantees).length} guarantees.`
+  const all = verdictsOf(result)
+  const [holding, ...others] = ["holds", "accepted", "undecided"].map((name) => all.filter(({ verdict }) => verdict === name).length)
+  const rest = ["accepted", "undecided"].flatMap((name, index) => (others[index] === 0 ? [] : [`${others[index]} ${name}`]))
+  return `No violations of ${rest.length === 0 ? `the ${all.length} guarantees` : `${holding} of the ${all.length} guarantees; ${rest.join(", ")}`}.`
+}
+
+/** The accepted violations, and the reasons for missing results. Hardly exercised guarantees only matter in a run that would pass otherwise. */
+const remarksOf = (result: Result): readonly (readonly [name: string, text: string])[] => {
+  const { violations, accepted = [], undecided } = result
+  const thin = violations.length + undecided.length === 0 ? hardlyExercised(result) : []
+  const reasons = thin.map(({ count: found, needed, of }) => `the run has ${found} of ${needed} necessary ${of}`)
+  const namesFor = (reason: string): string => thin.flatMap(({ name }, index) => (reasons[index] === reason ? [name] : [])).join(", ")
+  return [
+    ...firstOfEach(accepted).map(({ guarantee, what }) => ["accepted", `${guarantee}: ${what}`] as const),
+    ...[...undecided, ...[...new Set(reasons)].map((reason) => `${namesFor(reason)}: ${reason}`)].map(
+      (text) => ["undecided", text] as const,
+    ),
+  ]
 }
 
 /** The explained violations, the reasons for missing results, and the summary. */
-const judgementLines = (judgement: Judgement, explanationOf: (violation: Violation) => readonly string[]): readonly string[] => {
-  const { violations, undecided } = judgement
-  const explained = firstOfEach(violations)
-  const left = violations.length - explained.length
+const judgementLines = (result: Result, explanationOf: (violation: Violation) => readonly string[]): readonly string[] => {
+  const explained = firstOfEach(result.violations)
+  const left = result.violations.length - explained.length
   return [
     "",
     ...explained.flatMap((violation) => [...explanationOf(violation), ""]),
     ...(left > 0 ? [`and ${plural(left, "more violation")} of the same guarantees; --json prints all`, ""] : []),
-    ...undecided.map((reason) => `undecided: ${reason}`),
-    summaryOf(judgement),
+    ...remarksOf(result).map(([name, text]) => `${name}: ${text}`),
+    summaryOf(result),
   ]
 }
 
@@ -68,10 +117,20 @@ export const checkedLines = (file: JudgedFile): readonly string[] => [
   ...judgementLines(file, file.explain),
 ]
 
-const jsonOf = (judgement: Judgement, facts: object): string => {
+const jsonOf = (judgement: Result, facts: object): string => {
   const verdict = ["passed", "violations", "undecided"][exitCodeOf(judgement)]
-  const { violations, undecided } = judgement
-  return `${JSON.stringify({ version: 1, verdict, summary: summaryOf(judgement), ...facts, violations, undecided }, undefined, 2)}\n`
+  const { violations, undecided, accepted = [] } = judgement
+  const all = {
+    version: 1,
+    verdict,
+    summary: summaryOf(judgement),
+    ...facts,
+    violations,
+    undecided,
+    accepted,
+    guarantees: verdictsOf(judgement),
+  }
+  return `${JSON.stringify(all, undefined, 2)}\n`
 }
 
 /** The report as JSON. Later versions only add fields. */
@@ -110,7 +169,7 @@ const pictureOf = (shown: readonly Shown[]): Pick<Run, "lanes" | "initial" | "st
 
 const page = (
   title: string,
-  judgement: Judgement,
+  judgement: Result,
   facts: readonly (readonly string[])[],
   evidence: (violation: Violation) => readonly Shown[],
 ): string => {
@@ -120,7 +179,7 @@ const page = (
   const picture = first === undefined ? { lanes: [], initial: [], steps: [], messages: [] } : pictureOf(evidence(first))
   const tables = [
     ...(others.length === 0 ? [] : [{ title: "Other violations", rows: [["guarantee", "contradiction"], ...others] }]),
-    { title: "The audit", rows: [["", ""], ...facts, ...undecided.map((reason) => ["undecided", reason])] },
+    { title: "The audit", rows: [["", ""], ...facts, ...remarksOf(judgement)] },
   ]
   return pageOf(
     {

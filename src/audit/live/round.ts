@@ -41,6 +41,8 @@ export type RoundOptions = {
   readonly faultPauseMs: number
   /** Ends the work of the clients at the first violation. */
   readonly stopsEarly?: boolean | undefined
+  /** The guarantees whose violations end nothing. */
+  readonly accepted?: ReadonlySet<string> | undefined
   /** Ends the work of the clients and the present fault. The round then has a result without the final tree. */
   readonly signal: AbortSignal
   /** Ends the check of the history. */
@@ -94,13 +96,14 @@ const checkPauseMs = 3000
 const untilViolation = async (
   population: RecordedPopulation,
   signal: AbortSignal,
-  { silenceMs }: RoundOptions,
+  { silenceMs, accepted }: RoundOptions,
 ): Promise<Violation | undefined> => {
   while (!signal.aborted) {
     await sleep(checkPauseMs, undefined, { signal }).catch(() => undefined)
     const histories = population.present()
     const judged = await judgeInThread({ histories, last: undefined, living: undefined }, { signal, silenceMs }).catch(() => undefined)
-    if (judged?.violations[0] !== undefined) return judged.violations[0]
+    const found = judged?.violations.find(({ guarantee }) => accepted?.has(guarantee) !== true)
+    if (found !== undefined) return found
   }
   return undefined
 }

@@ -11,6 +11,7 @@ import { type Access, closeSessions, connectToAll, describeReply, openSession, r
 import type { Answered, Asked, Entry, History } from "./clients/history.ts"
 import type { Totals } from "./clients/population.ts"
 import type { Feature } from "./clients/workload.ts"
+import { type Exercise, exerciseOf } from "./exercise.ts"
 import type { Fault, Target } from "./faults.ts"
 import type { Recorded } from "./history-file.ts"
 import type { Violation } from "./judging/verdict.ts"
@@ -54,6 +55,8 @@ type LiveOptions = {
   readonly faultPauseMs: number
   /** Ends the workload at the first violation. */
   readonly stopsEarly?: boolean | undefined
+  /** The guarantees whose violations end neither the workload nor the rounds. */
+  readonly accepted?: ReadonlySet<string> | undefined
   /**
    * Ends the audit early. It still ends all faults, checks the recorded history and removes its nodes. Without a history, it throws the
    * reason.
@@ -83,6 +86,7 @@ export type LiveReport = {
   readonly unchecked: readonly string[]
   readonly violations: readonly Violation[]
   readonly undecided: readonly string[]
+  readonly exercised: Exercise
   /** The history of the last round. */
   readonly recorded: Recorded
 }
@@ -205,6 +209,8 @@ const handleOtherAudits = async (client: Client, parent: string, { cleans, timeo
     else warn(`${path} is left from an earlier audit; --clean removes it`)
 }
 
+type RoundSummary = Round & { readonly exercised: Exercise }
+
 /**
  * Plays rounds until the time is over, the audit is interrupted, a round has a violation, or the ensemble does not recover. `all` lacks the
  * histories and the final trees, which need much memory.
@@ -214,9 +220,9 @@ const playRounds = async (
   path: string,
   roundSeconds: number,
   options: Omit<RoundOptions, "root">,
-): Promise<{ readonly all: readonly Round[]; readonly last: Round }> => {
-  const { seconds, seed, timeoutMs, signal } = options
-  const all: Round[] = []
+): Promise<{ readonly all: readonly RoundSummary[]; readonly last: Round }> => {
+  const { seconds, seed, timeoutMs, signal, accepted } = options
+  const all: RoundSummary[] = []
   const rootOf = (round: number): string => `${path}/tree-${round}`
   const createRoot = (round: number): Promise<unknown> =>
     replyTo(`create ${rootOf(round)}`, client.create(rootOf(round)), timeoutMs, signal)
@@ -225,9 +231,10 @@ const playRounds = async (
     const [number, root] = [all.length, rootOf(all.length)]
     const played = await playRound({ ...options, root, seconds: Math.min(left, roundSeconds), seed: seed + number })
     const round = { ...played, undecided: [...unfinishedWork(played.histories), ...played.undecided] }
-    const summary = { ...round, histories: [], last: undefined }
+    const summary = { ...round, histories: [], last: undefined, exercised: exerciseOf(round.histories) }
+    const isViolated = round.violations.some(({ guarantee }) => accepted?.has(guarantee) !== true)
     left -= round.seconds
-    if (left < shortestRoundSeconds || round.violations.length > 0 || round.last === undefined || round.problem !== undefined)
+    if (left < shortestRoundSeconds || isViolated || round.last === undefined || round.problem !== undefined)
       return { all: [...all, summary], last: round }
     try {
       await removeAuditNode(client, root, timeoutMs, signal)
@@ -311,7 +318,9 @@ export const auditLive = async (options: LiveOptions): Promise<LiveReport> => {
         ...(access.unknown?.has("getACL") === true ? ["ACLs: the servers do not support getACL"] : []),
         ...Array.from(missing, ([feature, reason]) => `${featureNames[feature]}: ${reason}`),
       ],
-      violations: last.violations,
+      // Earlier rounds have only accepted violations. They come last, because their histories are gone.
+      violations: [...last.violations, ...all.slice(0, -1).flatMap(({ violations }) => violations)],
+      exercised: sum(all.map(({ exercised }) => exercised)),
       undecided: [...new Set(all.flatMap(({ undecided }) => undecided))],
       recorded,
     }

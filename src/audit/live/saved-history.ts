@@ -1,5 +1,6 @@
 /** Judges a file with a history of `zoocheck audit live` or of Jepsen. */
 import { NotAudited } from "../not-audited.ts"
+import { type Exercise, exerciseOf, jepsenExercise } from "./exercise.ts"
 import { diagram, evidenceOf, explain, type Shown } from "./explanation.ts"
 import { isHistory, linesOf, readHistory, type Recorded } from "./history-file.ts"
 import { type JepsenOperation, judgeJepsen, readOperations, textOf } from "./jepsen.ts"
@@ -13,6 +14,7 @@ export type JudgedFile = Judgement & {
   readonly recorded: Recorded | undefined
   /** The number of replies and events, or of operations. */
   readonly entries: number
+  readonly exercised: Exercise
   /** The lines that explain a violation. */
   readonly explain: (violation: Violation) => readonly string[]
   /** The requests and events that contradict each other. */
@@ -42,6 +44,7 @@ export const judgedHistory = (recorded: Recorded, judgement: Judgement): JudgedF
     format: "zoocheck",
     recorded,
     entries: histories.reduce((sum, { entries }) => sum + entries.length, 0),
+    exercised: exerciseOf(histories),
     explain: (violation) => explain(violation, histories, { last }),
     evidenceOf: (violation) => evidenceOf(violation, histories),
   }
@@ -84,6 +87,7 @@ const judgeLines = async (path: string, lines: AsyncGenerator<string>, options: 
     format: "Jepsen",
     recorded: undefined,
     entries: operations.length,
+    exercised: jepsenExercise(operations),
     explain: (violation) => {
       const { guarantee, what } = violation
       return [`${guarantee}: ${guarantees[guarantee]}`, what, "", ...diagram(evidence(violation), () => "")]

@@ -5,21 +5,42 @@ import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
-import type { Access } from "../../audit/live/access.ts"
+import { type AcceptedOptions, readAccepted, writeAccepted } from "../../audit/accepted.ts"
 import { writeEvidence } from "../../audit/live/bug-report.ts"
 import { presetNames, presets } from "../../audit/live/faults.ts"
 import type { Judgement } from "../../audit/live/judging/verdict.ts"
+import { firstOfEach, guarantees } from "../../audit/live/judging/violation.ts"
 import { type Recorded, saveHistory } from "../../audit/live/history-file.ts"
-import { checkedJson, checkedLines, checkedPage, exitCodeOf, liveJson, liveLines, livePage } from "../../audit/live/report.ts"
+import { checkedJson, checkedLines, checkedPage, exitCodeOf, liveJson, liveLines, livePage, withAccepted } from "../../audit/live/report.ts"
 import { addressesIn, auditLive } from "../../audit/live/run.ts"
 import { judgeFile } from "../../audit/live/saved-history.ts"
 import { faultsFrom, type Settings, settingsFrom } from "../../audit/live/settings.ts"
 import { NotAudited } from "../../audit/not-audited.ts"
 import { isClientError } from "../../client/failure.ts"
-import { type Output, processSteps, type StepDisplay, untilSecondStop } from "./terminal.ts"
+import { acceptedFlags, accessFlags, flag, securityFrom, toggle } from "./shared-flags.ts"
+import { type Outputs, processSteps, toReader, untilCleaned } from "./terminal.ts"
+
+/** The options that decide which violations and undecided guarantees make the command fail. */
+type VerdictOptions = AcceptedOptions & { readonly strict?: boolean }
+
+/** Reads the file of accepted differences. `apply` updates it if that is requested, and sets the accepted violations aside. */
+const acceptance = (options: VerdictOptions) => {
+  const { accepted: file, updateAccepted = false, strict = false } = options
+  const before = readAccepted(options)
+  const names = new Set(updateAccepted ? Object.keys(guarantees) : before.flatMap((entry) => entry.guarantees ?? []))
+  const apply = <A extends Judgement>(found: A) => {
+    const entries = firstOfEach(found.violations)
+      .filter(({ guarantee }) => !before.some((entry) => entry.guarantees?.includes(guarantee)))
+      .map(({ guarantee, what }) => ({ id: `live/${guarantee}`, what, guarantees: [guarantee] }))
+    // A run without a violation does not show that its cause is gone, so no entry is removed.
+    if (file !== undefined && updateAccepted) writeAccepted(file, before, entries, [])
+    return withAccepted(found, names, strict)
+  }
+  return { names, apply }
+}
 
 /** The arguments of the command. Settings that were not given are undefined. */
-export type LiveArguments = {
+export type LiveArguments = VerdictOptions & {
   readonly hosts: string
   readonly root?: string | undefined
   readonly settings: Readonly<Partial<Record<keyof Settings, unknown>>>
@@ -43,24 +64,6 @@ export type LiveArguments = {
   readonly json?: boolean
   readonly html?: boolean
   readonly quiet?: boolean
-}
-
-/** The outputs of the command. */
-export type Outputs = { readonly out: Output; readonly err: (line: string) => void; readonly steps: StepDisplay }
-
-/**
- * The options for TLS and for the login by SASL, from the same properties as those of the shell. The code that reads them is imported only if
- * necessary, because the import is slow.
- */
-const securityFrom = async (file: string | undefined, warn: (text: string) => void): Promise<Pick<Access, "tls" | "sasl">> => {
-  const { CLIENT_JVMFLAGS: own = "", JVMFLAGS: all = "" } = process.env
-  if (file === undefined && !`${own} ${all}`.includes("login.config")) return { tls: undefined }
-  const { saslFrom, tlsOptionsFrom } = await import("../shell/security.ts")
-  try {
-    return { sasl: saslFrom(file, process.env, warn), tls: file === undefined ? undefined : await tlsOptionsFrom(file, process.env) }
-  } catch (error) {
-    throw new NotAudited(error instanceof Error ? error.message : String(error))
-  }
 }
 
 /**
@@ -122,6 +125,7 @@ export const runLive = async (
     json = false,
     html = false,
     quiet = false,
+    ...verdictOptions
   }: LiveArguments,
   signal: AbortSignal,
   { out, err, steps }: Outputs,
@@ -142,7 +146,8 @@ export const runLive = async (
     const settings = settingsFrom(given, plan)
     const { addresses } = addressesIn(hosts)
     if (save !== undefined) removeFile = createFile(save)
-    const found = await auditLive({
+    const { names, apply } = acceptance(verdictOptions)
+    const audited = await auditLive({
       hosts,
       root,
       seconds: settings.seconds,
@@ -163,6 +168,7 @@ export const runLive = async (
       faultMaxMs: settings["fault-seconds"] * 1000,
       faultPauseMs: settings["fault-pause"] * 1000,
       stopsEarly: stop,
+      accepted: names,
       signal,
       hurry,
       save: async (recorded) => {
@@ -176,6 +182,7 @@ export const runLive = async (
       report,
       warn: say,
     }).finally(steps.end)
+    const found = apply(audited)
     await out(json ? liveJson(found) : html ? livePage(found) : `${liveLines(found).join("\n")}\n`)
     if (evidence !== undefined) isSaved = (await saveEvidence(evidence, found.recorded, found, say)) && isSaved
     return exitCodeOf(found) || (isSaved ? 0 : 2)
@@ -197,9 +204,10 @@ export const runCheck = async (
   format: "text" | "json" | "html",
   { out, err }: Pick<Outputs, "out" | "err">,
   evidence?: string,
+  verdictOptions: VerdictOptions = {},
 ): Promise<number> => {
   try {
-    const found = await judgeFile(file)
+    const found = acceptance(verdictOptions).apply(await judgeFile(file))
     await out(format === "json" ? checkedJson(found) : format === "html" ? checkedPage(found) : `${checkedLines(found).join("\n")}\n`)
     let isSaved = true
     if (evidence !== undefined && found.recorded !== undefined) isSaved = await saveEvidence(evidence, found.recorded, found, err)
@@ -213,34 +221,6 @@ export const runCheck = async (
   }
 }
 
-/**
- * Writes to standard output, and waits until its reader has taken the text, or has exited. An interrupted audit must not wait for a reader that
- * has exited.
- */
-const toReader: Output = (text) => new Promise((resolve) => void process.stdout.write(text, () => resolve()))
-
-/**
- * Runs a function until it ends. An interruption aborts its first signal, and then waits for its end, so that it can clean up. A second Ctrl-C
- * aborts the second signal.
- */
-const untilCleaned = (run: (signal: AbortSignal, hurry: AbortSignal) => Promise<void>): Effect.Effect<void> =>
-  Effect.suspend(() => {
-    const [stopping, hurrying] = [new AbortController(), new AbortController()]
-    const running = run(stopping.signal, hurrying.signal)
-    return Effect.onInterrupt(
-      Effect.promise(() => running),
-      () =>
-        Effect.promise(() => {
-          stopping.abort(new Error("interrupted"))
-          return untilSecondStop((second) => {
-            second.addEventListener("abort", () => hurrying.abort(new Error("interrupted again")), { once: true })
-            return running
-          })
-        }),
-    )
-  })
-
-const flag = <A>(one: Flag.Flag<A>, description: string) => one.pipe(Flag.withDescription(description), Flag.optional)
 const command = (name: string, what: string) => flag(Flag.String(name), `Shell command that ${what}`)
 
 const settingFlags = {
@@ -276,13 +256,10 @@ const parameters = {
     Argument.optional,
   ),
   settings: settingFlags,
-  auth: Flag.String("auth").pipe(Flag.withDescription("Credentials user:password for the scheme digest. Can be repeated"), Flag.atLeast(0)),
-  root: flag(Flag.String("root"), "Path below which the audit creates its own node (default: /)"),
+  ...accessFlags,
+  ...acceptedFlags,
+  strict: toggle("strict", "End with exit code 2 if the run has hardly exercised a guarantee"),
   plan: flag(Flag.String("plan"), 'JSON file with these settings, without the hyphens: {"seconds": 600, "faults": "systemd"}'),
-  clientConfiguration: flag(
-    Flag.String("client-configuration"),
-    "File with the TLS properties of ZooKeeper's Java client, as for `zoocheck cli`",
-  ),
   clean: Flag.Boolean("clean").pipe(
     Flag.withDescription("First remove the nodes of earlier audits that were killed or had no quorum at the end"),
     Flag.withDefault(false),
@@ -301,31 +278,38 @@ const parameters = {
 
 /** The command for `effect/cli`. It passes its exit code to `finish`. */
 export const liveCommand = (finish: (exitCode: number) => void) =>
-  Command.make("live", parameters, ({ hosts, settings, auth, root, plan, clientConfiguration, save, evidence, check, ...given }) => {
-    const err = (line: string): void => void process.stderr.write(`${line}\n`)
-    const outputs = { out: toReader, err, steps: processSteps() }
-    const [servers, file] = [Option.getOrUndefined(hosts), Option.getOrUndefined(check)]
-    if ((servers === undefined) === (file === undefined)) {
-      err("name either the servers, such as zk1:2181,zk2:2181,zk3:2181, or a saved history with --check")
-      return Effect.sync(() => finish(2))
-    }
-    const chosen = Object.fromEntries(Object.entries(settings).map(([name, value]) => [name, Option.getOrUndefined<unknown>(value)]))
-    const options: LiveArguments = {
-      ...given,
-      hosts: servers ?? "",
-      settings: { ...chosen, auth: auth.length === 0 ? undefined : auth },
-      root: Option.getOrUndefined(root),
-      plan: Option.getOrUndefined(plan),
-      clientConfiguration: Option.getOrUndefined(clientConfiguration),
-      save: Option.getOrUndefined(save),
-      evidence: Option.getOrUndefined(evidence),
-    }
-    // A check that is cut off has no result.
-    finish(2)
-    return file === undefined
-      ? untilCleaned((signal, hurry) => runLive(options, signal, outputs, hurry).then(finish))
-      : Effect.promise(() => runCheck(file, given.json ? "json" : given.html ? "html" : "text", outputs, options.evidence).then(finish))
-  }).pipe(
+  Command.make(
+    "live",
+    parameters,
+    ({ hosts, settings, auth, root, plan, clientConfiguration, save, evidence, check, accepted, ...given }) => {
+      const err = (line: string): void => void process.stderr.write(`${line}\n`)
+      const outputs = { out: toReader, err, steps: processSteps() }
+      const [servers, file] = [Option.getOrUndefined(hosts), Option.getOrUndefined(check)]
+      if ((servers === undefined) === (file === undefined)) {
+        err("name either the servers, such as zk1:2181,zk2:2181,zk3:2181, or a saved history with --check")
+        return Effect.sync(() => finish(2))
+      }
+      const chosen = Object.fromEntries(Object.entries(settings).map(([name, value]) => [name, Option.getOrUndefined<unknown>(value)]))
+      const options: LiveArguments = {
+        ...given,
+        hosts: servers ?? "",
+        settings: { ...chosen, auth: auth.length === 0 ? undefined : auth },
+        root: Option.getOrUndefined(root),
+        plan: Option.getOrUndefined(plan),
+        clientConfiguration: Option.getOrUndefined(clientConfiguration),
+        accepted: Option.getOrUndefined(accepted),
+        save: Option.getOrUndefined(save),
+        evidence: Option.getOrUndefined(evidence),
+      }
+      // A check that is cut off has no result.
+      finish(2)
+      return file === undefined
+        ? untilCleaned((signal, hurry) => runLive(options, signal, outputs, hurry).then(finish))
+        : Effect.promise(() =>
+            runCheck(file, given.json ? "json" : given.html ? "html" : "text", outputs, options.evidence, options).then(finish),
+          )
+    },
+  ).pipe(
     Command.withDescription(
       "Runs clients against an ensemble, and checks if it keeps ZooKeeper's guarantees. Exit codes: 0 no violations, 1 violations, 2 undecided",
     ),

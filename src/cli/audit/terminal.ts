@@ -1,5 +1,6 @@
 /** The terminal of an audit: its output, its progress, and Ctrl-C. */
 import { once } from "node:events"
+import * as Effect from "effect/Effect"
 
 // Outputs with backpressure: a command waits for a slow reader of its output.
 
@@ -68,3 +69,33 @@ export const untilSecondStop = async <A>(run: (signal: AbortSignal) => Promise<A
     for (const signal of signals) process.off(signal, stop)
   }
 }
+
+/** The outputs of a command. */
+export type Outputs = { readonly out: Output; readonly err: (line: string) => void; readonly steps: StepDisplay }
+
+/**
+ * Writes to standard output, and waits until its reader has taken the text, or has exited. An interrupted audit must not wait for a reader that
+ * has exited.
+ */
+export const toReader: Output = (text) => new Promise((resolve) => void process.stdout.write(text, () => resolve()))
+
+/**
+ * Runs a function until it ends. An interruption aborts its first signal, and then waits for its end, so that it can clean up. A second Ctrl-C
+ * aborts the second signal.
+ */
+export const untilCleaned = (run: (signal: AbortSignal, hurry: AbortSignal) => Promise<void>): Effect.Effect<void> =>
+  Effect.suspend(() => {
+    const [stopping, hurrying] = [new AbortController(), new AbortController()]
+    const running = run(stopping.signal, hurrying.signal)
+    return Effect.onInterrupt(
+      Effect.promise(() => running),
+      () =>
+        Effect.promise(() => {
+          stopping.abort(new Error("interrupted"))
+          return untilSecondStop((second) => {
+            second.addEventListener("abort", () => hurrying.abort(new Error("interrupted again")), { once: true })
+            return running
+          })
+        }),
+    )
+  })

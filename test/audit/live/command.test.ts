@@ -23,7 +23,7 @@ describe("zoocheck audit live", () => {
     const { code, out, err } = await runCommand({ hosts: servers.connectString })
     expect([err, out, code]).toEqual([
       "",
-      expect.stringMatching(/^servers .*\nsessions +\d.*\n[^]*\nNo violations of the \d+ guarantees\.\n$/),
+      expect.stringMatching(/^servers .*\nsessions +\d.*\n[^]*\nNo violations of (?:\d+ of )?the \d+ guarantees.*\.\n$/),
       0,
     ])
     expect(await rootNodes()).toEqual(["zookeeper"])

@@ -2,6 +2,8 @@
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterEach, expect, it, vi } from "vitest"
+import { runAnswers } from "../../../src/cli/audit/run-answers.ts"
+import { noSteps } from "../../../src/cli/audit/terminal.ts"
 import { ensemble } from "../../../src/testing/index.ts"
 import { newFolder } from "../../apache/servers.ts"
 import { runCommand } from "./run-command.ts"
@@ -18,4 +20,6 @@ it("logs in with the properties of zkCli.sh", async () => {
   vi.stubEnv("CLIENT_JVMFLAGS", `-Djava.security.auth.login.config=${file}`)
   const { code, out, err } = await runCommand({ hosts })
   expect([code, out, err]).toEqual([0, expect.stringContaining("No violations"), ""])
+  const ignored = { out: async () => undefined, err: () => undefined, steps: noSteps }
+  expect(await runAnswers({ target: hosts, case: "permissions/digest", timeout: 60 }, ignored)).toBe(0)
 })

@@ -5,6 +5,8 @@ import { fileURLToPath } from "node:url"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { freePortsInRow } from "../../../properties/processes/real/ports.ts"
 import { roleOf } from "../../../src/audit/live/round.ts"
+import { runAnswers } from "../../../src/cli/audit/run-answers.ts"
+import { noSteps } from "../../../src/cli/audit/terminal.ts"
 import { tlsOptionsFrom } from "../../../src/cli/shell/security.ts"
 import { connect } from "../../../src/client/index.ts"
 import { ensemble, type TestEnsemble } from "../../../src/testing/index.ts"
@@ -44,6 +46,13 @@ describe("zoocheck audit live with TLS", () => {
     servers = await ensemble(3, { config })
   })
   afterAll(() => servers.stop())
+
+  it("is also the transport of audit answers, whose sessions move between the servers", async () => {
+    let text = ""
+    const outputs = { out: async (some: string) => void (text += some), err: (line: string) => void (text += line), steps: noSteps }
+    const given = { target: hosts, clientConfiguration: properties(secure), case: "sessions/move,watches/missed-data", timeout: 60 }
+    expect([await runAnswers(given, outputs), text]).toEqual([0, expect.stringContaining("2 supported, 0 different")])
+  })
 
   it("finds no violation, and removes its nodes", async () => {
     const { code, out, err } = await runCommand({ hosts, clientConfiguration: properties(secure) })

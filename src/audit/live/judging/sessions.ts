@@ -134,6 +134,23 @@ const idProblems = (histories: readonly History[], { sessions }: Known): readonl
   return wrong
 }
 
+/** Finds clients that have asked for their session, and received another one. A session of a read-only server exists only there. */
+export const replacedSessions = ({ client, entries }: History): readonly Violation[] => {
+  const wrong: Violation[] = []
+  let former: { readonly session: string; readonly place: Place } | undefined
+  for (const [index, entry] of entries.entries()) {
+    if (entry._tag === "expired" || (entry._tag === "answered" && entry.asked._tag === "close")) former = undefined
+    if (entry._tag !== "opened") continue
+    const place = { client, index }
+    if (former !== undefined && former.session !== entry.session) {
+      const what = `${client}: asked to continue session ${former.session}, and received session ${entry.session} instead of the reply that it has expired`
+      wrong.push(violation("SessionContinues", what, former.place, place))
+    }
+    former = entry.readOnly === undefined ? { session: entry.session, place } : undefined
+  }
+  return wrong
+}
+
 /** The time for which the client was silent before it learned that its session has ended; undefined if it is not known. */
 const silenceBefore = ({ silentMs, atMs }: Extract<Entry, { readonly _tag: "expired" }>, sentMs: number | undefined): number | undefined =>
   silentMs ?? (atMs === undefined || sentMs === undefined ? undefined : atMs - sentMs)
@@ -207,7 +224,7 @@ export const sessionProblems = (
   const { last, sessions } = known
   const wrong: Violation[] = [
     ...idProblems(histories, known),
-    ...histories.flatMap((history) => ownProblems(history, silenceMs)),
+    ...histories.flatMap((history) => [...replacedSessions(history), ...ownProblems(history, silenceMs)]),
     ...expiry.wrong,
   ]
   for (const { path, owner, czxid, until, first, latest } of [...lives.values()].flat()) {

@@ -6,7 +6,7 @@ import { allows, perms } from "./model.ts"
 import { checkOrder } from "./node-order.ts"
 import { conditionProblems, writeOrderProblems, writeProblems } from "./writes.ts"
 import { knownFrom, type LastTree } from "./evidence.ts"
-import { expiryOf, ownProblems, sessionProblems } from "./sessions.ts"
+import { expiryOf, ownProblems, replacedSessions, sessionProblems } from "./sessions.ts"
 import { listingProblems, statProblems, storiesOf } from "./nodes.ts"
 import { eventsOf, shownEvents, watchProblems } from "./watches.ts"
 import { type Guarantee, guarantees, type Judgement, type Place, type Violation, violation } from "./violation.ts"
@@ -96,7 +96,10 @@ export const judge = (
   if (transactions !== undefined) {
     const violations = [
       ...orderProblems(histories),
-      ...histories.flatMap((history) => [...(hasLocalSessions ? [] : ownProblems(history, silenceMs)), ...readOnlyProblems(history)]),
+      ...histories.flatMap((history) => [
+        ...(hasLocalSessions ? [] : [...replacedSessions(history), ...ownProblems(history, silenceMs)]),
+        ...readOnlyProblems(history),
+      ]),
       ...(transactions === "incomplete" ? [] : problemsWith(transactions, histories, last)),
     ]
     return { violations: violations.toSorted((one, other) => rankOf(one) - rankOf(other)), undecided: [] }

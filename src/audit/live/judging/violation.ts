@@ -7,6 +7,7 @@ import type { Recorded } from "../history-file.ts"
  */
 export const guarantees = {
   SessionIdsUnique: "every session has its own id",
+  SessionContinues: "a client that connects again continues its session, or learns that it has expired",
   ValidReplies: "replies follow the protocol and do not contradict themselves",
   SequenceNumbersUnique: "later sequential nodes have higher numbers",
   MultiIsAtomic: "a multi takes effect completely or not at all",
@@ -76,6 +77,7 @@ const time = `${guide}#sc_timeInZk`
 /** The address of the section for each guarantee. */
 export const promises: Readonly<Record<Guarantee, string>> = {
   SessionIdsUnique: sessions,
+  SessionContinues: sessions,
   ValidReplies: `${guide}#sc_zkStatStructure`,
   SequenceNumbersUnique: `${guide}#Sequence+Nodes+--+Unique+Naming`,
   MultiIsAtomic: consistency,

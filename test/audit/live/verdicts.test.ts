@@ -1,0 +1,55 @@
+// The verdicts of `zoocheck audit live` for single guarantees: violated, accepted, or undecided after a short run.
+import { writeFileSync } from "node:fs"
+import { join } from "node:path"
+import { expect, it } from "vitest"
+import { writeAccepted } from "../../../src/audit/accepted.ts"
+import { runCheck } from "../../../src/cli/audit/live.ts"
+import { newFolder } from "../../apache/servers.ts"
+
+/** A history in which a client connects again, and receives this session. */
+const historyWith = (session: string): string => {
+  const lines = [
+    { format: "zoocheck-history", version: 1 },
+    { client: "c1", _tag: "opened", session: "0xa", timeoutMs: 40_000, atMs: 1 },
+    { client: "c1", _tag: "lost", unanswered: [], sentMs: [], atMs: 2 },
+    { client: "c1", _tag: "opened", session, timeoutMs: 40_000, atMs: 3 },
+    { _tag: "tree", zxid: 2, sessions: [session] },
+    { _tag: "living", sessions: [session] },
+    { _tag: "end", lines: 7 },
+  ]
+  const file = join(newFolder(), "history.ndjson")
+  writeFileSync(file, lines.map((line) => `${JSON.stringify(line)}\n`).join(""))
+  return file
+}
+
+const check = async (session: string, options: Parameters<typeof runCheck>[4] = {}): Promise<readonly [number, string]> => {
+  let text = ""
+  const outputs = { out: async (some: string) => void (text += some), err: (line: string) => void (text += line) }
+  return [await runCheck(historyWith(session), "text", outputs, undefined, options), text]
+}
+
+it("reports a session that a server has silently replaced", async () => {
+  expect(await check("0xb")).toEqual([1, expect.stringContaining("1 violation of SessionContinues.")])
+})
+
+it("names the guarantees that a run has hardly exercised", async () => {
+  const [code, text] = await check("0xa")
+  expect([code, text]).toEqual([0, expect.stringContaining("No violations of 0 of the 23 guarantees; 23 undecided.")])
+  expect(text).toMatch(/^undecided: WatchBeforeState, .*: the run has 0 of 20 necessary watch events$/m)
+  expect(await check("0xa", { strict: true })).toEqual([2, text])
+})
+
+it("accepts violations with a file that it has written", async () => {
+  const accepted = join(newFolder(), "accepted.json")
+  expect((await check("0xb", { accepted, updateAccepted: true }))[0]).toBe(0)
+  expect(await check("0xb", { accepted })).toEqual([0, expect.stringContaining("accepted: SessionContinues: ")])
+})
+
+it.each([
+  ["SessionContinues", 0],
+  ["StatsAreExact", 1],
+])("reads a difference of audit answers that accepts %s", async (guarantee, code) => {
+  const accepted = join(newFolder(), "accepted.json")
+  writeAccepted(accepted, [], [{ id: "sessions/resume", field: "result", guarantees: [guarantee] }], [])
+  expect((await check("0xb", { accepted }))[0]).toBe(code)
+})
