@@ -4,10 +4,10 @@ import type { Answered, History } from "./clients/history.ts"
 import type { JepsenOperation } from "./jepsen.ts"
 import type { Guarantee } from "./judging/violation.ts"
 
-/** The situations, with the number that a run needs. Sessions end or move far less often than clients send requests. */
+/** The situations, with the number that a run needs. Sessions end far less often than clients send requests. */
 const needed = {
   sessions: 2,
-  reconnections: 3,
+  "reconnections after an expiry": 1,
   "ended sessions": 3,
   "expired or abandoned sessions": 1,
   replies: 100,
@@ -29,7 +29,7 @@ export type Exercise = Readonly<Record<string, number>>
 
 const situations: Readonly<Record<Guarantee, Situation>> = {
   SessionIdsUnique: "sessions",
-  SessionContinues: "reconnections",
+  SessionContinues: "reconnections after an expiry",
   ValidReplies: "replies",
   SequenceNumbersUnique: "sequential nodes",
   MultiIsAtomic: "multis",
@@ -82,8 +82,8 @@ export const exerciseOf = (histories: readonly History[]): Exercise => {
     for (const entry of entries) {
       if (entry._tag === "answered") add(...Object.entries(situationsIn(entry)).flatMap(([name, occurs]) => (occurs ? [name] : [])))
       else if (entry._tag === "told") add("watch events")
-      else if (entry._tag === "opened") add(hasSession ? "reconnections" : "sessions")
-      else if (entry._tag === "expired") add("reconnections", "ended sessions", "expired or abandoned sessions")
+      else if (entry._tag === "opened" && !hasSession) add("sessions")
+      else if (entry._tag === "expired") add("reconnections after an expiry", "ended sessions", "expired or abandoned sessions")
       else if (entry._tag === "silent" && entry.atMs === undefined) add("ended sessions", "expired or abandoned sessions")
       if (entry._tag === "opened" || entry._tag === "expired") hasSession = entry._tag === "opened"
     }

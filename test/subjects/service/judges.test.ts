@@ -184,6 +184,7 @@ const wrong: Readonly<Partial<Record<Guarantee, Run>>> = {
   ReadsAfterSync: then(asked(4, sync, 1), answered(4, 1, synced, 0, 1, 2)),
   EphemeralsEndWithSession: { facts: [asked(1, create)], records: [began, committed(2, ended), committed(3, created, 1)] },
   SessionsEndInTime: then(refused(1000)),
+  SessionContinues: then(lost, { client: 0, entry: { ...opened, session: "0x8" } }),
 }
 
 const violated = (run: Run, transactions: readonly TxnRecord[] | "incomplete" = run.records): readonly string[] => [
