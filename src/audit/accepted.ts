@@ -1,5 +1,6 @@
 /** The file of accepted differences, which `audit answers` and `audit live` both read and write. */
 import { existsSync, readFileSync, writeFileSync } from "node:fs"
+import { dirname } from "node:path"
 import { NotAudited } from "./not-audited.ts"
 
 /** An accepted difference. Further fields, such as a comment, are kept. */
@@ -29,7 +30,10 @@ export type AcceptedOptions = { readonly accepted?: string | undefined; readonly
 /** Reads the file, if there is one. It may be missing if it will be written. @throws NotAudited if it is invalid */
 export const readAccepted = ({ accepted: file, updateAccepted = false }: AcceptedOptions): readonly Accepted[] => {
   if (file === undefined && updateAccepted) throw new NotAudited("--update-accepted needs --accepted FILE")
-  if (file === undefined || (updateAccepted && !existsSync(file))) return []
+  if (file === undefined) return []
+  // A long run must not lose its result at the end.
+  if (updateAccepted && !existsSync(dirname(file))) throw new NotAudited(`--accepted ${file}: its folder does not exist`)
+  if (updateAccepted && !existsSync(file)) return []
   if (!existsSync(file)) throw new NotAudited(`--accepted ${file}: the file does not exist; --update-accepted writes it`)
   let content: { readonly format?: unknown; readonly version?: unknown; readonly differences?: unknown } | null
   try {
@@ -40,7 +44,7 @@ export const readAccepted = ({ accepted: file, updateAccepted = false }: Accepte
   }
   const differences = content?.differences
   if (content?.format !== format || content.version !== 1 || !Array.isArray(differences) || !differences.every(isEntry))
-    throw new NotAudited(`--accepted ${file}: this is no file that --update-accepted has written, or an entry in "differences" is invalid`)
+    throw new NotAudited(`--accepted ${file}: the format is not that of --update-accepted, or an entry in "differences" is invalid`)
   return differences
 }
 

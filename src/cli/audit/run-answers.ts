@@ -1,6 +1,6 @@
 /** Runs `zoocheck audit answers`: checks its arguments, runs the suite, and writes its reports. */
 import { writeFileSync } from "node:fs"
-import { type AcceptedOptions, readAccepted, writeAccepted } from "../../audit/accepted.ts"
+import { type Accepted, type AcceptedOptions, readAccepted, writeAccepted } from "../../audit/accepted.ts"
 import { allAreas, cases } from "../../audit/answers/cases.ts"
 import { ignorableFields } from "../../audit/answers/comparison.ts"
 import { Broken, closeSession, openSession } from "../../audit/answers/connection.ts"
@@ -46,6 +46,18 @@ const wordsOf = <Word extends string>(flag: string, text: string | undefined, kn
     const near = known.filter((one) => one.startsWith(word.replace(/\/.*/, "/")))
     throw new NotAudited(`--${flag}: "${word}" is unknown; there are ${(near.length > 0 ? near : known).join(", ")}`)
   })
+
+/** Reads the accepted differences. @throws NotAudited if the file or a conversation in it is invalid */
+const acceptedIn = (given: AcceptedOptions): readonly Accepted[] => {
+  const entries = readAccepted(given)
+  for (const { id, conversation } of entries)
+    try {
+      if (conversation !== undefined) decoded(conversation)
+    } catch {
+      throw new NotAudited(`--accepted ${given.accepted}: the conversation of ${id} cannot be read; remove this entry`)
+    }
+  return entries
+}
 
 /** The features whose answers depend on the options, or on the address of the client. */
 const localExclusions = ({ tls, sasl, digests }: Access, parent: string, usesIpv6: boolean): readonly Exclusion[] => {
@@ -113,7 +125,7 @@ const audit = async (given: AnswersArguments, outputs: Outputs, signal: AbortSig
       cases.map(({ id }) => id),
     ),
     replay: given.replay === undefined ? undefined : decoded(given.replay),
-    accepted: readAccepted(given),
+    accepted: acceptedIn(given),
   }
   const ignored = wordsOf("ignore", given.ignore, ignorableFields) ?? []
   const access = { ...(await securityFrom(given.clientConfiguration, outputs.err)), digests: auth }

@@ -2,6 +2,7 @@
 import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, beforeAll, expect, it } from "vitest"
+import { writeAccepted } from "../../../src/audit/accepted.ts"
 import { connect } from "../../../src/client/connect.ts"
 import { errorCode } from "../../../src/request/error-code.ts"
 import { opCode } from "../../../src/request/request.ts"
@@ -78,10 +79,17 @@ it.each([
   [{ replay: "0=AAAA" }, "step 1 of the conversation cannot be read"],
   [{ seconds: -1 }, "must not be negative"],
   [{ accepted: "none.json" }, "--update-accepted writes it"],
-  [{ accepted: "package.json" }, "this is no file that --update-accepted has written"],
+  [{ accepted: "package.json" }, "the format is not that of --update-accepted"],
+  [{ accepted: "none/accepted.json", updateAccepted: true }, "its folder does not exist"],
   [{ updateAccepted: true }, "needs --accepted"],
 ])("refuses %o", async (given, message) => {
   expect(await runCommand({ target, ...given })).toEqual({ code: 2, text: expect.stringContaining(message) })
+})
+
+it("refuses an accepted conversation that cannot be read", async () => {
+  const accepted = join(newFolder(), "accepted.json")
+  writeAccepted(accepted, [], [{ id: "generated/x", conversation: "cut" }], [])
+  expect(await runCommand({ target, accepted })).toEqual({ code: 2, text: expect.stringContaining("the conversation of generated/x") })
 })
 
 it("names the remedy for a closed port", async () => {
