@@ -1,6 +1,6 @@
 /**
  * Small deviations from ZooKeeper's protocol, seeded into the service. `zoocheck audit answers` must find each of them, and report it with the
- * given id. Many of them are mistakes that users have reported for other implementations.
+ * given id.
  */
 import { mutant, type SourceMutant } from "./edit.ts"
 

@@ -83,7 +83,7 @@ const summaryOf = ({ rows, skipped, generated: { conversations, steps }, profile
   ]
 }
 
-const titleOf = (row: Row): string => `${row.id} (${row.name}): ${row.verdict}`
+const titleOf = ({ id, area, name, verdict }: Row): string => `${id}${area === "generated" ? "" : ` (${name})`}: ${verdict}`
 const unrepeatedTitle = "A difference that did not occur again, and does not count"
 
 /** The lines of the text: the table, each new difference with its conversation, and the summary. */
@@ -150,14 +150,15 @@ export const reportJunit = (report: Report): string => {
 
 /** The report as a page. */
 export const reportPage = (report: Report): string => {
+  // One column, because a long command would leave no width for others.
   const tableFor = (title: string, finding: Finding, row?: Row) => ({
     title,
-    rows: [
-      ["step", "this server", "expected"],
-      ...stepsOf(finding).map(({ step, here, expected }, index) => [`${index + 1}. ${step}`, here, expected]),
-      [`repeat: ${commandFor(report, finding, row)}`, "", ""],
-    ],
+    rows: [["conversation"], ...findingLines(report, finding, row).map((line) => [line])],
   })
+  const caseRows = [
+    ...report.rows.map((row) => [row.id, verdictOf(row), row.area === "generated" ? "" : row.name]),
+    ...report.skipped.map(({ id, name }) => [id, "skipped", name]),
+  ]
   return pageOf(
     {
       title: "Answers of a server",
@@ -169,9 +170,9 @@ export const reportPage = (report: Report): string => {
       steps: [],
       messages: [],
       tables: [
-        { title: "Cases", rows: [["area", "verdict", "cases"], ...tableOf(report)] },
         ...report.rows.flatMap((row) => (row.finding && isNew(row) ? [tableFor(titleOf(row), row.finding, row)] : [])),
         ...report.unrepeated.map((finding) => tableFor(unrepeatedTitle, finding)),
+        { title: "Cases", rows: [["id", "verdict", "name"], ...caseRows] },
       ],
     },
     pageParts(),

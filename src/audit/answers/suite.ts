@@ -154,7 +154,9 @@ const playCase = async (run: Run, tested: Case): Promise<void> => {
     unavailable.push({ features: [introduces], reason })
     return isOptional ? skip(reason) : add("missing", found)
   }
-  const finding = conversation.some(isSlow) ? found : await shortest(trial, found)
+  const short = conversation.some(isSlow) ? found : await shortest(trial, found)
+  // The command that repeats the difference plays the whole case.
+  const finding = { ...short, ignored: [...new Set([...found.ignored, ...short.ignored])] }
   if (finding.difference.field === field && ignorableFields.includes(field)) run.ignored.add(field)
   else avoid(run, id, finding)
   if (area === "expiry") run.avoided.push({ features: ["expire"], reason: `${id} differs` })
@@ -316,6 +318,6 @@ export const runSuite = async (options: SuiteOptions): Promise<SuiteResult> => {
     ...result,
     rows: sorted(result.rows),
     skipped: sorted(result.skipped),
-    corrected: [...supported.map(({ id }) => id), ...result.corrected],
+    corrected: [...sorted(supported).map(({ id }) => id), ...result.corrected],
   }
 }

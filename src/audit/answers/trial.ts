@@ -1,4 +1,5 @@
 /** Compares one conversation on a server with the reference, and reduces a difference to its shortest conversation. */
+import { isDeepStrictEqual } from "node:util"
 import type { Answer } from "./answers.ts"
 import { type Difference, firstDifference } from "./comparison.ts"
 import { type Conversation, isInPipeline } from "./conversation.ts"
@@ -6,7 +7,7 @@ import { type Exclusion, firstExcluded } from "./features.ts"
 import { shrink } from "./generator.ts"
 import { expectedAnswers } from "./player.ts"
 
-/** A difference with its conversation, the answers of both servers, and the fields that were not compared. */
+/** A difference with its conversation, the answers of both servers, and the ignored fields that would hide or change it. */
 export type Finding = {
   readonly conversation: Conversation
   readonly expected: readonly Answer[]
@@ -40,7 +41,10 @@ export const compareOnce = async (
 ): Promise<Finding | undefined> => {
   const received = await play(conversation)
   const difference = firstDifference(received, expected, ignored)
-  return difference && { conversation, expected, received, difference, ignored: [...ignored] }
+  if (difference === undefined) return undefined
+  const interferes = (field: string): boolean =>
+    !isDeepStrictEqual(firstDifference(received, expected, new Set([...ignored].filter((one) => one !== field))), difference)
+  return { conversation, expected, received, difference, ignored: [...ignored].filter(interferes) }
 }
 
 /** The conversation up to its difference, with the rest of that step's pipeline. */

@@ -10,14 +10,17 @@ import { processSteps, toReader, untilCleaned } from "./terminal.ts"
 const optional = {
   profile: flag(
     Flag.Literals("profile", Object.keys(profiles) as ProfileName[]),
-    "Compare only what this release of Apache ZooKeeper offers and answers like zoocheck (default: zoocheck, which compares everything)",
+    "Skip the features that this release of Apache ZooKeeper lacks, or answers differently from zoocheck (default: zoocheck, which skips none)",
   ),
   area: flag(
     Flag.String("area"),
     "Only these areas, separated by commas: stats, operations, nodes, errors, multi, permissions, watches, sessions, expiry, quotas",
   ),
   seconds: flag(Flag.Finite("seconds"), "Duration of the suite. All cases are played, also with 0 (default: 60)"),
-  conversations: flag(Flag.Int("conversations"), "Generate this number of conversations. Without --seconds, there is no time limit"),
+  conversations: flag(
+    Flag.Int("conversations"),
+    "Generate this number of conversations, and one with an expiry for each 50. Without --seconds, there is no time limit",
+  ),
   seed: flag(Flag.Int("seed"), "Seed of the generated conversations (default: 1)"),
   case: flag(Flag.String("case"), "Play only the cases with these ids, separated by commas, such as watches/multi"),
   replay: flag(Flag.String("replay"), "Play only this conversation from a report"),

@@ -40,7 +40,7 @@ const stopPolicyOf = ([name, ...rest]: readonly string[], exitCode: () => number
   if (name === "ensemble") return { ...serverStopPolicy, onClosedOutput: "stop at once" }
   if (name === "server" && rest.includes("start-foreground")) return serverStopPolicy
   // These audits have a result even if they are stopped.
-  if (name === "audit" && (rest[0] === "wire" || rest[0] === "live"))
+  if (name === "audit" && ["wire", "live", "answers"].includes(rest[0] ?? ""))
     return {
       get code() {
         return exitCode()

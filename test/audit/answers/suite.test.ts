@@ -105,6 +105,7 @@ describe("a server with several differences", () => {
     const result = await run(threefold())
     expect(differing(result)).toEqual(["stats/numChildren different", "operations/sync missing", "errors/not-empty different"])
     expect([exitCodeOf(result), result.generated.conversations]).toEqual([1, 20])
+    expect(result.rows.find(({ id }) => id === "errors/not-empty")?.finding?.ignored).toEqual([])
     const accepted = acceptedFrom(result)
     expect(exitCodeOf(await run(threefold(), { accepted, seed: 2 }))).toBe(0)
     const caseIds = accepted.map(({ id }) => id)
