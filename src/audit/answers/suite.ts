@@ -198,7 +198,7 @@ const playGenerated = async (run: Run, index: number, hasExpiry: boolean): Promi
 /** The time that a conversation with an expiry needs with ZooKeeper's default configuration. */
 const expiryMs = 6000
 /** The number of other conversations for each one with an expiry, if time allows. */
-const expiryShare = 50
+const expiryShare = 250
 /** The number of conversations at the same time, so that a distant server or a slow disk delays the suite less. */
 const parallelMax = 4
 

@@ -19,7 +19,7 @@ const optional = {
   seconds: flag(Flag.Finite("seconds"), "Duration of the suite. All cases are played, also with 0 (default: 60)"),
   conversations: flag(
     Flag.Int("conversations"),
-    "Generate this number of conversations, and one with an expiry for each 50. Without --seconds, there is no time limit",
+    "Generate this number of conversations, and one with an expiry for each 250. Without --seconds, there is no time limit",
   ),
   seed: flag(Flag.Int("seed"), "Seed of the generated conversations (default: 1)"),
   case: flag(Flag.String("case"), "Play only the cases with these ids, separated by commas, such as watches/multi"),
