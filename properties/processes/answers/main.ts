@@ -65,7 +65,8 @@ const play = async (role: Role, { seed, seconds, replay }: Pick<SuiteOptions, "s
   try {
     const only = replay && (await withoutExcluded(replay, servers.profile.exclusions)).conversation
     const result = await compare(servers, { seed, seconds, replay: only })
-    if (exitCodeOf(result) !== 0) {
+    // A difference that does not occur again can be a race in a server.
+    if (exitCodeOf(result) !== 0 || result.unrepeated.length > 0) {
       say(`DIFFERENCE in the role ${role}`)
       const repeat = (conversation: string) => `npm run campaign -- answers --role ${role} --seed ${seed} --path ${conversation}`
       for (const line of reportLines({ ...result, profile: servers.profileName, seed, repeat })) say(line)
@@ -74,7 +75,6 @@ const play = async (role: Role, { seed, seconds, replay }: Pick<SuiteOptions, "s
     const { conversations, steps } = result.generated
     const counts = [result.rows.length, conversations, steps].map((count) => count.toLocaleString("en-US"))
     say(`${role}: ${counts[0]} cases, and ${counts[1]} generated conversations with ${counts[2]} steps, have equal answers`)
-    if (result.unrepeated.length > 0) say(`  ${result.unrepeated.length} differences did not occur again`)
     const fault = servers.readDisk()
     say(fault === undefined ? "  zoocheck can start with the files of every server, and their digests are correct" : `  WRONG: ${fault}`)
     return fault === undefined

@@ -84,7 +84,7 @@ const summaryOf = ({ rows, skipped, generated: { conversations, steps }, profile
 }
 
 const titleOf = ({ id, area, name, verdict }: Row): string => `${id}${area === "generated" ? "" : ` (${name})`}: ${verdict}`
-const unrepeatedTitle = "A difference that did not occur again, and does not count"
+const unrepeatedTitle = "A difference that did not occur again"
 
 /** The lines of the text: the table, each new difference with its conversation, and the summary. */
 export const reportLines = (report: Report): readonly string[] => {
