@@ -87,7 +87,7 @@ export const lowValues: Readonly<Record<string, readonly number[]>> = {
 /** The large amounts of the server and the client that runs do not lower, by the reason. */
 export const notLowered: Readonly<Record<string, RegExp>> = {
   "a format or the system defines it":
-    /\/(?:counterMax|numberMax|xidMax|timerMax|backlogMax|sectorBytes|preAllocSizeMax|largeMax|pagesMax)$/,
+    /\/(?:counterMax|numberMax|successorMax|xidMax|timerMax|backlogMax|sectorBytes|preAllocSizeMax|largeMax|pagesMax)$/,
   "larger input is refused, which tests of the limit check":
     /^runtime\/(?:answer|backup|header|held|response|store|text|token)BytesMax|^service\/multiReadBytesMax$|^client\/frameBytesMax$|\/(?:entries|tries|limitsBytes)Max$/,
   "only damaged files reach it, which the campaign `disk` checks":

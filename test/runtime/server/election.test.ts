@@ -48,7 +48,7 @@ describe("three servers", () => {
     await three.running.get(3)?.stop()
     await three.untilFollowing(2)
     expect(three.lines(1).filter((line) => line.includes("round=2"))[0]).toMatch(
-      /^INFO LOOKING leader=1 round=2 peerEpoch=1 zxid=0x0: lost its leader: (the other side closed the connection|connection failed: ECONNRESET)$/,
+      /^INFO LOOKING leader=1 round=2 peerEpoch=1 zxid=0x0: lost its leader: (the leader hands over to server 2|the other side closed the connection|connection failed: ECONNRESET)$/,
     )
     await three.start(3)
     await three.untilFollowing(2)
@@ -71,7 +71,9 @@ describe("three servers", () => {
     await three.until(() => [1, 2].every((id) => lossOf(id) !== undefined))
     vi.useRealTimers()
     for (const id of [1, 2])
-      expect(lossOf(id)).toMatch(/lost its leader: (the other side closed the connection|connection failed: ECONNRESET)$/)
+      expect(lossOf(id)).toMatch(
+        /lost its leader: (the leader hands over to server 2|the other side closed the connection|connection failed: ECONNRESET)$/,
+      )
     client.destroy()
     await stopped
   })
