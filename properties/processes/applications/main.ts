@@ -5,7 +5,7 @@ import { join, resolve } from "node:path"
 import { flag, integer, runCommand, say, someOf, text } from "../../options.ts"
 import { type Application, Unavailable } from "./application.ts"
 import { aiozk, curator, goZooKeeper, hadoop, kazoo, rustClient } from "./clients.ts"
-import { play } from "./play.ts"
+import { type Faults, play } from "./play.ts"
 import { bookkeeper, hbase, kafka, patroni, solr } from "./servers.ts"
 
 const applications = [kafka, hbase, solr, bookkeeper, hadoop, patroni, curator, kazoo, goZooKeeper, aiozk, rustClient] as const
@@ -13,13 +13,15 @@ const applications = [kafka, hbase, solr, bookkeeper, hadoop, patroni, curator, 
 const commandOf = (all: readonly Application[]) => ({
   usage: "npm run campaign -- applications [options]",
   about: `Runs applications that use ZooKeeper, one after the other, each with three new zoocheck servers. While an application works, the
-leader is killed and restarted twice. The application must continue, and no acknowledged data may be missing at the end.`,
+leader is killed and restarted. The application must continue, and no acknowledged data may be missing at the end.`,
   options: {
     only: someOf(
       "runs only these applications",
       all.map(({ name }) => name),
     ),
     list: flag("lists the applications, with their versions and their tasks"),
+    kills: integer("number of times that the leader is killed", 1, 2),
+    disconnect: flag("sets keepConnections=false, so that each election disconnects all clients, as with Apache ZooKeeper"),
     logs: text("FOLDER", "keeps the output of all programs in this folder (default: kept only after a failure)"),
     seconds: integer("time limit for each application, without its download", 1, 600, 999_999),
   },
@@ -32,7 +34,13 @@ const messageOf = (error: unknown): string => (error instanceof Error ? error.me
 
 type Outcome = "passed" | "failed" | "skipped"
 
-const runOne = async (application: Application, logs: string, withinMs: number, interrupted: AbortSignal): Promise<Outcome> => {
+const runOne = async (
+  application: Application,
+  faults: Faults,
+  logs: string,
+  withinMs: number,
+  interrupted: AbortSignal,
+): Promise<Outcome> => {
   const title = `${application.name} ${application.version}`
   const log = join(logs, `${application.name}.log`)
   try {
@@ -40,7 +48,7 @@ const runOne = async (application: Application, logs: string, withinMs: number, 
     const timeIsOver = new AbortController()
     const limit = setTimeout(() => timeIsOver.abort(new Error(`timeout after ${withinMs / 1000} s`)), withinMs)
     const signal = AbortSignal.any([interrupted, timeIsOver.signal])
-    const { steps, longestMs } = await play(application, software, log, signal).finally(() => clearTimeout(limit))
+    const { steps, longestMs } = await play(application, software, faults, log, signal).finally(() => clearTimeout(limit))
     say(`ok       ${title}: ${steps} steps, the longest took ${(longestMs / 1000).toFixed(1)} s`)
     return "passed"
   } catch (error) {
@@ -55,9 +63,15 @@ const runOne = async (application: Application, logs: string, withinMs: number, 
 }
 
 /** Runs applications one after the other, and returns the exit code. Keeps the output of their programs after a failure. */
-const runAll = async (wanted: readonly Application[], logs: string, withinMs: number, interrupted: AbortSignal): Promise<number> => {
+const runAll = async (
+  wanted: readonly Application[],
+  faults: Faults,
+  logs: string,
+  withinMs: number,
+  interrupted: AbortSignal,
+): Promise<number> => {
   const outcomes: Outcome[] = []
-  for (const application of wanted) outcomes.push(await runOne(application, logs, withinMs, interrupted))
+  for (const application of wanted) outcomes.push(await runOne(application, faults, logs, withinMs, interrupted))
   const count = (outcome: Outcome): number => outcomes.filter((one) => one === outcome).length
   if (count("skipped") === wanted.length) {
     say("all applications were skipped")
@@ -84,7 +98,8 @@ export const runApplications = (args: readonly string[], all: readonly Applicati
     if (isKept) mkdirSync(logs, { recursive: true })
     let code = 0
     try {
-      code = await runAll(wanted, logs, options.seconds * 1000, interruption.signal)
+      const faults = { kills: options.kills, settings: options.disconnect ? { keepConnections: false } : {} }
+      code = await runAll(wanted, faults, logs, options.seconds * 1000, interruption.signal)
       return code
     } catch (error) {
       if (!interruption.signal.aborted) throw error

@@ -1,4 +1,4 @@
-/** Tests one application: it works with an ensemble of three servers, whose leader is killed twice. */
+/** Tests one application: it works with an ensemble of three servers, whose leader is killed several times. */
 import { mkdirSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { setTimeout as pause } from "node:timers/promises"
@@ -27,7 +27,8 @@ const ordinary: Configuration = {
   "4lw.commands.whitelist": "srvr",
 }
 
-const leadersKilled = 2
+/** The number of times that the leader is killed, and settings besides those of the application. */
+export type Faults = { readonly kills: number; readonly settings: Configuration }
 
 /** The number of steps before the first fault, after each fault, and after the return of each server. */
 const stepsBetween = 5
@@ -71,6 +72,7 @@ const playOn = async (
   folder: string,
   application: Application,
   software: string,
+  kills: number,
 ): Promise<Played> => {
   const { serve, run, work, note } = programs
   const write = (name: string, content: string): string => {
@@ -82,7 +84,7 @@ const playOn = async (
   const { command, variables } = await application.start({ zooKeeper: servers.connectString, folder, write, serve, run }, software)
   const { goesOn, end } = keepWorking(work([...command, "work"], variables))
   await goesOn()
-  for (let killed = 0; killed < leadersKilled; killed += 1) {
+  for (let killed = 0; killed < kills; killed += 1) {
     const id = await servers.kill("leader")
     note(`ZooKeeper server ${id}, the leader, is killed`)
     await goesOn()
@@ -96,15 +98,24 @@ const playOn = async (
 }
 
 /** Tests an application, until the signal. @throws Error if a program has ended, a step has failed, or data are missing */
-export const play = async (application: Application, software: string, logFile: string, signal: AbortSignal): Promise<Played> => {
+export const play = async (
+  application: Application,
+  software: string,
+  faults: Faults,
+  logFile: string,
+  signal: AbortSignal,
+): Promise<Played> => {
   const { folder, removeFolder } = temporaryFolder()
   const own = join(folder, "files")
   mkdirSync(own)
   const failure = new AbortController()
   const programs = openPrograms(folder, logFile, (error) => failure.abort(error))
-  const servers = await ensemble(3, { config: { ...ordinary, ...application.settings } })
+  const servers = await ensemble(3, { config: { ...ordinary, ...application.settings, ...faults.settings } })
   try {
-    return await unlessAborted(AbortSignal.any([signal, failure.signal]), playOn(servers, programs, own, application, software))
+    return await unlessAborted(
+      AbortSignal.any([signal, failure.signal]),
+      playOn(servers, programs, own, application, software, faults.kills),
+    )
   } finally {
     await programs.stop()
     await servers.stop()
