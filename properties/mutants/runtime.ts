@@ -1,8 +1,11 @@
 /** The mutants of the server process: faults in the handling of files and connections, and in the code that connects them to the protocol. */
+import type { Condition } from "../simulation/subject.ts"
 import { mutant, type SourceMutants } from "./edit.ts"
 
 const withOperator = { conditions: ["amounts", "administration"] } as const
 const withFailOvers = { conditions: ["failover"] } as const
+/** Heartbeats hide some faults, and a third of the runs with `settings` have none. */
+const withoutHeartbeats = (...others: readonly Condition[]) => ({ conditions: ["settings", ...others] as const })
 const withShortages = { conditions: ["shortages"] } as const
 
 export const runtimeMutants: SourceMutants = {
@@ -222,11 +225,11 @@ runtime/disk/file-steps.ts
 server/stalls.ts
 -stall !== undefined && stall.ms >= limitMs
 +stall !== undefined && limitMs < 0`,
-  PingsOvertake: mutant("a learner answers pings while a write of the client is stuck")`
+  PingsOvertake: mutant("a learner answers pings while a write of the client is stuck", withoutHeartbeats())`
 service/requests.ts
 -if (isIdle(connection) || ordersTransactions(context)) return answerPing
 +if (connection.phase !== "closed") return answerPing`,
-  KeepsUnreportedClients: mutant("a learner without contact to its leader keeps clients whose sessions expire")`
+  KeepsUnreportedClients: mutant("a learner without contact to its leader keeps clients whose sessions expire", withoutHeartbeats())`
 service/service.ts
 -    if (silentMs <= settings.tickTimeMs) return
 +    if (silentMs >= 0) return`,
@@ -234,7 +237,7 @@ service/service.ts
 server/steps.ts
 -step.outputs.push({ _tag: "DropFollower", follower, why })
 +void [follower, why]`,
-  NeverAbstains: mutant("a server that reaches only one other of five wins every election", { conditions: ["outages"] })`
+  NeverAbstains: mutant("a server that reaches only one other of five wins every election", withoutHeartbeats("outages", "five"))`
 server/abstention.ts
 -=> 1.5 * initLimitMs
 +=> 0 * initLimitMs`,

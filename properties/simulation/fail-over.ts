@@ -1,5 +1,5 @@
 /**
- * The faults of the condition `failover`, and the property `FailOverIsBrief`. Each fault happens alone, while a client writes on each server. The
+ * The faults of the condition `failover`, and the property `FailOverIsBrief`. Each fault happens alone, while a client writes or syncs on each server. The
  * clients of the healthy servers must stay connected, and wait no longer than docs/failover.md says.
  */
 import { writeFileSync } from "node:fs"
@@ -42,14 +42,23 @@ const observerDelayMs = 200
 /** The time without faults before each fault, in ms. Servers that have just started announce longer steps. */
 const quietMs = 5000
 
-/** Starts a client that sends one write after the other to a server. The deletion fails, but needs a quorum, and leaves the tree as it is. */
-const writerAt = ({ clientPort }: SimulatedMember, now: () => number, timeoutMs: number) => {
+/**
+ * The requests of the clients. Each needs a quorum, and leaves the tree as it is. The deletion fails, but takes a zxid. After a sync, the servers
+ * have equal histories, so that their ids decide the election.
+ */
+const requests = [
+  { _tag: "delete", path: "/missing", version: -1 },
+  { _tag: "sync", path: "/" },
+] as const
+
+/** Starts a client that sends a request to a server again and again. */
+const writerAt = ({ clientPort }: SimulatedMember, request: (typeof requests)[number], now: () => number, timeoutMs: number) => {
   const seen = { answeredAt: now(), longestMs: 0, endedAt: undefined as number | undefined }
   let xid = 0
   let isOver = false
   const write = (): void => {
     xid += 1
-    connection.send(requestFrame(xid, isOver ? { _tag: "closeSession" } : { _tag: "delete", path: "/missing", version: -1 }))
+    connection.send(requestFrame(xid, isOver ? { _tag: "closeSession" } : request))
   }
   const connection = openConnection(clientPort, {
     opened: () => connection.send(connectFrame(zero, timeoutMs, undefined)),
@@ -152,7 +161,8 @@ export const failOverFaults = ({ world }: Simulation, participants: number, tick
     if (leader === undefined) return undefined
     const followers = members.slice(0, participants).filter((one) => one !== leader)
     const victim = row.victim === "leader" ? leader : pick(random, followers)
-    const writers = members.map((member) => ({ member, end: writerAt(member, world.now, 2 * tickMs) }))
+    const request = pick(random, requests)
+    const writers = members.map((member) => ({ member, end: writerAt(member, request, world.now, 2 * tickMs) }))
     await sleep(random.between(1000, 2000))
     const [beganAt, firstLine] = [world.now(), entries.length]
     const endFault = await row.start(victim, leader, options)

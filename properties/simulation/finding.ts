@@ -67,12 +67,12 @@ export const planOf = (replay: string, usual: Plan): Plan | undefined => {
   }
 }
 
-/** Writes a finding to the corpus, and returns the path of its file. */
-export const keep = (finding: Finding): string =>
-  writeFinding(
-    `server/${finding.mutant ?? "protocol"}-${finding.plan.subject === undefined ? "" : `${finding.plan.subject}-`}${finding.plan.seed}.json`,
-    `${JSON.stringify(finding, undefined, 2)}\n`,
-  )
+/** Writes a finding to the corpus, and returns the path of its file. A seed makes another run with other conditions, so these are in the name. */
+export const keep = (finding: Finding): string => {
+  const { subject = [], seed, conditions = [] } = finding.plan
+  const name = [finding.mutant ?? "protocol", subject, seed, conditions].flat().join("-")
+  return writeFinding(`server/${name}.json`, `${JSON.stringify(finding, undefined, 2)}\n`)
+}
 
 /** Reads all findings of the corpus. */
 export const readCorpus = (): readonly Finding[] => readFindings<Finding>("server").map(({ finding }) => finding)

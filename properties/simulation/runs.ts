@@ -64,8 +64,8 @@ let current = (): SimulatedProcess | undefined => undefined
 process.on("unhandledRejection", (error) => failed(current(), error))
 process.on("uncaughtException", (error) => failed(current(), error))
 
-/** The simulated time after which a run is given up. */
-const endlessMs = 1_200_000
+/** The simulated time after which a run is given up. The long faults of a single cycle can fill the usual time. */
+const endlessMsOf = (hangsLong: boolean): number => (hangsLong ? 3_600_000 : 1_200_000)
 
 /** The number of events between two signs of life. */
 const eventsPerSign = 10_000
@@ -304,7 +304,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
       Atomics.add(signs, 0, 1)
     }
     // Servers that answer each other endlessly would keep this thread busy for minutes.
-    return round !== undefined || broken !== undefined || notifications.isExceeded() || world.now() > endlessMs
+    return round !== undefined || broken !== undefined || notifications.isExceeded() || world.now() > endlessMsOf(hangsLong)
   })
   if (broken !== undefined) throw broken.error
   const { counts = new Map<string, number>(), kept: _, ...ofClients } = round ?? {}
@@ -331,7 +331,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
       participants: shape.reconfigures ? undefined : shape.participants,
       effectMs: roleEffectTicks * tickTimeMs,
     }),
-    ...(round?.wrong ?? (notifications.isExceeded() ? [] : [endlessProblem(log, endlessMs / 1000)])),
+    ...(round?.wrong ?? (notifications.isExceeded() ? [] : [endlessProblem(log, endlessMsOf(hangsLong) / 1000)])),
     ...packets.wrong,
     ...wrongSteps(),
   ]
