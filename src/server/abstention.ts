@@ -6,8 +6,8 @@
  * (Apache's servers do so until the network is repaired.)
  *
  * The server notices it when a voter that has voted for it begins a later round. It then abstains: it sends no notification, as if it were down,
- * until it hears from a quorum. With three voters this never happens, because one vote besides its own is a quorum. (Spec: module Links, which
- * can lose any notification.)
+ * until it hears from a quorum. With three voters this never happens, because one vote besides its own is a quorum. Nor does it happen while
+ * heartbeats come from a quorum. (Spec: module Links, which can lose any notification.)
  */
 import { isQuorum } from "../base/ensemble.ts"
 import type { State as Election } from "../election/election.ts"

@@ -36,6 +36,9 @@ const isQuorumWith = ({ election: { settings } }: State, has: (id: ServerId) => 
     return id === settings.self || has(id)
   })
 
+/** True if heartbeats show that the links to a quorum work now. */
+export const reachesQuorum = (state: State): boolean => isQuorumWith(state, (id) => standingOf(state, id) !== undefined)
+
 /** The first other voter whose present standing passes a test. */
 const voterWith = (state: State, test: (standing: Standing) => boolean): ServerId | undefined =>
   otherVoters(state.election).find((id) => {
@@ -66,8 +69,12 @@ const isFit = (state: State): boolean =>
 /** True if a server cannot lead this one. */
 const isUnfit = (state: State, id: ServerId): boolean => isBroken(state, id) || standingOf(state, id)?.isFit === false
 
-/** A voter that serves clients in a later epoch than this server knows. */
-const laterVoter = (state: State): ServerId | undefined => voterWith(state, ({ epoch }) => epoch > state.zab.epoch)
+/** A voter that serves clients in a later epoch than this server knows. A new learner knows the epoch of its leader only from heartbeats. */
+const laterVoter = (state: State): ServerId | undefined => {
+  const leader = linkOf(state.heartbeats, state.zab.leader).last
+  const known = state.zab.epoch || (leader?.state === "LEADING" ? leader.epoch : 0)
+  return voterWith(state, ({ epoch }) => epoch > known)
+}
 
 const isFree = (state: State): boolean => {
   const { zab, isSuccessor } = state

@@ -71,7 +71,7 @@ const linesOf = (before: State | undefined, state: State, reason: string | undef
   return [
     ...(before?.election.state === state.election.state ? [] : [`${roleText(state)}${hasEnded ? `: ${reason}` : ""}`]),
     ...(isNewMode || hasHeld ? [`the leader synchronizes this server by ${hasHeld ? "SNAP" : mode}`] : []),
-    ...(before?.zab.phase !== phase && phase === "BROADCAST" ? [`epoch ${epoch} is established`] : []),
+    ...(before?.zab.phase !== phase && phase === "BROADCAST" && !state.end.isPausing ? [`epoch ${epoch} is established`] : []),
     ...(state.isWithdrawn && before?.isWithdrawn === false ? [`${reason}; neither serves nor votes until its disk has finished`] : []),
     ...(state.abstainsMs > 0 && before?.abstainsMs === 0
       ? ["hears too few voters to lead, and abstains; check the links to the others"]

@@ -24,7 +24,7 @@ import * as Abstention from "./abstention.ts"
 import * as Confirmation from "./confirmation.ts"
 import { isBroken } from "./heartbeats.ts"
 import * as Membership from "./membership.ts"
-import { isForUnfit } from "./reach.ts"
+import { isForUnfit, reachesQuorum } from "./reach.ts"
 import * as Repair from "./repair.ts"
 import * as Roles from "./roles.ts"
 import type { Rules } from "./rules.ts"
@@ -80,7 +80,7 @@ const startElectionTimer = (step: Draft, usualMs: number, isPoll = false): void 
 const reviewAbstention = (step: Draft, before: State["election"], { _tag }: ElectionInput): void => {
   const { election, abstainsMs, end } = step.state
   if (!Abstention.isOutOfReach(election)) return abstainsMs === 0 ? undefined : update(step, { abstainsMs: 0 })
-  if (_tag === "Received" && Abstention.wasElectedInVain(before, election, abstainsMs > 0))
+  if (_tag === "Received" && Abstention.wasElectedInVain(before, election, abstainsMs > 0) && !reachesQuorum(step.state))
     update(step, { abstainsMs: Abstention.abstentionMs(end.settings.initLimitMs) })
 }
 

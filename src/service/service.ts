@@ -136,6 +136,18 @@ const headerBytes = 8
 /** The limit for the withheld output of all connections, in bytes. Above it, a connection with much output is closed. */
 const withheldBytesMax = 2 ** 26
 
+/** Forgets everything that belongs to the role, except the connections. */
+const endRole = (context: ServiceContext): void => {
+  context.mode = undefined
+  context.leases = noLeases()
+  context.revalidating.clear()
+  leaveOwn(context)
+  context.learnerSyncs.length = 0
+  context.proposed = Zxid.zero
+  context.memberChanges.clear()
+  context.preparation.forget()
+}
+
 /** Creates a service that does not serve clients yet. */
 export const serviceOf = (settings: Settings, dependencies: ServiceDependencies): Service => {
   const counters = noCounters()
@@ -357,22 +369,10 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
     orderRequest(context, { session: sessionId, cxid, owner: learner, identities: authinfo ?? [], request: bodyReader.failure ?? parsed })
   }
 
-  /** Forgets everything that belongs to the role, except the connections. */
-  const endRole = (): void => {
-    context.mode = undefined
-    context.leases = noLeases()
-    context.revalidating.clear()
-    leaveOwn(context)
-    context.learnerSyncs.length = 0
-    context.proposed = Zxid.zero
-    context.memberChanges.clear()
-    context.preparation.forget()
-  }
-
   const stop = (): void => {
     context.mode = undefined
     closeAll(context)
-    endRole()
+    endRole(context)
   }
 
   return {
@@ -411,7 +411,7 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
       if (context.mode === undefined) return
       beginHold(context)
       if (context.hold === undefined) stop()
-      else endRole()
+      else endRole(context)
     },
     stopReading: () => stopReading(context),
     owesAnswers: () => owesAnswers(context),

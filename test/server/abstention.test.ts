@@ -5,7 +5,7 @@ import { zero } from "../../src/base/zxid.ts"
 import { server } from "../../src/server/server.ts"
 import type { Input } from "../../src/server/state.ts"
 import { says, settingsOf, voteFor } from "../election/conversation.ts"
-import { halfTicks, type Run, run } from "./leading.ts"
+import { halfTicks, heartbeat, type Run, run } from "./leading.ts"
 import { roleSettings } from "./role-settings.ts"
 
 const ensemble = majority([1, 2, 3, 4, 5], [])
@@ -37,6 +37,11 @@ it("a server that was elected in vain sends nothing in the next round", () => {
 
 it("a server that nobody has voted for joins a later round as usual", () => {
   expect(receivers(run(looking, notified(1, voteFor(1), 2)))).toEqual([1, 2, 3, 4])
+})
+
+it("a server whose heartbeats reach a quorum does not abstain", () => {
+  const linked = run(supported, { _tag: "Beat", busyMs: 0 }, ...[1, 2].map((from) => heartbeat(from, { state: "LOOKING" }))).state
+  expect(receivers(run(linked, notified(1, voteFor(1), 2)))).toEqual([1, 2, 3, 4])
 })
 
 it("an abstention ends when the server hears from a quorum", () => {

@@ -3,7 +3,7 @@ import { expect, it } from "vitest"
 import { type Heartbeat, heartbeatVersion } from "../../src/election/notification.ts"
 import type { Input, State } from "../../src/server/state.ts"
 import { says, voteFor } from "../election/conversation.ts"
-import { at, looking, run, tags } from "./leading.ts"
+import { heartbeat, looking, run, tags } from "./leading.ts"
 
 const beat: Input = { _tag: "Beat", busyMs: 0 }
 const beats = (count: number): readonly Input[] => Array.from({ length: count }, () => beat)
@@ -16,11 +16,6 @@ const following = (version: number): State => {
   return run(looking, beat, vote(2), vote(3)).state
 }
 
-const heartbeat = (from: number, fields: Partial<Heartbeat>): Input => {
-  const flags = { asks: false, isIntact: true, doubts: false, isFree: false, isReady: false, isFit: true, isAppointed: false }
-  const usual = { ...flags, state: "FOLLOWING", epoch: 0, peerEpoch: 0, zxid: at(0, 0), silentBeats: 0, busyMs: 0 } as const
-  return { _tag: "HeartbeatReceived", from, heartbeat: { ...usual, ...fields } }
-}
 const ofLeader = (fields: Partial<Heartbeat> = {}): Input => heartbeat(3, { state: "LEADING", ...fields })
 const agrees = heartbeat(2, { doubts: true, isFree: true })
 
@@ -43,6 +38,12 @@ it("a follower leaves after four beats if another one has lost the leader, too",
 
 it("it stays if only its own link is broken", () => {
   expect(beatsUntilEnd(healthy, heartbeat(2, {}))).toBeUndefined()
+})
+
+it("it leaves for a later epoch, but not for that of its leader, which has not heard it yet", () => {
+  const joining = run(healthy, ofLeader({ epoch: 5, silentBeats: 20 })).state
+  expect(tags(run(joining, heartbeat(2, { epoch: 5 })))).not.toContain("RoleEnds")
+  expect(tags(run(joining, heartbeat(2, { epoch: 6 })))).toContain("RoleEnds")
 })
 
 it("it sends no heartbeats to servers that have not announced them, and does not miss theirs", () => {

@@ -1,4 +1,5 @@
 /** Conversations with a leader. Server 1 of three leads epoch 3, and server 2 follows it. */
+import type { Heartbeat } from "../../src/election/notification.ts"
 import type { Zxid } from "../../src/base/zxid.ts"
 import { server as protocolServer } from "../../src/server/server.ts"
 import type { Input, Output, Settings, State, Step } from "../../src/server/state.ts"
@@ -79,3 +80,10 @@ export const tags = ({ outputs }: Run): readonly string[] =>
     if (output._tag !== "Zab") return output._tag
     return output.output._tag === "Send" ? output.output.packet._tag : output.output._tag
   })
+
+/** The heartbeat of a healthy follower, with some other fields. */
+export const heartbeat = (from: number, fields: Partial<Heartbeat>): Input => {
+  const flags = { asks: false, isIntact: true, doubts: false, isFree: false, isReady: false, isFit: true, isAppointed: false }
+  const usual = { ...flags, state: "FOLLOWING", epoch: 0, peerEpoch: 0, zxid: at(0, 0), silentBeats: 0, busyMs: 0 } as const
+  return { _tag: "HeartbeatReceived", from, heartbeat: { ...usual, ...fields } }
+}

@@ -12,8 +12,8 @@ const script = fileURLToPath(new URL("../../../bin/zkServer.sh", import.meta.url
 const settings = { tickTime: 60_000, initLimit: 5, syncLimit: 10 }
 
 const started = async (more = {}, hasLeaderClient = false) => {
-  const options = { participants: 3, observers: 1, clientGroups: 0, skipsFlushes: false }
-  const ensemble = await openEnsemble(options, { settings: { ...settings, ...more }, recordsFlushes: false })
+  const layout = { participants: 3, observers: 1, clientGroups: 0, skipsFlushes: false }
+  const ensemble = await openEnsemble(layout, { settings: { ...settings, ...more }, recordsFlushes: false })
   onTestFinished(() => ensemble.close(false))
   for (const { process } of ensemble.members) process.start()
   const leader = await ensemble.untilServing([1, 2, 3, 4])
