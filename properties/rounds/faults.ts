@@ -56,10 +56,14 @@ export type Fault<Of extends Ensemble = Ensemble> = { readonly name: string; rea
 /** The end of a fault that ends by itself. */
 export const noEnd: EndFault = () => undefined
 
-/**
- * The servers that the fault `stop one` has stopped. If another fault affects such a server at the same time, the exit code does not show its effect.
- */
-const stopped = new WeakSet<Member>()
+/** The ends of the processes that a fault has stopped. If another fault affects such a server at the same time, the exit code does not show its effect. */
+const stopped = new WeakSet<Promise<unknown>>()
+
+/** Stops a server as part of a fault, and returns its exit code. */
+export const stop = ({ process }: Member): ReturnType<Member["process"]["stop"]> => {
+  stopped.add(process.ended())
+  return process.stop()
+}
 
 /** The servers that another fault can kill at any moment, also while they stop. */
 export const threatened = new WeakSet<Member>()
@@ -69,9 +73,10 @@ const endMaxMs = 3000
 
 /** Restarts a server that may have ended because of a fault. Kills it first if it still runs. `disk` describes a faulty disk, for the report. */
 export const restart = async (victim: Member, { count }: Pick<FaultsOptions, "count">, disk?: string): Promise<void> => {
-  const code = await Promise.race([victim.process.ended(), sleep(endMaxMs, "runs" as const)])
+  const ended = victim.process.ended()
+  const code = await Promise.race([ended, sleep(endMaxMs, "runs" as const)])
   if (code === "runs") await victim.process.kill()
-  else if (disk !== undefined && !stopped.has(victim)) count(`ended with ${code} on a ${disk} disk`)
+  else if (disk !== undefined && !stopped.has(ended)) count(`ended with ${code} on a ${disk} disk`)
   victim.process.start()
 }
 
@@ -154,13 +159,9 @@ const startFault = async (kind: FaultKind, options: FaultsOptions): Promise<EndF
     "stop one": async () => {
       const victim = pick(alive.filter(({ process }) => process.isLoaded()))
       if (victim === undefined) return undefined
-      stopped.add(victim)
-      const code = await victim.process.stop()
+      const code = await stop(victim)
       if (victim.isOurs) count(String(code) === "SIGKILL" && threatened.has(victim) ? "killed while it stopped" : `stopped with ${code}`)
-      return () => {
-        stopped.delete(victim)
-        victim.process.start()
-      }
+      return victim.process.start
     },
     "power loss of one": () => killed(one(pick(alive)), true),
     "power loss of all": () => killed(alive, true),

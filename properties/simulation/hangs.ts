@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises"
 import { pick } from "../campaign/ensembles.ts"
 import { noFaults } from "../rounds/ensemble.ts"
-import { type EndFault, type FaultsOptions, faultsOf } from "../rounds/faults.ts"
+import { type EndFault, type FaultsOptions, faultsOf, stop } from "../rounds/faults.ts"
 import type { SimulatedEnsemble, SimulatedMember, Simulation } from "./ensemble.ts"
 import type { SimulatedFault } from "./faults.ts"
 
@@ -108,7 +108,7 @@ export const hangFaults = (
         if (isPaused) follower.process.pause()
         const over = isPaused ? undefined : hang(follower, options, durationMs(options), /./, /./)
         await sleep(random.skewed(1, 3 * tickTimeMs))
-        await leader.process.stop()
+        await stop(leader)
         return async () => {
           await over
           if (isPaused) follower.process.resume()

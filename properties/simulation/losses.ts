@@ -9,7 +9,7 @@ import { recordsIn } from "../../src/storage/log-record.ts"
 import { lastUsed } from "../../src/storage/log-scan.ts"
 import { epochFiles, readEpoch } from "../../src/storage/number-file.ts"
 import { pick } from "../campaign/ensembles.ts"
-import { type EndFault, type FaultsOptions, noEnd } from "../rounds/faults.ts"
+import { type EndFault, type FaultsOptions, noEnd, stop } from "../rounds/faults.ts"
 import { requestChange } from "../rounds/members.ts"
 import { bytesOf } from "./disk.ts"
 import type { Durability } from "./durability.ts"
@@ -115,7 +115,7 @@ export const loseOf =
 
 /** Stops or kills a server, or takes its power. */
 const end = async (victim: SimulatedMember, { random }: Options): Promise<void> => {
-  if (victim.process.isLoaded() && random.chance(0.2)) await victim.process.stop()
+  if (victim.process.isLoaded() && random.chance(0.2)) await stop(victim)
   await victim.process.kill()
   if (random.chance(0.4)) victim.losePower(random)
 }
