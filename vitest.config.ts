@@ -44,7 +44,7 @@ const slow = isQuick ? slowFiles() : []
  * run, but without an earlier run it only knows their sizes.
  */
 const long =
-  /\/(?:test\/(?:invariants|corpus)|graph-equality|simulation\/(?:server|members|stored-runs)|live\/lies|kazoo-suite|learners)\.test\.ts$/
+  /\/(?:properties\/(?:invariants|corpus)|graph-equality|properties\/server\/(?:server|members|stored-runs)|live\/lies|kazoo-suite|learners)\.test\.ts$/
 
 /**
  * Vitest only keeps a process with its compiled modules if the next file belongs to the same project and is not isolated. So these files follow one
@@ -67,13 +67,13 @@ const setupFiles = ["test/setup.ts"]
  */
 const sharing = [
   "packages/tla/test/**/*.test.ts",
-  "test/{audit,base,bench,cli,election,prepare,request,runtime,server,service,simulation,storage,tree,wire,zab}/**/!(log-resume|lifecycle).test.ts",
+  "test/{audit,base,bench,cli,platform,properties/server,protocol/*,server,store}/**/!(log-resume|lifecycle).test.ts",
 ]
 
 const inOtherProjects = [
   "**/differential/**",
   "test/tidy*.test.ts",
-  "test/runtime/server/**",
+  "test/server/*.test.ts",
   "test/apache/**",
   "test/clients/**",
   "test/testing/**",
@@ -137,7 +137,7 @@ export default defineConfig({
           // Tests with processes and sockets.
           name: "real",
           include: [
-            "test/runtime/server/**/*.test.ts",
+            "test/server/*.test.ts",
             "test/apache/**/*.test.ts",
             "test/clients/**/*.test.ts",
             "test/testing/**/*.test.ts",

@@ -1,14 +1,14 @@
 /**
- * The three promises of zoocheck, as properties for fast-check. Each one runs an ensemble of complete servers: the state machine of src/server, which
+ * The three promises of zoocheck, as properties for fast-check. Each one runs an ensemble of complete servers: the state machine of src/protocol/machine, which
  * real processes run. fast-check draws the ensemble (one to seven servers, observers, weights) and the schedule (writes, packets, timeouts, flushes,
  * crashes, power losses, partitions). The judge is the formula with the same name in the specification, which packages/tla evaluates.
  *
- * `npm test` runs them briefly, also with mutants (test/invariants.test.ts). `npm run campaign -- invariants --seconds 600` runs them for longer.
+ * `npm test` runs them briefly, also with mutants (test/properties/invariants.test.ts). `npm run campaign -- invariants --seconds 600` runs them for longer.
  */
 import * as fc from "fast-check"
 import { Violated } from "./campaign/falsify.ts"
-import { type Ensemble, formulaIn, scenarios } from "./subjects/invariants/ensemble.ts"
-import { diskPlans, operationsOf, type Storage } from "./subjects/invariants/storage.ts"
+import { type Ensemble, formulaIn, scenarios } from "./protocol/invariants/ensemble.ts"
+import { diskPlans, operationsOf, type Storage } from "./protocol/invariants/storage.ts"
 
 /** A formula of spec/SyncProperties.tla holds after every step of every run. */
 const always = (name: string) => (ensemble: Ensemble) =>

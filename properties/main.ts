@@ -53,13 +53,13 @@ type Run = (args: readonly string[]) => number | Promise<number>
 const zab =
   (about: "zab" | "failover" | "catch-up" | "recovery" | "soak"): Run =>
   async (args) =>
-    (await import("./subjects/zab/campaign/main.ts")).zabCampaign(about, args)
+    (await import("./protocol/zab/campaign/main.ts")).zabCampaign(about, args)
 
 /** A campaign with complete servers. */
 const simulation =
   (subject: "server" | "service" | "soak" | "members"): Run =>
   async (args) =>
-    (await import("./simulation/main.ts")).simulationCampaign(subject, args)
+    (await import("./server/main.ts")).simulationCampaign(subject, args)
 
 /** True for options of `soak` that only the simulation of Zab has. With them, `soak` simulates Zab in long runs. */
 const isForZab = (args: readonly string[]): boolean =>
@@ -67,27 +67,27 @@ const isForZab = (args: readonly string[]): boolean =>
 
 /** The campaigns by name. The code of a campaign is loaded when it starts. */
 const campaigns: ReadonlyMap<string, Run> = new Map<string, Run>([
-  ["invariants", async (args) => (await import("./subjects/invariants/main.ts")).invariantsCampaign(args)],
-  ["elections", async (args) => (await import("./subjects/election/campaign/main.ts")).elections(args)],
-  ["mutants", async (args) => (await import("./subjects/election/campaign/mutants.ts")).mutantsCommand(args)],
+  ["invariants", async (args) => (await import("./protocol/invariants/main.ts")).invariantsCampaign(args)],
+  ["elections", async (args) => (await import("./protocol/elections/campaign/main.ts")).elections(args)],
+  ["mutants", async (args) => (await import("./protocol/elections/campaign/mutants.ts")).mutantsCommand(args)],
   ["zab", zab("zab")],
   ["failover", zab("failover")],
   ["catch-up", zab("catch-up")],
   ["recovery", zab("recovery")],
   ["soak", (args) => (isForZab(args) ? zab("soak") : simulation("soak"))(args)],
-  ["zab-mutants", async (args) => (await import("./subjects/zab/campaign/mutants.ts")).zabMutantsCommand(args)],
+  ["zab-mutants", async (args) => (await import("./protocol/zab/campaign/mutants.ts")).zabMutantsCommand(args)],
   ["service", simulation("service")],
-  ["service-mutants", async (args) => (await import("./simulation/mutants.ts")).mutantsCommand("service", args)],
+  ["service-mutants", async (args) => (await import("./server/mutants.ts")).mutantsCommand("service", args)],
   ["members", simulation("members")],
-  ["members-mutants", async (args) => (await import("./simulation/mutants.ts")).mutantsCommand("members", args)],
-  ["recipes-mutants", async (args) => (await import("./simulation/mutants.ts")).mutantsCommand("recipes", args)],
-  ["machine", async (args) => (await import("./subjects/server/campaign/main.ts")).machine(args)],
-  ["disk", async (args) => (await import("./subjects/disk/main.ts")).disk(args)],
-  ["audit", async (args) => (await import("./subjects/audit/main.ts")).audit(args)],
-  ["lies", async (args) => (await import("./subjects/false-replies/main.ts")).lying(args)],
-  ["interruptions", async (args) => (await import("./processes/interruptions/main.ts")).interruptions(args)],
+  ["members-mutants", async (args) => (await import("./server/mutants.ts")).mutantsCommand("members", args)],
+  ["recipes-mutants", async (args) => (await import("./server/mutants.ts")).mutantsCommand("recipes", args)],
+  ["machine", async (args) => (await import("./protocol/machine/campaign/main.ts")).machine(args)],
+  ["disk", async (args) => (await import("./store/disk/main.ts")).disk(args)],
+  ["audit", async (args) => (await import("./audit/main.ts")).audit(args)],
+  ["lies", async (args) => (await import("./audit/lies/main.ts")).lying(args)],
+  ["interruptions", async (args) => (await import("./audit/interruptions/main.ts")).interruptions(args)],
   ["server", simulation("server")],
-  ["server-mutants", async (args) => (await import("./simulation/mutants.ts")).mutantsCommand("server", args)],
+  ["server-mutants", async (args) => (await import("./server/mutants.ts")).mutantsCommand("server", args)],
   ["real", async (args) => (await import("./processes/real/main.ts")).real(args)],
   ["large", async (args) => (await import("./processes/large/main.ts")).large(args)],
   ["answers", async (args) => (await import("./processes/answers/main.ts")).answers(args)],

@@ -6,17 +6,17 @@ import { readdirSync, readFileSync } from "node:fs"
 import { basename, join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
-import { variables as electionVariables } from "../properties/subjects/election/abstraction/state.ts"
-import { actions as peerActions } from "../properties/subjects/election/world/quorum-peer.ts"
-import type { Action as ElectionWorldAction } from "../properties/subjects/election/world/step.ts"
-import { specificationOf } from "../properties/subjects/zab/checks/specification.ts"
-import { boundNamed, firstWorld } from "../properties/subjects/zab/explorer/bounds.ts"
-import { variables as zabVariables } from "../properties/subjects/zab/world/abstraction.ts"
-import type { Action as ZabWorldAction } from "../properties/subjects/zab/world/step.ts"
-import { protocol } from "../properties/subjects/zab/world/world.ts"
+import { variables as electionVariables } from "../properties/protocol/elections/abstraction/state.ts"
+import { actions as peerActions } from "../properties/protocol/elections/world/quorum-peer.ts"
+import type { Action as ElectionWorldAction } from "../properties/protocol/elections/world/step.ts"
+import { specificationOf } from "../properties/protocol/zab/checks/specification.ts"
+import { boundNamed, firstWorld } from "../properties/protocol/zab/explorer/bounds.ts"
+import { variables as zabVariables } from "../properties/protocol/zab/world/abstraction.ts"
+import type { Action as ZabWorldAction } from "../properties/protocol/zab/world/step.ts"
+import { protocol } from "../properties/protocol/zab/world/world.ts"
 import { loadFiles } from "../packages/tla/src/index.ts"
 import { effects } from "../src/page/manual.ts"
-import { actions as zabActions } from "../src/zab/state.ts"
+import { actions as zabActions } from "../src/protocol/zab/state.ts"
 
 const root = fileURLToPath(new URL("..", import.meta.url))
 const read = (file: string): string => readFileSync(join(root, file), "utf8")
@@ -58,12 +58,15 @@ describe("references to the specification", () => {
     expect(named.filter(({ name }) => !known.has(name))).toEqual([])
   })
 
-  it.each(["src/election/rules.ts", "src/zab/rules.ts", "src/server/rules.ts"])("explain every decision in %s", (file) => {
-    const [, rules = ""] = /^export type Rules = \{\n(.*?)^\}/ms.exec(read(file)) ?? []
-    const decisions = Array.from(rules.matchAll(/((?:^ {2}(?:\/\*\*| \*).*\n)*)^ {2}readonly (\w+): (?!\w+Rules$)/gm))
-    expect(decisions.length).toBeGreaterThan(3)
-    expect(decisions.filter(([, comment = ""]) => !comment.includes("Spec:")).map(([, , name]) => name)).toEqual([])
-  })
+  it.each(["src/protocol/election/rules.ts", "src/protocol/zab/rules.ts", "src/protocol/machine/rules.ts"])(
+    "explain every decision in %s",
+    (file) => {
+      const [, rules = ""] = /^export type Rules = \{\n(.*?)^\}/ms.exec(read(file)) ?? []
+      const decisions = Array.from(rules.matchAll(/((?:^ {2}(?:\/\*\*| \*).*\n)*)^ {2}readonly (\w+): (?!\w+Rules$)/gm))
+      expect(decisions.length).toBeGreaterThan(3)
+      expect(decisions.filter(([, comment = ""]) => !comment.includes("Spec:")).map(([, , name]) => name)).toEqual([])
+    },
+  )
 })
 
 describe("the actions of the specification", () => {

@@ -3,8 +3,8 @@
  * each message of the parent with its processor time.
  */
 import * as Effect from "effect/Effect"
-import { open } from "../../src/runtime/client-port/client-port.ts"
-import { defaultServiceSettings } from "../../src/runtime/config/service-settings.ts"
+import { open } from "../../src/server/client-port/client-port.ts"
+import { defaultServiceSettings } from "../../src/server/config/service-settings.ts"
 
 const answer = Uint8Array.from({ length: 20 }, (_, index) => (index === 3 ? 16 : 0))
 

@@ -1,11 +1,11 @@
 /** A minimal client for measurements. It sends encoded requests, and reads only the length, xid and error code of an answer. */
 import { connect as connectPlain, type Socket } from "node:net"
 import { connect as connectSecurely, type ConnectionOptions } from "node:tls"
-import * as Write from "../../src/wire/jute-writer.ts"
+import * as Write from "../../src/store/wire/jute-writer.ts"
 import { zero } from "../../src/base/zxid.ts"
-import { writeConnectRequest } from "../../src/request/connect.ts"
-import type { Request } from "../../src/request/request.ts"
-import { opOf, writeRequest } from "../../src/request/writing.ts"
+import { writeConnectRequest } from "../../src/store/request/connect.ts"
+import type { Request } from "../../src/store/request/request.ts"
+import { opOf, writeRequest } from "../../src/store/request/writing.ts"
 
 /** An open session. */
 export type Session = {

@@ -6,7 +6,7 @@ import { openSessions, useTls } from "./connection.ts"
 import type { Product } from "./product.ts"
 
 /** A key with a certificate for 127.0.0.1, signed by itself. All servers and clients use and trust it. */
-const pem = fileURLToPath(new URL("../../test/runtime/client-port/fixtures/server.pem", import.meta.url))
+const pem = fileURLToPath(new URL("../../test/server/client-port/fixtures/server.pem", import.meta.url))
 
 const keysFor = (prefix: string): readonly string[] => [`${prefix}keyStore.location=${pem}`, `${prefix}trustStore.location=${pem}`]
 

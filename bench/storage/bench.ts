@@ -1,9 +1,9 @@
 /** The benchmark `storage`: the speed of replaying a log and of loading a snapshot, from bytes in memory to a tree. */
 import { cpus, loadavg } from "node:os"
-import { defaultRecovery, recover } from "../../src/storage/recovery.ts"
-import { directoryOf, oneDirectory, refusalText } from "../../src/storage/directory.ts"
-import { treeReplica } from "../../src/storage/replica.ts"
-import { nodeCount } from "../../src/tree/content.ts"
+import { defaultRecovery, recover } from "../../src/store/storage/recovery.ts"
+import { directoryOf, oneDirectory, refusalText } from "../../src/store/storage/directory.ts"
+import { treeReplica } from "../../src/store/storage/replica.ts"
+import { nodeCount } from "../../src/store/tree/content.ts"
 import { median } from "../statistics.ts"
 import { largeSnapshot, smallTransactions } from "./generated.ts"
 

@@ -1,15 +1,15 @@
 /** Generates the data of the benchmark: a long log of small transactions, and a snapshot with many znodes. */
 import type { Zxid } from "../../src/base/zxid.ts"
-import { logName, snapshotName } from "../../src/storage/directory.ts"
-import { numberBytes } from "../../src/storage/number-file.ts"
-import { entryFrameBytes, headerBytes, logHeader, writeEntry } from "../../src/storage/log-entry.ts"
-import { treeReplica } from "../../src/storage/replica.ts"
-import { snapshotBytes } from "../../src/storage/snapshot-frame.ts"
-import { openAcl } from "../../src/tree/acl.ts"
-import { applyBytes } from "../../src/tree/apply.ts"
-import { emptyTree } from "../../src/tree/tree.ts"
-import { encodeTxn } from "../../src/tree/txn-codec.ts"
-import type { Txn } from "../../src/tree/txn.ts"
+import { logName, snapshotName } from "../../src/store/storage/directory.ts"
+import { numberBytes } from "../../src/store/storage/number-file.ts"
+import { entryFrameBytes, headerBytes, logHeader, writeEntry } from "../../src/store/storage/log-entry.ts"
+import { treeReplica } from "../../src/store/storage/replica.ts"
+import { snapshotBytes } from "../../src/store/storage/snapshot-frame.ts"
+import { openAcl } from "../../src/store/tree/acl.ts"
+import { applyBytes } from "../../src/store/tree/apply.ts"
+import { emptyTree } from "../../src/store/tree/tree.ts"
+import { encodeTxn } from "../../src/store/tree/txn-codec.ts"
+import type { Txn } from "../../src/store/tree/txn.ts"
 
 /** Files by name. `bytes` is the size of the log or the snapshot. */
 export type Generated = { readonly files: ReadonlyMap<string, Uint8Array>; readonly bytes: number; readonly transactions: number }

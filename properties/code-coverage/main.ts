@@ -4,15 +4,15 @@ import { runSeedOf } from "../campaign/run-seed.ts"
 import { integer, jsonFlag, runCommand, say, UsageError } from "../options.ts"
 import { progressOn } from "../report/progress.ts"
 import { count } from "../report/table.ts"
-import { withVariables } from "../simulation/constants.ts"
-import { replayOf } from "../simulation/finding.ts"
-import { conditionsOf, type Subject } from "../simulation/subject.ts"
-import { simulationThreads } from "../simulation/threads.ts"
+import { withVariables } from "../server/system/constants.ts"
+import { replayOf } from "../server/finding.ts"
+import { conditionsOf, type Subject } from "../server/campaigns.ts"
+import { simulationThreads } from "../server/loading/threads.ts"
 import { notSimulated } from "./not-simulated.ts"
 import type { Counted, CoverageThread, Reach } from "./thread.ts"
 
 const root = new URL("../../", import.meta.url)
-const folders = ["src/client", "src/runtime", "src/server", "src/service", "src/storage"]
+const folders = ["src/client", "src/server", "src/protocol/machine", "src/store/service", "src/store/storage"]
 
 /** The paths of all modules in the folders. */
 export const coveredModules = (): readonly string[] =>

@@ -1,7 +1,7 @@
 /** The program of a thread that plays runs of all simulations, while V8 counts the calls of each function. */
 import { type Profiler, Session } from "node:inspector"
-import type { EnterWorld } from "../simulation/install.ts"
-import type { Plan } from "../simulation/plan.ts"
+import type { EnterWorld } from "../server/system/install.ts"
+import type { Plan } from "../server/plan.ts"
 
 /** The occasions on which a function was called, from the least to the best one. */
 export const reaches = ["never", "while loading", "without faults", "with faults"] as const
@@ -42,11 +42,11 @@ export const functionsOf = (enterWorld: EnterWorld) => {
   // V8 lists the functions of a module only if it is loaded after the counting has begun.
   const load = () =>
     Promise.all([
-      import("../simulation/runs.ts"),
-      import("../subjects/disk/damage.ts"),
-      import("../subjects/disk/script.ts"),
+      import("../server/runs.ts"),
+      import("../store/disk/damage.ts"),
+      import("../store/disk/script.ts"),
       import("../campaign/walk/walk.ts"),
-      import("../subjects/server/campaign/walk.ts"),
+      import("../protocol/machine/campaign/walk.ts"),
     ])
 
   return {

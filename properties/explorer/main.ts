@@ -4,9 +4,9 @@
  */
 import { withWorld } from "../host/worlds.ts"
 import { known, runWithHelp, UsageError } from "../options.ts"
-import { electionSubject } from "../subjects/election/command.ts"
-import { serverSubject } from "../subjects/server/command.ts"
-import { zabSubject } from "../subjects/zab/explorer/command.ts"
+import { electionSubject } from "../protocol/elections/command.ts"
+import { serverSubject } from "../protocol/machine/command.ts"
+import { zabSubject } from "../protocol/zab/explorer/command.ts"
 import { exploreSubject } from "./command.ts"
 
 const subjects = {

@@ -1,11 +1,11 @@
 /** A run without mistakes that explains the protocol: an election, a write, a fail-over, and the return of the old leader. */
 import type { Run } from "../../src/page/run.ts"
-import { bounds, settingOf } from "../subjects/server/bounds.ts"
-import { eventText } from "../subjects/server/command.ts"
-import { type Event, isFault } from "../subjects/server/events.ts"
-import { serverRun } from "../subjects/server/picture.ts"
-import { after, possible, type Step } from "../subjects/server/running.ts"
-import { first, partOf, protocol, stageOf, type World } from "../subjects/server/world.ts"
+import { bounds, settingOf } from "../protocol/machine/bounds.ts"
+import { eventText } from "../protocol/machine/command.ts"
+import { type Event, isFault } from "../protocol/machine/events.ts"
+import { serverRun } from "../protocol/machine/picture.ts"
+import { after, possible, type Step } from "../protocol/machine/running.ts"
+import { first, partOf, protocol, stageOf, type World } from "../protocol/machine/world.ts"
 
 /** More steps than any of the chapters has. */
 const stepsMax = 500

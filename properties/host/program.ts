@@ -9,7 +9,7 @@ import { type Command, type Conversation, converse, logRemedy, ProgramFailure } 
 import { keptStates } from "./kept-states.ts"
 import { withKnownAnswers } from "./known-answers.ts"
 import { isRecord } from "./shapes.ts"
-import { once } from "../subjects/plain.ts"
+import { once } from "../protocol/plain.ts"
 import type { OpenSubject } from "./subject.ts"
 
 /** Interpreters of source files that cannot be executed. */

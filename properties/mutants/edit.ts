@@ -1,5 +1,5 @@
 /** Seeded faults that replace passages of source files when Node.js loads them. The files on the disk do not change. */
-import type { Condition } from "../simulation/subject.ts"
+import type { Condition } from "../server/campaigns.ts"
 
 export type Edit = {
   /** The path of the source file, relative to `src`. */

@@ -9,11 +9,11 @@
  * - RejoinersCount, SnapKeepsLogTail and EpochBeforeHistory need a rare succession of leaders. The campaign `zab` reaches it sooner, because it lets any
  *   server lead whose history is the newest in some quorum.
  */
-import { type RepairRules, repairRules } from "../../src/server/repair.ts"
-import { isEstablished } from "../../src/zab/state.ts"
-import { rules as electionWorld, type Rules as ElectionWorldRules } from "../subjects/election/world/quorum-peer.ts"
-import type { Rules } from "../subjects/server/world.ts"
-import * as Zab from "../subjects/zab/world/world.ts"
+import { type RepairRules, repairRules } from "../../src/protocol/machine/repair.ts"
+import { isEstablished } from "../../src/protocol/zab/state.ts"
+import { rules as electionWorld, type Rules as ElectionWorldRules } from "../protocol/elections/world/quorum-peer.ts"
+import type { Rules } from "../protocol/machine/world.ts"
+import * as Zab from "../protocol/zab/world/world.ts"
 import { mutantNamed, mutantNames } from "./registry.ts"
 import { serverMutantNamed, serverMutantNames } from "./server.ts"
 import { zabMutantNamed, zabMutantNames } from "./zab.ts"

@@ -3,29 +3,29 @@ import { mutant, type SourceMutants } from "./edit.ts"
 
 export const membersMutants: SourceMutants = {
   AnyChange: mutant("a change may replace any number of participants at once, so old and new quorums may share no server")`
-server/reconfiguration-plan.ts
+protocol/machine/reconfiguration-plan.ts
 -if (!quorumsMeet(before, after)) return "disjoint quorums"`,
   ChangesOverlap: mutant("a change may be proposed before the previous change is committed")`
-server/reconfiguration-plan.ts
+protocol/machine/reconfiguration-plan.ts
 -arrayOf(pending).some(changesMembers) ||
 +false ||`,
   CommittedOnly: mutant("a server uses the last configuration that it knows to be committed, and not the last one in its log")`
-server/membership.ts
+protocol/machine/membership.ts
 -last: newest(inFiles, inLog),
 +last: inFiles,
-server/membership.ts
+protocol/machine/membership.ts
 -members : { ...members, appended: input.configuration, last: input.configuration }
 +members : { ...members, appended: input.configuration }
-server/membership.ts
+protocol/machine/membership.ts
 -  return role === own.role ? members : { ...members, own: { ...own, role } }
 +  return { ...members, last: newest(members.last, committedConfiguration(members)), own: { ...own, role } }`,
   LeadsByHearsay: mutant("a server adopts the configuration of a server that leads or follows, and may lead with it")`
-server/membership.ts
+protocol/machine/membership.ts
 -if (state === "LOOKING" && orderOf(configuration) <= orderOf(last)) return members
 +if (state !== "LOOKING") return { ...members, last: configuration }
 +      if (orderOf(configuration) <= orderOf(last)) return members`,
   ForgetsAsked: mutant("at the end of a truncation, a server forgets the configuration that it has appended since the truncation began")`
-server/membership.ts
+protocol/machine/membership.ts
 -last: members.appended ?? newest(members.inFiles, input.configuration)
 +last: newest(members.inFiles, input.configuration)`,
 }

@@ -1,5 +1,5 @@
 /** The mutants of the server process: faults in the handling of files and connections, and in the code that connects them to the protocol. */
-import type { Condition } from "../simulation/subject.ts"
+import type { Condition } from "../server/campaigns.ts"
 import { mutant, type SourceMutants } from "./edit.ts"
 
 const withOperator = { conditions: ["amounts", "administration"] } as const
@@ -10,263 +10,263 @@ const withShortages = { conditions: ["shortages"] } as const
 
 export const runtimeMutants: SourceMutants = {
   EpochsUnsynced: mutant("epoch files and snapshots are not synced")`
-runtime/disk/file-steps.ts
+server/disk/file-steps.ts
 -        return datasync(handle)
 +        if (step.file.name.startsWith("log.")) return datasync(handle)
 +        return undefined`,
   FoldersUnsynced: mutant("folders are not synced, so names of new files can be lost")`
-runtime/disk/file-steps.ts
+server/disk/file-steps.ts
 -return syncFolder(folders[step.folder])
 +return undefined`,
   LogUnsynced: mutant("a server does not wait until the sync of a file has completed")`
-runtime/disk/file-steps.ts
+server/disk/file-steps.ts
 -        return datasync(handle)
 +        void datasync(handle).catch(() => undefined)
 +        return undefined`,
   MainThreadUnsynced: mutant("a server with little to do does not sync its log", { conditions: ["amounts"] })`
-runtime/disk/database.ts
+server/disk/database.ts
 -    await write(plan.steps)
 -    if (writer.open
 +    await write(txns.length === 1 ? plan.steps.filter(({ _tag }) => _tag !== "Datasync") : plan.steps)
 +    if (writer.open`,
   ErrorIgnored: mutant("an error of a sync is ignored", { kind: "damage" })`
-runtime/disk/file-steps.ts
+server/disk/file-steps.ts
 -fdatasync(fd, (error) => (error === null ? resolve() : reject(error)))
 +fdatasync(fd, () => resolve())`,
   PartialWrite: mutant("the rest of a partial write is missing")`
-runtime/disk/file-steps.ts
+server/disk/file-steps.ts
 -while (written < bytes.length) {
 +for (let first = true; first; first = false) {`,
   SnapshotAhead: mutant("a snapshot is completed before the log is flushed up to the snapshot's last transaction")`
-runtime/disk/snapshots.ts
+server/disk/snapshots.ts
 -if (await until(() => Zxid.compare(log().flushed, through) >= 0, isAbandoned)) {
 +if (!isAbandoned()) {`,
   EpochNotAwaited: mutant("an epoch counts as written before it is on the disk")`
-runtime/disk/database.ts
+server/disk/database.ts
 -await storeEpoch("currentEpoch", task.epoch)
 +void storeEpoch("currentEpoch", task.epoch)`,
   WriterKeptAfterSnapshot: mutant("after a snapshot from the leader, new transactions are appended to the old log")`
-runtime/disk/database.ts
+server/disk/database.ts
 -    state = received
 -    writer = logWriter(zxid, logSettings)
 +    state = received`,
   TreeKeptAfterTruncation: mutant("after a truncation, the tree still contains the truncated transactions")`
-runtime/disk/database.ts
+server/disk/database.ts
 -    state = left.state
 -    writer
 +    const kept = state
 +    state = kept
 +    writer`,
   LoginStaysOnConnection: mutant("after the SASL login, its code still handles the messages of the other server")`
-runtime/peer-security/login.ts
+server/peer-security/login.ts
 -    socket.off("data", received)
 +    socket.off("data", () => undefined)`,
   TicketNeedsNoProof: mutant("a client with a copied Kerberos ticket need not prove that it knows the ticket's key", {
     conditions: ["kerberos"],
   })`
-runtime/kerberos/exchange.ts
+platform/kerberos/exchange.ts
 -return signatureFailure(chosen, principal)
 +return { _tag: "Accepted", id }`,
   RequestOvertakesLogin: mutant("requests are answered while the client's Kerberos login is being checked", { conditions: ["kerberos"] })`
-service/connecting.ts
+store/service/connecting.ts
 -  connection.awaitsLogin = true
 -  connection.transport.pause()`,
   FirstBytesLost: mutant("a server that also accepts connections without TLS loses their first bytes")`
-runtime/peer-security/peer-security.ts
+server/peer-security/peer-security.ts
 -          socket.unshift(first)
 +          void first`,
   OneHandshakeOnly: mutant("of several TLS handshakes that wait, only the first one begins")`
-runtime/client-port/secure-arrivals.ts
+server/client-port/secure-arrivals.ts
 -    if (waiting.size > 0) nextTurn(beginNext)
 +    if (waiting.size > 1) nextTurn(beginNext)`,
   SilenceIgnored: mutant("a server does not close a quorum connection on which it receives nothing")`
-runtime/quorum-port/channel.ts
+server/quorum-port/channel.ts
 -if (signs === before && silence !== undefined) end("silent", why())
 +if (signs === before && silence !== undefined) startSilenceTimer()`,
   LearnerNotLost: mutant("a leader counts acknowledgements of learners whose connection has ended")`
-server/server.ts
+protocol/machine/server.ts
 -!input.isReplaced && !leaving ? learnerLost(step, input.other)
 +!input.isReplaced && !leaving ? undefined`,
   OldConnectionRemovesNew: mutant("the end of a learner's old connection removes its new one")`
-runtime/quorum-port/learner-connections.ts
+server/quorum-port/learner-connections.ts
 -if (present === undefined) return admit(caller, channel, packet)
 +if (present !== undefined || caller.claim === undefined) return admit(caller, channel, packet)
-runtime/quorum-port/learner-connections.ts
+server/quorum-port/learner-connections.ts
 -if (learners.get(learner.connection.peer) === learner) leave(learner, ending)
 +leave(learner, ending)`,
   TruncationStopsReading: mutant("after a truncation, a learner reads no further packets of its leader")`
-runtime/server/incoming.ts
+server/incoming.ts
 -      connection.resume()
 -    })
 +    })`,
   ServesWithoutLeader: mutant("a follower that has lost its leader continues to serve")`
-server/steps.ts
+protocol/machine/steps.ts
 -if (isEstablished(step.state.zab)) step.outputs.push
 +if (isEstablished(step.state.zab) && step.state.zab.role === "LEADING") step.outputs.push`,
   LeavesOnce: mutant("a server notices only the first loss of a leader")`
-server/steps.ts
+protocol/machine/steps.ts
 -|| leaving || end.isPausing) return
 +|| leaving || end.pauseMs !== 0) return
-server/steps.ts
+protocol/machine/steps.ts
 -end: { ...end, pauseMs: 0 }
 +end`,
   LaterAckLost: mutant("of several acknowledgements that arrive together, only the first counts")`
-runtime/server/zab-host.ts
+server/zab-host.ts
 -      if (!acknowledged.has(connection)) queueMicrotask(() => takeAcknowledgement(connection))
 -      acknowledged.set(connection, packet)
 +      if (acknowledged.has(connection)) return true
 +      queueMicrotask(() => takeAcknowledgement(connection))
 +      acknowledged.set(connection, packet)`,
   EarlyAckIsNewLeaders: mutant("a leader takes the first acknowledgement of a learner for that of NEWLEADER")`
-zab/leader.ts
+protocol/zab/leader.ts
 -    if (!Zxid.equal(zxid, markerOf(state.epoch))) {
 +    if (Zxid.isMarker(zxid) && !Zxid.equal(zxid, markerOf(state.epoch))) {`,
   EarlyAckRefused: mutant("a leader closes the connection of a learner that acknowledges a proposal before NEWLEADER")`
-zab/leader.ts
+protocol/zab/leader.ts
 -      return ignored(Zxid.compare(zxid, learner.told) > 0 ? withLearner(state, position, { ...learner, told: zxid }) : state)
 +      return violation(state, from, "ACK of a proposal before the ACK of NEWLEADER")`,
   EpochNeverEnds: mutant("a leader continues its epoch after the last transaction counter")`
-server/steps.ts
+protocol/machine/steps.ts
 -  endRole(step, \`epoch \${zab.epoch} has no zxid left\`)
 -  leaveWhenDiskIsIdle(step)
 +`,
   SignedLastZxid: mutant("the last zxid of the tree is compared as a signed number")`
-tree/apply.ts
+store/tree/apply.ts
 -zxidLow >>> 0 > tree.zxidLow >>> 0)) {
 +zxidLow > tree.zxidLow)) {`,
   ReadOnlyTimerKept: mutant("a server becomes read-only although it has found a leader in time")`
-server/server.ts
+protocol/machine/server.ts
 -      if (election.state !== "LOOKING") return
 +      void election`,
   ConnectionLimitExceeded: mutant("a server accepts one connection more than maxClientCnxns allows")`
-runtime/client-port/limits.ts
+server/client-port/limits.ts
 -connectionsPerAddressMax > 0 && count >= connectionsPerAddressMax
 +connectionsPerAddressMax > 0 && count > connectionsPerAddressMax`,
   BlockReused: mutant("a buffer is reused before the operating system has sent the answers in it")`
-runtime/client-port/write-buffer.ts
+server/client-port/write-buffer.ts
 -if (socket.writableLength === 0) giveBack(bytes)
 +giveBack(bytes)`,
   LastAnswerLost: mutant("the last answer is lost if the server closes the connection after it")`
-runtime/client-port/write-buffer.ts
+server/client-port/write-buffer.ts
 -    finish: () => {
 -      flush()
 +    finish: () => {`,
   RestDropped: mutant("the beginning of a request is lost if the rest arrives later")`
-runtime/client-port/frames.ts
+server/client-port/frames.ts
 -      space = new Uint8Array(count - at)
 -      space.set(bytes.subarray(at, count))
 -      end = space.length
 +      end = 0`,
   DialsOnce: mutant("after a failed attempt to connect to another server, a server never tries again")`
-runtime/election-port/peer.ts
+server/election-port/peer.ts
 -  const dialFailed = (why: string, isMistake: boolean): void => {
 -    dialing = null
 +  const dialFailed = (why: string, isMistake: boolean): void => {`,
   SnapshotUnordered: mutant("a snapshot is sent before earlier packets")`
-runtime/quorum-port/send-queue.ts
+server/quorum-port/send-queue.ts
 -      endBlock()
 -      items.push({ _tag: "Snapshot", pieces })
 +      items.push({ _tag: "Snapshot", pieces })`,
   LongAnswerOvertakes: mutant("an answer that fits into no buffer is sent before earlier answers")`
-runtime/client-port/write-buffer.ts
+server/client-port/write-buffer.ts
 -    flush()
 -    if (count > largeBytes) return null
 +    if (count > largeBytes) return null
 +    flush()`,
   StandaloneForgotten: mutant("a new server waits for a standalone server only as long as that server answers")`
-server/voting.ts
+protocol/machine/voting.ts
 -awaitStandalone(now) ?? { state: now,
 +{ state: now,
-server/voting.ts
+protocol/machine/voting.ts
 -newer: { ...state.founding.newer, ...zxids }
 +newer: zxids`,
   StandaloneAnswersEarly: mutant("a standalone server answers all waiting writes as soon as the first ones are durable")`
-runtime/server/standalone-log.ts
+server/standalone-log.ts
 -const { length } = done.zxids
 +const { length } = waiting`,
   CallsWithFormerKeys: mutant("a server uses renewed keys and authorities only for the connections that it accepts")`
-runtime/peer-security/peer-security.ts
+server/peer-security/peer-security.ts
 -Object.assign(client, clientOptions(renewed))
 +Object.assign({}, client, clientOptions(renewed))`,
   AcceptsWithFormerKeys: mutant("only the first port uses renewed keys and authorities")`
-runtime/client-port/tls/renewal.ts
+server/tls/renewal.ts
 -      listeners.push(listener)
 +      if (listeners.length < 2) listeners.push(listener)`,
   ResignsForAnyLearner: mutant("a leader resigns when it loses a learner, although it still has a quorum")`
-server/roles.ts
+protocol/machine/roles.ts
 -lacksQuorum(leader) && (leader.phase === "BROADCAST" || (isRegular && lackedQuorum))
 +leader.phase === "BROADCAST" ? !isRegular || lacksQuorum(leader) : lacksQuorum(leader) && isRegular && lackedQuorum`,
   StableRoleEnds: mutant("the timer after which a follower's role counts as stable ends this role")`
-server/steps.ts
+protocol/machine/steps.ts
 -end.isPausing ? leaveWhenDiskIsIdle(step) : update(step, { end: { ...end, pauseMs: 0 } })
 +(update(step, { end: { ...end, pauseMs: 0 } }), leaveWhenDiskIsIdle(step))`,
   CompactionCutsData: mutant("the compaction of the tree's memory moves the path of a node without its data", { conditions: ["amounts"] })`
-tree/apply.ts
+store/tree/apply.ts
 -    moveBlock(tree, row, length)
 -    bytes += length
 +    moveBlock(tree, row, rows[row + Row.pathLength])
 +    bytes += length`,
   BackupBeginsLate: mutant("a backup begins when its first nodes are sent, after its zxid is read", withOperator)`
-runtime/server/backups.ts
+server/administration/backups.ts
 -backupParts(snapshot, digest)
 +backupParts({ [Symbol.iterator]: () => database.snapshot() }, digest)`,
   ServesUntilDiskIsIdle: mutant("a server whose role has ended serves clients until its disk has finished", { conditions: ["hangs"] })`
-server/steps.ts
+protocol/machine/steps.ts
 -if (isEstablished(step.state.zab)) step.outputs.push
 +if (isEstablished(step.state.zab) && step.state.unfinishedTasks === 0) step.outputs.push
-server/steps.ts
+protocol/machine/steps.ts
 -  step.outputs.push({ _tag: "Disconnect", wasEstablished: isEstablished(before) })
 +  step.outputs.push({ _tag: "StopServing" }, { _tag: "Disconnect", wasEstablished: isEstablished(before) })`,
   WriteBlocks: mutant("the main thread writes to the log", { conditions: ["hangs"] })`
-runtime/disk/file-steps.ts
+server/disk/file-steps.ts
 -written += await writeAt(handle, bytes, written, left, offset + written)
 +written += process.getBuiltinModule("node:fs").writeSync(handle.fd, bytes, written, left, offset + written)`,
   StopAwaitsFrozen: mutant("a stopped leader waits for a follower that makes no progress", { conditions: ["outages"] })`
-server/stalls.ts
+protocol/machine/stalls.ts
 -stall !== undefined && stall.ms >= limitMs
 +stall !== undefined && limitMs < 0`,
   PingsOvertake: mutant("a learner answers pings while a write of the client is stuck", withoutHeartbeats())`
-service/requests.ts
+store/service/requests.ts
 -if (isIdle(connection) || ordersTransactions(context)) return answerPing
 +if (connection.phase !== "closed") return answerPing`,
   KeepsUnreportedClients: mutant("a learner without contact to its leader keeps clients whose sessions expire", withoutHeartbeats())`
-service/service.ts
+store/service/service.ts
 -    if (silentMs <= settings.tickTimeMs) return
 +    if (silentMs >= 0) return`,
   KeepsStalledFollower: mutant("a leader keeps a follower that answers PING, but acknowledges nothing", { conditions: ["hangs"] })`
-server/steps.ts
+protocol/machine/steps.ts
 -step.outputs.push({ _tag: "DropFollower", follower, why })
 +void [follower, why]`,
   NeverAbstains: mutant("a server that reaches only one other of five wins every election", withoutHeartbeats("outages", "five"))`
-server/abstention.ts
+protocol/machine/abstention.ts
 -=> 1.5 * initLimitMs
 +=> 0 * initLimitMs`,
   StaysWithoutCommits: mutant("a leader that commits nothing stays as long as a quorum is connected", { conditions: ["outages"] })`
-server/stalls.ts
+protocol/machine/stalls.ts
 -if (stalls.commits.ms > syncLimitMs) return
 +if (stalls.commits.ms < 0) return`,
   RestoreOutlivesRole: mutant("a restore waits for its transaction for ever if the server's role ends", withOperator)`
-service/own-requests.ts
+store/service/own-requests.ts
 -  finish(context, "ended")
 +`,
   DiscardedUnsaved: mutant("a server that the ensemble has continued without discards its data silently", withShortages)`
-server/steps.ts
+protocol/machine/steps.ts
 -if (why !== undefined) step.outputs.push({ _tag: "Repair", task: { _tag: "SaveTree" }, why })
 +void why`,
   UnfitVotesCount: mutant("votes count for a server that hears nobody", withFailOvers)`
-server/reach.ts
+protocol/machine/reach.ts
 - && selects(state) && isUnfit(state, leader)
 + && selects(state) && false`,
   NoAppointment: mutant("the centre of a star waits for the votes of servers that cannot lead", withFailOvers)`
-server/reach.ts
+protocol/machine/reach.ts
 -own.isFit && hasSilentQuorum(state) ? self
 +false ? self`,
   CutOffKeepsClients: mutant("a server that is cut off keeps its clients", withFailOvers)`
-service/leaving.ts
+store/service/leaving.ts
 -  if (!isCutOff) return
 +  return`,
   MissingNotAwaited: mutant("a server under repair votes although a server is missing", withShortages)`
-server/repair.ts
+protocol/machine/repair.ts
 -shortage?.missing.length === 0 && !shortage.hasCertainLoss
 +shortage !== undefined && !shortage.hasCertainLoss`,
 }

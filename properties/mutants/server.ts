@@ -2,11 +2,11 @@
  * The mutants of complete servers: faults where election, Zab and disk meet. Each one replaces rules, or wraps the server's state machine.
  */
 import { isMarker, type Zxid } from "../../src/base/zxid.ts"
-import type { Packet } from "../../src/zab/packet.ts"
-import type { Input, Output, Server as StateMachine, State, StepResult } from "../../src/server/state.ts"
-import type { Rules as ServerRules } from "../../src/server/rules.ts"
-import type { BoundName } from "../subjects/server/bounds.ts"
-import type { Rules } from "../subjects/server/world.ts"
+import type { Packet } from "../../src/protocol/zab/packet.ts"
+import type { Input, Output, Server as StateMachine, State, StepResult } from "../../src/protocol/machine/state.ts"
+import type { Rules as ServerRules } from "../../src/protocol/machine/rules.ts"
+import type { BoundName } from "../protocol/machine/bounds.ts"
+import type { Rules } from "../protocol/machine/world.ts"
 import { type RuleMutant, ruleMutant } from "./rules.ts"
 
 /** `steps` is the number of steps in the shortest run that violates the property. */

@@ -1,64 +1,64 @@
-/** The mutants of the service for clients. Each one changes passages of `src/service` or `src/prepare`. */
+/** The mutants of the service for clients. Each one changes passages of `src/store/service` or `src/store/prepare`. */
 import { mutant, type SourceMutants } from "./edit.ts"
 
 export const serviceMutants: SourceMutants = {
   WatchAfterReply: mutant("watch events are sent after the next reply")`
-service/watching.ts
+store/service/watching.ts
 -const sendEvent = (context: ServiceContext, connection: Connection, type: number, path: string, zxidHigh = -1, zxidLow = -1): void => {
 +const sendEvent = (...event): void => void (event[1].late ??= []).push(() => sendLate(...event))
 +const sendLate = (context: ServiceContext, connection: Connection, type: number, path: string, zxidHigh = -1, zxidLow = -1): void => {
-service/service-context.ts
+store/service/service-context.ts
 -  stats.lastResponseAtMs = context.dependencies.wallClockMs()
 +  stats.lastResponseAtMs = context.dependencies.wallClockMs()
 +  for (const sendLate of connection.late?.splice(0) ?? []) sendLate()`,
   WatchesOnlyRegistered: mutant("after a reconnection, missed watch events are not sent")`
-service/watching.ts
+store/service/watching.ts
 -(rows[at] as number) > epoch || (rows[at] === epoch && (rows[at + 1] as number) >>> 0 > counter)
 +false`,
   ReadAnsweredFirst: mutant("a read is answered before the preceding write")`
-service/requests.ts
+store/service/requests.ts
 -if (waitsFor === "turn" && isIdle(connection))
 +if (waitsFor === "turn")`,
   ReadOvertakesWrite: mutant("a read is executed before the preceding write, and answered after it")`
-service/requests.ts
+store/service/requests.ts
 -  const pending: Pending = { xid, type, receivedAtMs, awaits: waitsFor, bytes, copy, from: copy?.at ?? 0, create2Parts: parts }
 +  const pending = { xid, type, receivedAtMs, awaits: waitsFor, bytes, copy, from: copy?.at ?? 0, create2Parts: parts, early: undefined }
 +  const { transport } = connection
 +  connection.transport = { ...transport, send: (answer) => (pending.early = answer.slice()) }
 +  if (reads.has(type)) answerRequest(context, connection, pending, reader)
 +  connection.transport = transport
-service/requests.ts
+store/service/requests.ts
 -    answerRequest(context, connection, next, readerOfCopy(next))
 +    if (next.early) connection.transport.send(next.early)
 +    else answerRequest(context, connection, next, readerOfCopy(next))`,
   ConnectIgnoresLastZxid: mutant("a server accepts clients that have seen a later zxid than the server")`
-service/connecting.ts
+store/service/connecting.ts
 -  if (isClientAhead(context, request)) return closeConnection(context, connection, "client_zxid_ahead")`,
   MovedSessionNotRefused: mutant("the former server of a session may still write for it")`
-service/session-registry.ts
+store/service/session-registry.ts
 -present === undefined || present === owner ? errorCode.ok : errorCode.sessionMoved
 +errorCode.ok`,
   ClosingAcceptsCreate: mutant("a session that is being ended may still create nodes", { issues: [1208] })`
-service/session-registry.ts
+store/service/session-registry.ts
 -if (state === "closing") return errorCode.sessionExpired
 +if (state === "closing") return errorCode.ok
-service/ordering.ts
+store/service/ordering.ts
 -sessions.tracker().stateOf(session) !== "open"
 +sessions.tracker().stateOf(session) === "unknown"`,
   ChecksApplied: mutant("a leader accepts the creation of a node that another client is already creating")`
-prepare/creating.ts
+store/prepare/creating.ts
 -import { crcOfPath, type NodeState } from "../tree/reading.ts"
 +import { crcOfPath, type NodeState, stateAt } from "../tree/reading.ts"
-prepare/creating.ts
+store/prepare/creating.ts
 -if (nodeAt(draft, path) !== undefined)
 +if (stateAt(draft.tree, path) !== undefined)`,
   VersionIgnored: mutant("a leader executes setData although the expected version is wrong")`
-prepare/changing.ts
+store/prepare/changing.ts
 -  if (isBadVersion(version, node.version)) return errorCode.badVersion
 -  const { writer, zxidHigh, zxidLow, timeHigh, timeLow } = draft
 +  const { writer, zxidHigh, zxidLow, timeHigh, timeLow } = draft`,
   AnswersProposals: mutant("a leader answers its clients before the commit")`
-service/requests.ts
+store/service/requests.ts
 -  enqueue(context, connection, pending)
 -  submit(context, connection, pending, reader)
 +  enqueue(context, connection, pending)
@@ -68,53 +68,53 @@ service/requests.ts
 +  writeReplyHeader(beginFrame(), pending.xid, context.proposed.epoch, context.proposed.counter, errorCode.ok)
 +  send(context, connection)`,
   WriteMadeTwice: mutant("a held write is repeated although the new history contains it", { conditions: ["counters"] })`
-service/service.ts
+store/service/service.ts
 -        if (!wasAbandoned) answer(connection, dependencies.tree(), result)
 +        if (!wasAbandoned && context.hold === undefined) answer(connection, dependencies.tree(), result)`,
   AnswersUncommitted: mutant("a server answers from the transactions that it applies when its role ends", { conditions: ["counters"] })`
-service/holding.ts
+store/service/holding.ts
 -holdMinMs) }
 -  context.gate.shut()
 +holdMinMs) }`,
   HeldMissesEvent: mutant("a held client gets no events for the transactions of the synchronization", { conditions: ["counters"] })`
-service/service.ts
+store/service/service.ts
 -    sendEvents(context, result)
 +    if (context.hold === undefined) sendEvents(context, result)`,
   PingWithoutRenewal: mutant("a server answers without a lease")`
-service/gate.ts
+store/service/gate.ts
 - && nowMs < connection.leaseEndsAtMs) return connection
 +) return connection`,
   ReadsLeftBehind: mutant("a read that has waited for a write is answered only when the next write is answered")`
-service/service.ts
+store/service/service.ts
 -    const pending = firstPending(connection)
 +    answerReady(context, connection)
 +    const pending = firstPending(connection)
-service/service.ts
+store/service/service.ts
 -closeConnection(context, connection, "client_closed_session")
 -    else answerReady(context, connection)
 +closeConnection(context, connection, "client_closed_session")`,
   TouchesForgotten: mutant("learners do not report active sessions to the leader")`
-service/service.ts
+store/service/service.ts
 -return sessions.takeTouched()
 +return []`,
   OnlyOwnersReturn: mutant("only the first learner that resumes a session may resume it again")`
-service/session-registry.ts
+store/service/session-registry.ts
 -      if (!global.touch(session, nowMs, timeoutMs)) return false
 +      if (![undefined, owner].includes(global.owner(session)) || !global.touch(session, nowMs, timeoutMs)) return false`,
   SequenceRepeats: mutant("a sequential node does not change its parent's cversion")`
-prepare/creating.ts
+store/prepare/creating.ts
 -(parent.cversion + 1) | 0
 +isSequential(request.flags) ? parent.cversion : (parent.cversion + 1) | 0`,
   VersionSkipped: mutant("setData increases the version twice")`
-prepare/changing.ts
+store/prepare/changing.ts
 -const after = newVersion ?? versionAfter(node.version)
 +const after = newVersion ?? versionAfter(versionAfter(node.version))`,
   RemovesAlone: mutant("a server deletes ephemeral nodes itself when a client disconnects")`
-service/service.ts
+store/service/service.ts
 -import { type Applied, lastZxid, sessionOf, zxidOf } from "../tree/apply.ts"
 +import { type Applied, applyBytes, lastZxid, sessionOf, zxidOf } from "../tree/apply.ts"
 +import { encodeTxn } from "../tree/txn-codec.ts"
-service/service.ts
+store/service/service.ts
 -        ended: () => closeConnection(context, connection, connection.phase === "new" ? "left_without_session" : "client_left"),
 +        ended: () => {
 +          const { session } = connection
@@ -125,29 +125,29 @@ service/service.ts
 +          if (tree.ephemerals.has(session)) sendEvents(context, applyBytes(tree, encodeTxn({ header, txn, digest: null, rest: new Uint8Array(0) })))
 +        },`,
   ExpiryForgotten: mutant("leaders do not expire sessions")`
-service/service.ts
+store/service/service.ts
 -      expireSessions()
 -      removeContainers()
 +      removeContainers()`,
   RevalidatedForgetsZxid: mutant(
     "after a client has moved, its new server answers requests with the results of older requests with the same number",
   )`
-service/service.ts
+store/service/service.ts
 -revalidated(context, session, isValid, proposed)
 +revalidated(context, session, isValid, Zxid.zero)`,
   SyncForgotten: mutant("a leader does not answer the syncs of learners")`
-service/service.ts
+store/service/service.ts
 -      context.learnerSyncs.push({ learner, after: context.proposed })`,
   SignedClientZxid: mutant("the zxid of a reconnecting client is compared as a signed number")`
-service/connecting.ts
+store/service/connecting.ts
 -counter > zxidLow >>> 0
 +counter > zxidLow`,
   SignedWatchZxid: mutant("after a reconnection, changes are compared with the client's last zxid as signed numbers")`
-service/watching.ts
+store/service/watching.ts
 -(rows[at + 1] as number) >>> 0 > counter
 +(rows[at + 1] as number) > counter`,
   DeleteChecksNode: mutant("the permission DELETE is checked at the deleted node, and not at its parent")`
-prepare/changing.ts
+store/prepare/changing.ts
 -  if (!isPermitted(draft, parent.acl, permission.delete)) return errorCode.noAuth
 -  const node = nodeAt(draft, path)
 -  if (node === undefined) return errorCode.noNode
@@ -155,50 +155,50 @@ prepare/changing.ts
 +  if (node === undefined) return errorCode.noNode
 +  if (!isPermitted(draft, node.acl, permission.delete)) return errorCode.noAuth`,
   IdentitiesNotForwarded: mutant("a learner forwards writes without the identities of the client")`
-service/requests.ts
+store/service/requests.ts
 -    authinfo: identities,
 +    authinfo: identities.slice(-1),`,
   EventsForAll: mutant("clients receive watch events of nodes that they may not read")`
-service/watching.ts
+store/service/watching.ts
 -    if (!hasPermission(acl, permission.read, connection.identities, context.settings.prepare)) return
 +    if (!hasPermission(acl, permission.read, connection.identities, context.settings.prepare) && type < 0) return`,
   MissedEventsForAll: mutant("after a reconnection, clients receive watch events of nodes that they may not read")`
-service/watching.ts
+store/service/watching.ts
 -  if (hasPermissionAt(tree, row, permission.read, connection.identities, context.settings.prepare))
 +  if (row !== Row.none)`,
   LateLoginLosesEvents: mutant("a client that authenticates after setWatches does not receive the events that it has missed")`
-service/connecting.ts
+store/service/connecting.ts
 -  sendWithheldEvents(context, connection)
 +  context.watches.takeWithheld(connection)`,
   ReadOnlyAcceptsAll: mutant("a server without a quorum serves clients that do not accept a read-only server")`
-service/connecting.ts
+store/service/connecting.ts
 -  if (context.mode === "read-only" && request.readOnly !== true) return closeConnection(context, connection, "not_read_only_client")`,
   ReadOnlySyncs: mutant("a server without a quorum answers sync, although it has no leader")`
-service/requests.ts
+store/service/requests.ts
 -if (type === opCode.sync && context.mode !== "read-only") {
 +if (type === opCode.sync) {`,
   SessionTimeoutUnlimited: mutant("maxSessionTimeout has no effect")`
-service/connecting.ts
+store/service/connecting.ts
 -Math.min(Math.max(request.timeOut, minSessionTimeoutMs), maxSessionTimeoutMs)
 +Math.max(request.timeOut, Math.min(minSessionTimeoutMs, maxSessionTimeoutMs))`,
   QuotaAllowsOneMore: mutant("a hard quota allows one node more than it should")`
-prepare/limits.ts
+store/prepare/limits.ts
 -used.count + count > limits.count
 +used.count >= limits.count + count`,
   UnusedNodesStay: mutant("a leader searches only once for containers and TTL nodes to remove")`
-service/node-removal.ts
+store/service/node-removal.ts
 -let from: number | undefined
 +let from: number | undefined = 0
-service/node-removal.ts
+store/service/node-removal.ts
 -      from ??= 0
 -      pathsMax
 +      pathsMax`,
   SyncAnsweredEarly: mutant("a learner answers sync without waiting for the leader")`
-service/requests.ts
+store/service/requests.ts
 -context.mode === "read-only" || ordersTransactions(context) ? "turn" : "sync"
 +"turn"`,
   FullBlockReused: mutant("a full block of waiting requests is used again, although some of them are not answered yet")`
-service/requests.ts
+store/service/requests.ts
 -      block = writerOf(blockBytes)
 -      reader = readerOf(block.bytes, 0, 0, lengthMax)
 +      block.at = 0`,

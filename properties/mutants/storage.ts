@@ -1,34 +1,34 @@
-/** The mutants of the storage. Each one changes passages of `src/storage` or `src/runtime/disk`. */
+/** The mutants of the storage. Each one changes passages of `src/store/storage` or `src/server/disk`. */
 import { mutant, type SourceMutants } from "./edit.ts"
 
 export const storageMutants: SourceMutants = {
   // The first batch of a log is flushed, because the record of the newest log would reveal its loss.
   AckBeforeFlush: mutant("a transaction counts as durable before it is flushed", { issues: [4646] })`
-storage/log-writer.ts
+store/storage/log-writer.ts
 -durableMark(open.end))] : []),
 -      datasync(file),
 +durableMark(open.end))] : []),
 +      ...(writer.open === undefined ? [datasync(file)] : []),`,
   NoDirectorySync: mutant("folders are not synced, so names of new files can be lost", { isInApache: true })`
-runtime/disk/file-steps.ts
+server/disk/file-steps.ts
 -return syncFolder(folders[step.folder])
 +return undefined`,
   EpochInPlace: mutant("an epoch file is overwritten in place")`
-storage/number-file.ts
+store/storage/number-file.ts
 -replaceFile(inData(file), temporaryName(file), numberBytes(epoch))
 +[create(inData(file)), writeAt(inData(file), 0, numberBytes(epoch)), datasync(inData(file)), syncDirectory("data")]`,
   EpochNameUnsynced: mutant("the folder is not synced after an epoch file was replaced", { isInApache: true })`
-storage/number-file.ts
+store/storage/number-file.ts
 -replaceFile(inData(file), temporaryName(file), numberBytes(epoch))
 +replaceFile(inData(file), temporaryName(file), numberBytes(epoch)).slice(0, -1)`,
   StrictEpochCheck: mutant("a log that is ahead of currentEpoch is refused", { issues: [1653, 2354] })`
-storage/recovery-rules.ts
+store/storage/recovery-rules.ts
 -  const most = Math.max(accepted ?? 0, current ?? 0, lastEpoch)
 +  if (current !== undefined && lastEpoch > current)
 +    return { _tag: "Wrong", what: "currentEpoch is below the epoch of the last transaction", remedy: "nothing" }
 +  const most = Math.max(accepted ?? 0, current ?? 0, lastEpoch)`,
   SnapKeepsLogTail: mutant("a received snapshot leaves the log as it was", { issues: [2832] })`
-storage/snapshot-writing.ts
+store/storage/snapshot-writing.ts
 -    create(marker),
 -    syncDirectory("data"),
 -    rename(temporary, name),
@@ -37,110 +37,110 @@ storage/snapshot-writing.ts
 -    unlink(marker),
 +    rename(temporary, name),`,
   InstallRemovesFirst: mutant("old snapshots and logs are removed before the received snapshot has its final name")`
-storage/snapshot-writing.ts
+store/storage/snapshot-writing.ts
 -    ...removeReplaced(directories, name),
-storage/snapshot-writing.ts
+store/storage/snapshot-writing.ts
 -    create(marker),
 +    ...removeReplaced(directories, name),
 +    create(marker),`,
   ReplacesWithoutMark: mutant("a received snapshot is installed without a mark that it replaces the other files", { kind: "damage" })`
-storage/snapshot-writing.ts
+store/storage/snapshot-writing.ts
 -    create(marker),
 -    syncDirectory("data"),
-storage/snapshot-writing.ts
+store/storage/snapshot-writing.ts
 -    unlink(marker),`,
   UnsyncedSnap: mutant("a snapshot gets its final name before its bytes are durable", { isInApache: true })`
-runtime/disk/file-steps.ts
+server/disk/file-steps.ts
 -      case "Datasync": {
 +      case "Datasync": {
 +        if (step.file.name.startsWith("snapshot")) return undefined`,
   SnapshotWithoutFlush: mutant("a snapshot is completed before its transactions are flushed; an assertion in the storage then fails")`
-runtime/disk/snapshots.ts
+server/disk/snapshots.ts
 -if (await until(() => Zxid.compare(log().flushed, through) >= 0, isAbandoned)) {
 +if (!isAbandoned()) {`,
   // Without the zxid in the digest, recovery does not notice that the log lacks transactions of the snapshot.
   SnapshotAheadOfLog: mutant("a snapshot contains transactions that the log has not flushed")`
-runtime/disk/snapshots.ts
+server/disk/snapshots.ts
 -if (await until(() => Zxid.compare(log().flushed, through) >= 0, isAbandoned)) {
 +if (!isAbandoned()) {
-storage/snapshot-writing.ts
+store/storage/snapshot-writing.ts
 -assert(isFlushed(log, through)
 +assert(isFlushed(log, through) || true
-storage/snapshot-writing.ts
+store/storage/snapshot-writing.ts
 -snapshotTrailer(written, digest)
 +snapshotTrailer(written, undefined)`,
   TruncateKeepsSnapshotAbove: mutant("snapshots of later states stay when the log is truncated", { isInApache: true })`
-storage/truncation.ts
+store/storage/truncation.ts
 -const removal = removed.map((name) => unlink(inData(name)))
 +const removal: FileStep[] = []`,
   TruncateOldestFirst: mutant("a truncation removes the oldest log first")`
-storage/truncation.ts
+store/storage/truncation.ts
 -const later = logs.filter((one) => Zxid.compare(one.zxid, zxid) > 0).toReversed()
 +const later = logs.filter((one) => Zxid.compare(one.zxid, zxid) > 0)`,
   MarkCountsAtOnce: mutant(
     "a received snapshot counts as installed as soon as a file with its final name exists, even if that file is an older snapshot",
   )`
-storage/recovery.ts
+store/storage/recovery.ts
 -names.includes(name) && !names.includes(temporaryName(name))
 +names.includes(name)`,
   SettlesNothing: mutant("after a restart, a server votes with transactions from its log that are not flushed", {
     isInApache: true,
     kind: "two crashes",
   })`
-storage/recovery-steps.ts
+store/storage/recovery-steps.ts
 -if (durable >= end) return [datasync(file)]
 +if (durable >= 0) return durable < end ? seal(file, end).filter(({ _tag }) => _tag !== "Datasync") : []`,
   EmptySnapTrusted: mutant("a folder without snapshots counts as an empty database", { issues: [2325, 3644], kind: "damage" })`
-storage/recovery-rules.ts
+store/storage/recovery-rules.ts
 -isNew: (epoch) => epoch === undefined || epoch === 0,
 +isNew: () => true,
-storage/recovery.ts
+store/storage/recovery.ts
 -const logs = replacement === undefined ? logsIn(log.names) : []
 +const logs = replacement === undefined && present.length > 0 ? logsIn(log.names) : []`,
   ReplayIgnoresGap: mutant("a missing part of the log is not noticed", { isInApache: true, kind: "damage" })`
-storage/recovery-rules.ts
+store/storage/recovery-rules.ts
 -  follows: adjacent,
 -  isLinked: (link, last) => link === linkOf(last),
 +  follows: () => true,
 +  isLinked: () => true,`,
   NewestLogUnrecorded: mutant("the loss of the newest log is not noticed", { isInApache: true, kind: "damage" })`
-runtime/disk/database.ts
+server/disk/database.ts
 -if (writer.open === undefined) await record(
 +if (writer.open === null) await record(`,
   RecordUnsynced: mutant("transactions are acknowledged before the record of their log is durable", { kind: "damage" })`
-storage/log-record.ts
+store/storage/log-record.ts
 -durably(renewRecord(recordsIn(names).map(recordName), first && recordName(first)))
 +(first === undefined ? durably : (steps: readonly FileStep[]) => steps)(renewRecord(recordsIn(names).map(recordName), first && recordName(first)))`,
   RecordBeforeLog: mutant("a log is recorded before it has a durable transaction")`
-runtime/disk/database.ts
+server/disk/database.ts
 -    const begunAtMs = performance.now()
 +    const begunAtMs = performance.now()
 +    if (writer.open === undefined) await record((present) => recordLog(present, txns[0]?.zxid))`,
   RecordKeptByTruncation: mutant("a truncation removes the recorded log without lowering the record")`
-storage/truncation.ts
+store/storage/truncation.ts
 -const record = recordLog(data.names, last === undefined ? undefined : first)
 +const record = recordLog(data.names, first).slice(0, 0)`,
   SnapshotHidesLostLog: mutant("a snapshot from the middle of the newest log counts as a replacement for that log", { kind: "damage" })`
-storage/log-record.ts
+store/storage/log-record.ts
 -(newest !== undefined && Zxid.compare(newest, recorded) >= 0)
 +Zxid.compare(last, recorded) >= 0`,
   LoweredEpochTrusted: mutant("a lower digit in an epoch file is not noticed", { kind: "damage" })`
-storage/epoch-record.ts
+store/storage/epoch-record.ts
 -return Number(recordedAccepted) > accepted || Number(recordedCurrent) > current
 +return recordedAccepted === "" || recordedCurrent === ""`,
   EpochsWrittenUnderLoss: mutant("a server under repair writes its epoch files, and looks intact after a restart")`
-runtime/disk/database.ts
+server/disk/database.ts
 -    if (repair.isNeeded()) return`,
   EpochFilesKeptUnderLoss: mutant("a server under repair keeps its old epoch files while its data changes")`
-runtime/disk/repair.ts
+server/disk/repair.ts
 -...removeEpochs(files, hasBadEpochs),
 +...removeEpochs(files, hasBadEpochs).slice(0, 0),`,
   StartCorrectsEpochs: mutant("the start of a member replaces a missing epoch file")`
-storage/recovery.ts
+store/storage/recovery.ts
 -epochs: writesEpochs ? epochs : undefined,
 +epochs: writesEpochs || missing === undefined ? epochs : undefined,`,
   DamagedLogsDeleted: mutant("a repair deletes the damaged logs")`
-storage/loss.ts
+store/storage/loss.ts
 -[move(inLog(name)), syncDirectory("log")]
 +[unlink(inLog(name)), syncDirectory("log")]`,
 }

@@ -1,8 +1,8 @@
 /** The mutants of the tree: historic faults in applying transactions and replaying a log. Each one replaces functions. */
-import { type Applied, apply, errorCode } from "../../src/tree/apply.ts"
-import { decodeTxn, encodeTxn } from "../../src/tree/txn-codec.ts"
-import type { Tree } from "../../src/tree/tree.ts"
-import { isMalformed, type Malformed, readerOf } from "../../src/wire/jute.ts"
+import { type Applied, apply, errorCode } from "../../src/store/tree/apply.ts"
+import { decodeTxn, encodeTxn } from "../../src/store/tree/txn-codec.ts"
+import type { Tree } from "../../src/store/tree/tree.ts"
+import { isMalformed, type Malformed, readerOf } from "../../src/store/wire/jute.ts"
 
 /** The functions by which a server applies transactions. */
 export type TreeRules = {

@@ -1,8 +1,8 @@
 /** Wrong steps of Zab, for mutants that differ from the protocol in more than one decision. Each function wraps the correct steps. */
 import * as Zxid from "../../src/base/zxid.ts"
-import { type Packet, protocolVersion, type Txn } from "../../src/zab/packet.ts"
-import { above, type State, withoutRole } from "../../src/zab/state.ts"
-import type { Input, Machine, Output, StepResult, Task } from "../subjects/zab/world/machine.ts"
+import { type Packet, protocolVersion, type Txn } from "../../src/protocol/zab/packet.ts"
+import { above, type State, withoutRole } from "../../src/protocol/zab/state.ts"
+import type { Input, Machine, Output, StepResult, Task } from "../protocol/zab/world/machine.ts"
 
 type Step = (correct: Machine) => Machine
 

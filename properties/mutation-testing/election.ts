@@ -1,8 +1,8 @@
 /** The mutants of the election. */
-import { explore, replay, taskOf, type TaskName, traceOfPath } from "../subjects/election/explorer/exploration.ts"
+import { explore, replay, taskOf, type TaskName, traceOfPath } from "../protocol/elections/explorer/exploration.ts"
 import { mutantNamed, type MutantName, mutantNames } from "../mutants/registry.ts"
-import type { Event } from "../subjects/election/world/step.ts"
-import { validate } from "../subjects/election/campaign/validation.ts"
+import type { Event } from "../protocol/elections/world/step.ts"
+import { validate } from "../protocol/elections/campaign/validation.ts"
 import { type MutatedProtocol, resultIn } from "./subject.ts"
 
 const limits = { maxStates: 5_000_000, timeoutSeconds: Number.POSITIVE_INFINITY }

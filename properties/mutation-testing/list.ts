@@ -1,8 +1,8 @@
 /** `npm run campaign -- faults`: lists all seeded faults, with the stored results of the checks that find them. */
 import { helpOf, known, readWords, runWithHelp, say } from "../options.ts"
 import { linesOf, type Listing } from "../report/listing.ts"
-import { families, mutantTable as simulatedTable, type MutantSubject, readKills } from "../simulation/mutants.ts"
-import { diskMutantTable, storedKills } from "../subjects/disk/main.ts"
+import { families, mutantTable as simulatedTable, type MutantSubject, readKills } from "../server/mutants.ts"
+import { diskMutantTable, storedKills } from "../store/disk/main.ts"
 import { election } from "./election.ts"
 import { stored } from "./subject.ts"
 import { mutantTable, repairMutantTable, serverMutantTable } from "./table.ts"

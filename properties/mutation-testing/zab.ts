@@ -1,10 +1,10 @@
 /** The mutants of Zab. */
 import { zabMutantNamed, type ZabMutantName, zabMutantNames } from "../mutants/zab.ts"
-import { specificationOf } from "../subjects/zab/checks/specification.ts"
-import { explore, replay } from "../subjects/zab/explorer/exploration.ts"
-import type { Step } from "../subjects/zab/report/lines.ts"
-import type { Event } from "../subjects/zab/world/step.ts"
-import { abstraction } from "../subjects/zab/world/abstraction.ts"
+import { specificationOf } from "../protocol/zab/checks/specification.ts"
+import { explore, replay } from "../protocol/zab/explorer/exploration.ts"
+import type { Step } from "../protocol/zab/report/lines.ts"
+import type { Event } from "../protocol/zab/world/step.ts"
+import { abstraction } from "../protocol/zab/world/abstraction.ts"
 import { type Killed, type MutatedProtocol, resultIn } from "./subject.ts"
 
 const limits = { maxStates: 20_000_000, timeoutSeconds: Number.POSITIVE_INFINITY }

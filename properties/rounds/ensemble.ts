@@ -1,8 +1,8 @@
 /** The ensemble of a round. Its servers are processes, or simulated. */
 import type { Random } from "../../src/base/random.ts"
-import type { LinkState, Proxy } from "../../src/proxy/link-state.ts"
+import type { LinkState, Proxy } from "../../src/testing/proxy/link-state.ts"
 
-export { type LinkState, noFaults, type Proxy } from "../../src/proxy/link-state.ts"
+export { type LinkState, noFaults, type Proxy } from "../../src/testing/proxy/link-state.ts"
 
 /** The command of another server than zoocheck, such as Apache ZooKeeper. */
 export type OtherProgram = { readonly command: string; readonly arguments: readonly string[] }

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, statSync } from "node:fs"
 import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
 import type { Random } from "../../src/base/random.ts"
-import { logsIn } from "../../src/storage/directory.ts"
+import { logsIn } from "../../src/store/storage/directory.ts"
 import { type Ensemble, type LinkState, type Member, noFaults, type Proxy } from "./ensemble.ts"
 import { changeMembers } from "./members.ts"
 

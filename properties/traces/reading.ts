@@ -1,5 +1,5 @@
 /** Reads a trace file: its header, and its events as records of the specification. */
-import { traceFormat } from "../../src/trace/event.ts"
+import { traceFormat } from "../../src/protocol/trace/event.ts"
 import type { PlainData } from "../../packages/tla/src/index.ts"
 import type { Explainer } from "./diagnosis.ts"
 import { among, type Fields, FieldError, listIn, objectIn, wholeIn, wrong } from "./fields.ts"

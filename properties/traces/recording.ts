@@ -1,9 +1,9 @@
 /** Records the trace of a simulated run: a header for the initial state, and an event for each step of the specification. */
 import type { ServerId } from "../../src/base/ensemble.ts"
-import type { TraceEvent, TraceHeader } from "../../src/trace/event.ts"
-import { establishEvent, joinEvent, type HeaderContent, stepEvent, traceHeader } from "../../src/trace/writing.ts"
-import type { Event, Happened } from "../subjects/election/world/step.ts"
-import { type Position, type Stage, wireOf, type World } from "../subjects/election/world/world.ts"
+import type { TraceEvent, TraceHeader } from "../../src/protocol/trace/event.ts"
+import { establishEvent, joinEvent, type HeaderContent, stepEvent, traceHeader } from "../../src/protocol/trace/writing.ts"
+import type { Event, Happened } from "../protocol/elections/world/step.ts"
+import { type Position, type Stage, wireOf, type World } from "../protocol/elections/world/world.ts"
 
 /** The header of a run that begins with all servers down. */
 export const headerOfRun = (stage: Stage, about: Pick<HeaderContent, "controls" | "seed" | "mutant" | "bounds"> = {}): TraceHeader =>

@@ -1,7 +1,7 @@
 /** Converts states and steps of module Election to the format of traces. */
 import { format } from "../../src/base/zxid.ts"
 import type { PlainData, PlainState } from "../../packages/tla/src/index.ts"
-import type { TracedNotification, TracedServer, TracedTable } from "../../src/trace/event.ts"
+import type { TracedNotification, TracedServer, TracedTable } from "../../src/protocol/trace/event.ts"
 import type { Renaming } from "./counters.ts"
 import type { Explainer } from "./diagnosis.ts"
 

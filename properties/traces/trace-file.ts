@@ -1,7 +1,7 @@
 /** Reads traces of elections: converts the header and the events to constants and records of module ElectionTrace. */
 import type { PlainData } from "../../packages/tla/src/index.ts"
 import * as Zxid from "../../src/base/zxid.ts"
-import { ownSteps, receiveActions, repairSteps } from "../../src/trace/event.ts"
+import { ownSteps, receiveActions, repairSteps } from "../../src/protocol/trace/event.ts"
 import { type Renaming, renamingOf } from "./counters.ts"
 import * as Read from "./fields.ts"
 import { type EventReader, type EventRecord, type Header, headerFields, membersIn, traceFrom, type TraceFile } from "./reading.ts"

@@ -1,10 +1,10 @@
 /** Finds the transactions that caused the differences between two trees. */
 import * as Zxid from "../base/zxid.ts"
-import { logsIn } from "../storage/directory.ts"
-import { adjacent } from "../storage/log-entry.ts"
-import { znodeAt } from "../tree/content.ts"
-import type { NodeDifference } from "../tree/difference.ts"
-import type { Tree } from "../tree/tree.ts"
+import { logsIn } from "../store/storage/directory.ts"
+import { adjacent } from "../store/storage/log-entry.ts"
+import { znodeAt } from "../store/tree/content.ts"
+import type { NodeDifference } from "../store/tree/difference.ts"
+import type { Tree } from "../store/tree/tree.ts"
 import type { Source } from "./data-folders.ts"
 import { readTransactions, type Transaction } from "./transactions.ts"
 

@@ -1,9 +1,9 @@
 /** Compares the trees of several servers after the last transaction that they have in common. */
 import * as Zxid from "../base/zxid.ts"
-import { type FileReading, logsIn, snapshotsIn } from "../storage/directory.ts"
-import { type ReplayedTree, treeReplica } from "../storage/replica.ts"
-import { readSnapshotFile } from "../storage/snapshot-file.ts"
-import { differencesOf, fingerprintOf } from "../tree/difference.ts"
+import { type FileReading, logsIn, snapshotsIn } from "../store/storage/directory.ts"
+import { type ReplayedTree, treeReplica } from "../store/storage/replica.ts"
+import { readSnapshotFile } from "../store/storage/snapshot-file.ts"
+import { differencesOf, fingerprintOf } from "../store/tree/difference.ts"
 import { causesOf, earliestOf } from "./causes.ts"
 import type { Server } from "./data-folders.ts"
 import { advance, type Difference, differenceOf } from "./snapshot-facts.ts"

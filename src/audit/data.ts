@@ -1,9 +1,9 @@
 /** `zoocheck audit data`: checks the data directories of one server, or of all servers of an ensemble. */
 import { closeSync, openSync, readSync } from "node:fs"
 import { crc32 } from "node:zlib"
-import { useNativeCrc } from "../tree/crc32.ts"
+import { useNativeCrc } from "../store/tree/crc32.ts"
+import { collect } from "./collect.ts"
 import { findServers } from "./data-folders.ts"
-import { collect } from "./facts.ts"
 import { type FindingReport, type Report, reportOf } from "./report.ts"
 import type { Rule } from "./rule.ts"
 import { rules as allRules } from "./rules/index.ts"

@@ -2,8 +2,8 @@
 import { statSync } from "node:fs"
 import { basename, dirname } from "node:path"
 import * as Zxid from "../base/zxid.ts"
-import { maskedAcl } from "../prepare/access.ts"
-import { readInParts } from "../runtime/disk/file-reading.ts"
+import { maskedAcl } from "../store/prepare/access.ts"
+import { readInParts } from "../server/disk/file-reading.ts"
 import {
   type FileNames,
   type FileReading,
@@ -12,14 +12,14 @@ import {
   refusalText,
   type SnapshotName,
   snapshotsIn,
-} from "../storage/directory.ts"
-import { discardedSnapshot } from "../storage/loss.ts"
-import { recovery } from "../storage/recovery.ts"
-import { newestBase } from "../storage/recovery-base.ts"
-import { recoveryRules } from "../storage/recovery-rules.ts"
-import { treeReplica } from "../storage/replica.ts"
-import { readSnapshotFile } from "../storage/snapshot-file.ts"
-import { nodeCount } from "../tree/content.ts"
+} from "../store/storage/directory.ts"
+import { discardedSnapshot } from "../store/storage/loss.ts"
+import { recovery } from "../store/storage/recovery.ts"
+import { newestBase } from "../store/storage/recovery-base.ts"
+import { recoveryRules } from "../store/storage/recovery-rules.ts"
+import { treeReplica } from "../store/storage/replica.ts"
+import { readSnapshotFile } from "../store/storage/snapshot-file.ts"
+import { nodeCount } from "../store/tree/content.ts"
 import {
   type AclComparison,
   differencesOf,
@@ -28,8 +28,8 @@ import {
   type NodeDifference,
   type NodeField,
   sessionDifferences,
-} from "../tree/difference.ts"
-import type { Tree } from "../tree/tree.ts"
+} from "../store/tree/difference.ts"
+import type { Tree } from "../store/tree/tree.ts"
 import { type Cause, causesOf, earliestOf } from "./causes.ts"
 import { checkLogPaths, findServer, type Source } from "./data-folders.ts"
 import { readLiveTree } from "./live-tree.ts"

@@ -1,7 +1,7 @@
 /** Predicts the next election: the leader, and the transactions that the servers would lose or commit because of it. */
 import { type Ensemble, isQuorum } from "../base/ensemble.ts"
 import * as Zxid from "../base/zxid.ts"
-import { beats, mayLead } from "../election/vote.ts"
+import { beats, mayLead } from "../protocol/election/vote.ts"
 import type { Shared } from "./common-state.ts"
 import type { Server } from "./data-folders.ts"
 import type { Facts } from "./facts.ts"

@@ -3,7 +3,7 @@
  * logs of several servers without keeping the transactions in memory.
  */
 import * as Zxid from "../base/zxid.ts"
-import { adjacent, linkOf } from "../storage/log-entry.ts"
+import { adjacent, linkOf } from "../store/storage/log-entry.ts"
 
 /** The position of a transaction in the logs. */
 export type Place = { readonly file: string; readonly offset: number; readonly zxid: Zxid.Zxid }

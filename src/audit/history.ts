@@ -1,9 +1,9 @@
 /** `zoocheck audit history`: reads the transactions of a server that match a filter. */
 import * as Zxid from "../base/zxid.ts"
-import { logsIn, snapshotsIn } from "../storage/directory.ts"
-import { treeReplica } from "../storage/replica.ts"
-import { readSnapshotFile } from "../storage/snapshot-file.ts"
-import { type Znode, znodeAt } from "../tree/content.ts"
+import { logsIn, snapshotsIn } from "../store/storage/directory.ts"
+import { treeReplica } from "../store/storage/replica.ts"
+import { readSnapshotFile } from "../store/storage/snapshot-file.ts"
+import { type Znode, znodeAt } from "../store/tree/content.ts"
 import { findServer, type Source } from "./data-folders.ts"
 import type { HistoryEnd } from "./format.ts"
 import { type Filter, matches, readTransactions, sessionText, timeText, type Transaction } from "./transactions.ts"

@@ -1,14 +1,14 @@
 /** Reads all transaction logs of a server, and collects the facts that the rules check. Continues after damage. */
 import { intAt } from "../base/int-bytes.ts"
 import * as Zxid from "../base/zxid.ts"
-import { fileInput, type FileReading, type LogName, Unreadable } from "../storage/directory.ts"
-import { inLog } from "../storage/file-step.ts"
-import { checksumBefore, headerBytes, isFailedRequest, noMark, readMark } from "../storage/log-entry.ts"
-import { hashOf, LoggedTxns } from "../storage/log-order.ts"
-import { entriesAfter, type LogEnd, type Run, scanEntries } from "../storage/log-scan.ts"
-import { emptyBody, emptyLayout, type Layout, locate, locateSub } from "../tree/txn-layout.ts"
-import { txnType } from "../tree/txn.ts"
-import * as Jute from "../wire/jute.ts"
+import { fileInput, type FileReading, type LogName, Unreadable } from "../store/storage/directory.ts"
+import { inLog } from "../store/storage/file-step.ts"
+import { checksumBefore, headerBytes, isFailedRequest, noMark, readMark } from "../store/storage/log-entry.ts"
+import { hashOf, LoggedTxns } from "../store/storage/log-order.ts"
+import { entriesAfter, type LogEnd, type Run, scanEntries } from "../store/storage/log-scan.ts"
+import { emptyBody, emptyLayout, type Layout, locate, locateSub } from "../store/tree/txn-layout.ts"
+import { txnType } from "../store/tree/txn.ts"
+import * as Jute from "../store/wire/jute.ts"
 import { HistoryBuilder, type Jump, type Place, type Segment } from "./history-hashes.ts"
 
 /** A transaction that cannot be read, although its checksum is valid. */

@@ -1,9 +1,9 @@
 /** Predicts which servers of zoocheck are under repair after a start of all servers, and whether the others are a quorum. */
 import { type Ensemble, isVoter } from "../base/ensemble.ts"
 import * as Zxid from "../base/zxid.ts"
-import type { Vote } from "../election/notification.ts"
-import { beats, mayLead, notificationOf } from "../election/vote.ts"
-import { atStart, isUnderRepair, revealsLoss, votedHistory } from "../server/repair.ts"
+import type { Vote } from "../protocol/election/notification.ts"
+import { beats, mayLead, notificationOf } from "../protocol/election/vote.ts"
+import { atStart, isUnderRepair, revealsLoss, votedHistory } from "../protocol/machine/repair.ts"
 import { lacksLogFolder, type Server } from "./data-folders.ts"
 import { historyOf } from "./history-comparison.ts"
 import { allMembers, areIdsKnown, areQuorum, type Audited, storedMembers } from "./members.ts"

@@ -1,9 +1,9 @@
 /** Collects the facts about the files of one server: logs, snapshots, epochs, the recovered tree, and the predicted next start. */
 import * as Zxid from "../base/zxid.ts"
-import type { Membership } from "../runtime/config/membership.ts"
-import { certainDefect, lossOf, usableData } from "../runtime/disk/repair.ts"
-import { membershipOfTree } from "../runtime/server/members.ts"
-import type { Loss } from "../server/repair.ts"
+import type { Membership } from "../server/config/membership.ts"
+import { certainDefect, lossOf, usableData } from "../server/disk/repair.ts"
+import { membershipOfTree } from "../server/members.ts"
+import type { Loss } from "../protocol/machine/repair.ts"
 import {
   fileInput,
   type FileNames,
@@ -15,16 +15,16 @@ import {
   snapshotsIn,
   unfinishedReplacements,
   Unreadable,
-} from "../storage/directory.ts"
-import { inData } from "../storage/file-step.ts"
-import { recordName, recordsIn } from "../storage/log-record.ts"
-import { type NumberRead, numberBytesMax, readEpoch } from "../storage/number-file.ts"
-import { type Recovered, recovery } from "../storage/recovery.ts"
-import { type Epochs, recoveryRules } from "../storage/recovery-rules.ts"
-import { type ReplayedTree, type Replica, treeReplica } from "../storage/replica.ts"
-import { nodeCount } from "../tree/content.ts"
-import { fingerprintOf } from "../tree/difference.ts"
-import { ephemeralPathsOf } from "../tree/reading.ts"
+} from "../store/storage/directory.ts"
+import { inData } from "../store/storage/file-step.ts"
+import { recordName, recordsIn } from "../store/storage/log-record.ts"
+import { type NumberRead, numberBytesMax, readEpoch } from "../store/storage/number-file.ts"
+import { type Recovered, recovery } from "../store/storage/recovery.ts"
+import { type Epochs, recoveryRules } from "../store/storage/recovery-rules.ts"
+import { type ReplayedTree, type Replica, treeReplica } from "../store/storage/replica.ts"
+import { nodeCount } from "../store/tree/content.ts"
+import { fingerprintOf } from "../store/tree/difference.ts"
+import { ephemeralPathsOf } from "../store/tree/reading.ts"
 import { type LogsFacts, readLogs } from "./log-facts.ts"
 import { type DigestFacts, readSnapshots, type SnapshotFacts } from "./snapshot-facts.ts"
 import { type ApacheRelease, apacheReleases, apacheStart, type EpochFacts, findHidden, type Hidden, type Start } from "./start.ts"

@@ -1,7 +1,7 @@
 /** The program of a thread that collects the facts about one server. `data-folders.ts` starts it. */
 import { parentPort, workerData } from "node:worker_threads"
 import { crc32 } from "node:zlib"
-import { useNativeCrc } from "../tree/crc32.ts"
+import { useNativeCrc } from "../store/tree/crc32.ts"
 import { findServer, type WorkerInput, type WorkerMessage } from "./data-folders.ts"
 import { readServer } from "./server-facts.ts"
 

@@ -1,12 +1,12 @@
 /** Reads the transactions of a server that match a filter, in order. Does not keep them in memory. */
 import * as Zxid from "../base/zxid.ts"
-import { fileInput, type FileReading, type LogName, logsAfter, Unreadable } from "../storage/directory.ts"
-import { inLog } from "../storage/file-step.ts"
-import { adjacent } from "../storage/log-entry.ts"
-import { latest, orderOf, Selection } from "../storage/log-order.ts"
-import { scanEntries } from "../storage/log-scan.ts"
-import type { SubTxn, Txn, TxnRecord } from "../tree/txn.ts"
-import { decodeTxn } from "../tree/txn-codec.ts"
+import { fileInput, type FileReading, type LogName, logsAfter, Unreadable } from "../store/storage/directory.ts"
+import { inLog } from "../store/storage/file-step.ts"
+import { adjacent } from "../store/storage/log-entry.ts"
+import { latest, orderOf, Selection } from "../store/storage/log-order.ts"
+import { scanEntries } from "../store/storage/log-scan.ts"
+import type { SubTxn, Txn, TxnRecord } from "../store/tree/txn.ts"
+import { decodeTxn } from "../store/tree/txn-codec.ts"
 import { counted } from "./rule.ts"
 
 /** Formats the time of a transaction, such as `2026-11-22T21:24:02.076Z`. A damaged time can be outside the range of `Date`. */

@@ -3,7 +3,7 @@
  */
 import type { ConnectionOptions } from "node:tls"
 import { deferred } from "../base/deferred.ts"
-import { respondTo } from "../runtime/authentication/digest-md5.ts"
+import { respondTo } from "../platform/digest-md5.ts"
 import { askOf, type Options } from "./ask.ts"
 import { type Client, hasEnded, type SessionOptions, setRenewing } from "./client.ts"
 import { clockOf, setClock, unlessAborted } from "./clock.ts"

@@ -1,7 +1,7 @@
 /** The login of a client with Kerberos, and the decision which failures end its session. (Apache: client.ZooKeeperSaslClient.) */
-import type { InitiatorExchange, InitiatorStep, Unsuccessful } from "../runtime/kerberos/exchange.ts"
-import type { BeginLogin } from "../runtime/kerberos/kerberos.ts"
-import { kerberosCode } from "../runtime/kerberos/load.ts"
+import type { InitiatorExchange, InitiatorStep, Unsuccessful } from "../platform/kerberos/exchange.ts"
+import type { BeginLogin } from "../platform/kerberos/kerberos.ts"
+import { kerberosCode } from "../platform/kerberos/load.ts"
 import { BadArguments } from "./error.ts"
 import type { Endpoint, Login, LoginAnswer, LoginFailure } from "./protocol/session-types.ts"
 

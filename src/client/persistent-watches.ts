@@ -11,7 +11,7 @@ import type { ClientError } from "./failure.ts"
 import { isFailure, type Outcome } from "./protocol/requests.ts"
 import type { Session } from "./protocol/session-types.ts"
 import { hasListener, type PersistentKind, type Watcher, type Watches, type WatchEvent, type WatchKind } from "./protocol/watches.ts"
-import { retryOnLoss } from "./recipes/retry.ts"
+import { retryOnLoss } from "./repeat.ts"
 
 /** A persistent watch. */
 export type Watch = AsyncDisposable & {

@@ -1,8 +1,8 @@
 /** Sockets, clock and timers of a session in a Node.js process. */
 import { connect as connectPlain, isIP, type LookupFunction, Socket } from "node:net"
 import { checkServerIdentity, connect as connectTls, type ConnectionOptions, createSecureContext } from "node:tls"
-import { receiveBuffer } from "../runtime/election-port/receive-buffer.ts"
-import { findAddresses, withoutFinalDot } from "../runtime/host-addresses.ts"
+import { receiveBuffer } from "../platform/receive-buffer.ts"
+import { findAddresses, withoutFinalDot } from "../platform/host-addresses.ts"
 import { type Clock, processClock } from "./clock.ts"
 import { lengthBytes } from "./protocol/requests.ts"
 import type { Endpoint, Session, SessionDependencies } from "./protocol/session-types.ts"

@@ -1,17 +1,17 @@
 /**
- * The server of `zoocheck/protocol`: the state machine of src/server, with the further inputs and settings that this entry point accepts. No
+ * The server of `zoocheck/protocol`: the state machine of src/protocol/machine, with the further inputs and settings that this entry point accepts. No
  * process uses them. With the inputs and settings of a process, it takes the steps of a process.
  */
 import type { ServerId } from "../base/ensemble.ts"
 import { epochMax } from "../base/zxid.ts"
-import type { Configuration, VersionedConfiguration } from "../server/membership.ts"
-import type { RoleSettings as ProcessRoleSettings } from "../server/roles.ts"
-import type { Rules } from "../server/rules.ts"
-import { machineOf, take as takeAsProcess } from "../server/server.ts"
-import * as steps from "../server/steps.ts"
-import type { Input as ProcessInput, Recovered, Settings as ProcessSettings, State, StepResult } from "../server/state.ts"
-import type { Input as ZabInput } from "../zab/state.ts"
-import { createZab, type Zab } from "../zab/zab.ts"
+import type { Configuration, VersionedConfiguration } from "./machine/membership.ts"
+import type { RoleSettings as ProcessRoleSettings } from "./machine/roles.ts"
+import type { Rules } from "./machine/rules.ts"
+import { machineOf, take as takeAsProcess } from "./machine/server.ts"
+import * as steps from "./machine/steps.ts"
+import type { Input as ProcessInput, Recovered, Settings as ProcessSettings, State, StepResult } from "./machine/state.ts"
+import type { Input as ZabInput } from "./zab/state.ts"
+import { createZab, type Zab } from "./zab/zab.ts"
 
 /** Conclusions that a process draws itself, from connections, timers and transactions. */
 type Conclusion =

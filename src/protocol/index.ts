@@ -2,13 +2,13 @@
  * The entry point `zoocheck/protocol`: the state machines that the servers run, and the types of other implementations that campaigns and
  * explorations can test. All functions are pure. examples/README.md explains how to run them.
  */
-import type { ConfigurationReader } from "../server/membership.ts"
+import type { ConfigurationReader } from "./machine/membership.ts"
 import type { Server } from "./adapter.ts"
 
 export { type Ensemble, ensembleOf, isQuorum, isVoter, majority, type Member, nobody, type ServerId } from "../base/ensemble.ts"
 export { compare as compareZxids, type Zxid } from "../base/zxid.ts"
 
-export { createElection, initial as initialElection, times as electionTimes } from "../election/election.ts"
+export { createElection, initial as initialElection, times as electionTimes } from "./election/election.ts"
 export type {
   Action as ElectionAction,
   Input as ElectionInput,
@@ -16,11 +16,11 @@ export type {
   Settings as ElectionSettings,
   State as ElectionState,
   StepResult as ElectionStep,
-} from "../election/election.ts"
-export type { Notification, ServerState as ElectionRole, Vote } from "../election/notification.ts"
-export type { Rules as ElectionRules } from "../election/rules.ts"
+} from "./election/election.ts"
+export type { Notification, ServerState as ElectionRole, Vote } from "./election/notification.ts"
+export type { Rules as ElectionRules } from "./election/rules.ts"
 
-export { initial as initialZab } from "../zab/state.ts"
+export { initial as initialZab } from "./zab/state.ts"
 export type {
   Action as ZabAction,
   Input as ZabInput,
@@ -29,15 +29,15 @@ export type {
   Settings as ZabSettings,
   State as ZabState,
   StepResult as ZabStep,
-} from "../zab/state.ts"
-export type { DiskResult, DiskTask } from "../zab/disk-task.ts"
-export type { LeaderPacket, LearnerPacket, Packet, Txn } from "../zab/packet.ts"
-export type { Rules as ZabRules } from "../zab/rules.ts"
-export { createZab, type Zab } from "../zab/zab.ts"
+} from "./zab/state.ts"
+export type { DiskResult, DiskTask } from "./zab/disk-task.ts"
+export type { LeaderPacket, LearnerPacket, Packet, Txn } from "./zab/packet.ts"
+export type { Rules as ZabRules } from "./zab/rules.ts"
+export { createZab, type Zab } from "./zab/zab.ts"
 
-export { pauses as rolePauses } from "../server/roles.ts"
-export { type Rules, rules } from "../server/rules.ts"
-export type { Action as ServerAction, State as ServerState, StepResult as ServerStep } from "../server/state.ts"
+export { pauses as rolePauses } from "./machine/roles.ts"
+export { type Rules, rules } from "./machine/rules.ts"
+export type { Action as ServerAction, State as ServerState, StepResult as ServerStep } from "./machine/state.ts"
 export { createServer } from "./adapter.ts"
 export type { Input as ServerInput, RoleSettings, Server, Settings as ServerSettings } from "./adapter.ts"
 

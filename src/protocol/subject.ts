@@ -7,11 +7,11 @@ import type {
   Output as ElectionOutput,
   Settings as ElectionSettings,
   State as ElectionState,
-} from "../election/election.ts"
-import type { Output as OwnOutput, State as ServerState } from "../server/state.ts"
-import type { DiskTask } from "../zab/disk-task.ts"
-import type { Txn } from "../zab/packet.ts"
-import type { Input as ZabInput, Output as ZabOutput, Recovered, Settings as ZabSettings, State as ZabState } from "../zab/state.ts"
+} from "./election/election.ts"
+import type { Output as OwnOutput, State as ServerState } from "./machine/state.ts"
+import type { DiskTask } from "./zab/disk-task.ts"
+import type { Txn } from "./zab/packet.ts"
+import type { Input as ZabInput, Output as ZabOutput, Recovered, Settings as ZabSettings, State as ZabState } from "./zab/state.ts"
 import type { Input as ServerInput, Settings as ServerSettings } from "./adapter.ts"
 
 /** The names of the parts. `follower` is the learner's half of Zab. */

@@ -1,118 +1,30 @@
-/** The steps of a server at its beats and at the heartbeats of others. heartbeats.ts and reach.ts have the decisions. */
-import { isVoter, type ServerId } from "../base/ensemble.ts"
-import * as Zxid from "../base/zxid.ts"
-import { type Heartbeat, type Standing, standingFlags } from "../election/notification.ts"
-import * as Links from "./heartbeats.ts"
-import * as Reach from "./reach.ts"
-import { servesInRole } from "./roles.ts"
-import type { State } from "./state.ts"
-import { type Draft, elect, leaveLeader, notified, resign, startRound, update } from "./steps.ts"
-import * as Voting from "./voting.ts"
+/** The clock of the heartbeats (src/protocol/machine/heartbeats.ts), and the estimate of the longest step of this process. */
+import { beatMs } from "../protocol/machine/heartbeats.ts"
+import type { Input } from "../protocol/machine/state.ts"
 
-/** Every link is used after this many beats, so that a lost connection is opened again before a leader fails. */
-const slowBeats = 10
+/** The time for each node in a step that visits the whole tree, such as a list of a million children, in ms, with a margin. */
+const nodeMs = 0.002
 
-/** The members with which this server exchanges heartbeats. Two observers have no connection. */
-const partnersOf = ({ election: { settings } }: State): readonly ServerId[] =>
-  settings.ensemble.members.flatMap(({ id }) =>
-    id !== settings.self && (isVoter(settings.ensemble, id) || isVoter(settings.ensemble, settings.self)) ? id : [],
-  )
+/** The share of a measured step that counts after each beat. Half of it is gone after three seconds. */
+const decay = 0.955
 
-/** True if a server asks for an answer at each beat. A follower need not while it hears its leader. */
-const asksAll = ({ state, doubts }: Standing): boolean => doubts || state === "LEADING"
+/** The longest measured step that counts, in ms. The others learn longer pauses from their links. */
+const stepMaxMs = 2000
 
-const send = (step: Draft, to: ServerId, own: Standing, asks: boolean): void => {
-  const { heartbeats } = step.state
-  if (heartbeats === undefined || Links.hasAnnounced(step.state, to) !== true) return
-  const heartbeat = { ...own, asks, silentBeats: Links.linkOf(heartbeats, to).silentBeats, busyMs: heartbeats.busyMs }
-  step.outputs.push({ _tag: "Heartbeat", to, heartbeat })
-}
-
-const isSame = (one: Standing, other: Standing | undefined): boolean =>
-  one.state === other?.state &&
-  one.epoch === other.epoch &&
-  one.peerEpoch === other.peerEpoch &&
-  Zxid.equal(one.zxid, other.zxid) &&
-  standingFlags.every((flag) => one[flag] === other[flag])
-
-/** Takes back a vote for an unfit candidate, counts the votes that need not wait any more, and takes a leader without votes. */
-const reviewElection = (step: Draft): void => {
-  if (Reach.isForUnfit(step.state, { state: step.state.election.state, leader: step.state.election.vote.leader }))
-    startRound(step, "LookForLeader")
-  const leader = Reach.appointedLeader(step.state, Reach.ownStanding(step.state))
-  if (leader !== undefined) elect(step, { _tag: "Appointed", leader })
-  for (const [from, vote] of Voting.waitingVotes(step.state.peers)) {
-    const { peers, election } = step.state
-    const stillWaits = Voting.peerOf(peers, from).isWaiting
-    if (stillWaits && !Reach.isForUnfit(step.state, vote) && !Voting.mustWait(peers, election, from, vote)) notified(step, from, vote)
+/**
+ * Feeds a beat now and at each interval, and returns the function that ends this. The time since `openedAtMs` counts as a step, because a
+ * new process still loads and compiles code, which takes longest on a busy machine.
+ */
+export const startBeats = (feed: (input: Input) => void, nodeCount: () => number, openedAtMs: number): (() => void) => {
+  let lastMs = performance.now()
+  let longestMs = Math.min(lastMs - openedAtMs, stepMaxMs)
+  const beat = (): void => {
+    const nowMs = performance.now()
+    longestMs = Math.max(longestMs * decay, Math.min(nowMs - lastMs - beatMs, stepMaxMs))
+    lastMs = nowMs
+    feed({ _tag: "Beat", busyMs: Math.round(2 * longestMs + nodeMs * nodeCount()) })
   }
-}
-
-/** Draws the conclusions from a change of the links or the role. Returns true if it has sent a new standing to all others. */
-export const review = (step: Draft): boolean => {
-  const why = Reach.reasonToLeave(step.state, Reach.ownStanding(step.state))
-  if (why !== undefined) (step.state.zab.role === "LEADING" ? resign : leaveLeader)(step, why)
-  reviewElection(step)
-  const { state } = step
-  const { heartbeats = Links.noHeartbeats } = state
-  const { told, beats } = heartbeats
-  const own = Reach.ownStanding(state)
-  const isCutOff = Reach.isCutOff(state, own)
-  // The service forgets this with the next role.
-  if (isCutOff !== heartbeats.isCutOff && (isCutOff || servesInRole(state))) step.outputs.push({ _tag: "CutOff", isCutOff })
-  const isNew = !isSame(own, told)
-  if (!isNew && isCutOff === heartbeats.isCutOff) return false
-  const stateSince = own.state === told?.state ? heartbeats.stateSince : beats
-  const freeSince = own.isFree === told?.isFree ? heartbeats.freeSince : beats
-  update(step, { heartbeats: { ...heartbeats, told: own, stateSince, freeSince, isCutOff } })
-  if (isNew) for (const id of partnersOf(state)) send(step, id, own, asksAll(own))
-  return isNew
-}
-
-/** Counts a beat, and sends the heartbeats that are due. */
-export const beat = (step: Draft, busyMs: number): void => {
-  const { heartbeats = Links.noHeartbeats, zab } = step.state
-  const { told } = heartbeats
-  const beats = heartbeats.beats + 1
-  const isSlow = beats % slowBeats === 0
-  const partners = partnersOf(step.state)
-  const isWatched = (id: ServerId): boolean => told !== undefined && (asksAll(told) || id === zab.leader)
-  const links = Object.fromEntries(partners.map((id) => [id, Links.afterBeat(Links.linkOf(heartbeats, id), isWatched(id))]))
-  update(step, { heartbeats: { ...heartbeats, links, beats, busyMs } })
-  if (isSlow && Reach.isVoterMisled(step.state)) startRound(step, "LookForLeader")
-  const hasSent = review(step)
-  const own = step.state.heartbeats?.told
-  if (own !== undefined && !hasSent && (isSlow || asksAll(own))) for (const id of partners) send(step, id, own, asksAll(own))
-  for (const id of partners) {
-    const { connection } = Voting.peerOf(step.state.peers, id)
-    // Without a leader, the election calls the others.
-    const isDue = step.state.zab.role !== "LOOKING" && (connection === "lost" || (connection === "gone" && isSlow))
-    if (isDue && Links.hasAnnounced(step.state, id) === true) step.outputs.push({ _tag: "Call", peer: id })
-  }
-}
-
-/** Handles the heartbeat of another server. */
-export const heartbeatReceived = (step: Draft, from: ServerId, heartbeat: Heartbeat): void => {
-  const { heartbeats } = step.state
-  if (heartbeats === undefined || !partnersOf(step.state).includes(from)) return
-  update(step, { heartbeats: Links.withLink(heartbeats, from, Links.afterMessage(Links.linkOf(heartbeats, from), heartbeat)) })
-  const hasSent = review(step)
-  const own = step.state.heartbeats?.told
-  if (heartbeat.asks && !hasSent && own !== undefined) send(step, from, own, false)
-}
-
-/** Counts a notification or a packet as a sign of life. After a lost packet, TCP delays only one of the two connections between two servers. */
-export const messageReceived = (step: Draft, from: ServerId): void => {
-  const { heartbeats } = step.state
-  const link = Links.linkOf(heartbeats, from)
-  if (heartbeats !== undefined && link.silentBeats > 0)
-    update(step, { heartbeats: Links.withLink(heartbeats, from, Links.afterMessage(link)) })
-}
-
-/** Forgets the heartbeats of a connection that has ended. */
-export const connectionEnded = (step: Draft, peer: ServerId): void => {
-  const { heartbeats } = step.state
-  const link = heartbeats?.links[peer]
-  if (heartbeats !== undefined && link !== undefined)
-    update(step, { heartbeats: Links.withLink(heartbeats, peer, Links.afterDisconnection(link)) })
+  beat()
+  const timer = setInterval(beat, beatMs)
+  return () => clearInterval(timer)
 }

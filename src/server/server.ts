@@ -1,225 +1,297 @@
 /**
- * One server of an ensemble as a pure state machine: leader election, and Zab between two elections. (Apache: QuorumPeer.)
- *
- *                 takeRole                    establishes
- *   LOOKING ───────────────► LEADING or FOLLOWING ───────► serves clients
- *      ▲                            │ resign, leaveLeader        │
- *      └──── leave ◄── disk is idle ┴────────────────────────────┘
- *
- * `take` passes each input to a function of steps.ts, beats.ts or hand-over.ts. A server stops serving clients at the moment at which its role
- * ends. It leaves the role only after the disk has finished all tasks, so that its next vote matches its disk.
+ * A member of an ensemble: connects the state machine of src/protocol/machine to the election port, the quorum port, the disk and the service for
+ * clients. (Apache: QuorumPeer.)
  */
-import type { Zxid } from "../base/zxid.ts"
-import { createElection, initial as electionInitial } from "../election/election.ts"
-import { nextZxid } from "../zab/leader.ts"
-import { isFollowing } from "../zab/learner.ts"
-import { initial as zabInitial } from "../zab/state.ts"
-import { createZab, type Zab } from "../zab/zab.ts"
-import * as Beats from "./beats.ts"
-import * as Confirmation from "./confirmation.ts"
-import { continueShutdown, handOverRequested, shutdownTimerEnded, stopRequested } from "./hand-over.ts"
-import * as Membership from "./membership.ts"
-import * as Repair from "./repair.ts"
-import * as Roles from "./roles.ts"
-import { rules as protocol, type Rules } from "./rules.ts"
-import * as Stalls from "./stalls.ts"
-import type { Input, Recovered, Server, Settings, State, StepResult, TimerName } from "./state.ts"
-import {
-  add,
-  changeMembers,
-  continueAbstention,
-  continueRequested,
-  type Draft,
-  elect,
-  electionTimerEnded,
-  halfTick,
-  isRemembered,
-  learnerConnected,
-  learnerLost,
-  leaveLeader,
-  lossCleared,
-  notified,
-  type Parts,
-  poll,
-  propose,
-  received,
-  releaseVotes,
-  remember,
-  repairRulesOf,
-  roleTimerEnded,
-  runZab,
-  standaloneFound,
-  startReadOnlyTimer,
-  startRound,
-  update,
-  withdraw,
-} from "./steps.ts"
-import * as Voting from "./voting.ts"
+import * as Cause from "effect/Cause"
+import * as Deferred from "effect/Deferred"
+import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
+import * as Random from "effect/Random"
+import * as Scope from "effect/Scope"
+import { standing } from "../protocol/election/election.ts"
+import { driverOf, type Host } from "../protocol/machine/executor.ts"
+import { rules } from "../protocol/machine/rules.ts"
+import { createServer, proposalOf } from "../protocol/machine/server.ts"
+import type { State, Step } from "../protocol/machine/state.ts"
+import { isNew } from "../protocol/machine/voting.ts"
+import { createZab } from "../protocol/zab/zab.ts"
+import { contentBytesOf } from "../store/tree/limits.ts"
+import { protocolMetrics } from "./administration/protocol-metrics.ts"
+import { serverStats } from "./administration/server-stats.ts"
+import type { ServerConfig } from "./config/load.ts"
+import type { Database } from "./disk/database.ts"
+import * as ElectionPort from "./election-port/election-port.ts"
+import { openPeerSecurity } from "./peer-security/peer-security.ts"
+import type { Connections } from "./quorum-port/connections.ts"
+import { startBeats } from "./beats.ts"
+import { answerAccepted, clocks, keyNodeIn, openAuditLog, openService, serviceSettingsOf } from "./clients.ts"
+import { openEndpoints } from "./endpoints.ts"
+import { eventLogOf } from "./event-log.ts"
+import { DiskError, openFiles } from "./files.ts"
+import { openHandOver } from "./hand-over.ts"
+import type { Log } from "./log/log.ts"
+import { openAuthentication, openPeerLogins } from "./logins.ts"
+import { electionPortSettings, quorumPortSettings, stateMachineSettings } from "./part-settings.ts"
+import { reconfigurationOf } from "./reconfiguration.ts"
+import type { ServerError } from "./server-error.ts"
+import { openShortage } from "./shortage.ts"
+import { clientAddress, standaloneMembers } from "./standalone-members.ts"
+import { timersOf } from "./timers.ts"
+import { openTraceFile, tracingOf, zabTracingOf } from "./tracing.ts"
+import { openZabHost } from "./zab-host.ts"
 
-const timePassed = (step: Draft, timer: TimerName): void => {
-  const { leaving, founding, members, election, zab } = step.state
-  switch (timer) {
-    case "role":
-      return leaving ? undefined : roleTimerEnded(step)
-    case "founding":
-      update(step, { founding: { ...founding, starting: "over" } })
-      return founding.isDue ? electionTimerEnded(step) : undefined
-    case "calls":
-      return add(step, Voting.callsDue(step.state))
-    case "members":
-      return members && Membership.phaseMs(members) !== undefined ? changeMembers(step, { _tag: "TimerEnded" }) : undefined
-    case "readOnly":
-      if (election.state !== "LOOKING") return
-      // The tree may be empty, or lack changes that clients have seen.
-      if (Repair.isUnderRepair(step.state.repair)) return
-      update(step, { isReadOnly: true })
-      return void step.outputs.push({ _tag: "Serve", mode: "read-only", epoch: zab.currentEpoch })
-    case "repair":
-      return poll(step)
-    case "shutdown":
-      return shutdownTimerEnded(step)
-  }
+export type ServerOptions = {
+  readonly config: ServerConfig
+  readonly log: Log
+  /** The file to which the trace of elections is appended; null for none. */
+  readonly traceFile: string | null
+  /** The same for the trace of Zab. */
+  readonly zabTraceFile?: string | null
+  /** Called for each step before its outputs are executed. */
+  readonly onStep?: (step: Step) => void
+  /** The highest counter of a zxid. Tests set a low one, to reach the end of an epoch. */
+  readonly lastCounter?: number
 }
 
-/** Handles an input. */
-export const take = (step: Draft, input: Input): void => {
-  const { state } = step
-  // A server that waits for its disk to leave its role ignores the quorum port.
-  const { leaving } = state
-  switch (input._tag) {
-    case "Received":
-      Beats.messageReceived(step, input.from)
-      return leaving ? undefined : received(step, input.from, input.packet)
-    case "Propose":
-      return propose(step, input.payload)
-    case "Logged":
-    case "AcceptedEpochWritten":
-    case "CurrentEpochWritten":
-    case "Truncated":
-    case "SnapshotInstalled":
-      return void runZab(step, input)
-    case "LossCleared":
-      return lossCleared(step)
-    case "ConfirmationRequested":
-      return Roles.leads(state) ? add(step, Confirmation.begun(state)) : undefined
-    case "ContinueRequested":
-      return continueRequested(step)
-    case "TruncationImpossible":
-      return leaving ? undefined : void runZab(step, input)
-    case "LogRead": {
-      if (leaving) return
-      const { learner, packet, txns } = input
-      if (txns !== undefined) update(step, { zab: step.parts.zab(state.zab, { _tag: "WindowExtended", txns }).state })
-      return void runZab(step, { _tag: "Received", from: learner, packet })
-    }
-    case "LearnerConnected":
-      return leaving ? undefined : learnerConnected(step, input.learner, input.role)
-    case "ConnectionLost":
-      if (isFollowing(state.zab, input.other)) return leaveLeader(step, `lost its leader: ${input.why}`)
-      return state.zab.role === "LEADING" && !input.isReplaced && !leaving ? learnerLost(step, input.other) : undefined
-    case "HalfTick":
-      if (state.abstainsMs > 0) return continueAbstention(step)
-      return leaving ? withdraw(step) : halfTick(step, input.unloggedBytes ?? 0)
-    case "Notified":
-      Beats.messageReceived(step, input.notification.from)
-      return notified(step, input.notification.from, input.notification.notification)
-    case "Beat":
-      return Beats.beat(step, input.busyMs)
-    case "HeartbeatReceived":
-      return Beats.heartbeatReceived(step, input.from, input.heartbeat)
-    case "TimerEnded":
-      return electionTimerEnded(step)
-    case "Appointed":
-      return elect(step, input)
-    case "PeerConnected":
-      return remember(step, input.peer, { connection: "open" })
-    case "PeerDisconnected":
-      if (!isRemembered(state, input.peer)) return
-      add(step, Voting.peerDisconnected(state, input.peer))
-      Beats.connectionEnded(step, input.peer)
-      return input.peer === Voting.nextLeader(state.election) ? releaseVotes(step) : undefined
-    case "PeerUnreachable":
-      return isRemembered(state, input.peer) ? add(step, Voting.peerUnreachable(state, input.peer)) : undefined
-    case "StandaloneFound":
-      return standaloneFound(step, input.zxids)
-    case "LogReplaced":
-      return changeMembers(step, input)
-    case "TimePassed":
-      return timePassed(step, input.timer)
-    case "StopRequested":
-      return stopRequested(step)
-    case "HandOverRequested":
-      return handOverRequested(step, input.to)
-  }
+export type Server = {
+  readonly state: () => State
+  readonly database: Database
+  readonly electionPort: ElectionPort.ElectionPort
+  readonly connections: Connections
+  /** Never succeeds. Fails when a disk operation fails, and dies on a bug in the program. The server must then end. */
+  readonly defect: Effect.Effect<never, DiskError>
+  /** Succeeds when a reconfiguration has changed the addresses of this server. The server must then restart. */
+  readonly moved: Effect.Effect<void>
 }
-
-/** The state of a server that has read its disk, before its first election round. */
-export const initial = (settings: Settings, recovered: Recovered): State => ({
-  election: electionInitial(settings.election),
-  zab: zabInitial(settings.zab, recovered),
-  unfinishedTasks: 0,
-  leaving: false,
-  isWithdrawn: false,
-  end: Roles.firstRole(settings.role),
-  peers: {},
-  abstainsMs: 0,
-  isSuccessor: false,
-  next: undefined,
-  members: settings.members,
-  reader: settings.reader,
-  held: undefined,
-  founding: Voting.foundingOf(settings.role.asksStandalone),
-  isReadOnly: false,
-  shutdown: "none",
-  synchronizedLast: [],
-  stalls: Stalls.noStalls,
-})
-
-/** True if a step can have changed what the heartbeats say. The steps of a write do not. */
-const concernsHeartbeats = (before: State, after: State): boolean =>
-  after.heartbeats !== undefined &&
-  (after.election !== before.election ||
-    after.peers !== before.peers ||
-    after.repair !== before.repair ||
-    after.shutdown !== before.shutdown ||
-    after.heartbeats !== before.heartbeats)
-
-/** Creates a state machine in which `handle` takes each input. */
-export const machineOf = <Given>(rules: Rules, zab: Zab, handle: (step: Draft, input: Given) => void): Server<Given> => {
-  const parts: Parts = { rules, election: createElection(rules.election), zab }
-  const draftOf = (state: State): Draft => ({ parts, state, outputs: [], action: "Ignore", moves: undefined })
-  const resultOf = ({ state, outputs, action, moves }: Draft): StepResult => ({ state, outputs, action, moves })
-  return {
-    start: (settings, recovered) => {
-      const step = draftOf(initial(settings, recovered))
-      const repair = Repair.atStart(repairRulesOf(step).lossOf(recovered.loss))
-      if (repair !== undefined) update(step, { repair })
-      startRound(step, "Start")
-      startReadOnlyTimer(step)
-      return resultOf(step)
-    },
-    step: (state, input) => {
-      const step = draftOf(state)
-      handle(step, input)
-      if (step.state.shutdown !== "none") continueShutdown(step)
-      if (concernsHeartbeats(state, step.state)) Beats.review(step)
-      return resultOf(step)
-    },
-  }
-}
-
-/** Creates the state machine for a set of rules. `zab` is the part between two elections. */
-export const createServer = (rules: Rules, zab: Zab = createZab(rules.zab)): Server => machineOf(rules, zab, take)
-
-/** The state machine of the protocol. */
-export const server: Server = createServer(protocol)
 
 /**
- * The input that proposes a transaction; undefined if this server cannot propose anything. A transaction depends on its zxid, so `make` gets
- * it. `make` is not called if the epoch has no zxid left. The leader then resigns.
+ * Starts a server that runs until the scope closes. First recovers the data and binds the ports, and then takes the first step. If a port
+ * is in use, tries again a few times, as ZooKeeper does.
+ *
+ * The parts of the server refer to each other in their callbacks. These are called only after all parts exist.
  */
-export const proposalOf = (state: State, make: (zxid: Zxid) => unknown): Input | undefined => {
-  if (!Roles.acceptsWrites(state)) return undefined
-  const zxid = nextZxid(protocol.zab, state.zab)
-  return { _tag: "Propose", payload: zxid === undefined ? undefined : make(zxid) }
-}
+export const open = Effect.fnUntraced(function* ({
+  config,
+  log,
+  traceFile,
+  zabTraceFile = null,
+  onStep = () => undefined,
+  lastCounter,
+}: ServerOptions): Effect.fn.Return<Server, ServerError, Scope.Scope> {
+  const { settings, own } = config
+  const openedAtMs = performance.now()
+  const random = yield* Random.Random
+  const defect = yield* Deferred.make<never, DiskError>()
+  const moved = yield* Deferred.make<void>()
+  const readyToStop = yield* Deferred.make<void>()
+  const trace = traceFile === null ? undefined : yield* openTraceFile(traceFile, log)
+  const zabTracing = zabTraceFile === null ? undefined : zabTracingOf(yield* openTraceFile(zabTraceFile, log), own.id)
+  const stats = serverStats(clocks)
+  const updateMetrics = protocolMetrics(stats)
+  const eventLog = eventLogOf(log, config)
+  let started = false
+  // A trace of elections has no events for a leader that was not elected.
+  const hasHeartbeats = settings.service.sessions.keepConnections && trace === undefined
+  let stopBeats: (() => void) | undefined
+
+  const database = yield* openFiles(settings, () => random.nextDoubleUnsafe(), stats, log, {
+    hasOtherVoters: settings.servers.some(({ id, role }) => id !== own.id && role === "participant"),
+    done: (done) => {
+      const isReplaced = done._tag === "Truncated" || done._tag === "SnapshotInstalled"
+      if (isReplaced) service.treeReplaced()
+      driver.feed(done)
+      if (isReplaced) driver.feed({ _tag: "LogReplaced", configuration: reconfiguration.inTree() })
+    },
+    repaired: (result) => (result._tag === "TreeSaved" ? eventLog.treeSaved(result.file) : driver.feed(result)),
+    failed: (error) => Deferred.doneUnsafe(defect, Effect.fail(error)),
+  })
+  const tree = () => database.state().tree
+
+  const reconfiguration = reconfigurationOf({
+    config,
+    tree,
+    log,
+    zab: () => driver.state().zab,
+    known: () => (started ? driver.state().members : undefined),
+    moved: () => {
+      log("INFO", "addresses changed; restarting")
+      Deferred.doneUnsafe(moved, Effect.void)
+    },
+  })
+  const tracing = trace && tracingOf(trace, own.id, () => reconfiguration.members().ensemble, log)
+
+  const timers = timersOf(
+    (input) => driver.feed(input),
+    () => random.nextDoubleUnsafe(),
+  )
+  const standalone = standaloneMembers((id) => clientAddress(reconfiguration.members().servers, id, settings.service.clientPort.plain), log)
+
+  const awaitIntact = yield* openShortage({
+    dataDir: settings.dataDir,
+    hasLoss: database.recovered.loss !== undefined,
+    state: () => driver.state(),
+    feed: (input) => driver.feed(input),
+    log,
+  })
+
+  const handOverRefused = yield* openHandOver({
+    dataDir: settings.dataDir,
+    state: () => (started ? driver.state() : undefined),
+    feed: (input) => driver.feed(input),
+    log,
+  })
+
+  const host = (): Host => ({
+    ...zabHost.host,
+    setTimer: timers.setTimer,
+    stopTimer: timers.stopTimer,
+    notify: electionPort.send,
+    sendHeartbeat: electionPort.sendHeartbeat,
+    call: electionPort.call,
+    disconnect: (wasEstablished) => {
+      if (wasEstablished) electionPort.lookingAgain()
+      zabHost.host.disconnect(wasEstablished)
+    },
+    membersChanged: () => {
+      const servers = reconfiguration.servers()
+      electionPort.configure(servers)
+      zabHost.connections.configure(servers)
+    },
+    askStandalone: (question) => void standalone.ask(question).then((zxids) => driver.feed({ _tag: "StandaloneFound", zxids })),
+    awaitStandalone: standalone.warn,
+    awaitIntact,
+    serve: (mode, epoch) => {
+      reconfiguration.begins(BigInt(clocks.wallMs()))
+      service.serve(mode, epoch)
+    },
+    established: (members) => {
+      electionPort.established(standing(driver.state().election))
+      zabHost.connections.established()
+      reconfiguration.established(members)
+    },
+    stopServing: service.suspend,
+    stopReading: service.stopReading,
+    cutOff: service.cutOff,
+    handOverRefused,
+    leadConfirmed: service.leadConfirmed,
+    // The last packets for the followers are sent at the end of this turn of the event loop.
+    readyToStop: () => void setImmediate(() => Deferred.doneUnsafe(readyToStop, Effect.void)),
+  })
+  const machineSettings = { ...stateMachineSettings(config, reconfiguration.first, lastCounter), reader: reconfiguration.reader }
+  const driver = driverOf({
+    server: createServer(rules, zabTracing?.around(createZab(rules.zab))),
+    settings: machineSettings,
+    recovered: database.recovered,
+    host,
+    onStep: (step) => {
+      tracing?.record(step)
+      zabTracing?.record(step)
+      eventLog.step(step)
+      updateMetrics(step)
+      zabHost.stepped()
+      onStep(step)
+    },
+    onDefect: (error) => {
+      timers.close()
+      Deferred.doneUnsafe(defect, Effect.die(error))
+      Deferred.doneUnsafe(readyToStop, Effect.void)
+    },
+  })
+
+  const service = yield* openService({
+    settings: serviceSettingsOf(settings.service, settings.tickTimeMs, reconfiguration.reconfigure, log, own.id),
+    leaderServes: settings.service.sessions.leaderServes,
+    dependencies: {
+      tree,
+      authentication: yield* openAuthentication(settings, keyNodeIn(tree), log),
+      audit: yield* openAuditLog(settings.log.audit, log),
+      failOver: settings.service.sessions.keepConnections
+        ? {
+            leaderServes: settings.service.sessions.leaderServes,
+            confirmLead: () => driver.feed({ _tag: "ConfirmationRequested" }),
+            report: (sessions) => zabHost.report(sessions),
+          }
+        : undefined,
+      propose: (make) => driver.feed((state) => proposalOf(state, make)),
+      forward: (request) => zabHost.forward(request),
+      revalidate: (session) => zabHost.revalidate(session),
+      answerSync: (learner) => zabHost.answerSync(learner),
+    },
+  })
+
+  // Finalizers run in reverse order, so this line is logged after the ports are closed.
+  yield* Effect.addFinalizer(() =>
+    Effect.sync(() => {
+      if (started) log("INFO", "stopped")
+    }),
+  )
+  // The ports between servers have a scope of their own, which closes first. Closing the client port may take seconds, and followers must
+  // notice at once that their leader stops.
+  const peers = yield* Scope.fork(yield* Effect.scope)
+  const hosts = (): readonly string[] => reconfiguration.servers().map((line) => line.host)
+  const security = yield* openPeerSecurity(settings.peerTls, yield* openPeerLogins(settings, hosts, log), hosts, log)
+  const zabHost = yield* openZabHost({
+    self: own.id,
+    members: reconfiguration.servers(),
+    tickTimeMs: settings.tickTimeMs,
+    database,
+    state: driver.state,
+    feed: driver.feed,
+    on: eventLog.quorumPort,
+    delivered: (txn, applied, isCommitted) => {
+      service.applied(applied)
+      stats.applied(tree(), applied)
+      reconfiguration.delivered(txn, isCommitted)
+    },
+    clients: service,
+    settings: { ...quorumPortSettings(config, isNew(database.recovered)), treeBytes: () => contentBytesOf(tree()), security },
+  }).pipe(Scope.provide(peers))
+  const electionPort = yield* ElectionPort.open({
+    self: own.id,
+    members: reconfiguration.servers(),
+    onNotification: (from, notification) => driver.feed({ _tag: "Notified", notification: { _tag: "Received", from, notification } }),
+    onHeartbeat: hasHeartbeats ? (from, heartbeat) => driver.feed({ _tag: "HeartbeatReceived", from, heartbeat }) : undefined,
+    onEvent: (event) => {
+      if (event._tag === "Connected") driver.feed({ _tag: "PeerConnected", peer: event.peer })
+      else if (event._tag === "Disconnected") driver.feed({ _tag: "PeerDisconnected", peer: event.peer })
+      else if (event._tag === "DialFailed") driver.feed({ _tag: "PeerUnreachable", peer: event.peer })
+      eventLog.electionPort(event)
+    },
+    settings: { ...electionPortSettings(config), security },
+  }).pipe(Scope.provide(peers))
+  const ensemble = { state: driver.state, connections: zabHost.connections }
+  yield* openEndpoints({ status: { config: reconfiguration.config, replica: database.state, ensemble, stats }, service, database, log })
+  yield* Effect.addFinalizer((exit) =>
+    Effect.gen(function* () {
+      // After an error, the server ends at once.
+      if (started && (Exit.isSuccess(exit) || Cause.hasInterruptsOnly(exit.cause))) {
+        driver.feed({ _tag: "StopRequested" })
+        yield* Deferred.await(readyToStop)
+        // A leader has answered its clients before it was ready.
+        if (hasHeartbeats) yield* answerAccepted(service, () => driver.state().zab.role === "FOLLOWING")
+      }
+      stopBeats?.()
+      driver.stop()
+      timers.close()
+      zabHost.stop()
+      eventLog.rejections(electionPort, zabHost.connections)
+      yield* Scope.close(peers, Exit.void)
+    }),
+  )
+
+  if (tracing !== undefined) yield* tracing.begin(database.recovered)
+  if (zabTracing !== undefined) yield* zabTracing.begin(database.recovered, machineSettings.zab.ensemble)
+  log("INFO", `server ${own.id}, ${reconfiguration.roleText()}`)
+  eventLog.listening(electionPort, zabHost.connections)
+  started = true
+  driver.start()
+  if (hasHeartbeats) stopBeats = startBeats(driver.feed, () => tree().table.count, openedAtMs)
+  return {
+    state: driver.state,
+    database,
+    electionPort,
+    connections: zabHost.connections,
+    defect: Deferred.await(defect),
+    moved: Deferred.await(moved),
+  }
+})

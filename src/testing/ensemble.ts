@@ -1,9 +1,9 @@
 /** Ensembles for tests, whose servers can be killed, restarted, paused and isolated. (Curator: TestingCluster.) */
 import { deferred } from "../base/deferred.ts"
-import { askWord } from "../runtime/administration/word-client.ts"
+import { askWord } from "../server/administration/word-client.ts"
 import { processClock } from "../client/clock.ts"
-import { type Links, openLinks } from "../proxy/links.ts"
-import { formatAddress } from "../wire/address.ts"
+import { type Links, openLinks } from "./proxy/links.ts"
+import { formatAddress } from "../store/wire/address.ts"
 import { temporaryFolder } from "./cleanup.ts"
 import { checkIsolation, checkKeys, choosePorts, type Configuration, type TestServerLayout, writeConfigurations } from "./layout.ts"
 import { type ServerProcess, serverProcess } from "./server-process.ts"

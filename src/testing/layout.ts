@@ -2,14 +2,14 @@
 import { randomInt } from "node:crypto"
 import { writeFileSync } from "node:fs"
 import { join, resolve } from "node:path"
-import { freePortsFrom, loopback } from "../cli/ensemble/layout.ts"
-import type { Links, PeerPorts } from "../proxy/links.ts"
-import { reachableAddress } from "../runtime/administration/word-client.ts"
-import { knownKeys, suggestedKey, supportOf } from "../runtime/config/keys.ts"
-import { isMembershipKey } from "../runtime/config/membership.ts"
-import { parseProperties } from "../runtime/config/properties.ts"
-import { makeFolder } from "../runtime/disk/folders.ts"
-import type { Address } from "../wire/address.ts"
+import { freePortsFrom, loopback } from "./local-layout.ts"
+import type { Links, PeerPorts } from "./proxy/links.ts"
+import { reachableAddress } from "../server/administration/word-client.ts"
+import { knownKeys, suggestedKey, supportOf } from "../server/config/keys.ts"
+import { isMembershipKey } from "../server/config/membership.ts"
+import { parseProperties } from "../server/config/properties.ts"
+import { makeFolder } from "../server/disk/folders.ts"
+import type { Address } from "../store/wire/address.ts"
 
 export type TestServerLayout = { readonly id: number; readonly folder: string; readonly configFile: string; readonly client: Address }
 

@@ -3,7 +3,7 @@ import type { ChildProcess, Control } from "node:child_process"
 import { closeSync, fstatSync, openSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { deferred } from "../base/deferred.ts"
-import { exitReasonIn, spawnServer } from "../cli/server/spawn.ts"
+import { exitReasonIn, spawnServer } from "./spawn.ts"
 import { endWithProcess, pidFile } from "./cleanup.ts"
 
 /** A server that can be restarted. */

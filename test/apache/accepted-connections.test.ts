@@ -1,7 +1,7 @@
 /** Apache's server accepts exactly the connections that docs/security.md lists. */
 import { expect, it } from "vitest"
 import { freePorts } from "../../properties/processes/real/ports.ts"
-import { combinationsByServer, endOf, newCallers, untilServing } from "../runtime/server/accepted-connections.ts"
+import { combinationsByServer, endOf, newCallers, untilServing } from "../server/accepted-connections.ts"
 import { writeEnsembleFiles } from "./ensemble-files.ts"
 import { startApache } from "./server-process.ts"
 import { apacheFor, kept, newFolder } from "./servers.ts"

@@ -1,8 +1,8 @@
 /** Tests the helpers of the other tests in this folder, with only Apache's servers. */
 import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
-import { configurationText } from "../../src/runtime/config/membership.ts"
-import { parseZooCfg } from "../../src/runtime/config/zoo-cfg.ts"
+import { configurationText } from "../../src/server/config/membership.ts"
+import { parseZooCfg } from "../../src/server/config/zoo-cfg.ts"
 import { isDeep } from "../deep.ts"
 import { agreedLeader, type Running, until, untilAgreed } from "./agreement.ts"
 import { writeEnsembleFiles, type ServerFiles } from "./ensemble-files.ts"

@@ -1,8 +1,8 @@
 /** A voter that cannot truncate its log, and without which Apache's leader has no quorum. */
 import { expect, it } from "vitest"
 import type { Zxid } from "../../src/base/zxid.ts"
-import { newFolder, openIn, txn } from "../runtime/disk/folder.ts"
-import { writePast } from "../runtime/server/running.ts"
+import { newFolder, openIn, txn } from "../server/disk/folder.ts"
+import { writePast } from "../server/running.ts"
 import { ensembleOf } from "./ensemble.ts"
 
 const zxidOf = (counter: number): Zxid => ({ epoch: 1, counter })

@@ -1,15 +1,15 @@
 /** Apache's logs can contain transactions twice, because a leader may send transactions that the server has already logged. */
 import { describe, expect, it } from "vitest"
 import { format } from "../../src/base/zxid.ts"
-import { directoryOf, oneDirectory, refusalText } from "../../src/storage/directory.ts"
-import { entryFrameBytes, headerBytes, logHeader, writeEntry } from "../../src/storage/log-entry.ts"
-import { recover } from "../../src/storage/recovery.ts"
-import { treeReplica } from "../../src/storage/replica.ts"
-import { snapshotBytes } from "../../src/storage/snapshot-frame.ts"
-import { truncate } from "../../src/storage/truncation.ts"
-import { openAcl } from "../../src/tree/acl.ts"
-import { childrenOf } from "../../src/tree/content.ts"
-import { encodeTxn } from "../../src/tree/txn-codec.ts"
+import { directoryOf, oneDirectory, refusalText } from "../../src/store/storage/directory.ts"
+import { entryFrameBytes, headerBytes, logHeader, writeEntry } from "../../src/store/storage/log-entry.ts"
+import { recover } from "../../src/store/storage/recovery.ts"
+import { treeReplica } from "../../src/store/storage/replica.ts"
+import { snapshotBytes } from "../../src/store/storage/snapshot-frame.ts"
+import { truncate } from "../../src/store/storage/truncation.ts"
+import { openAcl } from "../../src/store/tree/acl.ts"
+import { childrenOf } from "../../src/store/tree/content.ts"
+import { encodeTxn } from "../../src/store/tree/txn-codec.ts"
 
 const replica = treeReplica()
 

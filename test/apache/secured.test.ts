@@ -9,7 +9,7 @@ import { changeAll, replaceAll } from "./replacing.ts"
 import { newFolder } from "./servers.ts"
 import { writeHistoryOf } from "./writes.ts"
 
-const pem = fileURLToPath(new URL("../runtime/client-port/fixtures/server.pem", import.meta.url))
+const pem = fileURLToPath(new URL("../server/client-port/fixtures/server.pem", import.meta.url))
 const module = "org.apache.zookeeper.server.auth.DigestLoginModule required"
 
 /** The keys, certificates and passwords of all servers, which have no effect yet. */

@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from "node:child_process"
 import { readdirSync, readFileSync } from "node:fs"
 import { setTimeout as pause } from "node:timers/promises"
-import { executable } from "../cli/server/process.ts"
+import { executable } from "../cli/zk-server/process.ts"
 import type { ServerFiles } from "./ensemble-files.ts"
 import type { Installation } from "./installation.ts"
 

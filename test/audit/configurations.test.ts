@@ -4,7 +4,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterEach, expect, it } from "vitest"
 import { auditData } from "../../src/audit/data.ts"
-import { filesIn } from "../storage/recorded-directories.ts"
+import { filesIn } from "../store/storage/recorded-directories.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "zoocheck-audit-"))
 afterEach(() => rmSync(folder, { recursive: true, force: true }))

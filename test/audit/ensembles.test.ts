@@ -1,9 +1,9 @@
 /** Comparisons of servers whose histories have different lengths. */
 import { describe, expect, it } from "vitest"
-import { damages } from "../../properties/subjects/audit/damages.ts"
-import { changedTxn, type Files, flipped, logs, logWith, text, withFiles } from "../../properties/subjects/audit/files.ts"
-import { headerBytes } from "../../src/storage/log-entry.ts"
-import { filesIn } from "../storage/recorded-directories.ts"
+import { damages } from "../../properties/audit/damages.ts"
+import { changedTxn, type Files, flipped, logs, logWith, text, withFiles } from "../../properties/audit/files.ts"
+import { headerBytes } from "../../src/store/storage/log-entry.ts"
+import { filesIn } from "../store/storage/recorded-directories.ts"
 import { auditedFiles } from "./directories.ts"
 import { create, encoded, logOf, snapshotOf } from "./written-files.ts"
 

@@ -1,11 +1,11 @@
 /** The audit reports no problem for healthy directories, also after crashes, upgrades, fail-overs and purges. */
 import { describe, expect, it } from "vitest"
-import { contentOf, type Log, logs, logWith, withFiles } from "../../properties/subjects/audit/files.ts"
-import { treeReplica } from "../../src/storage/replica.ts"
-import { snapshotBytes } from "../../src/storage/snapshot-frame.ts"
-import { openAcl } from "../../src/tree/acl.ts"
-import { decodeTxn, encodeTxn } from "../../src/tree/txn-codec.ts"
-import { filesIn, recovered, recordings } from "../storage/recorded-directories.ts"
+import { contentOf, type Log, logs, logWith, withFiles } from "../../properties/audit/files.ts"
+import { treeReplica } from "../../src/store/storage/replica.ts"
+import { snapshotBytes } from "../../src/store/storage/snapshot-frame.ts"
+import { openAcl } from "../../src/store/tree/acl.ts"
+import { decodeTxn, encodeTxn } from "../../src/store/tree/txn-codec.ts"
+import { filesIn, recovered, recordings } from "../store/storage/recorded-directories.ts"
 import { auditedFiles, simulatedFiles } from "./directories.ts"
 
 it.each(recordings)("a recorded directory is consistent: $folder", async ({ folder, last }) => {

@@ -1,12 +1,12 @@
 /** The search for transactions after damage stays fast in a file that imitates entries. */
 import { expect, it, vi } from "vitest"
-import { entriesAfter } from "../../src/storage/log-scan.ts"
-import { readBytes } from "../../src/wire/input.ts"
+import { entriesAfter } from "../../src/store/storage/log-scan.ts"
+import { readBytes } from "../../src/store/wire/input.ts"
 
 const work = vi.hoisted(() => ({ bytes: 0 }))
 
 // Counts the bytes instead of computing checksums.
-vi.mock("../../src/storage/adler32.ts", () => ({
+vi.mock("../../src/store/storage/adler32.ts", () => ({
   adler32: (_bytes: Uint8Array, from: number, to: number) => {
     work.bytes += to - from
     return 1

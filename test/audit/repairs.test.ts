@@ -1,15 +1,15 @@
 /** The prediction and the advice for servers of this version of zoocheck that have lost files. */
 import { describe, expect, it } from "vitest"
-import { audited, type Files, flipped, logs, sourceOf, text, withFiles } from "../../properties/subjects/audit/files.ts"
+import { audited, type Files, flipped, logs, sourceOf, text, withFiles } from "../../properties/audit/files.ts"
+import { collect } from "../../src/audit/collect.ts"
 import type { Source } from "../../src/audit/data-folders.ts"
-import { collect } from "../../src/audit/facts.ts"
 import { reportLines } from "../../src/audit/format.ts"
 import { type Report, reportOf } from "../../src/audit/report.ts"
 import { majority } from "../../src/base/ensemble.ts"
-import { logsIn } from "../../src/storage/directory.ts"
-import { headerBytes } from "../../src/storage/log-entry.ts"
-import { recordName } from "../../src/storage/log-record.ts"
-import { filesIn, gunzip } from "../storage/recorded-directories.ts"
+import { logsIn } from "../../src/store/storage/directory.ts"
+import { headerBytes } from "../../src/store/storage/log-entry.ts"
+import { recordName } from "../../src/store/storage/log-record.ts"
+import { filesIn, gunzip } from "../store/storage/recorded-directories.ts"
 
 type Change = (files: Files) => Files
 

@@ -5,7 +5,7 @@ import { expect, it } from "vitest"
 import { reportOf } from "../../src/audit/report.ts"
 import type { Rule } from "../../src/audit/rule.ts"
 import { rules } from "../../src/audit/rules/index.ts"
-import { filesIn } from "../storage/recorded-directories.ts"
+import { filesIn } from "../store/storage/recorded-directories.ts"
 import { auditedFiles } from "./directories.ts"
 
 const page = (name: string): string => readFileSync(fileURLToPath(new URL(`../../${name}`, import.meta.url)), "utf8")

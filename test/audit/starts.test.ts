@@ -1,10 +1,10 @@
 /** The predicted start of Apache's servers, for logs that only some of its releases can read. */
 import { describe, expect, it } from "vitest"
-import { type Files, type Log, logs, logWith, withFiles } from "../../properties/subjects/audit/files.ts"
-import { treeReplica } from "../../src/storage/replica.ts"
-import { snapshotBytes } from "../../src/storage/snapshot-frame.ts"
-import type { Txn } from "../../src/tree/txn.ts"
-import { filesIn, recovered } from "../storage/recorded-directories.ts"
+import { type Files, type Log, logs, logWith, withFiles } from "../../properties/audit/files.ts"
+import { treeReplica } from "../../src/store/storage/replica.ts"
+import { snapshotBytes } from "../../src/store/storage/snapshot-frame.ts"
+import type { Txn } from "../../src/store/tree/txn.ts"
+import { filesIn, recovered } from "../store/storage/recorded-directories.ts"
 import { auditedFiles } from "./directories.ts"
 import { create, encoded, logOf, snapshotOf } from "./written-files.ts"
 

@@ -1,10 +1,10 @@
 /** The last line of a report names the right remedy. */
 import { expect, it } from "vitest"
-import { damages } from "../../properties/subjects/audit/damages.ts"
-import { audited, type Files, flipped, logs, sourceOf, text, withFiles } from "../../properties/subjects/audit/files.ts"
+import { damages } from "../../properties/audit/damages.ts"
+import { audited, type Files, flipped, logs, sourceOf, text, withFiles } from "../../properties/audit/files.ts"
 import type { Source } from "../../src/audit/data-folders.ts"
-import { headerBytes } from "../../src/storage/log-entry.ts"
-import { filesIn, gunzip } from "../storage/recorded-directories.ts"
+import { headerBytes } from "../../src/store/storage/log-entry.ts"
+import { filesIn, gunzip } from "../store/storage/recorded-directories.ts"
 
 const member = (id: number, change: (files: Files) => Files = (files) => files): Source =>
   sourceOf(change(filesIn(`ensemble-data/stage-B/node${id === 1 ? 2 : id}`)), id, gunzip)

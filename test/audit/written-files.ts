@@ -1,12 +1,12 @@
 /** Writes logs and snapshots with the transactions of a test. */
-import { entryFrameBytes, headerBytes, logHeader, writeEntry } from "../../src/storage/log-entry.ts"
-import { snapshotBytes } from "../../src/storage/snapshot-frame.ts"
-import { openAcl } from "../../src/tree/acl.ts"
-import { applyBytes } from "../../src/tree/apply.ts"
-import { beginSnapshot } from "../../src/tree/snapshot.ts"
-import { emptyTree } from "../../src/tree/tree.ts"
-import type { Txn } from "../../src/tree/txn.ts"
-import { encodeTxn } from "../../src/tree/txn-codec.ts"
+import { entryFrameBytes, headerBytes, logHeader, writeEntry } from "../../src/store/storage/log-entry.ts"
+import { snapshotBytes } from "../../src/store/storage/snapshot-frame.ts"
+import { openAcl } from "../../src/store/tree/acl.ts"
+import { applyBytes } from "../../src/store/tree/apply.ts"
+import { beginSnapshot } from "../../src/store/tree/snapshot.ts"
+import { emptyTree } from "../../src/store/tree/tree.ts"
+import type { Txn } from "../../src/store/tree/txn.ts"
+import { encodeTxn } from "../../src/store/tree/txn-codec.ts"
 
 /** A transaction that creates a node with this number of bytes. */
 export const create = (path: string, bytes = 0) =>

@@ -5,7 +5,7 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, unlin
 import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
 import { afterEach, beforeEach, describe, expect, it } from "vitest"
-import { executable } from "./server/process.ts"
+import { executable } from "./zk-server/process.ts"
 
 let root = ""
 const bundle = "dist/zoocheck.js"
@@ -44,17 +44,17 @@ describe("bin/zoocheck", () => {
 
   it("runs the sources after one was changed or removed", () => {
     put(source, 0)
-    put("src/election/vote.ts", 0)
+    put("src/protocol/election/vote.ts", 0)
     put(bundle, 1)
     expect(output()).toBe(bundle)
-    put("src/election/vote.ts", 2)
+    put("src/protocol/election/vote.ts", 2)
     expect(output()).toBe(source)
     put(bundle, 3)
     expect(output()).toBe(bundle)
     put("packages/tla/src/index.ts", 4)
     expect(output()).toBe(source)
     put(bundle, 5)
-    unlinkSync(join(root, "src/election/vote.ts"))
+    unlinkSync(join(root, "src/protocol/election/vote.ts"))
     expect(output()).toBe(source)
   })
 

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os"
 import { delimiter, dirname, join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { onTestFinished } from "vitest"
-import { asFromSources, executable } from "./server/process.ts"
+import { asFromSources, executable } from "./zk-server/process.ts"
 
 const path = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url))
 

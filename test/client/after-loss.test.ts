@@ -1,7 +1,7 @@
 /** The requests that the client repeats after a lost connection. */
 import { expect, it } from "vitest"
 import { afterLoss, type Exchange } from "../../src/client/protocol/requests.ts"
-import type { Request } from "../../src/request/request.ts"
+import type { Request } from "../../src/store/request/request.ts"
 
 const repeated = (...requests: readonly Request[]): readonly string[] =>
   afterLoss(requests.map((request): Exchange => ({ request, settle: () => undefined, waitsSinceMs: 0, xid: 1, sentAtMs: 0 }))).again.map(

@@ -4,8 +4,8 @@ import { type AddressInfo, createServer } from "node:net"
 import { expect, it } from "vitest"
 import { connect } from "../../src/client/connect.ts"
 import { MarshallingError } from "../../src/client/error.ts"
-import { writeConnectResponse } from "../../src/request/connect.ts"
-import { writeInt, writerOf, writeSized, written } from "../../src/wire/jute-writer.ts"
+import { writeConnectResponse } from "../../src/store/request/connect.ts"
+import { writeInt, writerOf, writeSized, written } from "../../src/store/wire/jute-writer.ts"
 
 it("a read fails if its reply is too long, instead of being repeated without end", async () => {
   const welcome = writerOf()

@@ -8,7 +8,7 @@ import { fifoOf } from "../../src/client/protocol/fifo.ts"
 import { childOf, fromServer, nameOf, parentOf, pathProblem, toServer } from "../../src/client/protocol/path.ts"
 import { afterLoss } from "../../src/client/protocol/requests.ts"
 import { inQueueOrder } from "../../src/client/recipes/wait-queue.ts"
-import { isPath } from "../../src/prepare/path.ts"
+import { isPath } from "../../src/store/prepare/path.ts"
 
 describe("a connect string", () => {
   it.each([

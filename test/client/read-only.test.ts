@@ -2,10 +2,10 @@
 import { describe, expect, it } from "vitest"
 import { sessionOf } from "../../src/client/protocol/session.ts"
 import { watchesOf } from "../../src/client/protocol/watches.ts"
-import { type ConnectRequest, readConnectRequest, writeConnectResponse } from "../../src/request/connect.ts"
-import { type Address, formatAddress } from "../../src/wire/address.ts"
-import * as Jute from "../../src/wire/jute.ts"
-import { writerOf, written } from "../../src/wire/jute-writer.ts"
+import { type ConnectRequest, readConnectRequest, writeConnectResponse } from "../../src/store/request/connect.ts"
+import { type Address, formatAddress } from "../../src/store/wire/address.ts"
+import * as Jute from "../../src/store/wire/jute.ts"
+import { writerOf, written } from "../../src/store/wire/jute-writer.ts"
 
 const welcome = (sessionId: bigint, readOnly: boolean, timeOut = 9000): Uint8Array => {
   const writer = writerOf()

@@ -3,12 +3,12 @@ import { describe, expect, it } from "vitest"
 import { clientAt } from "../../src/client/connect.ts"
 import { Unimplemented } from "../../src/client/error.ts"
 import type { Session } from "../../src/client/protocol/session-types.ts"
-import { writeConnectResponse } from "../../src/request/connect.ts"
-import { errorCode } from "../../src/request/error-code.ts"
-import { readRequest } from "../../src/request/reading.ts"
-import { eventType, writeReplyHeader, writeWatchEvent } from "../../src/request/reply.ts"
-import { readerOf } from "../../src/wire/jute.ts"
-import { type Writer, writeBytes, writerOf, written } from "../../src/wire/jute-writer.ts"
+import { writeConnectResponse } from "../../src/store/request/connect.ts"
+import { errorCode } from "../../src/store/request/error-code.ts"
+import { readRequest } from "../../src/store/request/reading.ts"
+import { eventType, writeReplyHeader, writeWatchEvent } from "../../src/store/request/reply.ts"
+import { readerOf } from "../../src/store/wire/jute.ts"
+import { type Writer, writeBytes, writerOf, written } from "../../src/store/wire/jute-writer.ts"
 
 const setWatchesXid = -8
 /** The first field of a connect request. Other requests have a different xid there. */

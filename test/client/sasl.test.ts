@@ -3,7 +3,7 @@ import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { loginWith } from "../../src/client/connect.ts"
 import { AuthFailed, BadArguments, ConnectionLoss, SessionClosedRequireSaslAuth, SessionExpired } from "../../src/client/error.ts"
-import { challengeOf, newNonce, verifyResponse } from "../../src/runtime/authentication/digest-md5.ts"
+import { challengeOf, newNonce, verifyResponse } from "../../src/platform/digest-md5.ts"
 import { sessionTimeoutMs, worldOf } from "./world.ts"
 
 const bob = { username: "bob", password: "secret" }

@@ -5,7 +5,7 @@ import { BadArguments } from "../../src/client/error.ts"
 import { updateServerList } from "../../src/client/index.ts"
 import { hostProviderOf, rebalanced } from "../../src/client/protocol/host-provider.ts"
 import { Random } from "../../src/base/random.ts"
-import type { Address } from "../../src/wire/address.ts"
+import type { Address } from "../../src/store/wire/address.ts"
 import { worldOf } from "./world.ts"
 
 const serversOf = (names: string): readonly Address[] => names.split("").map((host) => ({ host, port: 2181 }))

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest"
 import { sessionOf } from "../../src/client/protocol/session.ts"
 import { watchesOf } from "../../src/client/protocol/watches.ts"
-import { readConnectRequest } from "../../src/request/connect.ts"
-import { readerOf } from "../../src/wire/jute.ts"
+import { readConnectRequest } from "../../src/store/request/connect.ts"
+import { readerOf } from "../../src/store/wire/jute.ts"
 
 it("a session is resumed by its id as a signed or as an unsigned number", () => {
   const printed = 0xb8a2_9105_bdba_0000n

@@ -2,7 +2,7 @@
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { AuthFailed, BadArguments, ConnectionLoss, NoNode, SessionClosed, SessionExpired } from "../../src/client/error.ts"
-import { type Acl, openAcl } from "../../src/tree/acl.ts"
+import { type Acl, openAcl } from "../../src/store/tree/acl.ts"
 import { runs } from "../deep.ts"
 import { connected, sessionTimeoutMs, worldOf } from "./world.ts"
 

@@ -7,9 +7,9 @@ import type { Failure, Outcome } from "../../src/client/protocol/requests.ts"
 import { sessionOf } from "../../src/client/protocol/session.ts"
 import type { Session } from "../../src/client/protocol/session-types.ts"
 import { type Watches, type WatchEvent, watchesOf } from "../../src/client/protocol/watches.ts"
-import { writeConnectResponse } from "../../src/request/connect.ts"
-import { writeReplyHeader, writeWatchEvent } from "../../src/request/reply.ts"
-import { type Writer, writerOf, written } from "../../src/wire/jute-writer.ts"
+import { writeConnectResponse } from "../../src/store/request/connect.ts"
+import { writeReplyHeader, writeWatchEvent } from "../../src/store/request/reply.ts"
+import { type Writer, writerOf, written } from "../../src/store/wire/jute-writer.ts"
 
 const frame = (write: (writer: Writer) => void): Uint8Array => {
   const writer = writerOf()

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest"
 import { type WatchKind, watchesOf } from "../../src/client/protocol/watches.ts"
-import { eventType } from "../../src/request/reply.ts"
+import { eventType } from "../../src/store/request/reply.ts"
 
 /** The events that a child watch of /locks gets, if these watches exist and the node /locks/5 is created. */
 const eventsWith = (...others: readonly (readonly [WatchKind, string])[]) => {

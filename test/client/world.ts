@@ -6,11 +6,11 @@ import { clientAt } from "../../src/client/connect.ts"
 import type { Client, SessionOptions } from "../../src/client/client.ts"
 import type { Session } from "../../src/client/protocol/session-types.ts"
 import type { Transport } from "../../src/client/transport.ts"
-import { authenticationOf } from "../../src/runtime/authentication/authentication.ts"
-import { defaultServiceSettings } from "../../src/runtime/config/service-settings.ts"
-import { findText } from "../../src/tree/reading.ts"
-import { cversion } from "../../src/tree/row.ts"
-import { alone, settings, type Talk } from "../service/alone.ts"
+import { authenticationOf } from "../../src/server/client-port/authentication.ts"
+import { defaultServiceSettings } from "../../src/server/config/service-settings.ts"
+import { findText } from "../../src/store/tree/reading.ts"
+import { cversion } from "../../src/store/tree/row.ts"
+import { alone, settings, type Talk } from "../store/service/alone.ts"
 
 const tickTimeMs = 500
 /** The default session timeout. */

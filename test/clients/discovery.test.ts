@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url"
 import { expect, it } from "vitest"
 import { connect, discovery } from "../../src/client/index.ts"
 import { standalone } from "../../src/testing/index.ts"
-import { startCommand } from "../cli/server/process.ts"
+import { startCommand } from "../cli/zk-server/process.ts"
 
 const jars = ["curator-x-discovery", "curator-recipes", "slf4j-nop"].map((name) => `/usr/share/java/${name}.jar`)
 const source = fileURLToPath(new URL("curator/Discovery.java", import.meta.url))

@@ -4,10 +4,10 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { setTimeout as pause } from "node:timers/promises"
 import { fileURLToPath } from "node:url"
-import { isServer, pidIn } from "../../src/cli/server/running-process.ts"
+import { isServer, pidIn } from "../../src/cli/zk-server/running-process.ts"
 import { fourLetters } from "../apache/four-letter-words.ts"
 import { freePorts } from "../../properties/processes/real/ports.ts"
-import { startCommand } from "../cli/server/process.ts"
+import { startCommand } from "../cli/zk-server/process.ts"
 
 const script = fileURLToPath(new URL("../../bin/zkServer.sh", import.meta.url))
 

@@ -2,7 +2,7 @@
 import { once } from "node:events"
 import { fileURLToPath } from "node:url"
 import { afterEach, expect, it } from "vitest"
-import { startCommand, type Zoocheck } from "../cli/server/process.ts"
+import { startCommand, type Zoocheck } from "../cli/zk-server/process.ts"
 import { type Ensemble, writeEnsemble } from "./ensemble.ts"
 import { pythonFor } from "./python.ts"
 

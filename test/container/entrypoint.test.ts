@@ -8,8 +8,8 @@ import { join } from "node:path"
 import { describe, expect, it } from "vitest"
 import { freePorts } from "../../properties/processes/real/ports.ts"
 import { fourLetters } from "../apache/four-letter-words.ts"
-import { startCommand } from "../cli/server/process.ts"
-import { untilServing } from "../runtime/server/accepted-connections.ts"
+import { startCommand } from "../cli/zk-server/process.ts"
+import { untilServing } from "../server/accepted-connections.ts"
 import { type Container, containerWith, entrypoint, root } from "./entrypoint.ts"
 
 const configurationOf = ({ run, folder }: Container): Promise<string> => run("cat", join(folder, "conf/zoo.cfg"))
@@ -190,7 +190,7 @@ describe("the server", () => {
 
   it("answers the health check if it only accepts TLS", async () => {
     const [port] = await freePorts(1)
-    const key = join(root, "test/runtime/client-port/fixtures/server.pem")
+    const key = join(root, "test/server/client-port/fixtures/server.pem")
     const container = containerWith({
       ZOO_SERVERS: "server.1=localhost:2888:3888",
       ZOO_CFG_EXTRA: `secureClientPort=${port} ssl.keyStore.location=${key} ssl.trustStore.location=${key}`,

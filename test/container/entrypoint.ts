@@ -4,7 +4,7 @@ import { tmpdir } from "node:os"
 import { delimiter, join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { expect, onTestFinished } from "vitest"
-import { startCommand, type Zoocheck } from "../cli/server/process.ts"
+import { startCommand, type Zoocheck } from "../cli/zk-server/process.ts"
 
 export const root = fileURLToPath(new URL("../..", import.meta.url))
 export const entrypoint = join(root, "docker-entrypoint.sh")

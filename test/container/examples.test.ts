@@ -6,7 +6,7 @@ import { join } from "node:path"
 import { expect, it, onTestFinished } from "vitest"
 import { parse, parseAllDocuments } from "yaml"
 import { freePorts } from "../../properties/processes/real/ports.ts"
-import { startCommand } from "../cli/server/process.ts"
+import { startCommand } from "../cli/zk-server/process.ts"
 import { containerWith, root } from "./entrypoint.ts"
 
 const read = (file: string): string => readFileSync(join(root, "examples", file), "utf8")

@@ -6,7 +6,7 @@ import { beforeAll, describe, expect, it, onTestFinished } from "vitest"
 import { freePorts } from "../../properties/processes/real/ports.ts"
 import { containerProgram } from "../../src/cli/engines/tlc.ts"
 import { connect } from "../../src/client/index.ts"
-import { startCommand } from "../cli/server/process.ts"
+import { startCommand } from "../cli/zk-server/process.ts"
 import { root } from "./entrypoint.ts"
 
 const succeeds = (command: string, ...args: readonly string[]): boolean => spawnSync(command, args).status === 0

@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest"
 import { freePorts } from "../../properties/processes/real/ports.ts"
 import { translate } from "../../src/cli/image/variables.ts"
 import { connect } from "../../src/client/index.ts"
-import { untilServing } from "../runtime/server/accepted-connections.ts"
+import { untilServing } from "../server/accepted-connections.ts"
 import { type Container, containerWith } from "./entrypoint.ts"
 
 type Variables = Readonly<Record<string, string>>

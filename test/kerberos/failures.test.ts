@@ -5,10 +5,10 @@ import { setTimeout as pause } from "node:timers/promises"
 import { pathToFileURL } from "node:url"
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest"
 import { AuthFailed, type Client, connect, ConnectionLoss, type KerberosOptions } from "../../src/client/index.ts"
-import type { Gss } from "../../src/runtime/kerberos/gss.ts"
-import { gssInProcess } from "../../src/runtime/kerberos/system/process.ts"
+import type { Gss } from "../../src/platform/kerberos/gss.ts"
+import { gssInProcess } from "../../src/platform/kerberos/system/process.ts"
 import { newFolder } from "../apache/servers.ts"
-import { executable, startCommand } from "../cli/server/process.ts"
+import { executable, startCommand } from "../cli/zk-server/process.ts"
 import { type Kdc, realm, section, skipsKerberos, startKdc } from "./kdc.ts"
 import { idsOf, launch, loginOf, startServer, untilLogged, waiting } from "./servers.ts"
 
@@ -255,7 +255,7 @@ describe.skipIf(skipsKerberos())("Kerberos", () => {
 
 it("says what to install if the package for Kerberos is missing", async () => {
   const copy = join(newFolder(), "binding.mts")
-  cpSync(new URL("../../src/runtime/kerberos/system/binding.ts", import.meta.url), copy)
+  cpSync(new URL("../../src/platform/kerberos/system/binding.ts", import.meta.url), copy)
   const program = `console.log((await import("${pathToFileURL(copy).href}")).loadBinding())`
   const command = startCommand(["--input-type=module", "-e", program], process.execPath, { ...process.env, NODE_PATH: "" })
   await command.ended

@@ -7,7 +7,7 @@ import { fourLetters } from "../apache/four-letter-words.ts"
 import type { Installation } from "../apache/installation.ts"
 import { type ServerProcess, startApache, startProcess } from "../apache/server-process.ts"
 import { kept, newFolder } from "../apache/servers.ts"
-import { executable } from "../cli/server/process.ts"
+import { executable } from "../cli/zk-server/process.ts"
 import { type Kdc, linesOf, realm, section } from "./kdc.ts"
 
 /** The time limit of all waits. It only ends a failed test. */

@@ -1,4 +1,4 @@
-/** The inputs and settings that only `zoocheck/protocol` has. test/server has the tests of `SuccessorNamed`, `Configured` and `Committed`. */
+/** The inputs and settings that only `zoocheck/protocol` has. test/protocol/machine has the tests of `SuccessorNamed`, `Configured` and `Committed`. */
 import { describe, expect, it } from "vitest"
 import {
   createServer,
@@ -9,10 +9,10 @@ import {
   type ServerInput,
   type ServerState,
 } from "../../src/protocol/index.ts"
-import { server as ofProcess } from "../../src/server/server.ts"
-import { says, voteFor } from "../election/conversation.ts"
-import { at, leading, looking, received, run, vote } from "../server/leading.ts"
-import { lost } from "../server/role-settings.ts"
+import { server as ofProcess } from "../../src/protocol/machine/server.ts"
+import { says, voteFor } from "./election/conversation.ts"
+import { at, leading, looking, received, run, vote } from "./machine/leading.ts"
+import { lost } from "./machine/role-settings.ts"
 
 const { step } = createServer(rules)
 

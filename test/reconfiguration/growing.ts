@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { type Client, connect } from "../../src/client/index.ts"
-import { askWord } from "../../src/runtime/administration/word-client.ts"
+import { askWord } from "../../src/server/administration/word-client.ts"
 import { type ServerProcess, serverProcess } from "../../src/testing/server-process.ts"
 import { freePorts } from "../../properties/processes/real/ports.ts"
 

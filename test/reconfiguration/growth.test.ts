@@ -1,7 +1,7 @@
 /** Extends one server to an ensemble of three, with each procedure of ZooKeeper's guide and of Kubernetes operators. */
 import { afterEach, describe, expect, it } from "vitest"
 import { NewConfigNoQuorum } from "../../src/client/index.ts"
-import { retryOnLoss } from "../../src/client/recipes/retry.ts"
+import { retryOnLoss } from "../../src/client/repeat.ts"
 import { isDeep } from "../deep.ts"
 import { growing, type Growing } from "./growing.ts"
 

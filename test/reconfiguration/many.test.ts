@@ -1,7 +1,7 @@
 /** A single request changes several participants, as in the examples of ZooKeeper's guide. */
 import { afterEach, describe, expect, it } from "vitest"
 import { type Client, NewConfigNoQuorum, ReconfigInProgress } from "../../src/client/index.ts"
-import { retryOnLoss } from "../../src/client/recipes/retry.ts"
+import { retryOnLoss } from "../../src/client/repeat.ts"
 import { isDeep } from "../deep.ts"
 import { type Change, growing, type Growing } from "./growing.ts"
 

@@ -1,7 +1,7 @@
 /** The members of a running ensemble change: its quorums, its leader, and how other servers find the new members. */
 import { afterEach, describe, expect, it } from "vitest"
 import { BadArguments, BadVersion, type Client, NewConfigNoQuorum } from "../../src/client/index.ts"
-import { retryOnLoss } from "../../src/client/recipes/retry.ts"
+import { retryOnLoss } from "../../src/client/repeat.ts"
 import { growing, type Growing } from "./growing.ts"
 
 let servers: Growing | undefined

@@ -2,7 +2,7 @@
 import { closeSync, existsSync, openSync, readdirSync, readFileSync, truncateSync, writeSync } from "node:fs"
 import { join } from "node:path"
 import type { Random } from "../../../src/base/random.ts"
-import { logsIn } from "../../../src/storage/directory.ts"
+import { logsIn } from "../../../src/store/storage/directory.ts"
 
 const sectorBytes = 512
 

@@ -1,7 +1,7 @@
 /** Clients that write continuously, and record the time of each acknowledgement. */
 import { setTimeout as pause } from "node:timers/promises"
 import { type Client, connect, ConnectionLoss, type ConnectOptions, NodeExists, SessionExpired } from "../../../src/client/index.ts"
-import { openAcl } from "../../../src/tree/acl.ts"
+import { openAcl } from "../../../src/store/tree/acl.ts"
 
 const writers = 8
 

@@ -1,6 +1,6 @@
 /** The rules for changes of the voters, and the constants of module ReconfigurationCore for real configurations. */
 import type { Ensemble, ServerId } from "../../../src/base/ensemble.ts"
-import { repairRules } from "../../subjects/zab/checks/core.ts"
+import { repairRules } from "../../protocol/zab/checks/core.ts"
 
 /** The conditions that module ReconfigurationCore adds to the actions of ZabCore. spec/properties.md explains them. */
 export const changeRules = ["CountsLastConfiguration", "ChangesAfterCommit", "ChangesKeepQuorums"] as const

@@ -7,9 +7,9 @@
  * module RepairCore.
  */
 import { type Ensemble, ensembleOf, isQuorum } from "../../../src/base/ensemble.ts"
-import type { Loss } from "../../../src/server/repair.ts"
-import type { RepairEvent, TracedMember, TracedZabPacket, TracedZabServer, ZabEvent } from "../../../src/trace/event.ts"
-import type { CoreRule, RepairRule } from "../../subjects/zab/checks/core.ts"
+import type { Loss } from "../../../src/protocol/machine/repair.ts"
+import type { RepairEvent, TracedMember, TracedZabPacket, TracedZabServer, ZabEvent } from "../../../src/protocol/trace/event.ts"
+import type { CoreRule, RepairRule } from "../../protocol/zab/checks/core.ts"
 import { areNear, type ChangeRule, type Configurations } from "./changes.ts"
 
 type Step = Extract<ZabEvent, { readonly after: unknown }>

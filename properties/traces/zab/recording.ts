@@ -3,10 +3,10 @@
  * same functions that describe states of the specification.
  */
 import * as Zxid from "../../../src/base/zxid.ts"
-import { traceFormat } from "../../../src/trace/event.ts"
-import { abstraction } from "../../subjects/zab/world/abstraction.ts"
-import { applyEvent, type Event, type Happened } from "../../subjects/zab/world/step.ts"
-import { first, type Position, type Stage, type World } from "../../subjects/zab/world/world.ts"
+import { traceFormat } from "../../../src/protocol/trace/event.ts"
+import { abstraction } from "../../protocol/zab/world/abstraction.ts"
+import { applyEvent, type Event, type Happened } from "../../protocol/zab/world/step.ts"
+import { first, type Position, type Stage, type World } from "../../protocol/zab/world/world.ts"
 import type { TraceFile } from "../reading.ts"
 import { zabExplainer } from "./spec-state.ts"
 import { openZabTrace } from "./trace-file.ts"

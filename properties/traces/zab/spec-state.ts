@@ -1,7 +1,7 @@
 /** Converts states and steps of modules Synchronization and ServerView to the format of traces. */
 import * as Zxid from "../../../src/base/zxid.ts"
 import type { PlainData, PlainState } from "../../../packages/tla/src/index.ts"
-import type { TracedZabServer } from "../../../src/trace/event.ts"
+import type { TracedZabServer } from "../../../src/protocol/trace/event.ts"
 import type { Explainer } from "../diagnosis.ts"
 import { leaderReceipts } from "./event.ts"
 import { at, type Fields, messagesOf, textOf } from "../spec-event.ts"

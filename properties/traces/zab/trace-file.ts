@@ -1,5 +1,5 @@
 /** Reads traces of Zab: converts the header and the events to constants and records of module SyncTrace. */
-import { zxidNumber } from "../../subjects/election/abstraction/state.ts"
+import { zxidNumber } from "../../protocol/elections/abstraction/state.ts"
 import * as Read from "../fields.ts"
 import { type EventReader, type Header, headerFields, membersIn, traceFrom, type TraceFile } from "../reading.ts"
 import { packetReading } from "./packets.ts"

@@ -1,6 +1,6 @@
 /** The named cases: short conversations that show one statement about the protocol each. Simple ones come first. */
-import type { Operation, Request } from "../../request/request.ts"
-import { type Acl, openAcl } from "../../tree/acl.ts"
+import type { Operation, Request } from "../../store/request/request.ts"
+import { type Acl, openAcl } from "../../store/tree/acl.ts"
 import type { Guarantee } from "../live/judging/violation.ts"
 import { digestLogin } from "./connection.ts"
 import { type Action, asItIs, type Conversation, ofQuota, type Step, users } from "./conversation.ts"

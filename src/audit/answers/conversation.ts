@@ -1,10 +1,10 @@
 /** Conversations: the steps of several clients, their descriptions, and their form in a command line. */
-import { readRequest } from "../../request/reading.ts"
-import type { Operation, ReadOperation, Request } from "../../request/request.ts"
-import { opOf, writeRequest } from "../../request/writing.ts"
-import { type Acl, openAcl } from "../../tree/acl.ts"
-import * as Jute from "../../wire/jute.ts"
-import { writeInt, writerOf, writtenView } from "../../wire/jute-writer.ts"
+import { readRequest } from "../../store/request/reading.ts"
+import type { Operation, ReadOperation, Request } from "../../store/request/request.ts"
+import { opOf, writeRequest } from "../../store/request/writing.ts"
+import { type Acl, openAcl } from "../../store/tree/acl.ts"
+import * as Jute from "../../store/wire/jute.ts"
+import { writeInt, writerOf, writtenView } from "../../store/wire/jute-writer.ts"
 import { NotAudited } from "../not-audited.ts"
 
 /** The steps that are no single request, with their descriptions. */

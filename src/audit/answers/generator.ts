@@ -1,7 +1,7 @@
 /** Generates conversations with fast-check, and shrinks them. They use few nodes, so that the requests of different clients conflict. */
 import * as fc from "fast-check"
-import type { Operation, Request } from "../../request/request.ts"
-import { type Acl, openAcl } from "../../tree/acl.ts"
+import type { Operation, Request } from "../../store/request/request.ts"
+import { type Acl, openAcl } from "../../store/tree/acl.ts"
 import { digestLogin } from "./connection.ts"
 import { type Action, asItIs, clientCount, type Conversation, encoded, ofQuota, type Step, users } from "./conversation.ts"
 import { bytesOf, close, create, entry, everyAddress, get, longTtl, mode, noAddress, ofUser, setWatches } from "./requests.ts"

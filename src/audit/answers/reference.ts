@@ -1,12 +1,12 @@
 /** The reference for all answers: zoocheck's own service with the default settings, in memory and with simulated time. */
 import { lengthBytes } from "../../client/protocol/requests.ts"
-import { authenticationOf } from "../../runtime/authentication/authentication.ts"
-import { defaultServiceSettings } from "../../runtime/config/service-settings.ts"
-import { serviceSettingsOf } from "../../runtime/server/clients.ts"
-import { serviceOf } from "../../service/service.ts"
-import { apply, emptyApplied } from "../../tree/apply.ts"
-import { emptyTree } from "../../tree/tree.ts"
-import * as Jute from "../../wire/jute.ts"
+import { authenticationOf } from "../../server/client-port/authentication.ts"
+import { defaultServiceSettings } from "../../server/config/service-settings.ts"
+import { serviceSettingsOf } from "../../server/clients.ts"
+import { serviceOf } from "../../store/service/service.ts"
+import { apply, emptyApplied } from "../../store/tree/apply.ts"
+import { emptyTree } from "../../store/tree/tree.ts"
+import * as Jute from "../../store/wire/jute.ts"
 import { Broken, closedText, type Line, silentText, type Target } from "./connection.ts"
 
 const tickTimeMs = 2000

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
 import type { Random } from "../../base/random.ts"
-import type { Address } from "../../wire/address.ts"
+import type { Address } from "../../store/wire/address.ts"
 
 // Faults as pairs of shell commands: one begins the fault at a server, the other ends it.
 

@@ -7,8 +7,8 @@ import { Readable } from "node:stream"
 import { pipeline } from "node:stream/promises"
 import { TextDecoder } from "node:util"
 import { NotAudited } from "../not-audited.ts"
-import type { Entry, History, Node } from "./clients/history.ts"
-import type { LastTree } from "./judging/evidence.ts"
+import type { Entry, Node } from "./clients/history.ts"
+import type { Recorded } from "./judging/evidence.ts"
 
 /** The encodings that a byte-order mark can name. */
 const marks = [
@@ -37,14 +37,6 @@ export async function* linesOf(path: string): AsyncGenerator<string> {
     throw new NotAudited(`cannot read ${path}: ${messageOf(error)}`)
   }
   if (rest !== "") yield rest
-}
-
-/** Everything that `judge` needs. */
-export type Recorded = {
-  readonly histories: readonly History[]
-  readonly last: LastTree | undefined
-  /** The sessions of the clients that were active at the end; undefined if they are unknown. */
-  readonly living: ReadonlySet<string> | undefined
 }
 
 const formatName = "zoocheck-history"

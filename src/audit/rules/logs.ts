@@ -1,7 +1,7 @@
 /** Rules for transaction logs. */
 import * as Zxid from "../../base/zxid.ts"
-import { logName } from "../../storage/directory.ts"
-import { adjacent, isNextInEpoch } from "../../storage/log-entry.ts"
+import { logName } from "../../store/storage/directory.ts"
+import { adjacent, isNextInEpoch } from "../../store/storage/log-entry.ts"
 import { capitalized, newData, repairOr } from "../advice.ts"
 import { lacksLogFolder, mayHaveLogFolder } from "../data-folders.ts"
 import type { Jump } from "../history-hashes.ts"

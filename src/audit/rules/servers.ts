@@ -1,8 +1,8 @@
 /** Rules for one server. */
 import type { Ensemble } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
-import { logsIn, snapshotsIn } from "../../storage/directory.ts"
-import { discardedSnapshot, isMovedAside } from "../../storage/loss.ts"
+import { logsIn, snapshotsIn } from "../../store/storage/directory.ts"
+import { discardedSnapshot, isMovedAside } from "../../store/storage/loss.ts"
 import { newData, ownReleases, repairOr } from "../advice.ts"
 import { counted, forEachServer, type Rule } from "../rule.ts"
 import type { ServerFacts } from "../server-facts.ts"

@@ -2,7 +2,7 @@
 import { mkdirSync, rmSync, statSync, writeFileSync } from "node:fs"
 import { join, resolve } from "node:path"
 import type { Ensemble, ServerId } from "../../base/ensemble.ts"
-import { readBytes } from "../../runtime/config/files.ts"
+import { readBytes } from "../../platform/small-files.ts"
 import { NotAudited } from "../not-audited.ts"
 import { wireChecker } from "./checker.ts"
 import { newFileMark, type PlanOptions, planWire, type WirePlan, type WireServer } from "./configuration.ts"

@@ -5,12 +5,12 @@
 import { isUtf8 } from "node:buffer"
 import { join } from "node:path"
 import type { Ensemble, ServerId } from "../../base/ensemble.ts"
-import { type Problem, problemLine } from "../../runtime/config/settings-reader.ts"
-import { isWildcard } from "../../wire/address.ts"
-import { isMembershipKey, membersIn, readMembership } from "../../runtime/config/membership.ts"
-import { isMarked, readBytes, readNamed, textOf } from "../../runtime/config/files.ts"
-import { type Entry, type FileEntry, parseProperties } from "../../runtime/config/properties.ts"
-import { type Address, readServerLine, type ServerLine } from "../../runtime/config/server-line.ts"
+import { type Problem, problemLine } from "../../server/config/settings-reader.ts"
+import { isWildcard } from "../../store/wire/address.ts"
+import { isMembershipKey, membersIn, readMembership } from "../../server/config/membership.ts"
+import { isMarked, readBytes, readNamed, textOf } from "../../platform/small-files.ts"
+import { type Entry, type FileEntry, parseProperties } from "../../server/config/properties.ts"
+import { type Address, readServerLine, type ServerLine } from "../../server/config/server-line.ts"
 import { NotAudited } from "../not-audited.ts"
 
 /** The ports of a server, and the addresses under which the proxy reaches them. */

@@ -2,8 +2,8 @@
 import type { ServerId } from "../../base/ensemble.ts"
 import { processClock } from "../../client/clock.ts"
 import { fifoOf } from "../../client/protocol/fifo.ts"
-import { packetTypes } from "../../wire/quorum-packet.ts"
-import type { WirePacket } from "../../wire/quorum-packet-contents.ts"
+import { packetTypes } from "../../store/wire/quorum-packet.ts"
+import type { WirePacket } from "../../store/wire/quorum-packet-contents.ts"
 import type { Gate, Message } from "./observed-connection.ts"
 
 // Rules that disturb the traffic between servers, to provoke rare interleavings. A rule is one line:

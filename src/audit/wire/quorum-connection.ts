@@ -4,8 +4,8 @@
  * Learner.registerWithLeader, Learner.syncWithLeader, LearnerHandler.run.)
  */
 import type { ServerId } from "../../base/ensemble.ts"
-import type { PacketSender } from "../../wire/quorum-packet.ts"
-import type { WirePacket } from "../../wire/quorum-packet-contents.ts"
+import type { PacketSender } from "../../store/wire/quorum-packet.ts"
+import type { WirePacket } from "../../store/wire/quorum-packet-contents.ts"
 import { numberOf, zxidText } from "../live/clients/history.ts"
 import { follows, isMarker, markerOf, type Term, type Terms } from "./terms.ts"
 import type { Transactions } from "./transactions.ts"

@@ -5,8 +5,8 @@
  */
 import { type Ensemble, isQuorum, type ServerId } from "../../base/ensemble.ts"
 import { firstCounter } from "../../base/zxid.ts"
-import type { Notification } from "../../election/notification.ts"
-import { isWithoutVote, skippedEpochs } from "../../server/repair.ts"
+import type { Notification } from "../../protocol/election/notification.ts"
+import { isWithoutVote, skippedEpochs } from "../../protocol/machine/repair.ts"
 import { epochOf, zxidText } from "../live/clients/history.ts"
 import { type Problem, problem, problemExcept, type WireRule } from "./violation.ts"
 

@@ -1,8 +1,8 @@
 /** Compares the contents of transactions. Two different transactions with the same zxid mean that servers have different data. */
 import { fifoOf } from "../../client/protocol/fifo.ts"
-import { emptyBody, emptyLayout, locate, locateSub } from "../../tree/txn-layout.ts"
-import { txnType } from "../../tree/txn.ts"
-import { readerOf } from "../../wire/jute.ts"
+import { emptyBody, emptyLayout, locate, locateSub } from "../../store/tree/txn-layout.ts"
+import { txnType } from "../../store/tree/txn.ts"
+import { readerOf } from "../../store/wire/jute.ts"
 import { zxidText } from "../live/clients/history.ts"
 import { type Problem, problem } from "./violation.ts"
 

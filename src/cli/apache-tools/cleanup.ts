@@ -1,15 +1,15 @@
 /** Removes old snapshots and logs of the server whose zoo.cfg is in the folder ZOOCFGDIR. (Apache: zkCleanup.sh, PurgeTxnLog.) */
 import { existsSync, lstatSync, statSync } from "node:fs"
 import { join } from "node:path"
-import { readDataFolders } from "../../runtime/config/data-folders.ts"
-import type { Folders } from "../../runtime/disk/file-steps.ts"
-import { foldersOf, makeFolder, readFolders } from "../../runtime/disk/folders.ts"
-import { purgeFolders } from "../../runtime/disk/purging.ts"
-import { logsIn, refusalText, snapshotsIn } from "../../storage/directory.ts"
-import { retainedMin } from "../../storage/purge.ts"
-import { misplacedFile } from "../../storage/recovery.ts"
+import { readDataFolders } from "../../server/config/data-folders.ts"
+import type { Folders } from "../../server/disk/file-steps.ts"
+import { foldersOf, makeFolder, readFolders } from "../../server/disk/folders.ts"
+import { purgeFolders } from "../../server/disk/purging.ts"
+import { logsIn, refusalText, snapshotsIn } from "../../store/storage/directory.ts"
+import { retainedMin } from "../../store/storage/purge.ts"
+import { misplacedFile } from "../../store/storage/recovery.ts"
 import { dateFormat, localeOf } from "../java-date.ts"
-import { configFileOf } from "../server/script-paths.ts"
+import { configFileOf } from "../zk-server/script-paths.ts"
 import { type Console, ToolFailure, unexpectedError } from "./tool.ts"
 
 const usage = `usage: zkCleanup.sh [DIR] -n COUNT

@@ -1,13 +1,13 @@
 /** Creates the data directories of a new server. With `--force`, removes existing data. (Apache: zkServer-initialize.sh.) */
 import { existsSync, readdirSync, readFileSync, readlinkSync, realpathSync, renameSync, rmSync, writeFileSync } from "node:fs"
 import { dirname, join, resolve } from "node:path"
-import { type DataFolders, initialize, readDataFolders } from "../../runtime/config/data-folders.ts"
-import type { Environment } from "../../runtime/config/java-properties.ts"
-import { ownerText, takeFolders } from "../../runtime/disk/folder-owner.ts"
-import { foldersOf, makeFolder } from "../../runtime/disk/folders.ts"
-import { readMyId } from "../../storage/number-file.ts"
-import { isServer, pidIn } from "../server/running-process.ts"
-import { configFileOf, pidFileOf } from "../server/script-paths.ts"
+import { type DataFolders, initialize, readDataFolders } from "../../server/config/data-folders.ts"
+import type { Environment } from "../../server/config/java-properties.ts"
+import { ownerText, takeFolders } from "../../server/disk/folder-owner.ts"
+import { foldersOf, makeFolder } from "../../server/disk/folders.ts"
+import { readMyId } from "../../store/storage/number-file.ts"
+import { isServer, pidIn } from "../zk-server/running-process.ts"
+import { configFileOf, pidFileOf } from "../zk-server/script-paths.ts"
 import { type Console, ToolFailure, unexpectedError } from "./tool.ts"
 
 const usage = `usage: zkServer-initialize.sh [--configfile=FILE] [--myid=ID] [--force]

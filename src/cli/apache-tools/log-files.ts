@@ -2,10 +2,10 @@
 import { closeSync, fsyncSync, ftruncateSync, openSync, renameSync, rmSync, writeSync } from "node:fs"
 import { basename, dirname, join } from "node:path"
 import * as Zxid from "../../base/zxid.ts"
-import { readInParts } from "../../runtime/disk/file-reading.ts"
-import { adler32 } from "../../storage/adler32.ts"
-import { fileInput, type FileReading, type FileRequest, Unreadable } from "../../storage/directory.ts"
-import { inLog } from "../../storage/file-step.ts"
+import { readInParts } from "../../server/disk/file-reading.ts"
+import { adler32 } from "../../store/storage/adler32.ts"
+import { fileInput, type FileReading, type FileRequest, Unreadable } from "../../store/storage/directory.ts"
+import { inLog } from "../../store/storage/file-step.ts"
 import {
   durableMark,
   durableMarkAt,
@@ -16,10 +16,10 @@ import {
   readMark,
   writeEntry,
   zxidOf,
-} from "../../storage/log-entry.ts"
-import { isZero, txnBytesMax } from "../../storage/log-scan.ts"
-import { defaultPreallocBytes, paddedSize } from "../../storage/log-writer.ts"
-import type { Input, Reading } from "../../wire/input.ts"
+} from "../../store/storage/log-entry.ts"
+import { isZero, txnBytesMax } from "../../store/storage/log-scan.ts"
+import { defaultPreallocBytes, paddedSize } from "../../store/storage/log-writer.ts"
+import type { Input, Reading } from "../../store/wire/input.ts"
 import { type Console, invalidInvocation, ToolFailure, unexpectedError } from "./tool.ts"
 
 // Opens a log for the tools, and reads its header. (Apache: FileHeader.)

@@ -1,8 +1,8 @@
 /** The tools that show and compare the number of nodes and the size of the data in the subtrees of snapshots. */
 import { basename } from "node:path"
-import { findText, nextBelow, pathTextAt } from "../../tree/reading.ts"
-import * as Row from "../../tree/row.ts"
-import type { Tree } from "../../tree/tree.ts"
+import { findText, nextBelow, pathTextAt } from "../../store/tree/reading.ts"
+import * as Row from "../../store/tree/row.ts"
+import type { Tree } from "../../store/tree/tree.ts"
 import { childrenAt, fileProblem, loadSnapshot } from "./snapshot.ts"
 import { type Console, invalidInvocation, type Option, parseOptions, ToolFailure, unexpectedError } from "./tool.ts"
 

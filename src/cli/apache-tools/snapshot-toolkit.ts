@@ -1,8 +1,8 @@
 /** Prints the nodes and sessions in a snapshot. (Apache: SnapshotFormatter.) */
 import * as Zxid from "../../base/zxid.ts"
-import { znodeOf, type Znode } from "../../tree/content.ts"
-import { countsOf } from "../../tree/reading.ts"
-import type { Tree } from "../../tree/tree.ts"
+import { znodeOf, type Znode } from "../../store/tree/content.ts"
+import { countsOf } from "../../store/tree/reading.ts"
+import type { Tree } from "../../store/tree/tree.ts"
 import { dateText } from "../java-date.ts"
 import { childrenAt, fileProblem, inJavaOrder, loadSnapshot, longHash } from "./snapshot.ts"
 import { type Console, invalidInvocation, ToolFailure } from "./tool.ts"

@@ -1,6 +1,6 @@
 /** The parts that all tools share: errors, the terminal, and the parser of command lines. */
 import { readSync, writeSync } from "node:fs"
-import type { Environment } from "../../runtime/config/java-properties.ts"
+import type { Environment } from "../../server/config/java-properties.ts"
 
 /** The error of a tool that cannot continue. */
 export class ToolFailure extends Error {

@@ -9,7 +9,7 @@ import { readHistory } from "../../audit/history.ts"
 import { NotAudited } from "../../audit/not-audited.ts"
 import type { Filter } from "../../audit/transactions.ts"
 import * as Zxid from "../../base/zxid.ts"
-import { txnType } from "../../tree/txn.ts"
+import { txnType } from "../../store/tree/txn.ts"
 import { noSteps, type Output, processSteps, type StepDisplay, toStandardOutput } from "./terminal.ts"
 
 /** The options as the user wrote them; undefined for those that were not given. */

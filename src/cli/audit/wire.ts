@@ -10,7 +10,7 @@ import { type FaultRule, InvalidRule, parseFaultRule, parseFaultRules } from "..
 import { refusalOf } from "../../audit/wire/observed-run.ts"
 import { comparingLine, eventLines, lastStep, resultLines, startLines, wireExitCode } from "../../audit/wire/text.ts"
 import { NotAudited } from "../../audit/not-audited.ts"
-import { readNamed } from "../../runtime/config/files.ts"
+import { readNamed } from "../../platform/small-files.ts"
 import { type WireRule, wireRules } from "../../audit/wire/violation.ts"
 import { compareInThread } from "./specification-thread.ts"
 import { untilSecondStop } from "./terminal.ts"

@@ -3,7 +3,7 @@ import { spawn } from "node:child_process"
 import { existsSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import * as Effect from "effect/Effect"
-import { makeFolder } from "../../runtime/disk/folders.ts"
+import { makeFolder } from "../../server/disk/folders.ts"
 import type { CommandLine } from "./tlc.ts"
 
 /** The exit of a child and its output. */

@@ -1,6 +1,6 @@
 /** The status of a running ensemble, and its display. */
 import { duration, type Screen } from "../check-model/progress.ts"
-import { loopback, type ServerLayout } from "./layout.ts"
+import { loopback, type ServerLayout } from "../../testing/local-layout.ts"
 
 // Derives the status of an ensemble from the answers of its servers: the leader, its epoch, and the fail-overs.
 

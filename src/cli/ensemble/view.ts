@@ -8,7 +8,7 @@ import { explanationsOf } from "../../page/manual.ts"
 import { pageOf, pageParts } from "../../page/page.ts"
 import { type RecordedEvent, RecordedRun } from "../../page/recorded-run.ts"
 import type { Message, Run, Step } from "../../page/run.ts"
-import { loopback } from "./layout.ts"
+import { loopback } from "../../testing/local-layout.ts"
 import type { ServerStatus } from "./status.ts"
 
 /** The commands of the buttons. */

@@ -1,7 +1,7 @@
 /** Translates the variables of Confluent's and Bitnami's images into those of the official image, and into settings of zoo.cfg. */
-import type { Environment } from "../../runtime/config/java-properties.ts"
-import { knownKeys, type ReadKey } from "../../runtime/config/keys.ts"
-import type { ReadFile } from "../../runtime/config/settings-reader.ts"
+import type { ReadFile } from "../../platform/small-files.ts"
+import type { Environment } from "../../server/config/java-properties.ts"
+import { knownKeys, type ReadKey } from "../../server/config/keys.ts"
 
 export type Translation = {
   /** Variables for the entrypoint and the server. */

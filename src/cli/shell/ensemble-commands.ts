@@ -2,7 +2,7 @@
 import { readFile } from "node:fs/promises"
 import { statOf } from "../../client/client.ts"
 import { readOutsideChroot } from "../../client/read.ts"
-import { versionText } from "../../runtime/administration/version.ts"
+import { versionText } from "../../server/administration/version.ts"
 import { type Call, type ShellCommand, statLines, UsageError } from "./shell-command.ts"
 
 const configPath = "/zookeeper/config"

@@ -4,7 +4,7 @@ import type { ClientError } from "../../client/failure.ts"
 import type { Acl, Stat } from "../../client/index.ts"
 import { childOf } from "../../client/protocol/path.ts"
 import { unless } from "../../client/recipes/retry.ts"
-import { openAcl } from "../../tree/acl.ts"
+import { openAcl } from "../../store/tree/acl.ts"
 import {
   aclLines,
   type Call,

@@ -3,14 +3,15 @@ import type { ConnectionOptions } from "node:tls"
 import * as Effect from "effect/Effect"
 import type { LoginOptions } from "../../client/connect.ts"
 import type { KerberosOptions } from "../../client/kerberos.ts"
-import { readNamed } from "../../runtime/config/files.ts"
-import { clientVariables, type Environment, propertiesOf } from "../../runtime/config/java-properties.ts"
-import { keyOfProperty } from "../../runtime/config/keys.ts"
-import { type KerberosLogin, loginFile, readClientLogin } from "../../runtime/config/login-config.ts"
-import { parseProperties } from "../../runtime/config/properties.ts"
-import { readTls } from "../../runtime/config/security-keys.ts"
-import { defaultServiceSettings } from "../../runtime/config/service-settings.ts"
-import { type Problem, problemLine, type Setting, settingsReader } from "../../runtime/config/settings-reader.ts"
+import type { KerberosLogin } from "../../platform/kerberos/settings.ts"
+import { readNamed } from "../../platform/small-files.ts"
+import { clientVariables, type Environment, propertiesOf } from "../../server/config/java-properties.ts"
+import { keyOfProperty } from "../../server/config/keys.ts"
+import { loginFile, readClientLogin } from "../../server/config/login-config.ts"
+import { parseProperties } from "../../server/config/properties.ts"
+import { readTls } from "../../server/config/security-keys.ts"
+import { defaultServiceSettings } from "../../server/config/service-settings.ts"
+import { type Problem, problemLine, type Setting, settingsReader } from "../../server/config/settings-reader.ts"
 
 // Reads the TLS options of the shell from zkCli's properties, in the file of `-client-configuration` or in CLIENT_JVMFLAGS.
 
@@ -45,7 +46,7 @@ export const tlsOptionsFrom = async (file: string | undefined, environment: Envi
   const reading = settingsReader(file ?? "CLIENT_JVMFLAGS", given, problems, [], readNamed)
   const settings = readTls(reading, defaultServiceSettings(1).tls)
   if (problems.length > 0) throw new TlsConfigurationError(problems.map(problemLine).join("\n"))
-  const { readClientTls } = await import("../../runtime/client-port/tls/security.ts")
+  const { readClientTls } = await import("../../server/tls/security.ts")
   const options = await Effect.runPromise(readClientTls(settings))
   return isTrue("ssl.hostnameVerification", true) ? options : { ...options, checkServerIdentity: () => undefined }
 }

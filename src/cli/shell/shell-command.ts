@@ -1,7 +1,7 @@
 /** The parts that the shell's commands share: their interface, their arguments, and the formats of results and errors. */
 import * as errors from "../../client/error.ts"
 import type { Acl, Client, Stat, WatchEvent } from "../../client/index.ts"
-import { errorCode } from "../../request/error-code.ts"
+import { errorCode } from "../../store/request/error-code.ts"
 import { dateText } from "../java-date.ts"
 
 /** The arguments of a command, its client and its outputs. */

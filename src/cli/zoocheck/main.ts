@@ -23,7 +23,7 @@ const run = async (args: readonly string[]): Promise<void> => {
     process.exitCode = printImageVariables(process.env)
     return
   }
-  const { fastStartOptions, runServer } = await import("../server/fast-start.ts")
+  const { fastStartOptions, runServer } = await import("../zk-server/fast-start.ts")
   const options = fastStartOptions(args)
   if (options === undefined) {
     const { runZoocheck } = await import("./command.ts")

@@ -9,8 +9,8 @@
  * child that the client may not read. But they keep several registrations, so watches of children are also registered beside a recursive one.
  */
 import type { Zxid } from "../../base/zxid.ts"
-import { eventType } from "../../request/reply.ts"
-import type { Request } from "../../request/request.ts"
+import { eventType } from "../../store/request/reply.ts"
+import type { Request } from "../../store/request/request.ts"
 import { fifoOf } from "./fifo.ts"
 import { parentOf, upwards } from "./path.ts"
 

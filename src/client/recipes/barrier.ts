@@ -4,9 +4,10 @@ import type { Client } from "../client.ts"
 import { unlessAborted } from "../clock.ts"
 import { BadArguments, BadVersion, NodeExists, NoNode } from "../error.ts"
 import { childOf, nameOf, parentOf } from "../protocol/path.ts"
+import { retryOnLoss } from "../repeat.ts"
 import { below } from "./parents.ts"
 import { endWatch, named, type Reads, type RecipeClient } from "./recipe-client.ts"
-import { childrenOf, readWatched, retryOnLoss, throughOutages, unless, untilCurrent, untilDeleted, untilWritten } from "./retry.ts"
+import { childrenOf, readWatched, throughOutages, unless, untilCurrent, untilDeleted, untilWritten } from "./retry.ts"
 import { inQueue, inQueueOrder, join, leave, rejoining } from "./wait-queue.ts"
 
 // A barrier: a node that blocks clients as long as it exists. (Curator: DistributedBarrier.)

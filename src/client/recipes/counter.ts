@@ -6,8 +6,9 @@ import type { Options } from "../ask.ts"
 import { withJson } from "../client.ts"
 import { BadArguments, BadVersion, NoNode } from "../error.ts"
 import type { TransactionPart } from "../operations.ts"
+import { repeatIf, retryOnLoss } from "../repeat.ts"
 import { below, keepNode } from "./parents.ts"
-import { isOneOf, provideNode, repeatIf, retryOnLoss, unless } from "./retry.ts"
+import { isOneOf, provideNode, unless } from "./retry.ts"
 import { inBatch, type MakeChanges, type TransactionClient, transactOnce } from "./transactions.ts"
 
 /** The values before and after a change. */

@@ -5,10 +5,11 @@ import type { Client } from "../client.ts"
 import { clockOf } from "../clock.ts"
 import { BadArguments } from "../error.ts"
 import { childOf, pathProblem } from "../protocol/path.ts"
+import { retryOnLoss } from "../repeat.ts"
 import { type Cache, childrenCache } from "./cache.ts"
 import { group } from "./group.ts"
 import { persistentNode, type PersistentNodeOptions } from "./persistent-node.ts"
-import { childrenOf, retryOnLoss } from "./retry.ts"
+import { childrenOf } from "./retry.ts"
 
 /** An instance of a service, with the fields of the JSON in its node. */
 export type ServiceInstance<Payload = unknown> = {

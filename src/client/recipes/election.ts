@@ -8,10 +8,11 @@ import { clockOf, sleep } from "../clock.ts"
 import { NoNode, SessionClosed } from "../error.ts"
 import { eventQueue } from "../events.ts"
 import { childOf } from "../protocol/path.ts"
+import { retryOnLoss } from "../repeat.ts"
 import { named, type ReadingClient, type Reads, type RecipeClient } from "./recipe-client.ts"
 import { contenderKinds, contenderNames, contendersIn, untilContenders, waitForTurn } from "./wait-queue.ts"
 import { type Lease, leaseOf } from "./lease.ts"
-import { childrenOf, linkedTo, retry, retryAcquiring, retryOnLoss, unless, untilDeleted } from "./retry.ts"
+import { childrenOf, linkedTo, retry, retryAcquiring, unless, untilDeleted } from "./retry.ts"
 
 /** Options of a candidate. */
 export type CandidateOptions = Options & {

@@ -7,10 +7,11 @@ import { endingOf } from "../failure.ts"
 import type { Data } from "../operations.ts"
 import { childOf, nameOf } from "../protocol/path.ts"
 import { isOver } from "../protocol/session-types.ts"
+import { retryOnLoss } from "../repeat.ts"
 import { type Cache, childrenCache } from "./cache.ts"
 import { lock } from "./lock.ts"
 import { type PersistentNode, persistentNode, type PersistentNodeOptions } from "./persistent-node.ts"
-import { childrenOf, forever, ifExists, retryAcquiring, retryOnLoss } from "./retry.ts"
+import { childrenOf, forever, ifExists, retryAcquiring } from "./retry.ts"
 
 // Group membership. (Curator: GroupMember; kazoo: Party.)
 

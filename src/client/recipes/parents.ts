@@ -5,7 +5,7 @@
  * - All other nodes are persistent. The client that has created one deletes it when it is empty, unless somebody has changed it.
  */
 import { isDeepStrictEqual } from "node:util"
-import { openAcl, readOnlyAcl } from "../../tree/acl.ts"
+import { openAcl, readOnlyAcl } from "../../store/tree/acl.ts"
 import type { Options } from "../ask.ts"
 import { type Client, hasEnded, type PartResult, type Stat } from "../client.ts"
 import { sleep } from "../clock.ts"
@@ -13,8 +13,9 @@ import { BadVersion, NoAuth, NodeExists, NoNode, NotEmpty, Unimplemented } from 
 import { isClientError, withDetails } from "../failure.ts"
 import type { CreateOptions, TransactionPart } from "../operations.ts"
 import { childOf, parentOf } from "../protocol/path.ts"
+import { repeatIf } from "../repeat.ts"
 import { perClient } from "./recipe-client.ts"
-import { isOneOf, provided, provideNode, repeatIf, retry, unless } from "./retry.ts"
+import { isOneOf, provided, provideNode, retry, unless } from "./retry.ts"
 
 type Creator = Pick<Client, "create">
 

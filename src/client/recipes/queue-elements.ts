@@ -12,10 +12,11 @@ import { unlessAborted } from "../clock.ts"
 import { ConnectionLoss, NoNode, SessionClosed, SessionExpired, SessionMoved, ThrottledOp } from "../error.ts"
 import type { TransactionPart } from "../operations.ts"
 import { childOf, nameOf } from "../protocol/path.ts"
+import { mayBeDone, retryOnLoss } from "../repeat.ts"
 import { type Lease, leaseOf } from "./lease.ts"
 import type { RecipeClient } from "./recipe-client.ts"
 import { keptDuring } from "./parents.ts"
-import { cleanUp, isOneOf, mayBeDone, retryOnLoss, unless } from "./retry.ts"
+import { cleanUp, isOneOf, unless } from "./retry.ts"
 import { type TransactionClient, transactOnce } from "./transactions.ts"
 
 /** Priorities of elements. Elements with a smaller number are taken first. */

@@ -9,6 +9,7 @@ import { clockOf, sleep } from "../clock.ts"
 import { BadArguments, BadVersion, NodeExists, NoNode, NoWatcher } from "../error.ts"
 import { bytesOf, type Data, type TransactionPart } from "../operations.ts"
 import { childOf, nameOf } from "../protocol/path.ts"
+import { mayBeDone } from "../repeat.ts"
 import {
   type Element,
   elementPrefix,
@@ -26,7 +27,7 @@ import {
 } from "./queue-elements.ts"
 import { endWatch, perClient, type Watching } from "./recipe-client.ts"
 import { below, keptDuring, provideParent } from "./parents.ts"
-import { childrenOf, ifExists, mayBeDone, unless, untilChanged, untilCurrent } from "./retry.ts"
+import { childrenOf, ifExists, unless, untilChanged, untilCurrent } from "./retry.ts"
 import { inBatch, type MakeChanges, transactOnce } from "./transactions.ts"
 import { type ContenderNodes, createContender, leaveSoon } from "./wait-queue.ts"
 

@@ -14,7 +14,8 @@ import {
   SessionMoved,
   ThrottledOp,
 } from "../error.ts"
-import { type ClientError, detailOf, isClientError, withDetails } from "../failure.ts"
+import { withDetails } from "../failure.ts"
+import { notingChanges, mayBeDone, repeatIf, retryOnLoss } from "../repeat.ts"
 import { endWatch, type Reads, type Watching } from "./recipe-client.ts"
 
 /** Options of `retry`. */
@@ -49,30 +50,6 @@ export const isOneOf =
 const isTransient = (client: object, error: unknown): boolean =>
   error instanceof ConnectionLoss || error instanceof ThrottledOp || error instanceof SessionMoved || isRecoverable(client, error)
 
-/** True if the connection was lost between a request and its reply. */
-export const isReplyLost = (error: unknown): error is ConnectionLoss => error instanceof ConnectionLoss && error.sent
-
-/** True for the error of a change that the servers may have made. */
-export const mayBeDone = (error: unknown): error is ClientError => isClientError(error) && error.mayBeDone
-
-/**
- * Wraps an attempt that is repeated. If an earlier attempt may have made a change, a later error says so, too. Otherwise an
- * application would believe that nothing was done, because the last attempt was not even sent.
- */
-const notingChanges = <A>(attempt: () => Promise<A>): (() => Promise<A>) => {
-  let isUnknown = false
-  return async () => {
-    try {
-      return await attempt()
-    } catch (error) {
-      isUnknown ||= mayBeDone(error)
-      if (!isUnknown || !isClientError(error) || error.mayBeDone) throw error
-      const detail = [detailOf(error), "an earlier attempt may have made the change"].filter(Boolean).join("; ")
-      throw withDetails(error, { mayBeDone: true, detail })
-    }
-  }
-}
-
 /**
  * Like `retry`, for an attempt that acquires something, such as a lease. The attempt itself must end when the signal is aborted. Its result is
  * returned even if the signal was aborted in the meantime, so that the caller can release it.
@@ -105,28 +82,6 @@ export const retryAcquiring = async <A>(
  */
 export const retry = <A>(client: object, attempt: () => Promise<A>, options: RetryOptions = {}): Promise<A> =>
   retryAcquiring(client, () => unlessAborted(options.signal, attempt()), options)
-
-/**
- * Repeats an idempotent request as long as the connection is lost before its reply.
- * @throws ConnectionLoss if there was no connection for the whole session timeout
- */
-export const retryOnLoss = <A>(attempt: () => Promise<A>): Promise<A> => repeatIf(isReplyLost, notingChanges(attempt))
-
-/** Repeats an attempt as long as it fails with an expected error. Calls `remedy` before each repetition. */
-export const repeatIf = async <A>(
-  isExpected: (error: unknown) => boolean,
-  attempt: () => Promise<A>,
-  remedy?: () => Promise<unknown>,
-): Promise<A> => {
-  while (true) {
-    try {
-      return await attempt()
-    } catch (error) {
-      if (!isExpected(error)) throw error
-    }
-    if (remedy !== undefined) await remedy()
-  }
-}
 
 /** Repeats a wait after a long outage or an expired session, if the client renews its session. The reason of an abort can be such an error, too. */
 export const throughOutages = <A>(client: object, { signal }: Options, wait: () => Promise<A>): Promise<A> =>

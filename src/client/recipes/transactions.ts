@@ -7,9 +7,10 @@ import { BadArguments, BadVersion, ConnectionLoss, MarshallingError, NoAuth, NoN
 import { isClientError, withDetails } from "../failure.ts"
 import type { TransactionPart } from "../operations.ts"
 import { childOf, parentOf, upwards } from "../protocol/path.ts"
+import { isReplyLost, repeatIf, retryOnLoss } from "../repeat.ts"
 import { perClient, type Reads } from "./recipe-client.ts"
 import { below, provideContainer } from "./parents.ts"
-import { isOneOf, isReplyLost, provideNode, repeatIf, retryOnLoss, retryOnOverload, unless, untilWritten } from "./retry.ts"
+import { isOneOf, provideNode, retryOnOverload, unless, untilWritten } from "./retry.ts"
 
 // Transactions that are executed exactly once, even if connections are lost. Each transaction also writes a number to an
 // ephemeral node of this client, the receipt. If the reply is lost, the number in the receipt shows if the transaction was

@@ -9,20 +9,10 @@ import { unlessAborted } from "../clock.ts"
 import { BadArguments, NoAuth, NoNode, SessionExpired } from "../error.ts"
 import type { CreateOptions, Data } from "../operations.ts"
 import { childOf, nameOf } from "../protocol/path.ts"
+import { isReplyLost, retryOnLoss } from "../repeat.ts"
 import { endWatch, perClient, type ReadingClient, type Reads, type RecipeClient } from "./recipe-client.ts"
 import { below, keeperName, type Provide, provideContainer } from "./parents.ts"
-import {
-  childrenOf,
-  cleanUp,
-  isReplyLost,
-  linkedTo,
-  readWatched,
-  retryOnLoss,
-  throughOutages,
-  unless,
-  untilChanged,
-  untilWritten,
-} from "./retry.ts"
+import { childrenOf, cleanUp, linkedTo, readWatched, throughOutages, unless, untilChanged, untilWritten } from "./retry.ts"
 
 // Names of the nodes of contenders, which are clients that wait for a lock or a leadership. Clients with other libraries can wait in the same
 // queue. The server appends a sequence number to each name, and all libraries sort by this number. But each one finds it only after certain texts:

@@ -9,8 +9,8 @@ import { profiles } from "../../../src/audit/answers/profiles.ts"
 import { referenceTarget } from "../../../src/audit/answers/reference.ts"
 import { acceptedFrom, exitCodeOf } from "../../../src/audit/answers/report.ts"
 import { runSuite, type SuiteOptions, type SuiteResult } from "../../../src/audit/answers/suite.ts"
-import { errorCode } from "../../../src/request/error-code.ts"
-import { opCode } from "../../../src/request/request.ts"
+import { errorCode } from "../../../src/store/request/error-code.ts"
+import { opCode } from "../../../src/store/request/request.ts"
 
 const run = (target: Target, given: Partial<SuiteOptions> = {}): Promise<SuiteResult> =>
   runSuite({

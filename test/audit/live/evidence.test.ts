@@ -3,7 +3,7 @@ import { expect, it } from "vitest"
 import { programFor } from "../../../src/audit/live/bug-report.ts"
 import type { History, Node } from "../../../src/audit/live/clients/history.ts"
 import { judge } from "../../../src/audit/live/judging/verdict.ts"
-import { errorCode } from "../../../src/request/error-code.ts"
+import { errorCode } from "../../../src/store/request/error-code.ts"
 
 it("reads the node whose final state is part of the contradiction", () => {
   const node: Node = { data: "1", czxid: 2, mzxid: 2, version: 0, owner: "" }

@@ -1,7 +1,7 @@
 // The judge accepts the histories of a perfect server, and finds each mistake that is planted into them.
 import { describe, expect, it } from "vitest"
 import type { Entry, Node } from "../../../src/audit/live/clients/history.ts"
-import type { Recorded } from "../../../src/audit/live/history-file.ts"
+import type { Recorded } from "../../../src/audit/live/judging/evidence.ts"
 import { type Guarantee, judge } from "../../../src/audit/live/judging/verdict.ts"
 import { Random } from "../../../src/base/random.ts"
 import { generateHistory } from "./generated-history.ts"

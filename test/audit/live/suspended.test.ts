@@ -6,9 +6,9 @@ import { judge } from "../../../src/audit/live/judging/verdict.ts"
 import { requestFrames } from "../../../src/client/protocol/requests.ts"
 import type { Session } from "../../../src/client/protocol/session-types.ts"
 import type { Transport } from "../../../src/client/transport.ts"
-import { writeConnectResponse } from "../../../src/request/connect.ts"
-import { writeReplyHeader } from "../../../src/request/reply.ts"
-import * as Write from "../../../src/wire/jute-writer.ts"
+import { writeConnectResponse } from "../../../src/store/request/connect.ts"
+import { writeReplyHeader } from "../../../src/store/request/reply.ts"
+import * as Write from "../../../src/store/wire/jute-writer.ts"
 
 const address = { host: "zk", port: 2181 }
 const passwd = new Uint8Array(16)

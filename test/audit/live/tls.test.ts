@@ -13,7 +13,7 @@ import { ensemble, type TestEnsemble } from "../../../src/testing/index.ts"
 import { newFolder } from "../../apache/servers.ts"
 import { runCommand } from "./run-command.ts"
 
-const fixture = (name: string): string => fileURLToPath(new URL(`../../runtime/client-port/fixtures/${name}`, import.meta.url))
+const fixture = (name: string): string => fileURLToPath(new URL(`../../server/client-port/fixtures/${name}`, import.meta.url))
 
 const properties = (given: Readonly<Record<string, string | boolean>>): string => {
   const file = join(newFolder(), "client.cfg")

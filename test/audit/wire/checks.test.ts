@@ -5,7 +5,7 @@ import { uninitialized } from "../../../src/base/zxid.ts"
 import { wireChecker } from "../../../src/audit/wire/checker.ts"
 import { transactionsSeen } from "../../../src/audit/wire/transactions.ts"
 import { type WireRule, wireRules, type WireViolation } from "../../../src/audit/wire/violation.ts"
-import { encodePacket } from "../../../src/wire/quorum-packet-contents.ts"
+import { encodePacket } from "../../../src/store/wire/quorum-packet-contents.ts"
 import { between, joining, joiningLate, type Line, txn, violationsIn, type Vote } from "./conversation.ts"
 
 const empty = { epoch: 0, counter: 0 }

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, describe, expect, it } from "vitest"
 import { planWire } from "../../../src/audit/wire/configuration.ts"
-import { parseZooCfg } from "../../../src/runtime/config/zoo-cfg.ts"
+import { parseZooCfg } from "../../../src/server/config/zoo-cfg.ts"
 
 const root = mkdtempSync(join(tmpdir(), "zoocheck-wire-test-"))
 afterAll(() => rmSync(root, { recursive: true }))

@@ -3,9 +3,9 @@ import { describe, expect, it } from "vitest"
 import { faultsOf, type Lane, laneOf, parseFaultRule, parseFaultRules, ringAfter } from "../../../src/audit/wire/faults.ts"
 import { majority } from "../../../src/base/ensemble.ts"
 import { wireChecker } from "../../../src/audit/wire/checker.ts"
-import { encodeNotification, frame } from "../../../src/wire/notification.ts"
-import { encodeHandshake } from "../../../src/wire/handshake.ts"
-import { encodePacket } from "../../../src/wire/quorum-packet-contents.ts"
+import { encodeNotification, frame } from "../../../src/store/wire/notification.ts"
+import { encodeHandshake } from "../../../src/store/wire/handshake.ts"
+import { encodePacket } from "../../../src/store/wire/quorum-packet-contents.ts"
 import { between, joining, type Line } from "./conversation.ts"
 
 const first = between(3, 1)

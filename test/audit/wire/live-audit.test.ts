@@ -7,9 +7,9 @@ import { join } from "node:path"
 import { afterAll, expect, it } from "vitest"
 import { freePortsInRow } from "../../../properties/processes/real/ports.ts"
 import { startWireAudit } from "../../../src/audit/wire/audit.ts"
-import { encodeNotification, frame } from "../../../src/wire/notification.ts"
-import { encodeHandshake } from "../../../src/wire/handshake.ts"
-import { encodePacket } from "../../../src/wire/quorum-packet-contents.ts"
+import { encodeNotification, frame } from "../../../src/store/wire/notification.ts"
+import { encodeHandshake } from "../../../src/store/wire/handshake.ts"
+import { encodePacket } from "../../../src/store/wire/quorum-packet-contents.ts"
 import { joining } from "./conversation.ts"
 
 const root = mkdtempSync(join(tmpdir(), "zoocheck-live-audit-"))

@@ -1,16 +1,16 @@
 /** The packets of a simulated run, as a wire audit would observe them. */
-import type { Constants } from "../../../properties/subjects/zab/campaign/walk.ts"
-import { type Step, stepsOf } from "../../../properties/subjects/zab/report/lines.ts"
-import type { Event } from "../../../properties/subjects/zab/world/step.ts"
-import type { World } from "../../../properties/subjects/zab/world/world.ts"
+import type { Constants } from "../../../properties/protocol/zab/campaign/walk.ts"
+import { type Step, stepsOf } from "../../../properties/protocol/zab/report/lines.ts"
+import type { Event } from "../../../properties/protocol/zab/world/step.ts"
+import type { World } from "../../../properties/protocol/zab/world/world.ts"
 import { type ObservedRun, runRecorder } from "../../../src/audit/wire/observed-run.ts"
 import type { Ensemble } from "../../../src/base/ensemble.ts"
-import type { WirePacket } from "../../../src/wire/quorum-packet-contents.ts"
-import { findings } from "../../subjects/zab/runs.ts"
+import type { WirePacket } from "../../../src/store/wire/quorum-packet-contents.ts"
+import { findings } from "../../properties/protocol/zab/runs.ts"
 
 export type PlayedRun = { readonly mutant?: string; readonly constants: Constants; readonly events: readonly Event[] }
 
-/** Repeats a run of `src/zab`. A packet passes when it arrives, but the first one of a connection when it is sent. */
+/** Repeats a run of `src/protocol/zab`. A packet passes when it arrives, but the first one of a connection when it is sent. */
 export const simulatedRun = ({ mutant, constants, events }: PlayedRun): { readonly run: ObservedRun; readonly ensemble: Ensemble } => {
   const recorder = runRecorder()
   const connections = new Map<string, ReturnType<typeof recorder.connects>>()

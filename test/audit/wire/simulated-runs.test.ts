@@ -1,5 +1,5 @@
 /**
- * The specification allows the packets of every simulated run of `src/zab`, and refuses those of faulty protocols. Some of these faults break
+ * The specification allows the packets of every simulated run of `src/protocol/zab`, and refuses those of faulty protocols. Some of these faults break
  * no rule for single packets.
  */
 import { readFileSync } from "node:fs"
@@ -7,7 +7,7 @@ import { expect, it } from "vitest"
 import { refusalOf } from "../../../src/audit/wire/observed-run.ts"
 import { judgeRun, loadWireTrace } from "../../../src/cli/audit/specification.ts"
 import { runs } from "../../deep.ts"
-import { zabRun } from "../../subjects/zab/runs.ts"
+import { zabRun } from "../../properties/protocol/zab/runs.ts"
 import { type PlayedRun, simulatedRun } from "./simulated-run.ts"
 
 const specification = await loadWireTrace()

@@ -1,20 +1,20 @@
 /**
- * The rules accept every packet of the specified protocol, and find faulty protocols. The packets come from simulated runs of `src/zab`, whose
+ * The rules accept every packet of the specified protocol, and find faulty protocols. The packets come from simulated runs of `src/protocol/zab`, whose
  * state graph is that of the module Synchronization (graph-equality.test.ts).
  */
 import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
 import type { ZabMutantName } from "../../../properties/mutants/zab.ts"
-import type { Step } from "../../../properties/subjects/zab/report/lines.ts"
-import type { World } from "../../../properties/subjects/zab/world/world.ts"
+import type { Step } from "../../../properties/protocol/zab/report/lines.ts"
+import type { World } from "../../../properties/protocol/zab/world/world.ts"
 import { type QuorumConnection, quorumConnection } from "../../../src/audit/wire/quorum-connection.ts"
 import { termsOf } from "../../../src/audit/wire/terms.ts"
 import { transactionsSeen } from "../../../src/audit/wire/transactions.ts"
 import { type WireRule, wireRules } from "../../../src/audit/wire/violation.ts"
-import type { WirePacket } from "../../../src/wire/quorum-packet-contents.ts"
-import type { Packet } from "../../../src/zab/packet.ts"
+import type { WirePacket } from "../../../src/store/wire/quorum-packet-contents.ts"
+import type { Packet } from "../../../src/protocol/zab/packet.ts"
 import { runs } from "../../deep.ts"
-import { firstSeed, zabRun } from "../../subjects/zab/runs.ts"
+import { firstSeed, zabRun } from "../../properties/protocol/zab/runs.ts"
 
 /** The packet on the wire. In the simulation, the payload of a transaction is the id of its proposer. */
 const wirePacket = (packet: Packet): WirePacket =>

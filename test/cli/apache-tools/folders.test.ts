@@ -17,7 +17,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest"
-import { takeFolder } from "../../../src/runtime/disk/folder-owner.ts"
+import { takeFolder } from "../../../src/server/disk/folder-owner.ts"
 import { runWith } from "./running.ts"
 
 const golden = fileURLToPath(new URL("../../golden/standalone-data/version-2", import.meta.url))

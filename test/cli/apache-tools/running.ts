@@ -1,6 +1,6 @@
 /** Runs the tools in this process. */
 import { runTool } from "../../../src/cli/apache-tools/main.ts"
-import type { Environment } from "../../../src/runtime/config/java-properties.ts"
+import type { Environment } from "../../../src/server/config/java-properties.ts"
 
 /** The exit code and the output of a tool. */
 export type Result = { readonly code: number; readonly out: string; readonly err: string }

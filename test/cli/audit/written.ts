@@ -1,14 +1,14 @@
 /** Data directories with the transactions of a test. */
 import { mkdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { headerBytes, logHeader, writeEntry } from "../../../src/storage/log-entry.ts"
-import { snapshotBytes } from "../../../src/storage/snapshot-frame.ts"
-import { openAcl } from "../../../src/tree/acl.ts"
-import { applyBytes } from "../../../src/tree/apply.ts"
-import { beginSnapshot } from "../../../src/tree/snapshot.ts"
-import { emptyTree } from "../../../src/tree/tree.ts"
-import { encodeTxn } from "../../../src/tree/txn-codec.ts"
-import type { SubTxn, Txn } from "../../../src/tree/txn.ts"
+import { headerBytes, logHeader, writeEntry } from "../../../src/store/storage/log-entry.ts"
+import { snapshotBytes } from "../../../src/store/storage/snapshot-frame.ts"
+import { openAcl } from "../../../src/store/tree/acl.ts"
+import { applyBytes } from "../../../src/store/tree/apply.ts"
+import { beginSnapshot } from "../../../src/store/tree/snapshot.ts"
+import { emptyTree } from "../../../src/store/tree/tree.ts"
+import { encodeTxn } from "../../../src/store/tree/txn-codec.ts"
+import type { SubTxn, Txn } from "../../../src/store/tree/txn.ts"
 import { newFolder } from "./copies.ts"
 
 export const creates = (path: string, ephemeral = false): Extract<SubTxn, { readonly _tag: "create" | "create2" }> => ({

@@ -2,7 +2,7 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import type { Screen } from "../../../src/cli/check-model/progress.ts"
-import type { ServerLayout } from "../../../src/cli/ensemble/layout.ts"
+import type { ServerLayout } from "../../../src/testing/local-layout.ts"
 import {
   connectString,
   ensembleDisplay,

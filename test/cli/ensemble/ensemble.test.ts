@@ -4,10 +4,10 @@ import { createServer } from "node:net"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterEach, beforeEach, describe, expect, it } from "vitest"
-import { writeLayout, reuseError } from "../../../src/cli/ensemble/layout.ts"
-import { parseZooCfg } from "../../../src/runtime/config/zoo-cfg.ts"
+import { writeLayout, reuseError } from "../../../src/testing/local-layout.ts"
+import { parseZooCfg } from "../../../src/server/config/zoo-cfg.ts"
 import { freePorts } from "../../../properties/processes/real/ports.ts"
-import { executable, startCommand, type Zoocheck } from "../server/process.ts"
+import { executable, startCommand, type Zoocheck } from "../zk-server/process.ts"
 
 let folder = ""
 const started: Zoocheck[] = []

@@ -8,10 +8,10 @@ import { clientAt } from "../../../src/client/connect.ts"
 import { connect } from "../../../src/client/index.ts"
 import { nodeTransport } from "../../../src/client/transport.ts"
 import { standalone, type TestEnsemble } from "../../../src/testing/index.ts"
-import { silenceAddress } from "../../runtime/silent-address.ts"
+import { silenceAddress } from "../../server/silent-address.ts"
 import { freePorts } from "../../../properties/processes/real/ports.ts"
 
-const certificates = fileURLToPath(new URL("../../runtime/client-port/fixtures/", import.meta.url))
+const certificates = fileURLToPath(new URL("../../server/client-port/fixtures/", import.meta.url))
 /** A lookup function with these results, one after the other; the last one is repeated. A text is an error. */
 const lookupOf = (...results: readonly (readonly string[] | string)[]): LookupFunction => {
   const left = [...results]

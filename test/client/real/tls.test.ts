@@ -14,7 +14,7 @@ import { nodeTransport } from "../../../src/client/transport.ts"
 import { standalone } from "../../../src/testing/index.ts"
 import { freePorts } from "../../../properties/processes/real/ports.ts"
 
-const fixture = (name: string): string => fileURLToPath(new URL(`../../runtime/client-port/fixtures/${name}`, import.meta.url))
+const fixture = (name: string): string => fileURLToPath(new URL(`../../server/client-port/fixtures/${name}`, import.meta.url))
 
 it("client and server check each other's certificates", async () => {
   const [port = 0] = await freePorts(1)

@@ -160,3 +160,11 @@ export const firstIndex = <A>(sorted: readonly A[], isReached: (one: A) => boole
   }
   return low
 }
+
+/** Everything that `judge` needs. */
+export type Recorded = {
+  readonly histories: readonly History[]
+  readonly last: LastTree | undefined
+  /** The sessions of the clients that were active at the end; undefined if they are unknown. */
+  readonly living: ReadonlySet<string> | undefined
+}

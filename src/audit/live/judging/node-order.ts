@@ -2,7 +2,7 @@
  * Checks without zxids that the requests for each node have an order that explains their results. This also finds errors of servers whose
  * zxids are wrong in the same way for all clients.
  */
-import { errorCode } from "../../../request/error-code.ts"
+import { errorCode } from "../../../store/request/error-code.ts"
 import type { Answered, Asked, Change, Entry, History, Node } from "../clients/history.ts"
 import { type Known, withoutNumber } from "./evidence.ts"
 import { defaultSteps, findOrder, type Model, type Operation, shrink } from "./linearizability.ts"

@@ -4,7 +4,7 @@
  */
 import { Worker } from "node:worker_threads"
 import { NotAudited } from "../../not-audited.ts"
-import type { Recorded } from "../history-file.ts"
+import type { Recorded } from "./evidence.ts"
 import { judge, type JudgeOptions, type Judgement } from "./verdict.ts"
 
 /** The argument of `judge`, as one object. */

@@ -1,5 +1,5 @@
 /** Runs all checks over the histories of the clients and the final tree of the servers. */
-import type { TxnRecord } from "../../../tree/txn.ts"
+import type { TxnRecord } from "../../../store/tree/txn.ts"
 import type { History } from "../clients/history.ts"
 import { committedTree, lastTreeProblem, readOnlyProblems, replyProblems } from "./committed.ts"
 import { allows, perms } from "./model.ts"

@@ -1,5 +1,5 @@
 /** The guarantees that a history is checked for, and their violations. */
-import type { Recorded } from "../history-file.ts"
+import type { Recorded } from "./evidence.ts"
 
 /**
  * All guarantees by name. docs/audit.md gives their exact meaning. One mistake of a server can violate several guarantees. Reports begin

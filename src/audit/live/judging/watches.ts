@@ -1,6 +1,6 @@
 /** Derives the watch events that servers must send, and checks the events that clients have received. */
 import { parentOf } from "../../../client/protocol/path.ts"
-import type { Acl } from "../../../tree/acl.ts"
+import type { Acl } from "../../../store/tree/acl.ts"
 import { type Answered, type Entry, type EventName, type History, type Sight, zxidText } from "../clients/history.ts"
 import { firstIndex, type Known, noSession, unsure, withoutNumber } from "./evidence.ts"
 import type { Stories } from "./nodes.ts"

@@ -1,6 +1,6 @@
 /** Checks the writes of clients: their order, their conditions and their effects. */
 import { parentOf } from "../../../client/protocol/path.ts"
-import { errorCode } from "../../../request/error-code.ts"
+import { errorCode } from "../../../store/request/error-code.ts"
 import { type Answered, type Asked, type Change, type Entry, type History, type Node, zxidText } from "../clients/history.ts"
 import { firstIndex, type Known, unsure, withoutNumber, type Write } from "./evidence.ts"
 import type { Sighting, Stories } from "./nodes.ts"

@@ -1,6 +1,6 @@
 // Long histories are checked in a thread, which leaves the process free for its sessions and for Ctrl-C.
 import { describe, expect, it } from "vitest"
-import type { Recorded } from "../../../../src/audit/live/history-file.ts"
+import type { Recorded } from "../../../../src/audit/live/judging/evidence.ts"
 import { judgeAside } from "../../../../src/audit/live/judging/thread.ts"
 import { judge } from "../../../../src/audit/live/judging/verdict.ts"
 import { generateHistory } from "../generated-history.ts"

@@ -1,0 +1,313 @@
+/** Random runs of complete servers in the world of the exploration, without its bounds. fast-check draws the ensemble and the schedule. */
+import * as fc from "fast-check"
+import { needsElection } from "../../../../src/protocol/machine/voting.ts"
+import { actions } from "../../../../src/protocol/machine/state.ts"
+import { notNext } from "../../../campaign/conformance.ts"
+import { membersOf } from "../../../campaign/ensembles.ts"
+import { among, type Draw, frequenciesOf, type Scenario, scenariosOf, shapesOf, stretchesOf } from "../../../campaign/walk/scenarios.ts"
+import { type RunOptions, type Step, type Walk, walkCounters } from "../../../campaign/walk/walk.ts"
+import { isRepairMutant } from "../../../mutants/machine.ts"
+import { membersText } from "../../../report/members.ts"
+import { firstViolated, invariantNames, type InvariantName, twins } from "../../zab/checks/invariants.ts"
+import { changeOf } from "../../zab/checks/change.ts"
+import { coreRules, coreRunFor, repairRules } from "../../zab/checks/core.ts"
+import { causeOf } from "../../zab/checks/specification.ts"
+import { lateLogging } from "../../zab/report/words.ts"
+import type { World as ZabWorld } from "../../zab/world/world.ts"
+import { unbounded } from "../../zab/world/world.ts"
+import type { Bound } from "../bounds.ts"
+import { runOf, serverText } from "../command.ts"
+import { anyRound, codeOf, type Event, isFault, type Tag, tags } from "../events.ts"
+import { beginningIn } from "../exploration.ts"
+import { serverIn, uncheckedText } from "../hosting.ts"
+import { ofServers, serverProperties, servesAtRest } from "../invariants.ts"
+import { hasIntactQuorum, isIntact, isLost } from "../loss.ts"
+import { after, possible, readerOf } from "../running.ts"
+import { otherTimers, partOf, type World } from "../world.ts"
+import { asZabWorld, zabWorldAfter } from "../zab-checks.ts"
+import { Choice } from "./choice.ts"
+import { diagram } from "./diagram.ts"
+import { compare } from "./traces.ts"
+
+/** The property that a run violates if its ensemble does not serve again after all faults. */
+const liveness = "ServesAtRest"
+
+export const propertyNames: readonly string[] = [...new Set([...serverProperties, ...invariantNames, ...coreRules, ...repairRules])]
+
+/** The log of one server at the start can lack the last committed transaction, or end with one that no other server has. */
+const otherLogs = fc.record({ kind: among("same", "same", "same", "behind", "ahead"), isLast: fc.boolean() })
+
+/** Conditions that need runs of their own. */
+const special = among<Partial<Bound>>(
+  {},
+  {},
+  {},
+  {},
+  {},
+  { returns: true, splitFlush: true },
+  { apacheLeaders: true },
+  { apacheLeaders: true },
+)
+
+/** Runs in which servers lose their files. Some begin with a new ensemble, which a server can join late. */
+const withLosses: fc.Arbitrary<Partial<Bound>> = fc.record({
+  voters: among(3, 3, 4, 5),
+  losses: among("minority", "minority", "any"),
+  isNew: among(false, false, false, true),
+  apacheLeaders: among(false, false, false, true),
+})
+
+/** The constants of a run. The specification uses four bits for the counter of a zxid. */
+const ensemblesWith = (conditionsOfRuns: fc.Arbitrary<Partial<Bound>>): fc.Arbitrary<Bound> =>
+  fc
+    .tuple(
+      shapesOf(),
+      conditionsOfRuns,
+      otherLogs,
+      fc.record({
+        history: among([17], [17], [17, 18]),
+        windowSize: among(0, 1, 2, 5),
+        splitFlush: fc.boolean(),
+        handOverAt: among(undefined, undefined, undefined, 2),
+        endsEarly: fc.boolean(),
+        hangs: among(false, false, false, true),
+        readOnly: among(false, false, false, true),
+        pauses: fc.boolean(),
+      }),
+    )
+    .map(([drawn, conditions, { kind, isLast }, settings]) => {
+      const shape = { ...drawn, voters: conditions.voters ?? drawn.voters }
+      const { history } = settings
+      const log = kind === "behind" ? history.slice(0, -1) : [...history, 16 + history.length + 1]
+      return {
+        ...shape,
+        ...settings,
+        ...(shape.voters < 3 || kind === "same" ? {} : { logs: { [isLast ? shape.voters : 1]: log } }),
+        maxEpoch: 2 ** 20,
+        maxRound: anyRound,
+        budget: unbounded,
+        lastCounter: 15,
+        begun: false,
+        delays: true,
+        ...conditions,
+        ...(conditions.apacheLeaders === true ? { handOverAt: undefined } : {}),
+      }
+    })
+
+/** The relative frequency of events. */
+const ofAllRuns = {
+  Deliver: 1,
+  Notify: 1,
+  TimerEnds: 0.2,
+  Connect: 1,
+  LoseLearner: 0.5,
+  LeaderLost: 0.3,
+  QuorumLost: 0.1,
+  Disk: 1,
+  Flush: 1,
+  Propose: 0.2,
+  Start: 0.3,
+  Crash: 0.01,
+  PowerLoss: 0.01,
+  Cut: 0.01,
+  Heal: 0.1,
+  HalfTick: 0.1,
+  LosePeer: 0.3,
+}
+
+const usual: Readonly<Record<Tag, number>> = { ...ofAllRuns, LoseDisk: 0.002, Ping: 0.2, Request: 0.5 }
+
+/** Servers fail much more often in some runs, so that they also fail during a recovery. */
+const factorsOf = (tag: string) => (["Crash", "PowerLoss", "LoseDisk"].includes(tag) ? among(0.3, 1, 1, 1, 3, 10) : undefined)
+
+/** A role that ends without a reason is allowed, and rarely useful. */
+const spuriousFactor = 0.03
+
+const weightOf = (weight: number, event: Event): number =>
+  isFault(event) && (event._tag === "LeaderLost" || event._tag === "QuorumLost") ? weight * spuriousFactor : weight
+
+/**
+ * The weights of runs in which the first server acknowledges proposals, leaves and returns, while the others have not flushed these proposals. It
+ * then lacks them for a while.
+ */
+const weightWithReturns = (event: Event): number => {
+  const { _tag, server } = event
+  if (_tag === "Flush" && server > 0) return 0.1
+  if (!isFault(event)) return 3 * usual[_tag]
+  return _tag === "LeaderLost" && server === 0 ? 0.3 : _tag === "Propose" ? 0.05 : 0.02 * usual[_tag]
+}
+
+/** Polls and PINGs never stop, so they are rare. The timers of an election end only while no notification is on its way. */
+const weightWithoutFaults = (event: Event): number =>
+  isFault(event)
+    ? 0
+    : event._tag === "Ping" || (event._tag === "TimerEnds" && otherTimers[event.other] === "repair")
+      ? 0.01
+      : usual[event._tag]
+
+/** Chooses events, also writes and faults. */
+const withFaults = (frequencies: Readonly<Partial<Record<Tag, number>>>) =>
+  frequenciesOf(frequencies, factorsOf).map((weights) => ({ stage }: World, { returns = false }: Bound): Draw<World, Event> => {
+    const events = new Choice(stage, (event) => (returns ? weightWithReturns(event) : weightOf(weights[event._tag] ?? 0, event)))
+    return (choice, world) => events.draw(choice, world)
+  })
+
+const phases = stretchesOf(withFaults(ofAllRuns), 700).map((stretch) => [[stretch]])
+
+/** A loss does most harm after the ensemble has worked. So these runs let it settle several times. */
+const phasesWithLosses = fc.array(
+  stretchesOf(withFaults(usual), 300).map((stretch) => [stretch]),
+  { minLength: 1, maxLength: 5 },
+)
+
+/** The scenarios for the protocol, a mutant or another implementation. Every fourth seed has lost files, which other implementations do not know. */
+const scenariosFor = ({ mutant, subject }: RunOptions, seed: number): fc.Arbitrary<Scenario<World, Event, Bound>> => {
+  const ensembles = ensemblesWith(special)
+  if (subject !== undefined) return scenariosOf(ensembles.map(serverIn(subject).supported), phases)
+  const hasLosses = mutant === undefined ? seed % 4 === 0 : isRepairMutant(mutant)
+  return hasLosses ? scenariosOf(ensemblesWith(withLosses), phasesWithLosses) : scenariosOf(ensembles, phases)
+}
+
+const serverNames = Object.keys(ofServers) as readonly (keyof typeof ofServers)[]
+
+/** Checks all properties of states and steps, or only `only`. Each state must follow the one before. */
+const judgeFrom = (first: World, only: string | undefined): ((world: World) => string | undefined) => {
+  const { layout, count } = first.stage
+  let before = first
+  let zab: ZabWorld = asZabWorld(first)
+  const names = serverNames.filter((name) => only === undefined || name === only)
+  const twin = only !== undefined && Object.hasOwn(twins, only) ? twins[only as InvariantName] : undefined
+  const core = coreRunFor(zab, only)
+  return (world) => {
+    const zabBefore = zab
+    zab = zabWorldAfter(before, zab, world)
+    const old = before
+    before = world
+    for (let at = 0; at < count; at++) {
+      const server = partOf(world, layout.server(at))
+      if (server === partOf(old, layout.server(at))) continue
+      const violated = names.find((name) => !ofServers[name](server))
+      if (violated !== undefined) return violated
+    }
+    if (zab === zabBefore) return undefined
+    const broken = core?.broken(zab)
+    if (only === undefined) return firstViolated(zabBefore, zab) ?? broken
+    if (broken === only) return only
+    return twin === undefined || twin(changeOf(zabBefore, zab)) ? undefined : only
+  }
+}
+
+/** True if one server leads an established epoch, and all others follow it. */
+export const serves = ({ stage, parts }: World): boolean => servesAtRest(readerOf(parts), stage)
+
+/**
+ * True if all servers that do not follow the leader have promised a later epoch, and the leader may not resign for them. They can follow the
+ * next leader. (src/protocol/machine/voting.ts: needsElection.)
+ */
+const awaitsElection = (world: World): boolean => {
+  const { layout, ensemble } = world.stage
+  const servers = ensemble.members.map((_, at) => partOf(world, layout.server(at)))
+  const leader = servers.find(({ peer }) => peer?.zab.role === "LEADING" && peer.zab.phase === "BROADCAST")?.peer
+  if (leader === undefined) return false
+  return servers.every(({ peer, disk }, at) => {
+    const id = ensemble.members[at]?.id ?? 0
+    if (peer?.zab === leader.zab || (peer?.zab.phase === "BROADCAST" && peer.zab.leader === leader.zab.settings.self)) return true
+    const members = { configured: ensemble, former: ensemble }
+    return disk.accepted > leader.zab.epoch && !needsElection(leader.peers, leader.zab, members, id, disk.accepted)
+  })
+}
+
+/**
+ * True if an ensemble need not serve, because of lost files: the intact servers are no quorum, or only one voter is intact. After an outdated
+ * better vote, even a server whose own weight is a quorum needs a proposal of another one.
+ */
+const mayWait = ({ stage, parts }: World): boolean => {
+  const reader = readerOf(parts)
+  const { layout, ensemble } = stage
+  if (!ensemble.members.some((_, at) => reader.read(layout.server(at), isLost))) return false
+  const intact = ensemble.voters.filter((at) => reader.read(layout.server(at), isIntact))
+  return !hasIntactQuorum(reader, stage) || intact.length === 1
+}
+
+/** Limit of the steps in a phase without faults. Ensembles need up to a few hundred. */
+const settlingMax = 2_000
+
+/** The steps in which only safety is checked, while an ensemble may wait. */
+const waitingMax = 300
+
+const counters = walkCounters({ events: tags, actions })
+
+/** The properties that were checked for another implementation. */
+const checkedText = (file: string, { only, validate }: RunOptions): readonly string[] => {
+  const subject = serverIn(file)
+  const checked = [
+    ...propertyNames.filter((name) => ![...subject.unchecked, ...repairRules].includes(name)),
+    ...(validate > 0 ? [notNext] : []),
+  ]
+  return [
+    `checked properties: ${only ?? checked.join(", ")}`,
+    ...uncheckedText(subject),
+    ...(only === undefined || only === notNext
+      ? [`not compared with the specification: ${validate > 0 ? "the steps of elections" : "all steps, because of --validate 0"}`]
+      : []),
+  ]
+}
+
+const shown = (steps: readonly Step<World, Event>[]): ReturnType<typeof runOf> =>
+  runOf(steps.map(({ after: world, ...step }) => ({ ...step, world })))
+
+export const machineWalk: Walk<World, Event, Bound, RunOptions, ReturnType<typeof counters.empty>> = {
+  nameOf: () => "machine",
+  folder: "machine",
+  scenarios: scenariosFor,
+  beginning: (constants, { mutant, subject }) => beginningIn(constants, mutant, subject),
+  faultFree: ({ stage }) => {
+    const events = new Choice(stage, weightWithoutFaults)
+    return (choice, world) => events.draw(choice, world)
+  },
+  step: after,
+  judges: (first, only) => () => judgeFrom(first, only),
+  settle: (phase) => {
+    const hasWaited = (world: World): boolean => phase.steps >= waitingMax && mayWait(world)
+    const isSettled =
+      phase.until((world) => serves(world) || hasWaited(world), settlingMax) || (phase.steps === settlingMax && awaitsElection(phase.world))
+    return isSettled || mayWait(phase.world) ? [] : [liveness]
+  },
+  liveness: [liveness],
+  take: (world, event) => {
+    const code = codeOf(event)
+    return possible(world).some((one) => codeOf(one) === code) ? after(world, event).world : undefined
+  },
+  placesOf: ({ _tag, server, other }) =>
+    ["Deliver", "Notify", "Connect", "LoseLearner", "Cut", "Heal", "Ping", "Request"].includes(_tag) ? [server, other] : [server],
+  compare,
+  counters,
+  count: ({ events, actions: counted }, { event, action }) => {
+    events[event._tag] += 1
+    if (action in counted) counted[action as keyof typeof counted] += 1
+  },
+  lines: (steps) => shown(steps).lines,
+  report: {
+    about: (constants) => membersText(membersOf({ weighting: "even", ...constants })),
+    harmless: lateLogging,
+    view: (world) => {
+      const { ensemble, layout } = world.stage
+      return {
+        ids: ensemble.members.map(({ id }) => id),
+        server: (at) => partOf(world, layout.server(at)),
+        messages: (from, to) => ({ packets: partOf(world, layout.channel(from, to)), notification: partOf(world, layout.wire(from, to)) }),
+        text: (at) => serverText(partOf(world, layout.server(at))),
+      }
+    },
+    causeOf: (property, ...worlds) => causeOf(property, asZabWorld(worlds[0]), asZabWorld(worlds[1])),
+    diagram,
+    picture: (_, steps) => shown(steps).picture(),
+    summary: ({ events, actions: counted }, options) => ({
+      lines: options.subject === undefined ? [] : checkedText(options.subject, options),
+      tables: {
+        events: Object.entries(events),
+        "actions of the servers": Object.entries(counted).filter(([, times]) => times > 0),
+      },
+    }),
+  },
+}

@@ -1,0 +1,382 @@
+/**
+ * Compares the steps of an ensemble with module ZabCore, whose safety is proved for every ensemble. A step of a server can be several steps there, or
+ * none. ZabCore remembers all promises, acknowledgements and commits. Here, the sets of histories are lengths, because each of them contains the
+ * beginnings of one log. The steps are also those of module RepairCore, which adds the loss of a disk and the return.
+ */
+import { type Ensemble, isQuorum } from "../../../../src/base/ensemble.ts"
+import * as Zxid from "../../../../src/base/zxid.ts"
+import type { Txn } from "../../../../src/protocol/zab/packet.ts"
+import { lastZxidOf } from "../../../../src/protocol/zab/state.ts"
+import { type Position, sameTxn, type Server as Simulated, type World } from "../world/world.ts"
+import { durableOn } from "./histories.ts"
+
+/** The rules of ZabCore: each one is a condition of an action. spec/properties.md explains them. */
+export const coreRules = [
+  "PromisesLaterEpoch",
+  "AdoptsWithPromises",
+  "AdoptsWithHistory",
+  "WritesForItsLeader",
+  "KeepsWhatCounts",
+  "ProposesInItsEpoch",
+  "CommitsWithQuorum",
+  "ShowsCommitted",
+] as const
+
+export type CoreRule = (typeof coreRules)[number]
+
+/** The conditions that module RepairCore adds. */
+export const repairRules = ["LostCountsForNothing", "ReturnsAfterFreshCommit"] as const
+
+export type RepairRule = (typeof repairRules)[number]
+
+/** The facts about one epoch. (Spec: the variables of module ZabCore with these names.) */
+type Epoch = {
+  /** The servers that promised the epoch to a candidate, as bits. */
+  readonly promised: Map<Position, number>
+  leader: Position | undefined
+  initial: number
+  readonly log: Txn[]
+  /** The number of acknowledged transactions of each server, or -1 if it has not even acknowledged the empty history. */
+  readonly acked: number[]
+  committed: number
+  /** The length of the log at the last loss of each server. */
+  readonly beforeLoss: number[]
+  /** True if a server has returned in this epoch. */
+  isRepaired: boolean
+}
+
+type Server = {
+  accepted: number
+  current: number
+  history: readonly Txn[]
+  shown: readonly Txn[]
+  isLost: boolean
+  /** The servers whose promises this candidate counts, as bits; 0 if the server is no candidate. */
+  supporters: number
+  /** The epoch and the leader of the last role, also while the server finishes the disk tasks of a role that has ended. */
+  role: { readonly epoch: number; readonly leader: Position | undefined }
+}
+
+type Peer = Simulated["peer"]
+
+const noRole = { epoch: 0, leader: undefined } as const
+
+/** The length of the longest common beginning of two histories. */
+const shared = (one: readonly Txn[], other: readonly Txn[]): number => {
+  const length = Math.min(one.length, other.length)
+  let at = 0
+  while (at < length && (one[at] === other[at] || sameTxn(one[at]!, other[at]))) at++
+  return at
+}
+
+/** Follows one run. Each state must follow the one before. */
+export class CoreRun {
+  readonly epochs = new Map<number, Epoch>()
+  servers: readonly Server[]
+  /** Called after each step of ZabCore, with the name of its action. */
+  readonly #took: (action: string) => void
+  readonly #ensemble: Ensemble
+  #last: readonly Simulated[]
+
+  constructor(first: World, took: (action: string) => void = () => undefined) {
+    this.#ensemble = first.stage.ensemble
+    this.#last = first.servers
+    this.#took = took
+    this.servers = first.servers.map(({ disk }) => ({
+      accepted: disk.accepted,
+      current: disk.current,
+      history: durableOn(disk),
+      shown: [],
+      isLost: false,
+      supporters: 0,
+      role: noRole,
+    }))
+    for (const [at, { peer }] of first.servers.entries()) this.#takeRole(at, peer)
+    this.#remember()
+  }
+
+  /** All facts as text. Setting them continues the run from which they come. */
+  get facts(): string {
+    const epochs = [...this.epochs].map(([number, epoch]) => [number, { ...epoch, promised: [...epoch.promised] }])
+    return JSON.stringify([this.servers, epochs])
+  }
+
+  set facts(text: string) {
+    const [servers, epochs] = JSON.parse(text) as [Server[], [number, Omit<Epoch, "promised"> & { promised: [Position, number][] }][]]
+    this.servers = servers
+    this.epochs.clear()
+    for (const [number, epoch] of epochs) this.epochs.set(number, { ...epoch, leader: epoch.leader, promised: new Map(epoch.promised) })
+  }
+
+  /** The facts that the disks at the start prove. They had one leader in their last epoch. (Spec: FactsInit in module ZabCoreRefinement.) */
+  #remember(): void {
+    const last = Math.max(...this.servers.map(({ current }) => current))
+    if (last === 0) return
+    const epoch = this.#epoch(last)
+    const members = this.servers.flatMap(({ current }, at) => (current === last ? [at] : []))
+    for (const at of members) epoch.acked[at] = this.servers[at]!.history.length
+    const longest = members.reduce((best, at) => (epoch.acked[at]! > epoch.acked[best]! ? at : best))
+    epoch.log.push(...this.servers[longest]!.history)
+    epoch.initial = epoch.log.filter(({ zxid }) => zxid.epoch < last).length
+    const proposer = epoch.log.length === epoch.initial ? undefined : epoch.log.at(-1)?.payload
+    const running = this.servers.find(({ role }) => role.epoch === last)?.role.leader
+    epoch.leader = running ?? this.#ensemble.positions.get(proposer as number) ?? longest
+    const promised = this.servers.reduce((bits, { accepted }, at) => (accepted >= last ? bits | (1 << at) : bits), 0)
+    epoch.promised.set(epoch.leader, promised)
+    while (epoch.committed < epoch.log.length && this.#hasQuorum(epoch, epoch.committed + 1)) epoch.committed += 1
+  }
+
+  #epoch(number: number): Epoch {
+    let epoch = this.epochs.get(number)
+    if (epoch === undefined) {
+      const acked = this.servers.map(() => -1)
+      epoch = {
+        promised: new Map(),
+        leader: undefined,
+        initial: 0,
+        log: [],
+        acked,
+        committed: -1,
+        beforeLoss: acked.map(() => 0),
+        isRepaired: false,
+      }
+      this.epochs.set(number, epoch)
+    }
+    return epoch
+  }
+
+  #hasQuorum({ acked }: Epoch, length: number): boolean {
+    return isQuorum(this.#ensemble, (at) => acked[at]! >= length)
+  }
+
+  /** True if a quorum without this server has acknowledged all commits. (Spec: ResendCommits.) */
+  #isHeldWithout(at: Position, { acked, committed, isRepaired }: Epoch): boolean {
+    return !isRepaired && isQuorum(this.#ensemble, (one) => one !== at && acked[one]! >= committed)
+  }
+
+  /** The first rule that the step to this state breaks. */
+  broken({ servers }: World): CoreRule | RepairRule | undefined {
+    const before = this.#last
+    this.#last = servers
+    for (let at = 0; at < servers.length; at++) {
+      const rule = servers[at] === before[at] ? undefined : this.brokenBy(at, before[at]!, servers[at]!)
+      if (rule !== undefined) return rule
+    }
+    return undefined
+  }
+
+  /** The first rule that one server breaks by changing from `was` to `is`. */
+  brokenBy(at: Position, was: Simulated, is: Simulated): CoreRule | RepairRule | undefined {
+    const { peer } = is
+    this.#takeRole(at, peer)
+    this.#ofLearners(was.peer, peer)
+    const ofDisk = is.isLost === true || this.servers[at]!.isLost ? this.#ofLost(at, was, is) : this.#ofDisk(at, is)
+    return ofDisk ?? this.#ofLeader(at, was.peer, peer) ?? this.#ofTree(at, is)
+  }
+
+  #takeRole(at: Position, peer: Peer): void {
+    if (peer === undefined) this.servers[at]!.role = noRole
+    else if (peer.role !== "LOOKING")
+      this.servers[at]!.role = { epoch: peer.epoch, leader: peer.role === "LEADING" ? at : this.#ensemble.positions.get(peer.leader) }
+  }
+
+  /** The writes of a repair are no steps. (Spec: LoseDisk, Return.) */
+  #ofLost(at: Position, was: Simulated, { disk, isLost }: Simulated): RepairRule | undefined {
+    const server = this.servers[at]!
+    if (isLost !== true) return this.#return(at, disk)
+    if (server.isLost) return server.role.leader === at && disk.accepted > was.disk.accepted ? "LostCountsForNothing" : undefined
+    Object.assign(server, { isLost, accepted: 0, current: 0, history: [], supporters: 0 })
+    for (const { beforeLoss, log } of this.epochs.values()) beforeLoss[at] = log.length
+    this.#took("LoseDisk")
+    return undefined
+  }
+
+  /** The acknowledgements that the server has withheld follow its return. (Spec: Return, Log.) */
+  #return(at: Position, disk: Simulated["disk"]): RepairRule | undefined {
+    const { accepted, current } = disk
+    const history = durableOn(disk)
+    const epoch = this.#epoch(current)
+    const hasFresh = Math.min(epoch.committed, history.length) > Math.max(epoch.initial, epoch.beforeLoss[at]!)
+    if (accepted !== current || !hasFresh || shared(history, epoch.log) < history.length) return "ReturnsAfterFreshCommit"
+    Object.assign(this.servers[at]!, { isLost: false, accepted, current, history })
+    epoch.isRepaired = true
+    this.#took("Return")
+    epoch.acked[at] = Math.max(epoch.acked[at]!, history.length)
+    this.#took("Log")
+    return undefined
+  }
+
+  #ofDisk(at: Position, { disk }: Simulated): CoreRule | undefined {
+    const server = this.servers[at]!
+    if (disk.accepted !== server.accepted) {
+      if (disk.accepted < server.accepted) return "PromisesLaterEpoch"
+      this.#promise(at, disk.accepted)
+    }
+    const history = durableOn(disk)
+    if (history !== server.history) {
+      const rule = this.#write(at, history)
+      if (rule !== undefined) return rule
+    }
+    return disk.current === server.current ? undefined : this.#adopt(at, disk.current)
+  }
+
+  /** A promise counts for the leader that the server follows, unless the server has a newer history. (Spec: ChooseEpoch, AcceptEpoch, BeRefused.) */
+  #promise(at: Position, number: number): void {
+    const { promised } = this.#epoch(number)
+    const { leader: candidate } = this.servers[at]!.role
+    const known = candidate === undefined ? 0 : (promised.get(candidate) ?? 0)
+    const isProposed = candidate !== undefined && this.servers[candidate]!.role.epoch === number
+    const isCounted = isProposed && (candidate === at || (this.#isCandidate(candidate, number) && !this.#isNewer(at, candidate)))
+    this.servers[at]!.supporters = 0
+    if (isCounted) {
+      promised.set(candidate, known | (1 << at))
+      this.servers[candidate]!.supporters |= 1 << at
+    }
+    this.servers[at]!.accepted = number
+    this.#took(!isCounted ? "BeRefused" : candidate === at ? "ChooseEpoch" : "AcceptEpoch")
+  }
+
+  #isCandidate(at: Position, number: number): boolean {
+    const { supporters, accepted } = this.servers[at]!
+    return supporters !== 0 && accepted === number
+  }
+
+  /** True if the history of the first server is newer. (Spec: MoreRecent.) */
+  #isNewer(at: Position, candidate: Position): boolean {
+    const [own, other] = [this.servers[at]!, this.servers[candidate]!]
+    if (own.current !== other.current) return own.current > other.current
+    return Zxid.compare(lastZxidOf(own.history), lastZxidOf(other.history)) > 0
+  }
+
+  /** (Spec: AdoptEpoch, TakeEpoch.) */
+  #adopt(at: Position, number: number): CoreRule | undefined {
+    const server = this.servers[at]!
+    const { accepted, history, role, supporters } = server
+    const epoch = this.#epoch(number)
+    const adopts = role.leader === at && role.epoch === number
+    const isPromised = adopts ? isQuorum(this.#ensemble, (one) => (supporters & (1 << one)) !== 0) : epoch.leader !== undefined
+    if (accepted !== number || !isPromised) return "AdoptsWithPromises"
+    if (adopts) {
+      epoch.leader = at
+      epoch.initial = history.length
+      epoch.log.splice(0, epoch.log.length, ...history)
+    } else if (history.length < epoch.initial || shared(history, epoch.log) < history.length) return "AdoptsWithHistory"
+    epoch.acked[at] = Math.max(epoch.acked[at]!, history.length)
+    server.current = number
+    server.supporters = 0
+    this.#took(adopts ? "AdoptEpoch" : "TakeEpoch")
+    return undefined
+  }
+
+  /** (Spec: Log, ResendCommits, TakeHistory.) */
+  #write(at: Position, history: readonly Txn[]): CoreRule | undefined {
+    const server = this.servers[at]!
+    const old = server.history
+    const kept = shared(old, history)
+    server.history = history
+    if (kept === old.length && kept === history.length) return undefined
+    const epoch = this.#epoch(server.accepted)
+    const isOfLog = shared(history, epoch.log) === history.length
+    if (epoch.leader === undefined || (!isOfLog && kept < history.length)) return "WritesForItsLeader"
+    if (server.current === server.accepted && isOfLog && kept === old.length) {
+      epoch.acked[at] = Math.max(epoch.acked[at]!, history.length)
+      this.#took("Log")
+      return undefined
+    }
+    const common = shared(old, epoch.log)
+    if (Math.min(common, epoch.acked[at]!) > kept && this.#isHeldWithout(at, epoch)) {
+      epoch.acked[at] = Math.min(epoch.acked[at]!, epoch.initial)
+      server.history = old
+      this.#took("ResendCommits")
+      server.history = history
+    }
+    if (Math.min(common, Math.max(epoch.initial, epoch.acked[at]!)) > kept) return "KeepsWhatCounts"
+    server.supporters = 0
+    this.#took("TakeHistory")
+    return undefined
+  }
+
+  /**
+   * Only the acknowledgements of the initial history and of committed transactions still count while a leader synchronizes a learner again. The others
+   * count again after the learner has acknowledged NEWLEADER. (Spec: Rejoin, Log.)
+   */
+  #ofLearners(was: Peer, peer: Peer): void {
+    if (peer?.role !== "LEADING" || peer.learners === was?.learners) return
+    const { acked, committed, initial, log } = this.#epoch(peer.epoch)
+    for (const [learner, one] of peer.learners.entries()) {
+      const progress = was?.role === "LEADING" ? was.learners[learner]?.progress : undefined
+      if (one === undefined || one.progress === progress) continue
+      if (one.progress === "SYNCING" && acked[learner]! > Math.max(committed, initial)) {
+        acked[learner] = Math.max(committed, initial)
+        this.#took("Rejoin")
+      } else if (progress === "SYNCING" && !this.servers[learner]!.isLost) {
+        const length = shared(this.servers[learner]!.history, log)
+        if (length <= acked[learner]!) continue
+        acked[learner] = length
+        this.#took("Log")
+      }
+    }
+  }
+
+  /** A leader can commit transactions and stop leading in the same step, and nothing in its state then shows these commits. (Spec: Commit.) */
+  #ofFormerLeader(was: Peer, peer: Peer): void {
+    if (was?.role !== "LEADING" || was.phase !== "BROADCAST" || peer?.role === "LEADING") return
+    const epoch = this.#epoch(was.epoch)
+    const { committed } = epoch
+    while (epoch.committed < epoch.log.length && this.#hasQuorum(epoch, epoch.committed + 1)) epoch.committed += 1
+    if (epoch.committed > committed) this.#took("Commit")
+  }
+
+  /** (Spec: Propose, Establish, Commit.) */
+  #ofLeader(at: Position, was: Peer, peer: Peer): CoreRule | undefined {
+    this.#ofFormerLeader(was, peer)
+    if (peer?.role !== "LEADING" || peer.phase !== "BROADCAST") return undefined
+    const epoch = this.#epoch(peer.epoch)
+    if (epoch.leader !== at) return "AdoptsWithPromises"
+    if (epoch.committed < epoch.initial) {
+      if (!this.#hasQuorum(epoch, epoch.initial)) return "CommitsWithQuorum"
+      epoch.committed = epoch.initial
+      this.servers[at]!.shown = epoch.log.slice(0, epoch.initial)
+      this.#took("Establish")
+    }
+    const last = peer.pending.at(-1)
+    if (last !== undefined && Zxid.compare(last.zxid, lastZxidOf(epoch.log)) > 0)
+      for (const txn of peer.pending) {
+        if (Zxid.compare(txn.zxid, lastZxidOf(epoch.log)) <= 0) continue
+        if (txn.zxid.epoch !== peer.epoch) return "ProposesInItsEpoch"
+        epoch.log.push(txn)
+        this.#took("Propose")
+      }
+    const committed = epoch.log.length - peer.pending.length
+    if (committed <= epoch.committed) return undefined
+    if (!this.#hasQuorum(epoch, committed)) return "CommitsWithQuorum"
+    epoch.committed = committed
+    this.#took("Commit")
+    return undefined
+  }
+
+  /** (Spec: Deliver.) */
+  #ofTree(at: Position, { peer, tree }: Simulated): CoreRule | undefined {
+    const server = this.servers[at]!
+    if (peer?.phase !== "BROADCAST" || tree === server.shown) return undefined
+    const { log, committed } = this.#epoch(peer.epoch)
+    if (tree.length > committed || shared(tree, log) < tree.length) return "ShowsCommitted"
+    server.shown = tree
+    this.#took("Deliver")
+    return undefined
+  }
+}
+
+/** The parts of a server that the comparison reads. */
+export const comparedIn = ({ disk, peer, tree }: Simulated): unknown => [
+  [disk.accepted, disk.current, durableOn(disk)],
+  peer && [peer.role, peer.epoch, peer.leader, peer.phase === "BROADCAST" && tree],
+  peer?.role === "LEADING" && [[...peer.pending], peer.learners.map((learner) => learner?.progress)],
+]
+
+/** True for the name of a rule. */
+export const isRule = (name: string): name is CoreRule | RepairRule => [...coreRules, ...repairRules].some((rule) => rule === name)
+
+/** The comparison for a run, or undefined if `only` is another property. */
+export const coreRunFor = (first: World, only: string | undefined): CoreRun | undefined =>
+  only === undefined || isRule(only) ? new CoreRun(first) : undefined

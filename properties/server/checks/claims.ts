@@ -1,0 +1,190 @@
+/**
+ * Checks that a server answers clients only while it can know that their sessions are alive. Each answer lets a client believe for two thirds
+ * of its timeout that it holds its locks. The check reads the frames of all client connections, and knows when servers hear from each other.
+ */
+import { opCode } from "../../../src/store/request/request.ts"
+import { isClientPort, isQuorumPort, type SimulatedEnsemble } from "../ensemble.ts"
+import { leaseCheck } from "./leases.ts"
+import { type Endpoint, idOf } from "../system/network.ts"
+import type { TimeLimits } from "../settings.ts"
+import { seconds } from "../troubles.ts"
+import type { World } from "../system/world.ts"
+
+export type ClaimsOptions = TimeLimits & {
+  /** The number of participants, which have the ids from 1 on; undefined if the members change. */
+  readonly participants: number | undefined
+  /** True if some sessions do not depend on the leader. */
+  readonly hasLocalSessions: boolean
+  /** False with `keepConnections=false`. */
+  readonly hasLeases: boolean
+  readonly ensemble: () => SimulatedEnsemble | undefined
+}
+
+/** A server as its log and its quorum connections show it. All times are simulated ones, in ms. */
+type Server = {
+  leader: number
+  /** The end of its last role; undefined while it has a role in an established epoch, or is standalone. */
+  endedAt: number | undefined
+  isStandalone: boolean
+  /** The times at which it has last read something from other servers, by id. */
+  readonly heardAt: Map<number, number>
+  /** The time at which its leader had last heard from a quorum when this server last heard from that leader. */
+  backedAt: number
+}
+
+type Request = { readonly xid: number; readonly type: number; readonly sentAt: number }
+
+/** A client connection. The first request and the first answer are the handshake. */
+type Conversation = {
+  readonly unanswered: Request[]
+  hasBegun: boolean
+  timeoutMs: number | undefined
+  session: bigint
+  isReadOnly: boolean
+}
+
+/** The beginning of a frame that has all fields for this check, in bytes. */
+const headBytes = 48
+
+/** Returns a function that takes the bytes of one direction, and passes on the beginning of each frame, without its length. */
+const frameHeads = (head: (bytes: Buffer) => void): ((bytes: Uint8Array) => void) => {
+  let rest: Buffer = Buffer.alloc(0)
+  let skipped = 0
+  return (bytes) => {
+    const from = Math.min(skipped, bytes.length)
+    skipped -= from
+    rest = Buffer.concat([rest, bytes.subarray(from)])
+    while (rest.length >= 4) {
+      const length = rest.readUInt32BE(0)
+      if (rest.length < 4 + Math.min(length, headBytes)) return
+      head(rest.subarray(4, 4 + Math.min(length, headBytes)))
+      skipped = Math.max(0, 4 + length - rest.length)
+      rest = rest.subarray(4 + length)
+    }
+  }
+}
+
+/** Creates the checks of one ensemble. */
+export const claimsOf = (world: World, { tickMs, syncLimitMs, participants, hasLocalSessions, hasLeases, ensemble }: ClaimsOptions) => {
+  const wrong: string[] = []
+  const servers = new Map<number, Server>()
+  const serverOf = (id: number): Server => {
+    const known = servers.get(id) ?? { leader: 0, endedAt: 0, isStandalone: false, heardAt: new Map<number, number>(), backedAt: 0 }
+    servers.set(id, known)
+    return known
+  }
+
+  let linesRead = 0
+  const readLog = (): void => {
+    const entries = ensemble()?.entries ?? []
+    for (; linesRead < entries.length; linesRead += 1) {
+      const { atMs, server: id, text } = entries[linesRead]!
+      if (id === undefined) continue
+      const server = serverOf(id)
+      const [, role, leader] = / - (LEADING|LOOKING|FOLLOWING|OBSERVING) leader=(\w+)/.exec(text) ?? []
+      if (role !== undefined) Object.assign(server, { leader: Number(leader), isStandalone: false })
+      if (role === "LOOKING" || text.includes("neither serves nor votes")) server.endedAt ??= atMs
+      else if (/ epoch \d+ is established$/.test(text)) server.endedAt = undefined
+      else if (text.includes(" - standalone server")) Object.assign(server, { endedAt: undefined, isStandalone: true })
+    }
+  }
+
+  /** A process that was paused cannot know how old the packets in its sockets are, so its time limits begin again. */
+  const wokeAt = (id: number): number => ensemble()?.members[id - 1]?.process.running()?.wokeAtMs ?? 0
+
+  /** The last time at which a leader had heard from a quorum. */
+  const quorumAt = (id: number): number => {
+    const needed = Math.floor((participants ?? 0) / 2)
+    if (needed === 0) return world.now()
+    const times = [...serverOf(id).heardAt].flatMap(([other, atMs]) => (other <= (participants ?? 0) ? atMs : []))
+    return Math.max(times.toSorted((one, other) => other - one)[needed - 1] ?? 0, wokeAt(id))
+  }
+
+  /** Describes why a server must not answer a request that was sent at this time. */
+  const problemOf = (id: number, { timeoutMs = 0 }: Conversation, sentAt: number): string | undefined => {
+    const { leader, endedAt, heardAt, backedAt } = serverOf(id)
+    const answers = `server ${id} answers a request of ${seconds(sentAt)}`
+    if (endedAt !== undefined)
+      return sentAt > endedAt ? `ServesOnlyInRole: ${answers}, although its role has ended at ${seconds(endedAt)}` : undefined
+    const leaderLimitMs = syncLimitMs + 2 * tickMs
+    const lastAt = Math.max(id === leader ? quorumAt(id) : backedAt, wokeAt(id))
+    if (sentAt - lastAt > leaderLimitMs + (id === leader ? 0 : syncLimitMs))
+      return `ServesOnlyWithQuorum: ${answers}, although it has known no leader with a quorum since ${seconds(lastAt)}`
+    const leaderHeardAt = Math.max(heardAt.get(leader) ?? 0, wokeAt(id))
+    if (
+      id !== leader &&
+      !hasLocalSessions &&
+      sentAt - leaderHeardAt > Math.max(timeoutMs - tickMs, (2 * timeoutMs) / 3, tickMs) + tickMs / 2
+    )
+      return `LearnersReleaseClients: ${answers} with a session timeout of ${timeoutMs} ms, although it has last heard its leader at ${seconds(leaderHeardAt)}`
+    return undefined
+  }
+
+  /** Records the first violation of each property. */
+  const found = (what: string | undefined): void => {
+    if (what === undefined || wrong.some((known) => known.split(":", 1)[0] === what.split(":", 1)[0])) return
+    wrong.push(what)
+    ensemble()?.note(what)
+  }
+
+  const leases = leaseCheck(world.now, found)
+
+  const asked = (conversation: Conversation, head: Buffer): void => {
+    const isHandshake = !conversation.hasBegun || head.length < 8
+    conversation.hasBegun = true
+    const [xid, type] = isHandshake ? [0, opCode.createSession] : [head.readInt32BE(0), head.readInt32BE(4)]
+    // Logins are answered at once, and some not at all.
+    if (type !== opCode.auth && type !== opCode.sasl) conversation.unanswered.push({ xid, type, sentAt: world.now() })
+  }
+
+  const answered = (id: number, conversation: Conversation, head: Buffer): void => {
+    if (head.length < 16) return
+    const isHandshake = conversation.timeoutMs === undefined
+    if (isHandshake)
+      Object.assign(conversation, { timeoutMs: head.readInt32BE(4), session: head.readBigInt64BE(8), isReadOnly: head[36] === 1 })
+    const { unanswered } = conversation
+    const position = isHandshake ? 0 : unanswered.findIndex(({ xid }) => xid === head.readInt32BE(0))
+    const [request] = position === -1 ? [] : unanswered.splice(position, 1)
+    readLog()
+    const { leader, endedAt, isStandalone } = serverOf(id)
+    const { session, timeoutMs = 0 } = conversation
+    if (hasLeases && !isStandalone && timeoutMs > 0) leases.claimed(id, session, timeoutMs, isHandshake ? 0 : head.readInt32BE(12))
+    if (request === undefined || conversation.isReadOnly || isStandalone) return
+    if (request.type === opCode.ping && position > 0 && leader !== id && endedAt === undefined)
+      found(`PingsWait: server ${id} answers a ping at ${seconds(world.now())}, before a request of ${seconds(unanswered[0]!.sentAt)}`)
+    // A refused session has the timeout 0.
+    if (!isHandshake || conversation.timeoutMs !== 0 || endedAt !== undefined) found(problemOf(id, conversation, request.sentAt))
+  }
+
+  const readers = new WeakMap<Endpoint, (bytes: Uint8Array) => void>()
+  /** The client sends first, so its side creates the readers of both. */
+  const readerOf = (client: Endpoint, server: Endpoint): ((bytes: Uint8Array) => void) => {
+    const conversation: Conversation = { unanswered: [], hasBegun: false, timeoutMs: undefined, session: 0n, isReadOnly: false }
+    const reader = frameHeads((head) => asked(conversation, head))
+    readers.set(client, reader)
+    const id = idOf(server.process.machine.host)
+    // The length of a four-letter word is too large for a frame, and its answer is text.
+    const ofServer = frameHeads((head) => answered(id, conversation, head))
+    readers.set(server, (bytes) => (conversation.hasBegun ? ofServer(bytes) : undefined))
+    return reader
+  }
+
+  return {
+    /** Must be called with all bytes that are sent. */
+    sent: (endpoint: Endpoint, bytes: Uint8Array): void => {
+      const { isCaller, peer } = endpoint
+      const isNew = !readers.has(endpoint) && isCaller && peer !== undefined && isClientPort(endpoint)
+      ;(isNew ? readerOf(endpoint, peer) : readers.get(endpoint))?.(bytes)
+    },
+    packetSent: leases.sent,
+    /** Must be called when a process reads from a connection. */
+    read: (endpoint: Endpoint): void => {
+      if (!isQuorumPort(endpoint)) return
+      const [id, other] = [idOf(endpoint.process.machine.host), idOf(endpoint.remote.address)]
+      const server = serverOf(id)
+      server.heardAt.set(other, world.now())
+      if (endpoint.isCaller) server.backedAt = quorumAt(other)
+    },
+    wrong: (): readonly string[] => wrong,
+  }
+}

@@ -1,0 +1,90 @@
+/**
+ * Compares the steps of simulated servers with the modules ZabCore, ReconfigurationCore and RepairCore. Each server records its trace of Zab on a
+ * device that judges the lines at once. The device has no faults and takes no time, so it does not change a run.
+ */
+import { majority } from "../../../src/base/ensemble.ts"
+import type { ZabEvent, ZabTraceHeader } from "../../../src/protocol/trace/event.ts"
+import { Configurations, moduleOf } from "../../traces/zab/changes.ts"
+import { coreOfServer } from "../../traces/zab/core.ts"
+import type { filesOf } from "../system/files.ts"
+import type { Shape } from "../shape.ts"
+import type { Machine, World } from "../system/world.ts"
+
+const traceDevice = "/dev/zab-trace"
+
+/** Simulated files have descriptors above 1000. */
+const device = 999
+
+type Files = ReturnType<typeof filesOf>
+
+/** The comparison for one world. It ends at the first wrong step, because the facts after it may be false. */
+type Comparison = { readonly configurations: Configurations | undefined; wrong?: string }
+
+const comparisons = new WeakMap<World, Comparison>()
+
+/** Recording and comparing takes a fifth of the time of a run, so with fixed members it is done for one of this number of seeds. */
+const sampling = 3
+
+/**
+ * Begins the comparison if the members can change, if servers lose files, or if this seed is a sample. Returns a function that describes the first
+ * wrong step.
+ */
+export const compareWithCore = (
+  world: World,
+  seed: number,
+  {
+    reconfigures,
+    participants,
+    membersAtFirst = participants,
+    hasLosses = false,
+  }: Pick<Shape, "reconfigures" | "participants" | "membersAtFirst" | "hasLosses">,
+): (() => readonly string[]) => {
+  const initial = majority(Array.from({ length: membersAtFirst }, (_, at) => at + 1))
+  const comparison: Comparison = { configurations: reconfigures ? new Configurations(initial) : undefined }
+  if (reconfigures || hasLosses || seed % sampling === 0) comparisons.set(world, comparison)
+  return () => (comparison.wrong === undefined ? [] : [comparison.wrong])
+}
+
+/** The file for `--trace-zab`; null if the steps are not compared. */
+export const traceFileIn = (world: World): string | null => (comparisons.has(world) ? traceDevice : null)
+
+/** Adds the device to the files of a world. It always seems to be an empty file. */
+export const withTraceDevice = (world: World, files: Files): Omit<Files, "sync"> & { readonly sync: Readonly<Record<string, unknown>> } => {
+  const { sync } = files
+  const servers = new Map<Machine, ReturnType<typeof coreOfServer>>()
+  const judge = (bytes: Buffer): number => {
+    const comparison = comparisons.get(world)!
+    const { machine } = world.current()!
+    if (!servers.has(machine)) servers.set(machine, coreOfServer(comparison.configurations))
+    for (const line of bytes.toString("latin1").trimEnd().split("\n")) {
+      if (comparison.wrong !== undefined) break
+      const event = JSON.parse(line) as ZabEvent | ZabTraceHeader
+      if ("trace" in event) continue
+      const rule = servers.get(machine)!(event)
+      const time = `${(world.now() / 1000).toFixed(3)} s`
+      if (rule !== undefined)
+        comparison.wrong = `${rule}: ${moduleOf(rule)} does not allow the step of server ${event.server} at ${time}: ${line.slice(0, 600)}`
+    }
+    return bytes.length
+  }
+  const forDevice =
+    (ofDevice: (bytes: Buffer) => unknown, ofFiles: (...args: never[]) => unknown) =>
+    (target: string | number, ...rest: unknown[]): unknown =>
+      target === device || target === traceDevice ? ofDevice(rest[0] as Buffer) : Reflect.apply(ofFiles, undefined, [target, ...rest])
+  const notSimulated = (): never => {
+    throw new Error("fs.ftruncateSync is not simulated")
+  }
+  const nothing = (): number => 0
+  return {
+    ...files,
+    sync: {
+      ...sync,
+      openSync: forDevice(() => device, sync.openSync),
+      fstatSync: forDevice(() => ({ size: 0, isFile: () => true }), sync.fstatSync),
+      readSync: forDevice(nothing, sync.readSync),
+      ftruncateSync: forDevice(nothing, notSimulated),
+      writeSync: forDevice(judge, sync.writeSync),
+      closeSync: forDevice(nothing, sync.closeSync),
+    },
+  }
+}

@@ -1,0 +1,202 @@
+/**
+ * The faults of the condition `failover`, and the property `FailOverIsBrief`. Each fault happens alone, while a client writes or syncs on each server. The
+ * clients of the healthy servers must stay connected, and wait no longer than docs/failover.md says.
+ */
+import { writeFileSync } from "node:fs"
+import { setTimeout as sleep } from "node:timers/promises"
+import { statusOf } from "../../../src/audit/live/clients/status.ts"
+import { zero } from "../../../src/base/zxid.ts"
+import { handOverFile } from "../../../src/server/config/data-folders.ts"
+import { pick } from "../../campaign/ensembles.ts"
+import { type EndFault, type FaultsOptions, noEnd } from "../../rounds/faults.ts"
+import { connectFrame, openConnection, requestFrame } from "../service/clients/connection.ts"
+import type { Listener, SimulatedEnsemble, SimulatedMember, Simulation } from "../ensemble.ts"
+import type { SimulatedFault } from "./faults.ts"
+import { until } from "./growth.ts"
+import { setDirections } from "./hangs.ts"
+import { seconds } from "../troubles.ts"
+
+type Options = FaultsOptions<SimulatedEnsemble>
+
+/** Asks a leader to hand over, as `zkServer.sh hand-over` does. The leader finds the request within a second. */
+const askToHandOver = ({ id, machine }: SimulatedMember, { ensemble }: Options, to?: number): void => {
+  // The request waits if the server loses its role first, or if its disk is slow.
+  const listener: Listener = {
+    logged: (member, line) => {
+      if (member.id !== id || !line.includes("asks this server to hand over")) return
+      ensemble.troubles.add([id])
+      ensemble.listeners.delete(listener)
+    },
+  }
+  ensemble.listeners.add(listener)
+  writeFileSync(`/${machine.host}/data/${handOverFile}`, `${to ?? ""}\n`)
+}
+
+/** The pause between two writes of a client, and the time for which it is watched after the fault has begun, in ms. */
+const writeEveryMs = 50
+const watchedMs = 7000
+
+/** The longest time for which an observer lets the voters go first, by default, in ms. */
+const observerDelayMs = 200
+
+/** The time without faults before each fault, in ms. Servers that have just started announce longer steps. */
+const quietMs = 5000
+
+/**
+ * The requests of the clients. Each needs a quorum, and leaves the tree as it is. The deletion fails, but takes a zxid. After a sync, the servers
+ * have equal histories, so that their ids decide the election.
+ */
+const requests = [
+  { _tag: "delete", path: "/missing", version: -1 },
+  { _tag: "sync", path: "/" },
+] as const
+
+/** Starts a client that sends a request to a server again and again. */
+const writerAt = ({ clientPort }: SimulatedMember, request: (typeof requests)[number], now: () => number, timeoutMs: number) => {
+  const seen = { answeredAt: now(), longestMs: 0, endedAt: undefined as number | undefined }
+  let xid = 0
+  let isOver = false
+  const write = (): void => {
+    xid += 1
+    connection.send(requestFrame(xid, isOver ? { _tag: "closeSession" } : request))
+  }
+  const connection = openConnection(clientPort, {
+    opened: () => connection.send(connectFrame(zero, timeoutMs, undefined)),
+    frame: () => {
+      seen.longestMs = Math.max(seen.longestMs, now() - seen.answeredAt - writeEveryMs)
+      seen.answeredAt = now()
+      setTimeout(write, writeEveryMs)
+    },
+    ended: () => {
+      seen.endedAt ??= now()
+    },
+  })
+  return (): { readonly pauseMs: number; readonly endedAt: number | undefined } => {
+    isOver = true
+    setTimeout(connection.close, 1000)
+    return { pauseMs: Math.max(seen.longestMs, now() - seen.answeredAt - writeEveryMs), endedAt: seen.endedAt }
+  }
+}
+
+/** A failure and its targets. */
+type Row = {
+  readonly victim: "leader" | "follower"
+  /** The longest pause of the clients of the other servers, in ms. */
+  readonly pauseMs: number
+  readonly elections: 0 | 1
+  /** The victim's client stays connected, or is disconnected within this time, in ms. Undefined for no demand. */
+  readonly own?: "stays" | number
+  /** True if the victim is the only healthy server. The others may let their clients go. */
+  readonly isStar?: true
+  /** The line that the victim must log. */
+  readonly line?: RegExp
+  readonly start: (victim: SimulatedMember, leader: SimulatedMember, options: Options) => EndFault | Promise<EndFault>
+}
+
+const losing = (isLost: (from: number, to: number, victim: number, leader: number) => boolean): Row["start"] => {
+  return (victim, leader, { ensemble }) => setDirections(ensemble, (from, to) => !isLost(from, to, victim.id, leader.id))
+}
+
+const silent = { victim: "leader", pauseMs: 1200, elections: 1 } as const
+const planned = { victim: "leader", pauseMs: 200, elections: 1, line: / - hands over to server / } as const
+const cutOff = { victim: "follower", pauseMs: 200, elections: 0, own: 2000 } as const
+
+const rows: Readonly<Record<string, Row>> = {
+  kill: { ...silent, pauseMs: 300, start: ({ process }) => process.kill().then(() => process.start) },
+  restart: { ...planned, start: ({ process }) => process.stop().then(() => process.start) },
+  "hand-over": {
+    ...planned,
+    own: "stays",
+    start: (victim, _, options) => {
+      askToHandOver(victim, options)
+      return noEnd
+    },
+  },
+  freeze: {
+    ...silent,
+    start: ({ process }) => {
+      process.pause()
+      return process.resume
+    },
+  },
+  vanish: { ...silent, own: 2000, start: losing((from, to, victim) => from === victim || to === victim) },
+  mute: { ...silent, own: 2000, start: losing((from, _, victim) => from === victim) },
+  deaf: { ...silent, own: 2000, start: losing((_, to, victim) => to === victim) },
+  star: {
+    victim: "follower",
+    pauseMs: 3000,
+    elections: 1,
+    isStar: true,
+    start: losing((from, to, victim) => from !== victim && to !== victim),
+  },
+  "one link": { ...cutOff, start: losing((from, to, victim, leader) => [from, to].includes(victim) && [from, to].includes(leader)) },
+  "isolated follower": { ...cutOff, start: losing((from, to, victim) => from === victim || to === victim) },
+}
+
+/** A request to hand over among other faults, to any server or to none. */
+export const handOverFault: SimulatedFault = {
+  name: "hand-over of the leader",
+  start: async (options) => {
+    const { random, ensemble, leader } = options
+    const leading = await leader()
+    const victim = ensemble.members.find(({ id, process }) => id === leading && process.isRunning())
+    if (victim === undefined) return undefined
+    askToHandOver(victim, options, random.chance(0.5) ? pick(random, ensemble.members).id : undefined)
+    return noEnd
+  },
+}
+
+/** Creates the faults of an ensemble whose participants have the ids from 1 to `participants`. */
+export const failOverFaults = ({ world }: Simulation, participants: number, tickMs: number) => {
+  const wrong: string[] = []
+
+  const play = async (name: string, row: Row, options: Options): Promise<EndFault | undefined> => {
+    const { random, ensemble } = options
+    const { members, entries } = ensemble
+    await until(async () =>
+      (await Promise.all(members.map(({ clientPort }) => statusOf(clientPort)))).every((one) => one?.mode !== undefined),
+    )
+    await sleep(quietMs)
+    const leader = members[((await options.leader()) ?? 0) - 1]
+    if (leader === undefined) return undefined
+    const followers = members.slice(0, participants).filter((one) => one !== leader)
+    const victim = row.victim === "leader" ? leader : pick(random, followers)
+    const request = pick(random, requests)
+    const writers = members.map((member) => ({ member, end: writerAt(member, request, world.now, 2 * tickMs) }))
+    await sleep(random.between(1000, 2000))
+    const [beganAt, firstLine] = [world.now(), entries.length]
+    const endFault = await row.start(victim, leader, options)
+    await sleep(watchedMs)
+
+    const problems = writers.flatMap(({ member, end }): readonly string[] => {
+      const { pauseMs, endedAt } = end()
+      const client = `the client of server ${member.id}`
+      if (member === victim && typeof row.own === "number")
+        return (endedAt ?? world.now()) - beganAt > row.own ? [`${client} stays connected for more than ${row.own} ms`] : []
+      if (member === victim ? row.own === undefined && row.isStar !== true : row.isStar === true && endedAt !== undefined) return []
+      if (endedAt !== undefined) return [`${client} is disconnected at ${seconds(endedAt)}`]
+      const mostMs = row.pauseMs + (member.id > participants ? observerDelayMs : 0)
+      return pauseMs > mostMs ? [`${client} waits for ${Math.round(pauseMs)} ms, instead of at most ${mostMs}`] : []
+    })
+    const lines = entries.slice(firstLine)
+    const known = new Set(entries.slice(0, firstLine).map(({ text }) => / epoch (\d+) is established$/.exec(text)?.[1]))
+    const epochs = new Set(lines.map(({ text }) => / epoch (\d+) is established$/.exec(text)?.[1]).filter((epoch) => !known.has(epoch)))
+    if (epochs.size !== row.elections) problems.push(`${epochs.size} epochs begin, instead of ${row.elections}`)
+    if (row.line !== undefined && !lines.some(({ server, text }) => server === victim.id && row.line?.test(text)))
+      problems.push(`server ${victim.id} names no successor`)
+    for (const problem of problems.slice(0, wrong.length === 0 ? 1 : 0)) {
+      wrong.push(`FailOverIsBrief: after "${name}" of server ${victim.id} at ${seconds(beganAt)}, ${problem}`)
+      ensemble.note(wrong[0]!)
+    }
+    await endFault()
+    return noEnd
+  }
+
+  return {
+    faults: Object.entries(rows).flatMap(([name, row]): readonly SimulatedFault[] =>
+      // Of three servers, the leader and the centre of a star are a quorum.
+      row.isStar === true && participants < 4 ? [] : [{ name: `fail-over: ${name}`, start: (options) => play(name, row, options) }],
+    ),
+    wrong: (): readonly string[] => wrong,
+  }
+}

@@ -1,0 +1,172 @@
+/**
+ * The beginning of a run with the condition `standalone`: one server serves the clients alone, and then becomes an ensemble with the others,
+ * as docs/running.md describes it. In some runs, an ensemble first shrinks to this server. The clients keep their sessions and watches, so
+ * all their checks also cover the answers of the standalone server.
+ */
+import { setTimeout as sleep } from "node:timers/promises"
+import { statusOf } from "../../../src/audit/live/clients/status.ts"
+import { pick } from "../../campaign/ensembles.ts"
+import type { Stage, StageSteps } from "../../rounds/round.ts"
+import type { SimulatedEnsemble, SimulatedMember, Simulation } from "../ensemble.ts"
+import { faultsAmong, isOfOneServer, type SimulatedFault } from "./faults.ts"
+import { repairLines } from "../checks/repairs.ts"
+import { someOf } from "../shape.ts"
+
+type Steps = StageSteps<SimulatedEnsemble>
+
+/** The time limit for each step for which an operator waits, in ms. */
+const stepMaxMs = 60_000
+
+/** Less than the three seconds for which new servers wait for a member that they cannot reach. */
+const togetherMs = 2000
+
+/** Much longer than these three seconds. */
+const absentMaxMs = 10_000
+
+/** Waits until the condition holds. Returns false after the time limit. */
+export const until = async (isMet: () => boolean | Promise<boolean>): Promise<boolean> => {
+  for (const untilMs = performance.now() + stepMaxMs; performance.now() < untilMs; await sleep(100)) if (await isMet()) return true
+  return false
+}
+
+const established = / epoch \d+ is established$/
+const waits = / runs in standalone mode at /
+const begins = / - LOOKING leader=\S+ round=1 /
+
+/** True if the log of a server has such a line since its last start. */
+export const hasLogged = ({ entries }: SimulatedEnsemble, { id, process }: SimulatedMember, line: RegExp): boolean =>
+  entries.some(({ server, atMs, text }) => server === id && atMs >= process.startedAtMs() && line.test(text))
+
+const zxidOf = async ({ clientPort }: SimulatedMember): Promise<number> => (await statusOf(clientPort))?.zxid ?? 0
+
+/** Starts the servers in a random order, within this time. */
+const startWithin = async ({ random }: Steps, members: readonly SimulatedMember[], withinMs: number): Promise<void> => {
+  for (const { process } of someOf(random, members, members.length)) {
+    process.start()
+    await sleep(random.skewed(0, withinMs / members.length))
+  }
+}
+
+/** Lets the whole ensemble work, and stops it. Returns the leader, which stops last. */
+const shrink = async ({ ensemble, leader, work, count }: Steps): Promise<SimulatedMember | undefined> => {
+  const { members } = ensemble
+  for (const { process } of members) process.start()
+  if (!(await until(() => members.every((member) => hasLogged(ensemble, member, established))))) return undefined
+  await work()
+  const leading = await leader()
+  const kept = members.find(({ id }) => id === leading)
+  for (const member of members) if (member !== kept) await member.process.stop()
+  await kept?.process.stop()
+  count("ensembles shrunk to one server")
+  return kept
+}
+
+export type GrowthOptions = {
+  readonly participants: number
+  /** True if an ensemble shrinks to the standalone server first. */
+  readonly shrinks: boolean
+  readonly faults: readonly SimulatedFault[]
+}
+
+/** Creates the beginning of a run. `alone` returns the standalone server, until other servers have its data. */
+export const growthOf = ({ world, tree }: Simulation, { participants, shrinks, faults }: GrowthOptions) => {
+  let alone: { readonly kept: SimulatedMember; readonly ensemble: SimulatedEnsemble; read: number } | undefined
+  const ofServers = faults.filter(isOfOneServer)
+  const ofClients = faults.filter(({ name }) => name.includes("client"))
+  // New servers forget the standalone one when they restart. So an operator can continue without a server that is lost for good.
+  const withoutRestart = ofServers.filter(({ name }) => /pause|slow|clock|busy/.test(name))
+
+  /** The standalone server, or undefined once an epoch is established. */
+  const aloneNow = (): SimulatedMember | undefined => {
+    for (; alone !== undefined && alone.read < alone.ensemble.entries.length; alone.read += 1)
+      if (established.test(alone.ensemble.entries[alone.read]?.text ?? "")) {
+        alone = undefined
+        break
+      }
+    return alone?.kept
+  }
+
+  const opening: Stage<SimulatedEnsemble> = async (steps) => {
+    const { random, ensemble, work, count } = steps
+    const { members, note } = ensemble
+    const kept = shrinks ? await shrink(steps) : pick(random, members.slice(0, participants))
+    if (kept === undefined) return [`Converges: the servers have no common leader after ${stepMaxMs / 1000} s without faults`]
+    const others = members.filter((member) => member !== kept)
+    const wrong: string[] = []
+    /** Lets clients work and faults occur, up to `most` times. */
+    const disturb = async (most: number, possible: readonly SimulatedFault[], victims: readonly SimulatedMember[]): Promise<void> => {
+      for (let left = random.between(0, most); left > 0; left -= 1) {
+        await work()
+        await steps.disturb([...faultsAmong(possible, async () => victims), ...ofClients])
+      }
+    }
+    const file = `/${kept.machine.host}/zoo.cfg`
+    const asMember = tree.text(file)
+    const lines = asMember.split("\n").filter((line) => !/^(?:server\.|standaloneEnabled|peerType)/.test(line))
+    tree.replace(file, [`clientPort=${kept.clientPort}`, ...lines].join("\n"), world.now())
+    note(`server ${kept.id} starts in standalone mode`)
+    alone = { kept, ensemble, read: ensemble.entries.length }
+    kept.process.start()
+    await until(() => hasLogged(ensemble, kept, / clients are served /))
+    const first = await zxidOf(kept)
+    await disturb(2, ofServers, [kept])
+    // Each client begins with a transaction, unless its session is local. Without a new transaction, no server has to wait.
+    await work()
+    const isNewer = await until(async () => (await zxidOf(kept)) > first)
+
+    // The manual promises that servers with their former data wait as well.
+    const emptied = shrinks ? others.filter(() => random.chance(0.6)) : others
+    for (const { folder, machine } of shrinks ? emptied : []) {
+      tree.rename(folder, `${folder}.old`)
+      tree.syncAll(machine.host)
+    }
+    const becomeMember = async (): Promise<void> => {
+      note(`server ${kept.id} gets the lines of all members`)
+      tree.replace(file, asMember, world.now())
+      if (kept.process.isLoaded() && random.chance(0.7)) await kept.process.stop()
+      else await kept.process.kill()
+    }
+
+    if (!isNewer || (emptied.length === others.length && random.chance(0.25))) {
+      count("standalone servers started together with new ones")
+      await becomeMember()
+      await startWithin(steps, members, togetherMs)
+      return wrong
+    }
+    count("standalone servers awaited by new ones")
+    await startWithin(steps, others, absentMaxMs)
+    await disturb(1, ofServers, others)
+    const voters = others.filter(({ id }) => id <= participants)
+    // Emptied servers beside one with its former data are under repair. If they prevent a quorum, they report the standalone server as missing.
+    const missing = new RegExp(`, and server ${kept.id} is missing;`)
+    const silent = (): SimulatedMember | undefined => {
+      const intact = voters.filter((member) => !hasLogged(ensemble, member, repairLines["repairs begun"]))
+      return 2 * intact.length > participants
+        ? intact.find((member) => !hasLogged(ensemble, member, waits))
+        : voters.find((member) => !intact.includes(member) && !hasLogged(ensemble, member, missing))
+    }
+    if (!(await until(() => aloneNow() === undefined || silent() === undefined)))
+      wrong.push(`NewServersWait: server ${silent()?.id} does not report the standalone server ${kept.id} within ${stepMaxMs / 1000} s`)
+    // From now on, the new servers have only old answers of the standalone server, which continues to write, fails, or stays away.
+    await disturb(1, ofServers, [kept])
+    await disturb(1, withoutRestart, others)
+    await becomeMember()
+    await sleep(random.chance(0.5) ? 0 : random.between(0, absentMaxMs))
+    if (aloneNow() === undefined)
+      wrong.push(`NewServersWait: the new servers have established an epoch without server ${kept.id} and its data`)
+    kept.process.start()
+    if (random.chance(0.3)) {
+      count("standalone servers killed in their first election")
+      while (!hasLogged(ensemble, kept, begins) && kept.process.isRunning()) await sleep(5)
+      await sleep(random.skewed(0, 500))
+      note(`server ${kept.id} is killed`)
+      await kept.process.kill()
+      await sleep(random.between(0, absentMaxMs))
+      kept.process.start()
+    }
+    // Until the first epoch, a restart of the new servers could still make them forget the standalone one.
+    await until(() => aloneNow() === undefined)
+    return wrong
+  }
+  return { opening, alone: aloneNow }
+}

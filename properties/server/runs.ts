@@ -1,0 +1,355 @@
+/** Plays simulated runs, in threads in which functions of Node.js are simulated. */
+import { changingKinds, faultKinds, faultsOf } from "../rounds/faults.ts"
+import { playRound, type Round } from "../rounds/round.ts"
+import { type ClientProcesses, recipePopulation } from "./recipes/population.ts"
+import { servicePopulation } from "./service/population.ts"
+import type { Population } from "../../src/audit/live/clients/population.ts"
+import { Random } from "../../src/base/random.ts"
+import { apacheAcknowledgements } from "./faults/acknowledgements.ts"
+import { administrationLines, operatorOf } from "./faults/administration.ts"
+import { claimsOf } from "./checks/claims.ts"
+import { setConstants } from "./system/constants.ts"
+import { compareWithCore } from "./checks/core-steps.ts"
+import { credentialsOf } from "./faults/credentials.ts"
+import {
+  folderOf,
+  hostOf,
+  isBetweenServers,
+  isElectionPort,
+  isQuorumPort,
+  openSimulated,
+  routeIn,
+  type SimulatedEnsemble,
+} from "./ensemble.ts"
+import { failOverFaults, handOverFault } from "./faults/fail-over.ts"
+import { advanceClocks, drawFaults, lateData, longFaults, type SimulatedFault, simulatedFaults } from "./faults/faults.ts"
+import { phases } from "./system/event-queue.ts"
+import { fileTree } from "./system/file-tree.ts"
+import { growthOf } from "./faults/growth.ts"
+import { hangFaults } from "./faults/hangs.ts"
+import type { EnterWorld } from "./system/install.ts"
+import { durabilityOf } from "./checks/durability.ts"
+import { endlessProblem, leaderProblems, type LogEntry, notificationCount, refusalProblems, silenceProblems } from "./checks/judging.ts"
+import { kerberosOf } from "./faults/kerberos.ts"
+import { checkLimits } from "./checks/limits.ts"
+import { loseOf, lossFaults } from "./faults/losses.ts"
+import { memberFault } from "./faults/member-faults.ts"
+import { minorityFaults } from "./faults/minority-faults.ts"
+import { networkOf } from "./system/network.ts"
+import { packetLog } from "./packet-log.ts"
+import { failedOutcome, type Outcome, type Plan } from "./plan.ts"
+import { stalledFollowers, stopProblems, writeProbe } from "./checks/progress.ts"
+import { quorumTraffic } from "./checks/quorum-traffic.ts"
+import { falseAlarms, flippedByte } from "./faults/scrubbing.ts"
+import { type Repairs, repairsOf } from "./checks/repairs.ts"
+import { stabilityProblems } from "./checks/stability.ts"
+import { tlsChange } from "./faults/tls-change.ts"
+import { visitorHost } from "./faults/visits.ts"
+import { wireChecks } from "./checks/wire-checks.ts"
+import { timeLimitsOf } from "./settings.ts"
+import { flipName, shapeOf } from "./shape.ts"
+import { shortagesOf } from "./faults/shortages.ts"
+import { type SimulatedProcess, worldOf } from "./system/world.ts"
+
+/** A run, and a counter that increases while the run continues. The memory of the counter is shared between threads. */
+export type PlayedRun = { readonly plan: Plan; readonly signs: Int32Array }
+
+export type Runs = { readonly play: (run: PlayedRun) => Promise<Outcome> }
+
+/** Called for an error that no callback has caught. */
+let failed: (thrower: SimulatedProcess | undefined, error: unknown) => void = (_, error) => {
+  throw error
+}
+let current = (): SimulatedProcess | undefined => undefined
+process.on("unhandledRejection", (error) => failed(current(), error))
+process.on("uncaughtException", (error) => failed(current(), error))
+
+/** The simulated time after which a run is given up. The long faults of a single cycle can fill the usual time. */
+const endlessMsOf = (hangsLong: boolean): number => (hangsLong ? 3_600_000 : 1_200_000)
+
+/** The number of events between two signs of life. */
+const eventsPerSign = 10_000
+
+/**
+ * The time after the end of a fault in which it can still have effects, in ticks. Late data arrives for up to three ticks, and a server needs up to
+ * `syncLimit` and one more tick to notice that a connection delivers nothing.
+ */
+const afterEffectTicks = 10
+
+/** The time in which a fault can end a role, in ticks. After the effects of the fault, a learner can pause before it leaves its role. */
+const roleEffectTicks = afterEffectTicks + 5
+
+/** With slow links, each link between two servers has a random minimum latency up to this limit, in ms. */
+const latencyMaxMs = 60
+
+/**
+ * A line of the report: the simulated time, the server, and the logged text. The time in the logged text and the source in brackets are
+ * left out.
+ */
+const lineOf = ({ atMs, server, text }: LogEntry): string =>
+  `${(atMs / 1000).toFixed(3).padStart(8)} s  ${server === undefined ? "" : `server ${server}: `}${text.replace(/^.* - ([A-Z]+) +\[\S+\] - /, "$1 ")}`
+
+const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: (hasFaults: boolean) => void): Promise<Outcome> => {
+  const { seed, seconds, leftOut, skipsSyncs } = plan
+  let ensemble: SimulatedEnsemble | undefined
+  let repairs: Repairs | undefined
+  let round: Round | undefined
+  let population: Population | undefined
+  const {
+    hasRecipes = false,
+    serviceClients,
+    limits,
+    slowLinks = false,
+    hasLongFaults = false,
+    hasHangs = false,
+    hangsLong = false,
+    hasFailOvers = false,
+    certainFault,
+    tickTimeMs,
+    firstCounter,
+    apacheLearners,
+    tls,
+    constants,
+    standalone,
+    changesCredentials = false,
+    hasKerberos = false,
+    sparesQuorum = false,
+    hasOperator = false,
+    hasLosses = false,
+    hasShortages = false,
+    hasLogDir = false,
+    ...shape
+  } = shapeOf(plan)
+  setConstants(constants, firstCounter)
+  let broken: { readonly error: unknown } | undefined
+  failed = (thrower, error) => {
+    if (thrower?.isAlive === false) return
+    const member = ensemble?.members.find(({ process: { running } }) => thrower !== undefined && running() === thrower)
+    // An uncaught error in the process of a server ends that process. Anywhere else, it is an error of the simulation itself.
+    if (member === undefined) broken = { error }
+    else member.process.crash(error instanceof Error ? (error.stack ?? error.message) : String(error))
+  }
+  const world = worldOf({ seed, failed })
+  ;({ current } = world)
+  // ZabCore has no steps for a member that writes in standalone mode, or whose files an operator removes.
+  const wrongSteps = standalone === "shrunk" ? () => [] : compareWithCore(world, seed, { ...shape, hasLosses })
+  const tree = fileTree()
+  const durability = durabilityOf(tree, (path) => ensemble?.members.find(({ folder }) => folder === path)?.logFolder ?? path)
+  const traffic = quorumTraffic({
+    durability,
+    folderOf,
+    // The participants at the time of a write are known only if they never change.
+    participants: (): readonly string[] | undefined => {
+      const alone = growth?.alone()
+      if (alone !== undefined) return [alone.folder]
+      return shape.reconfigures ? undefined : ensemble?.members.slice(0, shape.participants).map(({ folder }) => folder)
+    },
+    repairs: () => repairs,
+    found: (what) => ensemble?.note(what),
+  })
+  const notifications = notificationCount()
+  const packets = wireChecks({
+    ...shape,
+    reconfigures: shape.reconfigures || standalone === "shrunk",
+    skipsFlushes: skipsSyncs,
+    acknowledgesEarly: apacheLearners !== undefined,
+    isUnderRepair: (id) => repairs?.isUnderRepair(id) === true,
+  })
+  const latencies = new Random(seed * 10_000 + 2)
+  const recorded = plan.isRecorded === true ? packetLog(world.now, () => ensemble?.entries.length ?? 0) : undefined
+  const early: string[] = []
+  const translate =
+    apacheLearners &&
+    apacheAcknowledgements({
+      random: new Random(seed * 10_000 + 5),
+      now: world.now,
+      // Apache's servers have no repair.
+      isLikeApache: (host) => apacheLearners.some((id) => host === hostOf(id) && repairs?.isUnderRepair(id) !== true),
+      found: (what) => void early.push(`a packet breaks the rule packet-legal: ${what}`),
+    })
+  const timeLimits = timeLimitsOf(shape.settings, tickTimeMs)
+  const participants = shape.reconfigures || standalone !== undefined ? undefined : shape.participants
+  const hasLocalSessions = shape.settings.includes("localSessionsEnabled=true")
+  const hasLeases = !shape.settings.includes("keepConnections=false")
+  const claims = claimsOf(world, { ...timeLimits, participants, hasLocalSessions, hasLeases, ensemble: () => ensemble })
+  const probe = hasHangs && participants !== undefined ? writeProbe(world, timeLimits, participants) : undefined
+  const followers = stalledFollowers(world, timeLimits)
+  const network = networkOf(world, routeIn(world.machineAt), {
+    sent: (endpoint, bytes, sendLater) => {
+      if (endpoint.local.address === visitorHost || endpoint.remote.address === visitorHost) return bytes
+      claims.sent(endpoint, bytes)
+      if (isElectionPort(endpoint)) {
+        notifications.sent(world.now())
+        packets.notified(endpoint, bytes)
+      }
+      if (!isQuorumPort(endpoint)) return bytes
+      const passed = translate?.(endpoint, bytes, sendLater) ?? bytes
+      packets.sent(endpoint, passed, (packet, end) => {
+        traffic.sent(endpoint, packet)
+        followers.sent(endpoint, packet)
+        claims.packetSent(packet)
+        recorded?.sent(endpoint, packet, end)
+      })
+      return passed
+    },
+    arrived: (from, bytes) => (isQuorumPort(from) ? recorded?.arrived(from, bytes) : undefined),
+    read: claims.read,
+    latencyMsOf: (link) => (slowLinks && isBetweenServers(link) ? latencies.skewed(0, latencyMaxMs) : 0),
+  })
+  enterWorld(world, tree, network)
+  const simulation = { world, tree, network }
+  const kinds =
+    shape.reconfigures && !hasLosses ? [...changingKinds, ...faultKinds.filter((kind) => !changingKinds.includes(kind))] : faultKinds
+  const faults: readonly SimulatedFault[] = [
+    ...faultsOf(kinds),
+    ...simulatedFaults(simulation, tickTimeMs),
+    handOverFault,
+    ...(hasLongFaults ? longFaults : []),
+    ...(apacheLearners === undefined ? [] : [lateData(tickTimeMs)]),
+    ...(certainFault === flipName ? [flippedByte(simulation)] : []),
+    ...(shape.membersAtFirst === undefined ? [] : [memberFault(tree, shape.membersAtFirst)]),
+  ]
+  const growth = standalone && growthOf(simulation, { participants: shape.participants, shrinks: standalone === "shrunk", faults })
+  // With a high first counter, an epoch can end during a check, and the server would not answer.
+  const checkedLimits = firstCounter === undefined ? limits : undefined
+  const servesAlways = firstCounter === undefined && limits?.leaderServes !== false
+  const credentials = changesCredentials ? credentialsOf(simulation, { random: new Random(seed * 10_000 + 9100), servesAlways }) : undefined
+  const kerberos = hasKerberos
+    ? kerberosOf(simulation, { random: new Random(seed * 10_000 + 9150), servesAlways, hasTls: tls !== undefined })
+    : undefined
+  const checkServers = async (): Promise<readonly string[]> => {
+    if (ensemble === undefined) return []
+    const problems = checkedLimits === undefined ? [] : await checkLimits(world, ensemble.members, checkedLimits)
+    await (credentials ?? kerberos)?.check(ensemble)
+    return problems
+  }
+  const hangs = hasHangs ? hangFaults(simulation, { tickTimeMs, areLong: hangsLong, others: faults }) : []
+  const drawn = sparesQuorum
+    ? minorityFaults([...faults, ...hangs], shape.participants, tickTimeMs)
+    : [...drawFaults(new Random(seed), faults, shape.faultKinds), ...faults.filter(({ name }) => name === certainFault), ...hangs]
+  const failOvers = hasFailOvers ? failOverFaults(simulation, shape.participants, tickTimeMs) : undefined
+  const lose = loseOf(simulation, durability, () => repairs!)
+  const losses = hasLosses && !sparesQuorum ? lossFaults({ ...shape, lose, repairs: () => repairs!, tickTimeMs, others: faults }) : []
+  const shortages = hasShortages ? shortagesOf(simulation, { ...shape, lose, continues: packets.acceptLostCommits }) : undefined
+  const operator = hasOperator ? operatorOf(new Random(seed * 10_000 + 9200)) : undefined
+  let lastingFaults = 0
+  const clientMachine = world.machineAt("clients")
+  const processes: ClientProcesses = {
+    start: (run) => {
+      const started = world.spawn(clientMachine, run)
+      return () => world.end(started)
+    },
+    pause: (ms, readsFirst) => {
+      const paused = world.current()
+      if (paused === undefined) return
+      world.pause(paused)
+      world.schedule(undefined, ms, phases.timer, () => world.resume(paused, readsFirst))
+    },
+  }
+  world.spawn(clientMachine, () => {
+    const played = playRound({
+      ...shape,
+      seed,
+      seconds,
+      leftOut: new Set(leftOut),
+      skipsFlushes: skipsSyncs,
+      open: async (options) => {
+        const settings = [...shape.settings, ...(hasOperator ? administrationLines : []), `tickTime=${tickTimeMs}`]
+        ensemble = openSimulated(simulation, { ...options, settings, membersAtFirst: shape.membersAtFirst, tls, hasLogDir })
+        repairs = repairsOf(tree, ensemble, {
+          keepsQuorum: !hasShortages && standalone === undefined && (hasLosses || !shape.reconfigures),
+          removesFiles: standalone === "shrunk",
+        })
+        credentials?.install(ensemble)
+        kerberos?.install(ensemble)
+        void operator?.begin(ensemble)
+        const opened = ensemble
+        if (probe !== undefined) world.spawn(world.machineAt("probe"), () => void probe.run(opened))
+        return ensemble
+      },
+      opening: growth?.opening,
+      closing: shortages ?? operator?.closing(drawn),
+      ...(hasRecipes && { startClients: (options) => recipePopulation({ ...options, processes, conditions: plan.conditions }) }),
+      ...(serviceClients && { startClients: (options) => servicePopulation({ ...options, ...serviceClients }) }),
+      ...((checkedLimits ?? credentials ?? kerberos) && { checkServers }),
+      // With many other kinds of faults, losses would be rare.
+      faults: [
+        ...(failOvers?.faults ?? drawn),
+        ...losses,
+        ...(drawn.length > 10 ? [...losses, ...losses] : []),
+        ...(tls === "switched on" ? [tlsChange()] : []),
+        ...((credentials ?? kerberos)?.faults ?? []),
+      ],
+      acknowledged: traffic.acknowledged,
+      afterEffectMs: afterEffectTicks * tickTimeMs,
+      beforeRemoval: ({ members }) => advanceClocks(members.map(({ machine }) => machine)),
+      noted: (line) => {
+        phase?.(true)
+        ensemble?.note(line)
+        lastingFaults += line.startsWith("end of ") ? -1 : 1
+        probe?.setActive(lastingFaults > 0)
+      },
+      started: (clients) => (population = clients),
+      report: () => phase?.(false),
+    })
+    void played.then((result) => {
+      round = result
+    })
+  })
+  let signedAtMs = 0
+  await world.run(() => {
+    // Events without progress of the simulated time are no sign of life.
+    if (world.events() % eventsPerSign === 0 && world.now() > signedAtMs) {
+      signedAtMs = world.now()
+      Atomics.add(signs, 0, 1)
+    }
+    // Servers that answer each other endlessly would keep this thread busy for minutes.
+    return round !== undefined || broken !== undefined || notifications.isExceeded() || world.now() > endlessMsOf(hangsLong)
+  })
+  if (broken !== undefined) throw broken.error
+  const { counts = new Map<string, number>(), kept: _, ...ofClients } = round ?? {}
+  const log = ensemble?.entries ?? []
+  const wrong = [
+    ...traffic.wrong(),
+    ...early,
+    ...notifications.wrong(),
+    ...claims.wrong(),
+    ...followers.wrong(),
+    ...(repairs?.wrong() ?? []),
+    ...(probe?.wrong() ?? []),
+    ...(failOvers?.wrong() ?? []),
+    ...(ensemble?.blockingCalls.slice(0, 1) ?? []),
+    ...stopProblems(log, ensemble?.troubles.all ?? [], timeLimits),
+    ...leaderProblems(log),
+    ...silenceProblems(log),
+    ...refusalProblems(log),
+    ...falseAlarms(log),
+    ...((credentials ?? kerberos)?.wrong ?? []),
+    ...(operator?.wrong ?? []),
+    ...stabilityProblems(log, ensemble?.troubles.all ?? [], {
+      servers: ensemble?.members.map(({ id }) => id) ?? [],
+      participants: shape.reconfigures ? undefined : shape.participants,
+      effectMs: roleEffectTicks * tickTimeMs,
+    }),
+    ...(round?.wrong ?? (notifications.isExceeded() ? [] : [endlessProblem(log, endlessMsOf(hangsLong) / 1000)])),
+    ...packets.wrong,
+    ...wrongSteps(),
+  ]
+  return {
+    ...failedOutcome(""),
+    ...ofClients,
+    wrong,
+    counts: Object.fromEntries([...counts, ...(repairs?.counts ?? [])]),
+    faults: log.filter(({ text }) => text.startsWith("fault ")).length,
+    fingerprint: world.fingerprint(),
+    steps: world.events(),
+    simulatedMs: Math.round(world.now()),
+    log: wrong.length === 0 && recorded === undefined ? [] : log.map(lineOf),
+    ...(recorded === undefined ? {} : { packets: recorded.events, histories: population?.histories() ?? [] }),
+  }
+}
+
+/** Creates the functions of a thread. `phase` is called when faults begin or end, and when the servers agree again. */
+export const functionsOf = (enterWorld: EnterWorld, phase?: (hasFaults: boolean) => void): Runs => ({
+  play: (run) => play(enterWorld, run, phase),
+})

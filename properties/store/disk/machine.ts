@@ -1,0 +1,85 @@
+/** Runs a program on a simulated machine, again and again from different disks. */
+import { setConstants } from "../../server/system/constants.ts"
+import { fileTree } from "../../server/system/file-tree.ts"
+import type { EnterWorld } from "../../server/system/install.ts"
+import { networkOf } from "../../server/system/network.ts"
+import { type World, worldOf } from "../../server/system/world.ts"
+import { copyOf, type Image } from "./images.ts"
+
+const host = "disk"
+
+/** The limit of events in a run. All programs need fewer events, so a program that exceeds the limit counts as endless. */
+const eventsMax = 10_000
+
+/** With every eighth seed, short logs already get zeros after their entries. */
+const constantsFor = (seed: number) => (seed % 8 === 5 ? { "storage/filledRangeBytes": 1024 } : {})
+
+/** The program waits for something that cannot happen any more, or never ends. */
+export class Stuck extends Error {}
+
+export type Machine = ReturnType<typeof machineOf>
+
+/** Creates a machine with an empty disk. The seed determines the order and the duration of all calls. */
+export const machineOf = (enterWorld: EnterWorld, seed: number) => {
+  setConstants(constantsFor(seed))
+  const none = (): void => undefined
+  let observer = none
+  /** Ends the current run with an error that the program has not caught. */
+  let crash: (error: unknown) => void = none
+  const world = worldOf({ seed, failed: (_, error) => crash(error) })
+  const tree = fileTree()
+  /** The world, with a call of `observer` before and after everything that can change a disk. */
+  const observed: World = {
+    ...world,
+    enterCall: () => {
+      observer()
+      return world.enterCall()
+    },
+    schedule: (owner, afterMs, phase, run) =>
+      world.schedule(owner, afterMs, phase, () => {
+        observer()
+        run()
+        observer()
+      }),
+  }
+  const noNetwork = (): never => {
+    throw new Error("this machine has no network")
+  }
+  enterWorld(observed, tree, networkOf(world, noNetwork))
+  for (const folder of [`/${host}`, `/${host}/data`, `/${host}/log`]) tree.makeFolder(folder)
+  tree.syncAll(host)
+  const root = tree.folderAt(`/${host}`, "open")
+  const disk = tree.diskOf(host)
+  return {
+    random: world.random,
+    root,
+    disk,
+    /** Runs a program on a copy of a disk. Calls `observe` around everything that can change the disk. @throws Stuck if it does not end */
+    run: async <A>(image: Image, program: () => Promise<A>, observe = none): Promise<A> => {
+      const { written, durable, changes } = copyOf(image)
+      Object.assign(root, { written, durable, changes })
+      observer = observe
+      let settle: (() => void) | undefined
+      return new Promise((resolve, reject) => {
+        crash = (error) => {
+          settle ??= () => reject(error)
+        }
+        const process = world.spawn(world.machineAt(host), () => {
+          program().then((value) => {
+            settle ??= () => resolve(value)
+          }, crash)
+        })
+        const begun = world.events()
+        const isEndless = (): boolean => world.events() - begun > eventsMax
+        const finish = (): void => {
+          observe()
+          observer = none
+          world.end(process)
+          if (settle === undefined) reject(new Stuck("the server waits for something that does not happen, or never finishes its work"))
+          else settle()
+        }
+        world.run(() => settle !== undefined || isEndless()).then(finish, finish)
+      })
+    },
+  }
+}

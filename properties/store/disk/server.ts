@@ -1,0 +1,428 @@
+/** Executes a script: calls the database of a server in the same way as the rest of the server does. Runs in a simulated process. */
+import { assert } from "../../../src/base/assert.ts"
+import * as Zxid from "../../../src/base/zxid.ts"
+import { type Database, FilesRefused, openDatabase } from "../../../src/server/disk/database.ts"
+import { diskOver, type Folders } from "../../../src/server/disk/file-steps.ts"
+import type { RepairTask } from "../../../src/protocol/machine/repair.ts"
+import { readFiles, snapshotsIn } from "../../../src/store/storage/directory.ts"
+import type { FileStep } from "../../../src/store/storage/file-step.ts"
+import { type ReplayedTree, treeReplica } from "../../../src/store/storage/replica.ts"
+import { reachOf } from "../../../src/store/storage/snapshot-file.ts"
+import { contentOf } from "../../../src/store/tree/content.ts"
+import type { DiskResult, DiskTask } from "../../../src/protocol/zab/disk-task.ts"
+import type { Txn } from "../../../src/protocol/zab/packet.ts"
+import {
+  applyTo,
+  countUpto,
+  type Expectation,
+  fingerprintAfter,
+  fingerprintOf,
+  fingerprintOfContent,
+  type History,
+  judgeCrash,
+  type Property,
+  type Recovery,
+  type Span,
+  stateAfter,
+  type Violation,
+} from "./judging.ts"
+import { harmSteps, keptIn, lastingSteps } from "./harm.ts"
+import { directoriesOf } from "./images.ts"
+import type { Machine } from "./machine.ts"
+import { type Harm, type Operation, txnsUntilSnapshot } from "./script.ts"
+import { txnAfter } from "./transactions.ts"
+
+/** The folders of the server, on the machine `disk`. */
+export const folders: Folders = { data: "/disk/data", log: "/disk/log" }
+
+/** Small files, so that they are copied and read quickly. */
+const logSettings = { preallocBytes: 4096, marks: true } as const
+
+/** Each part of a snapshot has one node, so that the tree can change after each node. */
+const snapshotPartBytes = 1
+
+/** The number of snapshots that a purge keeps. It is small, so that short runs remove some. */
+const retained = 2
+
+/** The options of a member of an ensemble. */
+const options = { folders, windowSize: 500, logSettings, repairs: true } as const
+
+const recoveryOf = (database: Database): Recovery => {
+  const { lastZxid, acceptedEpoch, currentEpoch, window, loss } = database.recovered
+  const content = contentOf(database.state().tree)
+  return {
+    _tag: "Recovered",
+    last: lastZxid,
+    accepted: acceptedEpoch,
+    current: currentEpoch,
+    loss,
+    window: window.map(({ zxid }) => zxid),
+    notes: database.notes,
+    content,
+    fingerprint: fingerprintOfContent(content),
+  }
+}
+
+const refusalOf = (error: unknown) => {
+  if (error instanceof FilesRefused || (error as NodeJS.ErrnoException).code !== undefined)
+    return { _tag: "Refused", what: (error as Error).message } as const
+  throw error
+}
+
+/** Starts a server on its files, and returns what it has recovered. */
+export const recover = (): Promise<Recovery> =>
+  openDatabase({ ...options, done: () => undefined, failed: () => undefined }).then(recoveryOf, refusalOf)
+
+/** Thrown at the first violation in a run. If the server reports a failed disk operation, this also counts as a violation. */
+export class Failed extends Error {
+  readonly violation: Violation
+  constructor(property: Property, what: string) {
+    super(what)
+    this.violation = { property, what }
+  }
+}
+
+const runSteps = async (steps: readonly FileStep[]): Promise<void> => {
+  const disk = diskOver(folders)
+  try {
+    await disk.run(steps).finally(disk.close)
+  } catch (error) {
+    throw new Failed("Continues", refusalOf(error).what)
+  }
+}
+
+/** The possible recoveries after a crash at this moment. The operation is -1 at the start, and the length of the script at the end. */
+export type Situation = { readonly expected: Expectation; readonly operation: number }
+
+/** The zxid of the next transaction of an epoch. */
+export const nextZxid = (last: Zxid.Zxid, epoch: number): Zxid.Zxid => ({ epoch, counter: last.epoch === epoch ? last.counter + 1 : 1 })
+
+/** Creates transactions after `last`, and applies them to the state. */
+const following = (state: ReplayedTree, last: Zxid.Zxid, epoch: number, count: number, epochs: readonly number[] = []): History => {
+  let zxid = last
+  return Array.from({ length: count }, (_, at) => {
+    zxid = nextZxid(zxid, epochs[at] ?? epoch)
+    const payload = txnAfter(state, zxid)
+    applyTo(state, payload)
+    return { zxid, payload }
+  })
+}
+
+/** Waits for conditions that callbacks make true. */
+export const conditionsOf = () => {
+  let failure: Error | undefined
+  let changed = (): void => undefined
+  return {
+    /** Resolves when the condition is true. Only one caller can wait at a time. Rejects after `fail`. */
+    until: async (condition: () => boolean): Promise<void> => {
+      const isWaiting = (): boolean => failure === undefined && !condition()
+      while (isWaiting())
+        await new Promise<void>((resolve) => {
+          changed = resolve
+        })
+      if (failure !== undefined) throw failure
+    },
+    /** Must be called after each change that can make a condition true. */
+    changed: (): void => changed(),
+    /** Makes the current and all later calls of `until` reject. They reject with the error of the first call of `fail`. */
+    fail: (error: Error): void => {
+      failure ??= error
+      changed()
+    },
+  }
+}
+
+const pause = (): Promise<void> => new Promise((resolve) => void setTimeout(resolve, 1))
+
+const settled = (epoch: number): Span => ({ told: epoch, begun: epoch })
+
+export type RunOptions = {
+  readonly script: readonly Operation[]
+  readonly from: number
+  /** The possible results of the recovery at the start of the run. */
+  readonly before: Expectation
+}
+
+export const serverRun = ({ random, root }: Machine, { script, from, before }: RunOptions) => {
+  let operation = -1
+  let history: History = []
+  /** The number of transactions that the database has reported as durable. */
+  let flushed = 0
+  let accepted = before.accepted
+  let current = before.current
+  /** Transactions that are not applied to the server's tree yet. */
+  let waiting: Txn[] = []
+  let isWriting = false
+  /** The first transaction in the tree that is possibly not committed. */
+  let uncommitted: Zxid.Zxid | undefined
+  let replaced: DiskResult | undefined
+  let { kept } = before
+  /** Undefined for an intact server, and for a new one. */
+  let loss: Expectation["loss"] | undefined = before.loss
+  /** True for a new server, which clears its loss before its first promise. */
+  let isNew = false
+  /** The histories in damaged files. A crash while these are moved aside can leave a prefix of one. */
+  let former: Expectation["alternatives"] = []
+  let repairs = 0
+  const { until, changed, fail } = conditionsOf()
+
+  /** The possible histories during the start, and while a task replaces the history. At all other times, only `history` is possible. */
+  let possible: Expectation["alternatives"] | undefined = before.alternatives
+  const deliver = (database: Database, isCommitted: boolean, count = waiting.length): void => {
+    const txns = waiting.slice(0, count)
+    waiting = waiting.slice(count)
+    if (txns[0] === undefined) return
+    uncommitted = isCommitted ? undefined : txns[0].zxid
+    // The database abandons a snapshot that would contain these transactions.
+    if (!isCommitted) isWriting = false
+    for (const txn of txns) database.deliver(txn, isCommitted)
+  }
+  /** The number of waiting transactions that are durable. */
+  const durable = (): number => waiting.length - (history.length - flushed)
+
+  const done = (database: Database, result: DiskResult): void => {
+    if (result._tag !== "AcceptedEpochWritten" && result._tag !== "CurrentEpochWritten") former = []
+    if (result._tag === "Logged") {
+      flushed += result.zxids.length
+      // Delivers only the durable transactions, as if the commits of the later ones had not arrived yet.
+      if (durable() > 0 && random.chance(0.8)) deliver(database, true, durable())
+    } else if (result._tag === "AcceptedEpochWritten") accepted = settled(result.epoch)
+    else if (result._tag === "CurrentEpochWritten") current = settled(result.epoch)
+    else replaced = result
+    changed()
+  }
+
+  const compareTrees = (database: Database): void => {
+    if (waiting.length === 0 && fingerprintOf(database.state()) !== fingerprintAfter(history))
+      throw new Failed("RecoveryIsPrefixInMemory", `the tree in memory is not that of the history up to ${Zxid.format(lastOf(history))}`)
+  }
+  const lastOf = (some: History): Zxid.Zxid => some.at(-1)?.zxid ?? Zxid.zero
+
+  /** The zxid after which the log continues, and the tree with all transactions, also those that the server has not applied. */
+  let last = Zxid.zero
+  let made = stateAfter([])
+
+  /** Executes a task that replaces the history. `label` is the zxid after which the log continues. */
+  const replace = async (database: Database, task: DiskTask, next: History, label = lastOf(next)): Promise<void> => {
+    replaced = undefined
+    possible = [
+      { history, least: Math.min(flushed, countUpto(history, label)) },
+      { history: next, least: next.length },
+    ]
+    database.submit(task)
+    await until(() => replaced !== undefined)
+    possible = undefined
+    history = next
+    last = label
+    flushed = history.length
+    made = stateAfter(history)
+    isWriting = false
+    uncommitted = undefined
+    compareTrees(database)
+  }
+
+  /** Ends the server's role when all transactions are durable. The server then applies all of them, committed or not. */
+  const leave = async (database: Database): Promise<void> => {
+    await until(() => flushed === history.length)
+    deliver(database, false)
+  }
+
+  /** True if a snapshot has begun, and has no file yet. */
+  const isStarting = (): boolean => isWriting && !directoriesOf(root).data.names.some((name) => name.startsWith("snapshot-"))
+
+  const repair = async (database: Database, task: RepairTask): Promise<void> => {
+    const count = repairs
+    database.submit(task)
+    await until(() => repairs > count)
+  }
+
+  const execute = async (database: Database, task: Exclude<Operation, { readonly _tag: "Lose" }>): Promise<void> => {
+    switch (task._tag) {
+      case "Append": {
+        // There are no transactions before the first epoch.
+        if (accepted.told === 0) return
+        const added = following(made, last, task.epoch ?? accepted.told, task.count)
+        history = [...history, ...added]
+        last = lastOf(history)
+        for (const txn of added) {
+          waiting.push(txn)
+          database.submit({ _tag: "Append", txn })
+        }
+        // A quorum of other servers can commit transactions before this one has logged them.
+        if (random.chance(0.4)) deliver(database, true)
+        return
+      }
+      case "Flush":
+        return until(() => flushed === history.length)
+      case "Begin":
+        // The snapshot begins by itself, after the number of transactions that `snapshotInterval` returns.
+        deliver(database, true)
+        while (isStarting()) {
+          await pause()
+          // Rejects if the server has failed, because the snapshot then never begins.
+          await until(() => true)
+        }
+        return until(() => true)
+      case "Part":
+        return pause()
+      case "End":
+        deliver(database, true)
+        return until(() => !isWriting)
+      case "Accept":
+        if (isNew) database.submit({ _tag: "ClearLoss" })
+        isNew = false
+        accepted = { told: accepted.told, begun: task.epoch ?? accepted.told + 1 }
+        database.submit({ _tag: "WriteAcceptedEpoch", epoch: accepted.begun })
+        return until(() => accepted.told === accepted.begun)
+      case "Adopt":
+        current = { told: current.told, begun: accepted.told }
+        database.submit({ _tag: "WriteCurrentEpoch", epoch: current.begun })
+        return until(() => current.told === current.begun)
+      case "Truncate": {
+        await leave(database)
+        const left = history.slice(0, Math.max(0, history.length - task.back))
+        const zxid = lastOf(left)
+        const instead = async (): Promise<void> =>
+          task.orInstall === true ? execute(database, { _tag: "Install", back: task.back, add: 0, marked: false }) : undefined
+        if (left.length === 0) return instead()
+        const problem = await database.truncationProblem(zxid)
+        isWriting = false
+        // A server that cannot return to this zxid requests a snapshot.
+        if (problem !== undefined) return instead()
+        return replace(database, { _tag: "Truncate", zxid }, left)
+      }
+      case "Install": {
+        await leave(database)
+        const epoch = accepted.told
+        // Only a leader without transactions in its epoch sends a snapshot whose zxid has the counter 0.
+        const marked = task.marked && !history.some(({ zxid }) => zxid.epoch === epoch)
+        const shared = history.slice(0, Math.max(0, history.length - task.back))
+        const content = stateAfter(shared)
+        const received = marked ? shared : [...shared, ...following(content, lastOf(shared), epoch, task.add, task.epochs)]
+        const label = marked ? { epoch, counter: 0 } : lastOf(received)
+        treeReplica().relabel(content, label)
+        return replace(database, { _tag: "InstallSnapshot", zxid: label, content }, received, label)
+      }
+      case "Purge":
+        // The server continues if old files cannot be removed.
+        return void (await database.purge(retained).catch(refusalOf))
+      case "Clear":
+        if (loss === undefined) return
+        // The server counts again only when it has logged everything.
+        await until(() => flushed === history.length)
+        loss = "either"
+        await repair(database, { _tag: "ClearLoss" })
+        loss = undefined
+        former = []
+        return
+      case "Save":
+        await repair(database, { _tag: "SaveTree" })
+        isWriting = false
+        kept = [...kept, ...keptIn(root, false)]
+    }
+  }
+
+  /**
+   * Starts the server for the operations from `next` on. Returns undefined if its tree has only parts of some transactions, because the script
+   * cannot send it the same transactions again.
+   */
+  const start = async (next: number): Promise<Database | undefined> => {
+    const { expected } = situation()
+    let opened: Database | undefined
+    const database = await openDatabase({
+      ...options,
+      snapshotPartBytes,
+      snapshotInterval: () => {
+        isWriting = opened !== undefined
+        return { txns: txnsUntilSnapshot(script, isWriting ? operation : next, isWriting), bytes: Number.POSITIVE_INFINITY }
+      },
+      snapshotTaken: (name) => {
+        const [snapshot] = snapshotsIn([name])
+        const reach = snapshot && readFiles(directoriesOf(root), reachOf(snapshot))
+        if (reach !== undefined && uncommitted !== undefined && Zxid.compare(reach, uncommitted) >= 0)
+          fail(new Failed("RecoveryIsPrefixInMemory", `${name} contains transactions that are possibly not committed`))
+        isWriting = false
+        changed()
+      },
+      done: (result) => {
+        assert(opened !== undefined, "a database executes no tasks before it is open")
+        done(opened, result)
+      },
+      repaired: () => {
+        repairs += 1
+        changed()
+      },
+      failed: (why) => fail(new Failed("Continues", why)),
+    }).catch((error: unknown) => {
+      throw new Failed("Restartable", refusalOf(error).what)
+    })
+    opened = database
+    const verdict = judgeCrash(recoveryOf(database), expected)
+    if (verdict._tag === "Violated") throw new Failed(verdict.violation.property, verdict.violation.what)
+    const recovered = verdict._tag === "Lost" ? verdict.prefix : verdict.alternative.history.slice(0, verdict.count)
+    if (recovered === undefined) return undefined
+    // After a single read error, the next start rightly finds intact files.
+    const unreadable = database.notes.find((note) => note.includes("cannot be read"))
+    if (unreadable !== undefined) throw new Failed("Restartable", unreadable)
+    const isDamaged = database.notes.some((note) => note.includes("damaged-N-"))
+    isNew = verdict._tag === "Lost" && !script.slice(0, next).some(({ _tag }) => _tag === "Lose")
+    loss = verdict._tag === "Lost" && !isNew ? "uncleared" : undefined
+    former = isDamaged ? expected.alternatives.map((alternative) => ({ history: alternative.history, least: 0 })) : []
+    kept = keptIn(root, isDamaged)
+    // From now on, the server reports the recovered transactions to others, so they count as flushed.
+    possible = undefined
+    history = recovered
+    flushed = history.length
+    made = stateAfter(history)
+    last = database.recovered.lastZxid
+    accepted = settled(database.recovered.acceptedEpoch)
+    current = settled(database.recovered.currentEpoch)
+    return database
+  }
+
+  const stop = async (database: Database): Promise<void> => {
+    deliver(database, true)
+    await database.close()
+    await until(() => true)
+    // `close` completes all tasks, so all transactions are durable now.
+    flushed = history.length
+    compareTrees(database)
+  }
+
+  /** Stops an intact server, harms its files, and starts it again. */
+  const lose = async (database: Database, harm: Harm): Promise<Database | undefined> => {
+    if (loss !== undefined) return database
+    await stop(database)
+    loss = "either"
+    uncommitted = undefined
+    await runSteps(harmSteps(root, harm))
+    await runSteps(lastingSteps(root))
+    return start(operation + 1)
+  }
+
+  /** Starts the server, executes the script, and stops the server. Rejects with `Failed` if a property is violated. */
+  const play = async (): Promise<void> => {
+    if (script[from - 1]?._tag === "Lose" && before.loss === "either") await runSteps(lastingSteps(root))
+    let database = await start(from)
+    for (const [index, task] of script.entries()) {
+      if (index < from || database === undefined) continue
+      operation = index
+      if (task._tag === "Lose") database = await lose(database, task.what)
+      else await execute(database, task)
+    }
+    operation = script.length
+    if (database !== undefined) await stop(database)
+  }
+
+  const situation = (): Situation => ({
+    expected: {
+      alternatives: [...(possible ?? [{ history, least: flushed }]), ...former],
+      accepted,
+      current,
+      loss: loss ?? (accepted.told === 0 ? "either" : "none"),
+      kept,
+    },
+    operation,
+  })
+  return { situation, play }
+}

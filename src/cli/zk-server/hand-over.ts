@@ -1,0 +1,57 @@
+/** The command `zoocheck server hand-over`, which lets a running leader pass its role to a follower. */
+import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs"
+import { join } from "node:path"
+import { setTimeout as sleep } from "node:timers/promises"
+import { handOverFile, readDataFolders, refusalFile } from "../../server/config/data-folders.ts"
+import type { CommandContext } from "./control.ts"
+
+/** The time within which the leader must follow its successor, in ms. It looks for the request once in a second. */
+const doneWithinMs = 30_000
+
+const lookEveryMs = 50
+
+const modeIn = (answer: string): string | undefined => /^Mode: (.*)$/m.exec(answer)?.[1]
+
+/** Asks the leader to hand over, to the server `to` if that is given. `ask` returns the server's answer to `srvr`. Returns the exit code. */
+export const requestHandOver = async (
+  file: string,
+  to: number | undefined,
+  ask: () => Promise<string>,
+  { out, err }: CommandContext,
+): Promise<number> => {
+  const fail = (line: string): number => {
+    err(`${line}\n`)
+    return 1
+  }
+  const answer = await ask()
+  if (answer === "") return fail(`no server answers; start it with \`zkServer.sh start ${file}\``)
+  if (modeIn(answer) === "standalone") return fail("nothing was changed: a standalone server has no follower")
+  if (modeIn(answer) !== "leader") {
+    if (to !== undefined) return fail("nothing was changed: this server does not lead; run this command on the leader")
+    out("This server does not lead.\n")
+    return 0
+  }
+  const folders = readDataFolders(file)
+  if ("wrong" in folders) return fail(`${file}: ${folders.wrong}`)
+  const [request, refusal] = [join(folders.dataDir, handOverFile), join(folders.dataDir, refusalFile)]
+  try {
+    rmSync(refusal, { force: true })
+    // An empty file is a request, too, so the leader must not find this one before it is complete.
+    writeFileSync(`${request}.tmp`, `${to ?? ""}\n`)
+    renameSync(`${request}.tmp`, request)
+  } catch (error) {
+    return fail(`${(error as Error).message}; run this command as the user that runs the server`)
+  }
+  try {
+    for (const untilMs = performance.now() + doneWithinMs; performance.now() < untilMs; await sleep(lookEveryMs)) {
+      const why = existsSync(refusal) ? readFileSync(refusal, "utf8") : ""
+      if (why.endsWith("\n")) return fail(`nothing was changed: ${why.trim()}`)
+      if (modeIn(await ask()) !== "follower") continue
+      out("This server follows the next leader now.\n")
+      return 0
+    }
+    return fail(`this server does not follow another one after ${doneWithinMs / 1000} s; check its status and its log`)
+  } finally {
+    for (const left of [request, refusal]) rmSync(left, { force: true })
+  }
+}

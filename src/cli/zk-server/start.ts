@@ -1,0 +1,163 @@
+/** Runs a server in this process until it is stopped, or prints why it cannot run. */
+import { existsSync, writeSync } from "node:fs"
+import { memoryUsage, resourceUsage, uptime, version } from "node:process"
+import * as Effect from "effect/Effect"
+import type * as FileSystem from "effect/FileSystem"
+import type * as Scope from "effect/Scope"
+import { InvariantViolation } from "../../base/assert.ts"
+import type { Environment } from "../../server/config/java-properties.ts"
+import { loadServerConfig } from "../../server/config/load.ts"
+import { type Log, logTo } from "../../server/log/log.ts"
+import { descriptorWriter, type LogWriter } from "../../server/log/log-files.ts"
+import { open, type Server } from "../../server/server.ts"
+import { errorLine, type ServerError } from "../../server/server-error.ts"
+import { openStandalone } from "../../server/standalone.ts"
+import type { StopPolicy } from "../process.ts"
+import { openLogOutputs } from "./log-output.ts"
+import { configFileOf } from "./script-paths.ts"
+
+/** `err` gets the reasons why a server cannot run. `console` gets the log, or else `out`. */
+export type Streams = { readonly out: (text: string) => void; readonly err: (text: string) => void; readonly console?: LogWriter }
+
+/**
+ * ZooKeeper's exit codes: a bug, a wrong configuration, unusable files, the AdminServer's port in use, another port in use. (Apache: ExitCode.)
+ */
+const defectCode = 1
+const refusedCode = 2
+export const filesCode = 3
+const adminPortCode = 4
+const portCode = 14
+
+const exitCodeOf = ({ _tag }: ServerError): number => {
+  if (_tag === "TraceFileError" || _tag === "KerberosError") return refusedCode
+  if (_tag === "HttpPortError") return adminPortCode
+  return _tag === "DiskError" ? filesCode : portCode
+}
+
+const assertionLine = ({ message }: InvariantViolation): string =>
+  `the server stops to protect its data, because this assertion has failed: ${message}; start it again, and report this bug of zoocheck`
+
+/** The options on the command line. */
+export type ServerOptions = {
+  /** The name of the configuration; null for the default. */
+  readonly config: string | null
+  /** The file to which each step of the elections is appended; null for none. */
+  readonly trace: string | null
+  /** The file to which each step of Zab is appended; null for none. */
+  readonly traceZab?: string | null
+}
+
+/** Once the parent process has sent a message, the server ends when the parent ends. */
+const endWithParent = (): void => {
+  if (process.connected) process.once("message", () => process.once("disconnect", () => process.kill(process.pid, "SIGTERM")))
+}
+
+/** Notifies the parent process that the server listens. */
+const notifyParent = (): void => {
+  if (process.connected) process.send?.("listens", () => undefined)
+}
+
+/**
+ * Runs a server until it is interrupted, which shuts it down cleanly. If the server cannot run, prints one line for each reason and returns
+ * the exit code.
+ */
+export const startServer = Effect.fnUntraced(function* (
+  { config: named, trace, traceZab = null }: ServerOptions,
+  { out, err, console = { write: out, flush: async () => undefined } }: Streams,
+  environment: Environment,
+): Effect.fn.Return<number, never, FileSystem.FileSystem> {
+  const fail = (code: number, lines: readonly string[]): Effect.Effect<number> =>
+    Effect.sync(() => {
+      err(lines.map((line) => `${line}\n`).join(""))
+      return code
+    })
+  endWithParent()
+  const file = configFileOf(named ?? undefined, environment, existsSync)
+  /** Runs the server once. Returns the exit code, or undefined if the server must restart. */
+  const runOnce = (
+    traceFile: string | null,
+    zabTraceFile: string | null,
+  ): Effect.Effect<number | undefined, never, FileSystem.FileSystem> =>
+    loadServerConfig(file, environment).pipe(
+      Effect.flatMap((config) =>
+        Effect.acquireUseRelease(
+          Effect.promise(() => openLogOutputs(config.settings, console, environment)),
+          ({ outputs, audit, warnings, flush }) => {
+            const log = logTo(outputs, config.own?.id ?? null, audit)
+            for (const warning of [...config.warnings, ...warnings]) log("WARN", warning, "Configuration")
+            const stopLogging = logSignals(log)
+            const server: Effect.Effect<Pick<Server, "defect"> & Partial<Pick<Server, "moved">>, ServerError, Scope.Scope> =
+              config.own === null ? openStandalone({ config, log }) : open({ config, log, traceFile, zabTraceFile })
+            // The reason is the last line, also if the log and the errors go to the same file.
+            const failLast = (code: number, line: string) => Effect.andThen(Effect.promise(flush), fail(code, [line]))
+            return server.pipe(
+              Effect.tap(() => Effect.sync(() => void flush().then(notifyParent))),
+              Effect.flatMap(({ defect, moved = Effect.never }) => Effect.raceFirst(defect, moved)),
+              Effect.scoped,
+              Effect.as(undefined),
+              Effect.catch((error) => failLast(exitCodeOf(error), errorLine(config, error))),
+              Effect.catchDefect((defect) =>
+                defect instanceof InvariantViolation ? failLast(defectCode, assertionLine(defect)) : Effect.die(defect),
+              ),
+              Effect.ensuring(Effect.sync(stopLogging)),
+            )
+          },
+          ({ close }) => Effect.promise(close),
+        ),
+      ),
+      Effect.catch(({ lines }) => fail(refusedCode, lines)),
+    )
+  let code = yield* runOnce(trace, traceZab)
+  // The server restarts when its addresses have changed. A trace of elections describes one fixed ensemble, so it does not continue then.
+  while (code === undefined) code = yield* runOnce(null, traceZab)
+  return code
+})
+
+const standardOutput = 1
+
+/** Writes to the standard output, unless the reader of a pipe has exited or the disk is full. */
+const print = (text: string): void => {
+  const bytes = Buffer.from(text)
+  try {
+    for (let written = 0; written < bytes.length;) written += writeSync(standardOutput, bytes, written)
+  } catch {}
+}
+
+/** The streams of this process. They do not use `process.stdout`, because that stream writes nothing more after its first error. */
+export const processStreams: Streams = {
+  out: print,
+  console: descriptorWriter(standardOutput),
+  err: (text) => void process.stderr.write(text),
+}
+
+/** Shutdown by a signal is success, and a server continues when its output is closed. */
+export const serverStopPolicy: StopPolicy = { code: 0, line: null, onClosedOutput: "continue" }
+
+// Handles SIGQUIT and SIGHUP, which end Node.js by default. They do not end ZooKeeper's Java server: Java handles SIGQUIT itself, and
+// zkServer.sh starts the server with `nohup`.
+
+const mebibytes = (bytes: number): number => Math.round(bytes / 2 ** 20)
+
+/** The state of the process, for an operator who sends `kill -3`. Java prints its threads instead. */
+const stateText = (): string => {
+  const { heapUsed, heapTotal, rss } = memoryUsage()
+  const { userCPUTime, systemCPUTime } = resourceUsage()
+  const counts = new Map<string, number>()
+  for (const kind of process.getActiveResourcesInfo()) counts.set(kind, (counts.get(kind) ?? 0) + 1)
+  const resources = Array.from(counts, ([kind, count]) => `${kind} ${count}`).join(", ")
+  return (
+    `Node.js ${version}, up ${Math.round(uptime())} s, ${Math.round((userCPUTime + systemCPUTime) / 1e6)} s of processor time; ` +
+    `memory in MiB: ${mebibytes(rss)}, heap ${mebibytes(heapUsed)} of ${mebibytes(heapTotal)}, outside the heap ${mebibytes(Math.max(0, rss - heapUsed))}; open: ${resources}`
+  )
+}
+
+/**
+ * Writes a line to the log for each SIGQUIT and SIGHUP, so that these signals do not end the server. Returns a function that removes these
+ * signal handlers.
+ */
+const logSignals = (log: Log): (() => void) => {
+  const logState = (): void => log("INFO", stateText(), "Process")
+  const logHangup = (): void => log("INFO", "SIGHUP: the terminal is closed; the server continues", "Process")
+  process.on("SIGQUIT", logState).on("SIGHUP", logHangup)
+  return () => void process.off("SIGQUIT", logState).off("SIGHUP", logHangup)
+}

@@ -1,0 +1,49 @@
+/** Notifications, the messages of an election. (Spec: module Votes. Apache: FastLeaderElection.Notification, Vote.) */
+import type { ServerId } from "../../base/ensemble.ts"
+import type { Zxid } from "../../base/zxid.ts"
+
+/** The role of a server. (Apache: QuorumPeer.ServerState.) */
+export type ServerState = "LOOKING" | "FOLLOWING" | "LEADING" | "OBSERVING"
+
+/** A vote: the proposed leader, with the last zxid and the epoch of that server's history. */
+export type Vote = {
+  readonly leader: ServerId
+  readonly zxid: Zxid
+  /** The leader's currentEpoch; Long.MIN_VALUE in the vote of a server that does not vote. */
+  readonly peerEpoch: number
+}
+
+/** A vote with its sender's state and election round. The fields are those of the wire format. */
+export type Notification = Vote & {
+  readonly state: ServerState
+  /** The sender's election round (logicalclock). */
+  readonly electionEpoch: number
+  /** The version of the message format: 2 since ZooKeeper 3.5. Older messages count as version 0, and have no configuration. */
+  readonly version: number
+  /** The text of the sender's quorum configuration, as in NEWLEADER; empty if the message has none. */
+  readonly configuration: string
+}
+
+/** The version with which a server announces that it reads heartbeats. It is far from Apache's, whose servers accept any version from 2 on. */
+export const heartbeatVersion = 0x7a63_0001
+
+/** The other message of the election port. Only servers of zoocheck exchange it; src/protocol/machine/heartbeats.ts and reach.ts explain the fields. */
+export type Heartbeat = Standing & {
+  /** True if the receiver must answer with its own heartbeat. */
+  readonly asks: boolean
+  /** The number of beats for which the sender has waited in vain for the receiver. */
+  readonly silentBeats: number
+  /** The longest step that the sender expects of its own process, in ms. */
+  readonly busyMs: number
+}
+
+/** The boolean fields of a standing, in the order of their bits in a heartbeat. */
+export const standingFlags = ["isIntact", "doubts", "isFree", "isReady", "isFit", "isAppointed"] as const
+
+/** The situation of a server. `zxid` and `peerEpoch` are its history while it may become leader. */
+export type Standing = Pick<Vote, "zxid" | "peerEpoch"> &
+  Readonly<Record<(typeof standingFlags)[number], boolean>> & {
+    readonly state: ServerState
+    /** The established epoch in which the server has its role; otherwise 0. */
+    readonly epoch: number
+  }

@@ -1,0 +1,117 @@
+/**
+ * Tells which links to other servers work in both directions. Servers of zoocheck exchange heartbeats for this on their election ports.
+ * (Apache's servers have only syncLimit. Spec: Linked in module Partitions.)
+ *
+ * A server *watches* a link if it expects a heartbeat on it at each of its beats: a follower watches the link to its leader, and all other servers
+ * ask for an answer on all links. Each heartbeat says for how many beats its sender has heard nothing from the receiver. So both ends of a link
+ * learn that one direction has failed.
+ *
+ * Silence is counted in beats, so a pause of this process counts as one. The limit grows with the delays that the link has shown, and with the
+ * longest step that the other process expects.
+ */
+import type { ServerId } from "../../base/ensemble.ts"
+import { type Heartbeat, heartbeatVersion, type Standing } from "../election/notification.ts"
+import type { State } from "./state.ts"
+
+/** The time between two beats, in ms. */
+export const beatMs = 200
+
+/** The silence after which a link without delays counts as broken, in ms. */
+const silenceMinMs = 700
+
+/** The beats of two servers are not in step, so this many can pass without a heartbeat on a perfect link. */
+export const usualBeats = 2
+
+/** The limit grows by this multiple of a delay, because TCP doubles its pause after each lost packet. */
+const delayFactor = 3
+
+/** A link that has failed for this many beats had an outage. It would be no use to wait as long the next time. */
+const outageBeats = 20
+
+/** The share of the added time that remains after each beat. Half of it is gone after half a minute. */
+const decay = 0.995
+
+/** The link to another server. */
+export type Link = {
+  /** The number of beats for which this server has waited in vain for any message. */
+  readonly silentBeats: number
+  /** The last heartbeat on the present connection. */
+  readonly last: Heartbeat | undefined
+  /** False if `last` is older than a beat in which this server has not watched the link. */
+  readonly isFresh: boolean
+  /** The beats of this server since the link has become late. A pause of this process is no delay of the link, although the other end reports one. */
+  readonly lateBeats: number
+  /** The time that former delays add to the limit, in ms. */
+  readonly addedMs: number
+}
+
+/** The part of a server's state that belongs to heartbeats. */
+export type Heartbeats = {
+  readonly links: Readonly<Record<ServerId, Link>>
+  /** The number of beats since the start. */
+  readonly beats: number
+  /** The longest step that this server expects of its own process, in ms. */
+  readonly busyMs: number
+  /** The standing in the last heartbeats of this server. */
+  readonly told: Standing | undefined
+  /** The beats at which `told.state` and `told.isFree` have last changed. */
+  readonly stateSince: number
+  readonly freeSince: number
+  /** True while the clients of this server must use another one. */
+  readonly isCutOff: boolean
+}
+
+/** The state before the first beat. */
+export const noHeartbeats: Heartbeats = { links: {}, beats: 0, busyMs: 0, told: undefined, stateSince: 0, freeSince: 0, isCutOff: false }
+
+const unused: Link = { silentBeats: 0, last: undefined, isFresh: false, lateBeats: 0, addedMs: 0 }
+
+/** The link to a server. */
+export const linkOf = (heartbeats: Heartbeats | undefined, id: ServerId): Link => heartbeats?.links[id] ?? unused
+
+/** Replaces a link. */
+export const withLink = (heartbeats: Heartbeats, id: ServerId, link: Link): Heartbeats => ({
+  ...heartbeats,
+  links: { ...heartbeats.links, [id]: link },
+})
+
+/** True if a server has announced heartbeats, false if it has not, and undefined if no notification has arrived from it. */
+export const hasAnnounced = ({ peers }: State, id: ServerId): boolean | undefined => {
+  const last = peers[id]?.last
+  return last && last.version === heartbeatVersion
+}
+
+/** The number of beats for which a link has failed in one of its directions. */
+export const lapseOf = ({ silentBeats, last }: Link): number => Math.max(silentBeats, last?.silentBeats ?? 0)
+
+/** True if a link has failed for longer than its limit. The link to a server without heartbeats never counts as broken. */
+export const isBroken = (state: State, id: ServerId): boolean => {
+  const link = linkOf(state.heartbeats, id)
+  return lapseOf(link) * beatMs > silenceMinMs + link.addedMs + (link.last?.busyMs ?? 0) && hasAnnounced(state, id) !== false
+}
+
+/**
+ * The standing of a server, if the link is known to work now. The heartbeats that have waited during a pause of this process do not count,
+ * because their sender has judged without this server.
+ */
+export const standingOf = (state: State, id: ServerId): Standing | undefined => {
+  const { last, isFresh } = linkOf(state.heartbeats, id)
+  return isFresh && last !== undefined && last.silentBeats <= usualBeats && !isBroken(state, id) ? last : undefined
+}
+
+/** A link after a beat. */
+export const afterBeat = (link: Link, isWatched: boolean): Link => {
+  const next = { ...link, silentBeats: link.silentBeats + Number(isWatched), isFresh: link.isFresh && isWatched }
+  return { ...next, lateBeats: link.lateBeats + Number(isWatched && lapseOf(next) > usualBeats), addedMs: link.addedMs * decay }
+}
+
+/** A link after any message has arrived on it. A silence that ends on the same connection was a delay. */
+export const afterMessage = (link: Link, heartbeat?: Heartbeat): Link => {
+  const heard: Link = { ...link, silentBeats: 0, ...(heartbeat && { last: heartbeat, isFresh: true }) }
+  if (lapseOf(heard) > usualBeats) return heard
+  const delayMs = link.last === undefined || lapseOf(link) >= outageBeats ? 0 : link.lateBeats * beatMs
+  return { ...heard, lateBeats: 0, addedMs: Math.max(link.addedMs, delayFactor * delayMs) }
+}
+
+/** A link after its connection has ended. The next one may lead to another process. */
+export const afterDisconnection = (link: Link): Link => ({ ...unused, silentBeats: link.silentBeats })

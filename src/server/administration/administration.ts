@@ -1,0 +1,199 @@
+/** Opens the AdminServer and the endpoint for Prometheus, if they are enabled. */
+import type { Socket } from "node:net"
+import * as Effect from "effect/Effect"
+import type * as Scope from "effect/Scope"
+import { type Address, formatAddress } from "../../store/wire/address.ts"
+import { secureArrivals } from "../client-port/secure-arrivals.ts"
+import { openRenewals } from "../tls/renewal.ts"
+import { revocationCheckOf } from "../tls/revocation.ts"
+import { readTls, type TlsError } from "../tls/security.ts"
+import type { HttpSettings } from "../config/service-settings.ts"
+import { formatIp } from "../../platform/host-addresses.ts"
+import { type Log, logRejections } from "../log/log.ts"
+import type { BackupCommands } from "./backup-commands.ts"
+import { commandNames, measuresFolders, runCommand } from "./commands.ts"
+import { observeCollections } from "./environment.ts"
+import { type HttpAnswer, type HttpPortError, type HttpRequest, type HttpSecurity, notFound, openHttpPort } from "./http-port.ts"
+import { prometheusText } from "./prometheus.ts"
+import type { ServerStatus } from "./server-status.ts"
+
+// TLS for the AdminServer. (Apache: JettyAdminServer, UnifiedConnectionFactory.)
+
+/** Limit for connections whose handshake is incomplete. Above it, the oldest one is closed. */
+const pendingMax = 64
+
+/** Reads the keys. Returns undefined without TLS. */
+const httpSecurityOf: (settings: HttpSettings, log: Log) => Effect.Effect<HttpSecurity | undefined, TlsError, Scope.Scope> =
+  Effect.fnUntraced(function* ({ secure, idleTimeoutMs }, log) {
+    if (secure === null) return undefined
+    const renewals = yield* openRenewals(secure.tls, "ssl.quorum.", log)
+    const tls = yield* readTls(secure.tls, "ssl.quorum.")
+    const checkRevocation = revocationCheckOf(secure.tls, tls, renewals)
+    const refused = logRejections(log, "AdminServer")
+    return (add) => {
+      const pending = new Set<Socket>()
+      const arrivals = secureArrivals({
+        tls,
+        renewals,
+        checkRevocation,
+        handshakeTimeoutMs: idleTimeoutMs,
+        detectionTimeoutMs: secure.tls.detectionTimeoutMs,
+        secured: (socket, certificate, accepted) => {
+          if (accepted !== undefined) pending.delete(accepted)
+          add(socket, certificate)
+        },
+        plain: secure.acceptsPlain
+          ? (socket, first) => {
+              pending.delete(socket)
+              socket.unshift(first)
+              add(socket)
+            }
+          : null,
+        refuse: (socket, reason, why) => {
+          refused(reason, why, formatIp(socket.remoteAddress ?? ""))
+          socket.destroy()
+        },
+      })
+      return {
+        ...arrivals,
+        arrived: (socket) => {
+          const [oldest] = pending
+          if (oldest !== undefined && pending.size >= pendingMax) oldest.destroy()
+          pending.add(socket)
+          socket.once("close", () => void pending.delete(socket))
+          arrivals.arrived(socket)
+        },
+      }
+    }
+  })
+
+// The AdminServer: runs administration commands over HTTP. (Apache: JettyAdminServer.)
+
+const listText = (path: string, names: readonly string[]): string =>
+  names.map((name) => `<a href="${path}/${name}">${name}</a>\n<br/>\n`).join("")
+
+const decoded = (part: string): string | undefined => {
+  try {
+    return decodeURIComponent(part)
+  } catch {
+    return undefined
+  }
+}
+
+/**
+ * Creates the handler of requests. `commandUrl`, such as `/commands`, returns the list of commands, and `/commands/NAME` runs a command. If
+ * the server refuses a command, the status is still 200, and the JSON contains the error.
+ */
+const adminAnswers = (
+  status: ServerStatus,
+  commandUrl: string,
+  backups: BackupCommands | null = null,
+): ((url: URL, request: HttpRequest) => HttpAnswer | Promise<HttpAnswer>) => {
+  const path = commandUrl.replace(/\/+$/, "")
+  const names = backups === null ? commandNames : [...commandNames, "restore", "snapshot"].toSorted()
+  return ({ pathname, searchParams }, request) => {
+    if (pathname === path || pathname === `${path}/`)
+      return { status: 200, body: listText(path, names), headers: { "Content-Type": "text/html; charset=utf-8" } }
+    if (!pathname.startsWith(`${path}/`)) return notFound
+    const name = decoded(pathname.slice(path.length + 1))
+    if (name === undefined) return notFound
+    const backup = backups?.run(name, searchParams, request)
+    if (backup !== undefined) return backup
+    const answer = { status: 200, body: runCommand(name, searchParams, status), headers: { "Content-Type": "application/json" } }
+    // The command runs when its body is read.
+    return (measuresFolders(name) ? status.disk.measure()?.then(() => answer) : undefined) ?? answer
+  }
+}
+
+// Opens the ports.
+
+/** The addresses on which the endpoints listen; null for an endpoint that is not open. */
+export type Administration = { readonly admin: Address | null; readonly metrics: Address | null }
+
+/** The default port of the AdminServer. */
+const defaultPort = 8080
+
+const metricsIdleTimeoutMs = 30_000
+
+/** The content type of `prometheusText`. */
+const prometheusType = "text/plain; version=0.0.4; charset=utf-8"
+
+/**
+ * True if the server starts without the AdminServer when the port is in use. As in ZooKeeper, a member of an ensemble always starts,
+ * because the ensemble may need it for a quorum. A standalone server of ZooKeeper does not start in this case. A standalone server of
+ * zoocheck starts if the port is the default, 8080, because other programs often use that port.
+ */
+const startsWithoutAdminServer = ({ ensemble }: ServerStatus, port: number): boolean => ensemble !== null || port === defaultPort
+
+/** The longest backup that can be restored, in bytes. */
+const backupBytesMax = 2 ** 30
+
+const openAdminServer = Effect.fnUntraced(function* (
+  status: ServerStatus,
+  log: Log,
+  backups: BackupCommands | null,
+): Effect.fn.Return<Address | null, HttpPortError | TlsError, Scope.Scope> {
+  const { http } = status.config.settings.service.administration
+  if (http === null) return null
+  const { host, port, path, idleTimeoutMs } = http
+  const secure = yield* httpSecurityOf(http, log)
+  const nameIn = ({ pathname }: URL): string => pathname.split("/").at(-1) ?? ""
+  return yield* openHttpPort({
+    key: "admin.serverPort",
+    address: { host, port },
+    otherwise: "admin.enableServer=false",
+    idleTimeoutMs,
+    answer: adminAnswers(status, path, backups),
+    ...(secure === undefined ? {} : { secure }),
+    ...(backups === null ? {} : { post: { bytesMax: backupBytesMax, refusal: (url, request) => backups.refusal(nameIn(url), request) } }),
+  }).pipe(
+    Effect.tap((address) =>
+      Effect.sync(() => {
+        // Tests with Testcontainers wait for ZooKeeper's words.
+        log("INFO", `Started AdminServer on address ${address.host}, port ${address.port} and command URL ${path}`, "AdminServer")
+        log("INFO", `the AdminServer answers at http${secure === undefined ? "" : "s"}://${formatAddress(address)}${path}`, "AdminServer")
+      }),
+    ),
+    Effect.catch((error) => {
+      if (!startsWithoutAdminServer(status, port)) return Effect.fail(error)
+      log("WARN", `starting without the AdminServer: ${error.message}`, "AdminServer")
+      return Effect.succeed(null)
+    }),
+  )
+})
+
+const openMetrics = Effect.fnUntraced(function* (
+  status: ServerStatus,
+  log: Log,
+): Effect.fn.Return<Address | null, HttpPortError, Scope.Scope> {
+  const { prometheus } = status.config.settings.service.administration
+  if (prometheus === null) return null
+  const { host, port, processInfo } = prometheus
+  if (processInfo) observeCollections()
+  const address = yield* openHttpPort({
+    key: "metricsProvider.httpPort",
+    address: { host, port },
+    otherwise: "remove metricsProvider.className",
+    idleTimeoutMs: metricsIdleTimeoutMs,
+    answer: ({ pathname }) =>
+      pathname === "/metrics"
+        ? { status: 200, body: prometheusText(status, processInfo), headers: { "Content-Type": prometheusType } }
+        : notFound,
+  })
+  log("INFO", `metrics for Prometheus are at http://${formatAddress(address)}/metrics`, "AdminServer")
+  return address
+})
+
+/**
+ * Opens both endpoints until the scope closes. Fails if the port for metrics is in use. If the port of the AdminServer is in use,
+ * `startsWithoutAdminServer` decides if the server starts.
+ */
+export const openAdministration = Effect.fnUntraced(function* (
+  status: ServerStatus,
+  log: Log,
+  backups: BackupCommands | null = null,
+): Effect.fn.Return<Administration, HttpPortError | TlsError, Scope.Scope> {
+  const admin = yield* openAdminServer(status, log, backups)
+  const metrics = yield* openMetrics(status, log)
+  return { admin, metrics }
+})

@@ -1,0 +1,141 @@
+/** Reads a backup from a running server, and restores it with transactions. (Apache: ZooKeeperServer.takeSnapshot, restoreFromSnapshot.) */
+import { gunzipSync } from "node:zlib"
+import * as Zxid from "../../base/zxid.ts"
+import { restoringRequests } from "../../store/prepare/restoring.ts"
+import { type RestoringRequest, writeRestoring } from "../../store/request/restoring.ts"
+import type { OrderOutcome } from "../../store/service/service-context.ts"
+import type { Service } from "../../store/service/service.ts"
+import { treeReplica } from "../../store/storage/replica.ts"
+import { backupParts, readSnapshotFrom, SummedInput } from "../../store/storage/snapshot-frame.ts"
+import { digestOf, lastZxid } from "../../store/tree/apply.ts"
+import type { Tree } from "../../store/tree/tree.ts"
+import { digestVersion } from "../../store/tree/txn.ts"
+import { readWith } from "../../store/wire/input.ts"
+import type { Database } from "../disk/database.ts"
+
+/** The parts of a file. The file must be read to the end, or ended with `return`. */
+type BackupFile = IterableIterator<Uint8Array, void, undefined> & { readonly return: () => IteratorResult<Uint8Array, void> }
+
+export type Backups = {
+  /** Begins a consistent snapshot. */
+  readonly read: () => { readonly zxid: Zxid.Zxid; readonly file: BackupFile }
+  /** Begins a snapshot in the server's own folder. Returns the zxid of the tree. */
+  readonly write: () => Zxid.Zxid
+  /** Gives the tree the nodes of this snapshot. Returns the last zxid. @throws BackupRefused */
+  readonly restore: (file: Uint8Array) => Promise<Zxid.Zxid>
+}
+
+/** A snapshot cannot be restored. The message is one line. */
+export class BackupRefused extends Error {}
+
+const gzipMagic = [0x1f, 0x8b]
+
+const unzipped = (file: Uint8Array): Uint8Array => {
+  try {
+    return gunzipSync(file)
+  } catch (error) {
+    throw new BackupRefused(`the data is not a complete gzip file: ${error instanceof Error ? error.message : String(error)}`)
+  }
+}
+
+/** Reads the tree in a snapshot file. @throws BackupRefused */
+export const treeIn = (file: Uint8Array): Tree => {
+  const bytes = gzipMagic.every((byte, at) => file[at] === byte) ? unzipped(file) : file
+  const input = new SummedInput<number>(function* (offset) {
+    return yield offset
+  })
+  const found = readWith(readSnapshotFrom(input, Zxid.zero, treeReplica().load), (offset) => bytes.subarray(offset))
+  if (found._tag === "Snapshot") return found.state.tree
+  throw new BackupRefused(`the data is not a complete snapshot: at byte ${found.offset}, ${found.what}`)
+}
+
+/** The attempts to restore a backup while clients change nodes. */
+const roundsMax = 5
+
+/** A transaction is longer than its request by this number of bytes, because of its header and its digest. */
+const txnOverheadBytes = 36
+
+/** The node of a request, shortened for a message. */
+const nodeOf = (request: RestoringRequest): string => {
+  const path = (request._tag === "multi" ? request.operations[0] : request)?.path ?? "/"
+  return path.length > 200 ? `${path.slice(0, 200)}…` : path
+}
+
+const refusals = {
+  different:
+    "still differs from the backup. Either clients change it, or the servers refuse it because of their memory, its time to live " +
+    "(extendedTypesEnabled) or a scheme in its access control list; correct that, and repeat the command",
+  ended: "this server has lost its leader, or no longer leads, and has restored only a part; repeat the command",
+  unsupported: "the leader cannot restore backups for this server; send the backup to the leader, and all servers get it",
+} as const
+
+/** Creates the functions for backups of a server. */
+export const backupsOf = (
+  database: Pick<Database, "state" | "snapshot" | "takeSnapshot">,
+  service: Pick<Service, "order" | "sync">,
+  txnBytesMax: number,
+): Backups => {
+  const tree = (): Tree => database.state().tree
+  let isRestoring = false
+
+  const ordered = async (request: RestoringRequest): Promise<void> => {
+    // A leader would disconnect a learner that sends such a request.
+    if (writeRestoring(request).length + txnOverheadBytes > txnBytesMax)
+      throw new BackupRefused(
+        `only a part is restored, because the node ${nodeOf(request)} is too large; raise jute.maxbuffer on all servers, and repeat the command`,
+      )
+    const outcome = await new Promise<OrderOutcome>((resolve) => service.order(request, resolve))
+    if (outcome !== "decided") throw new BackupRefused(refusals[outcome])
+  }
+
+  /** Sends the requests that are still necessary. Returns the first one. */
+  const restoreRound = async (backup: Tree, restored: Set<string>, round: number): Promise<RestoringRequest | undefined> => {
+    if (!(await new Promise<boolean>((resolve) => service.sync(resolve)))) throw new BackupRefused(refusals.ended)
+    // A refused node makes its whole transaction fail. After a round of single operations, only such nodes are left.
+    const limits = round < roundsMax - 1 ? { txnBytesMax } : { txnBytesMax, operationsMax: 1 }
+    let first: RestoringRequest | undefined
+    for (const request of restoringRequests(tree(), backup, restored, limits)) {
+      await ordered(request)
+      first ??= request
+    }
+    return first
+  }
+
+  return {
+    read: () => {
+      const source = tree()
+      const zxid = lastZxid(source)
+      const digest = { zxid, version: digestVersion, value: digestOf(source) }
+      const snapshot = database.snapshot()
+      const parts = backupParts(snapshot, digest)
+      const file: BackupFile = {
+        next: () => parts.next(),
+        // A generator that has not reached the snapshot yet does not end it.
+        return: () => {
+          snapshot.return()
+          return parts.return()
+        },
+        [Symbol.iterator]: () => file,
+      }
+      return { zxid, file }
+    },
+    write: () => {
+      database.takeSnapshot()
+      return lastZxid(tree())
+    },
+    restore: async (file) => {
+      if (isRestoring) throw new BackupRefused("another backup is being restored")
+      isRestoring = true
+      try {
+        const [backup, restored] = [treeIn(file), new Set<string>()]
+        for (let round = 1; ; round += 1) {
+          const first = await restoreRound(backup, restored, round)
+          if (first === undefined) return lastZxid(tree())
+          if (round === roundsMax) throw new BackupRefused(`the node ${nodeOf(first)} ${refusals.different}`)
+        }
+      } finally {
+        isRestoring = false
+      }
+    },
+  }
+}

@@ -1,0 +1,329 @@
+/** The commands of the AdminServer. (Apache: server.admin.Commands.) */
+import { format, type Zxid } from "../../base/zxid.ts"
+import { lastZxid } from "../../store/tree/apply.ts"
+import { countsOf } from "../../store/tree/reading.ts"
+import { digestVersion } from "../../store/tree/txn.ts"
+import { type Address, formatAddress } from "../../store/wire/address.ts"
+import type { ServerLine } from "../config/server-line.ts"
+import { environment } from "./environment.ts"
+import { decimal, type FieldValue, type Json, jsonPieces, longList, longObject } from "./json.ts"
+import { monitorEntries, phaseOf } from "./measurements.ts"
+import { mean } from "../log/metrics.ts"
+import { configurationOf, connectionObject, ephemeralsBySession, lastSnapshot, withoutSecrets } from "./reports.ts"
+import { diskFailure, isServing, learnersOf, notServing, type ServerStatus } from "./server-status.ts"
+import { versionText } from "./version.ts"
+
+// The commands of the AdminServer about the ensemble: `leader`, `voting_view`, `observers` and `zabstate`.
+
+type View = { readonly [name: string]: Json }
+
+/**
+ * The client address of a server. This process knows its own client address. For each other server, it knows only the client address in the
+ * `server.N` line. If that line has no client address, the text is empty.
+ */
+const clientText = ({ config: { settings, own } }: ServerStatus, { id, client }: ServerLine): string => {
+  const address = id === own?.id ? settings.service.clientPort.plain : client
+  return address === null ? "" : formatAddress(address)
+}
+
+/** `leader`: the current leader. A standalone server returns an error. */
+const leaderOf = ({ ensemble, service, config: { own, settings } }: ServerStatus): View => {
+  if (ensemble === null || own === null || service.mode() === "read-only") return { error: "server is not initialized" }
+  const { role, leader } = ensemble.state().zab
+  const id = role === "LEADING" ? own.id : leader
+  const line = settings.servers.find((server) => server.id === id)
+  return { is_leader: role === "LEADING", leader_id: id, leader_ip: line?.host ?? "" }
+}
+
+/** `voting_view`: the voting members. */
+const membersOf = (status: ServerStatus): View => {
+  const { own, settings } = status.config
+  if (own === null || status.service.mode() === "read-only") return { current_config: {} }
+  const voting = settings.servers.filter(({ role }) => role === "participant")
+  return {
+    current_config: new Map(
+      voting.map((server): readonly [string, Json] => [
+        String(server.id),
+        {
+          server_addresses: [formatAddress({ host: server.host, port: server.quorumPort })],
+          election_addresses: [formatAddress({ host: server.host, port: server.electionPort })],
+          client_address: clientText(status, server),
+          learner_type: server.role,
+        },
+      ]),
+    ),
+  }
+}
+
+/** `observers`: the synchronized observers of this leader. */
+const observersOf = ({ ensemble, replica }: ServerStatus): View => {
+  const { epoch, counter } = lastZxid(replica().tree)
+  const synced = ensemble === null ? [] : learnersOf(ensemble).filter(({ role, isSynced }) => role === "observer" && isSynced)
+  const observers = synced.flatMap(({ id }): readonly Json[] => {
+    const connection = ensemble?.connections.with(id)
+    const traffic = connection?.traffic()
+    if (connection === undefined || traffic === undefined) return []
+    return [
+      {
+        remote_socket_address: `/${connection.remote()}`,
+        sid: id,
+        established: traffic.establishedAtMs,
+        queued_packets_size: connection.queued(),
+        packets_received: traffic.packetsReceived,
+        packets_sent: traffic.packetsSent,
+        requests: traffic.requests,
+        // The leader's own last zxid, because the leader sends each committed transaction to the observers immediately.
+        last_zxid: (BigInt(epoch) << 32n) | BigInt(counter),
+      },
+    ]
+  })
+  return { synced_observers: synced.length, observers }
+}
+
+/**
+ * The fields for the addresses of a server. In ZooKeeper, a server can have several addresses. Here it always has one. (MultipleAddresses.)
+ */
+const addressesOf = (address: Address): Json => {
+  const text = formatAddress(address)
+  return {
+    empty: false,
+    all_addresses: [text],
+    all_reachable_addresses: [text],
+    one: text,
+    reachable_address: text,
+    wildcard_addresses: [`0.0.0.0:${address.port}`],
+    all_ports: [address.port],
+    all_host_strings: [address.host],
+    all_reachable_addresses_or_all: [text],
+    reachable_or_one: text,
+  }
+}
+
+/** `zabstate`: the server's phase and last transaction. */
+const zabState = (status: ServerStatus): View => {
+  const { ensemble, service, replica, config } = status
+  const { own } = config
+  const mode = service.mode()
+  if (ensemble === null || own === null || mode === undefined || mode === "read-only") return { voting: false, zabstate: "" }
+  const zxid = lastZxid(replica().tree)
+  return {
+    myid: own.id,
+    is_leader: mode === "leader",
+    quorum_address: addressesOf({ host: own.host, port: own.quorumPort }),
+    election_address: addressesOf({ host: own.host, port: own.electionPort }),
+    client_address: clientText(status, own),
+    voting: own.role === "participant",
+    last_zxid: format(zxid),
+    zab_epoch: zxid.epoch,
+    zab_counter: zxid.counter,
+    zabstate: phaseOf(ensemble),
+  }
+}
+
+// All commands by name, and their execution.
+
+type Fields = { readonly [name: string]: FieldValue }
+
+/** The fields of a response, in order. `runCommand` adds the command's name, and `error` if the command has not set it. */
+type Answer = ReadonlyMap<string, FieldValue> | Fields
+
+type Command = {
+  /** The names of the command. Responses contain the first one. */
+  readonly names: readonly [string, ...string[]]
+  readonly run: (status: ServerStatus, parameters: URLSearchParams) => Answer
+  /** True if the command also works while the server serves no clients. */
+  readonly always?: true
+  /** True if the answer needs current sizes of the data folders. */
+  readonly measures?: true
+}
+
+const none: Fields = {}
+
+/** Converts a zxid to a 64-bit number. */
+const zxidNumber = ({ epoch, counter }: Zxid): bigint => (BigInt(epoch) << 32n) | BigInt(counter)
+
+/** Converts each group to a field. The name of the field is the group, and its value is the list of the group's members. */
+function* fieldsOf(
+  groups: Iterable<readonly [group: bigint | number | string, members: Iterable<bigint | string>]>,
+): Generator<[string, FieldValue]> {
+  for (const [group, members] of groups) yield [String(group), longList(members)]
+}
+
+const sizes = (last: number, min: number, max: number): Json => ({ last_buffer_size: last, min_buffer_size: min, max_buffer_size: max })
+
+const serverFields = (status: ServerStatus): Fields => {
+  const { service, replica, stats } = status
+  const { counters } = service
+  const { tree } = replica()
+  const mode = service.mode() ?? ""
+  const responses = sizes(counters.lastResponseBytes, counters.minResponseBytes, counters.maxResponseBytes)
+  const { data, log } = status.disk.sizes()
+  return {
+    version: versionText,
+    read_only: mode === "read-only",
+    server_stats: {
+      packets_sent: counters.sent,
+      packets_received: counters.received,
+      fsync_threshold_exceed_count: stats.slowFlushes,
+      client_response_stats: responses,
+      provider_null: false,
+      server_state: mode,
+      outstanding_requests: service.outstanding(),
+      min_latency: counters.latency.min,
+      avg_latency: decimal(mean(counters.latency)),
+      max_latency: counters.latency.max,
+      data_dir_size: data,
+      log_dir_size: log,
+      last_processed_zxid: zxidNumber(lastZxid(tree)),
+      num_alive_client_connections: service.connections().length,
+      auth_failed_count: counters.authFailed,
+      uptime: Math.round(stats.clocks.elapsedMs() - stats.startedAtMs),
+    },
+    client_response: responses,
+    ...(mode === "leader"
+      ? { proposal_stats: sizes(counters.lastProposalBytes, counters.minProposalBytes, counters.maxProposalBytes) }
+      : {}),
+    node_count: countsOf(tree).znodes,
+  }
+}
+
+function* connectionObjects({ service }: ServerStatus, isBrief: boolean): Generator<Json> {
+  for (const connection of service.connections()) yield connectionObject(connection, isBrief)
+}
+
+/** Lists all connections in `connections`, including those with TLS, because the service does not know which connections use TLS. */
+const connections = (status: ServerStatus, isBrief: boolean): Fields => ({
+  connections: longList(connectionObjects(status, isBrief)),
+  secure_connections: [],
+})
+
+const setTraceMask = ({ stats }: ServerStatus, parameters: URLSearchParams): Fields => {
+  const given = parameters.get("traceMask")
+  if (given === null) return { error: "setTraceMask requires long traceMask argument" }
+  if (!/^[+-]?\d{1,19}$/.test(given) || BigInt.asIntN(64, BigInt(given)) !== BigInt(given))
+    return { error: `setTraceMask requires long traceMask argument, got ${given}` }
+  stats.traceMask = BigInt(given)
+  return { tracemask: stats.traceMask }
+}
+
+/** The commands, sorted by their first name. */
+const commands: readonly Command[] = [
+  {
+    names: ["configuration", "conf", "config"],
+    run: (status) => {
+      const configuration = configurationOf(status)
+      return {
+        client_port: configuration.clientPort,
+        data_dir: configuration.dataDir,
+        data_log_dir: configuration.dataLogDir,
+        tick_time: configuration.tickTime,
+        max_client_cnxns: configuration.maxClientCnxns,
+        min_session_timeout: configuration.minSessionTimeout,
+        max_session_timeout: configuration.maxSessionTimeout,
+        server_id: configuration.serverId,
+        client_port_listen_backlog: configuration.clientPortListenBacklog,
+      }
+    },
+  },
+  {
+    names: ["connection_stat_reset", "crst"],
+    run: ({ service }) => {
+      service.resetConnections()
+      return none
+    },
+  },
+  { names: ["connections", "cons"], run: (status) => connections(status, false) },
+  {
+    names: ["dirs"],
+    run: ({ disk }) => ({ datadir_size: disk.sizes().data, logdir_size: disk.sizes().log }),
+    measures: true,
+  },
+  {
+    names: ["dump"],
+    run: (status) => {
+      const buckets = [...status.service.localSessionBuckets(), ...status.service.sessionBuckets()]
+      const expiring = new Map<number, readonly bigint[]>()
+      for (const { expiresAtMs, sessions } of buckets) expiring.set(expiresAtMs, [...(expiring.get(expiresAtMs) ?? []), ...sessions])
+      return {
+        expiry_time_to_session_ids: longObject(fieldsOf(expiring)),
+        session_id_to_ephemeral_paths: longObject(fieldsOf(ephemeralsBySession(status))),
+      }
+    },
+  },
+  { names: ["environment", "env", "envi"], run: environment, always: true },
+  { names: ["get_trace_mask", "gtmk"], run: ({ stats }) => ({ tracemask: stats.traceMask }), always: true },
+  {
+    names: ["hash"],
+    run: ({ stats }) => ({
+      digests: stats.digests.map(({ zxid, value }) => ({ zxid: zxidNumber(zxid), digest: value, digest_version: digestVersion })),
+    }),
+  },
+  {
+    names: ["initial_configuration", "icfg"],
+    run: ({ configurationText }) => ({ initial_configuration: configurationText === null ? null : withoutSecrets(configurationText) }),
+  },
+  { names: ["is_read_only", "isro"], run: ({ service }) => ({ read_only: service.mode() === "read-only" }) },
+  { names: ["last_snapshot", "lsnp"], run: lastSnapshot, measures: true },
+  { names: ["leader", "lead"], run: leaderOf },
+  { names: ["monitor", "mntr"], run: (status) => new Map(monitorEntries(status)) },
+  { names: ["observer_connection_stat_reset", "orst"], run: () => none },
+  { names: ["observers", "obsr"], run: observersOf },
+  {
+    names: ["ruok"],
+    run: (status) => {
+      const error = diskFailure(status)
+      return error === undefined ? none : { error }
+    },
+  },
+  { names: ["server_stats", "srvr"], run: serverFields, measures: true },
+  { names: ["set_trace_mask", "stmk"], run: setTraceMask, always: true },
+  {
+    names: ["stat_reset", "srst"],
+    run: ({ service }) => {
+      service.resetCounters()
+      return none
+    },
+  },
+  {
+    names: ["stats", "stat"],
+    run: (status) => ({ ...serverFields(status), ...connections(status, true) }),
+    measures: true,
+  },
+  {
+    names: ["system_properties", "sysp"],
+    run: () => new Map(Array.from(environment()).sort(([one], [other]) => (one < other ? -1 : 1))),
+    always: true,
+  },
+  { names: ["voting_view"], run: membersOf },
+  {
+    names: ["watch_summary", "wchs"],
+    run: ({ service }) => {
+      const { connections: watching, paths, watches } = service.watches()
+      return { num_connections: watching, num_paths: paths, num_total_watches: watches }
+    },
+  },
+  { names: ["watches", "wchc"], run: ({ service }) => ({ session_id_to_watched_paths: longObject(fieldsOf(service.watchesBySession())) }) },
+  { names: ["watches_by_path", "wchp"], run: ({ service }) => ({ path_to_session_ids: longObject(fieldsOf(service.watchesByPath())) }) },
+  { names: ["zabstate"], run: zabState, always: true },
+]
+
+const byName = new Map(commands.flatMap((command) => command.names.map((name) => [name, command] as const)))
+
+/** The first name of each command. */
+export const commandNames: readonly string[] = commands.map(({ names: [name] }) => name)
+
+/** True if the sizes of the data folders must be measured before this command runs. */
+export const measuresFolders = (name: string): boolean => byName.get(name)?.measures === true
+
+/** Runs the command with this name. Returns the response as JSON, in small pieces. If the command fails, `error` contains the reason. */
+export function* runCommand(name: string, parameters: URLSearchParams, status: ServerStatus): Generator<string> {
+  const command = byName.get(name)
+  const refuse = (error: string): Generator<string> => jsonPieces(longObject(Object.entries({ command: name, error })))
+  if (command === undefined) return yield* refuse(`Unknown command: ${name}`)
+  if (command.always !== true && !isServing(status)) return yield* refuse(notServing)
+  const answer = command.run(status, parameters)
+  const fields = new Map<string, FieldValue>(answer instanceof Map ? (answer as ReadonlyMap<string, FieldValue>) : Object.entries(answer))
+  fields.set("command", command.names[0])
+  if (!fields.has("error")) fields.set("error", null)
+  yield* jsonPieces(longObject(fields))
+}

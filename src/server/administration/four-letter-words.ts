@@ -1,0 +1,201 @@
+/**
+ * Four-letter words, such as `srvr`. A client connects to the client port and sends only these four bytes. The server answers with a text,
+ * and closes the connection. (Apache: FourLetterCommands, CommandExecutor and the classes in server.command.)
+ */
+import { countsOf } from "../../store/tree/reading.ts"
+import type { AdministrationSettings } from "../config/service-settings.ts"
+import { lastZxid } from "../../store/tree/apply.ts"
+import { printable } from "../../base/printable.ts"
+import { format } from "../../base/zxid.ts"
+import { isUnderRepair } from "../../protocol/machine/repair.ts"
+import { repairText, shortageText } from "../../protocol/machine/step-text.ts"
+import { stallText } from "../disk/file-waits.ts"
+import { environment } from "./environment.ts"
+import { monitorEntries } from "./measurements.ts"
+import { configurationOf, connectionLine, dumpLines, membershipText, sessionText } from "./reports.ts"
+import { diskFailure, type ServerStatus, isServing, notServing } from "./server-status.ts"
+import { decimalText } from "./json.ts"
+import { mean } from "../log/metrics.ts"
+import { versionText } from "./version.ts"
+
+type WordAnswer = string | Iterable<string>
+
+type Word = {
+  /** Returns the answer. A long answer is created in small pieces. `rest` has the bytes after the word. */
+  readonly answer: (status: ServerStatus, rest: Uint8Array) => WordAnswer
+  /** True if the word also works while the server serves no clients. */
+  readonly always?: true
+  /** True if the answer needs current sizes of the data folders. */
+  readonly measures?: true
+}
+
+const lines = (fields: Iterable<readonly [string, unknown]>, between = "="): string =>
+  Array.from(fields, ([name, value]) => `${name}${between}${String(value)}\n`).join("")
+
+function* connectionLines({ service }: ServerStatus, isBrief: boolean): Generator<string> {
+  for (const connection of service.connections()) yield connectionLine(connection, isBrief)
+  yield "\n"
+}
+
+/** The last line of `srvr` and `stat`, also of a server that serves no clients. Empty unless a file operation stalls. */
+const diskLine = (status: ServerStatus): string => {
+  const stall = status.disk.stall()
+  return stall === undefined ? "" : `Disk ${diskFailure(status) === undefined ? "stalls" : "hangs"}: ${stallText(stall)}\n`
+}
+
+/** The lines with which a server that serves no clients explains a repair: its own, or one that keeps the ensemble from electing a leader. */
+const repairLines = ({ ensemble }: ServerStatus): string => {
+  if (ensemble === null) return ""
+  const state = ensemble.state()
+  const shortage = shortageText(state)
+  return `${isUnderRepair(state.repair) ? `Repair: ${repairText}\n` : ""}${shortage === undefined ? "" : `Waiting: ${shortage}\n`}`
+}
+
+/** First lines of `srvr` and `stat`. */
+const versionLines = ({ service }: ServerStatus): string =>
+  `Zookeeper version: ${versionText}\n${service.mode() === "read-only" ? "READ-ONLY mode; serving only read-only clients\n" : ""}`
+
+const serverLines = (status: ServerStatus): string => {
+  const { service, replica } = status
+  const { counters } = service
+  const { min, max } = counters.latency
+  const { tree } = replica()
+  const mode = service.mode() ?? ""
+  const { lastProposalBytes, minProposalBytes, maxProposalBytes } = counters
+  return [
+    lines(
+      [
+        ["Latency min/avg/max", `${min}/${decimalText(mean(counters.latency))}/${max}`],
+        ["Received", counters.received],
+        ["Sent", counters.sent],
+        ["Connections", service.connections().length],
+        ["Outstanding", service.outstanding()],
+        ["Zxid", format(lastZxid(tree))],
+        ["Mode", mode],
+        ["Node count", countsOf(tree).znodes],
+      ],
+      ": ",
+    ),
+    mode === "leader" ? `Proposal sizes last/min/max: ${lastProposalBytes}/${minProposalBytes}/${maxProposalBytes}\n` : "",
+    diskLine(status),
+  ].join("")
+}
+
+const configuredLines = (status: ServerStatus): string => {
+  const { clientPort, secureClientPort, dataDir, dataLogDir, ...rest } = configurationOf(status)
+  const { data, log } = status.disk.sizes()
+  const first = { clientPort, secureClientPort, dataDir, dataDirSize: data, dataLogDir, dataLogSize: log }
+  return lines(Object.entries({ ...first, ...rest })) + membershipText(status)
+}
+
+function* grouped<A, B>(
+  groups: Iterable<readonly [A, Iterable<B>]>,
+  nameOf: (group: A) => string,
+  lineOf: (member: B) => string,
+): Generator<string> {
+  for (const [group, members] of groups) {
+    yield `${nameOf(group)}\n`
+    for (const member of members) yield `\t${lineOf(member)}\n`
+  }
+  yield "\n"
+}
+
+const traceMask = ({ stats }: ServerStatus): string => stats.traceMask.toString()
+
+const maskBytes = 8
+
+/** Sets the mask, which has no effect here. Returns an empty answer if there is none after the word. */
+const setTraceMask = (status: ServerStatus, rest: Uint8Array): string => {
+  if (rest.length < maskBytes) return ""
+  status.stats.traceMask = new DataView(rest.buffer, rest.byteOffset).getBigInt64(0)
+  return traceMask(status)
+}
+
+const words: Readonly<Record<string, Word>> = {
+  ruok: { answer: (status) => diskFailure(status) ?? "imok", always: true },
+  srvr: { answer: (status) => versionLines(status) + serverLines(status) },
+  stat: {
+    *answer(status) {
+      yield `${versionLines(status)}Clients:\n`
+      yield* connectionLines(status, true)
+      yield serverLines(status)
+    },
+  },
+  conf: { answer: configuredLines, measures: true },
+  cons: { answer: (status) => connectionLines(status, false) },
+  crst: {
+    answer: ({ service }) => {
+      service.resetConnections()
+      return "Connection stats reset.\n"
+    },
+  },
+  srst: {
+    answer: ({ service }) => {
+      service.resetCounters()
+      return "Server stats reset.\n"
+    },
+  },
+  dump: { answer: dumpLines },
+  envi: { answer: () => `Environment:\n${lines(environment())}`, always: true },
+  dirs: {
+    answer: ({ disk }) => `datadir_size: ${disk.sizes().data}\nlogdir_size: ${disk.sizes().log}\n`,
+    measures: true,
+  },
+  wchs: {
+    answer: ({ service }) => {
+      const { connections, paths, watches } = service.watches()
+      return `${connections} connections watching ${paths} paths\nTotal watches:${watches}\n`
+    },
+  },
+  wchc: { answer: ({ service }) => grouped(service.watchesBySession(), sessionText, printable) },
+  wchp: { answer: ({ service }) => grouped(service.watchesByPath(), printable, sessionText) },
+  mntr: {
+    answer: (status) =>
+      lines(
+        monitorEntries(status).map(
+          ([name, value]) => [`zk_${name}`, typeof value === "object" ? decimalText(value.value) : value] as const,
+        ),
+        "\t",
+      ),
+  },
+  isro: {
+    answer: ({ service }) => {
+      const mode = service.mode()
+      if (mode === undefined) return "null"
+      return mode === "read-only" ? "ro" : "rw"
+    },
+    always: true,
+  },
+  hash: {
+    answer: ({ stats }) => stats.digests.map(({ zxid, value }) => `${format(zxid).slice(2)}: ${value}\n`).join(""),
+  },
+  gtmk: { answer: traceMask, always: true },
+  stmk: { answer: setTraceMask, always: true },
+}
+
+/**
+ * True if a word is enabled. `srvr` is enabled without configuration, because zkServer.sh sends it. If read-only mode is enabled, `isro` is
+ * enabled, too, because clients send it to find a server that is not read-only.
+ */
+const isAllowed = (word: string, { config: { settings } }: ServerStatus): boolean => {
+  const allowed: AdministrationSettings["fourLetterWords"] = settings.service.administration.fourLetterWords
+  if (allowed === "all" || allowed.has(word) || word === "srvr") return true
+  return word === "isro" && settings.service.sessions.readOnlyEnabled
+}
+
+/**
+ * Returns the answer to a four-letter word. A long answer is created in pieces while the caller reads it. Returns undefined if the word is
+ * unknown: the four bytes are then the length of a request.
+ */
+export const fourLetterWord = (
+  word: string,
+  status: ServerStatus,
+  rest: Uint8Array = new Uint8Array(0),
+): WordAnswer | Promise<WordAnswer> | undefined => {
+  const known = Object.hasOwn(words, word) ? words[word] : undefined
+  if (known === undefined) return undefined
+  if (!isAllowed(word, status)) return `${word} is not executed because it is not in the whitelist.\n`
+  const answer = (): WordAnswer =>
+    known.always === true || isServing(status) ? known.answer(status, rest) : `${notServing}\n${repairLines(status)}${diskLine(status)}`
+  return (known.measures === true && isServing(status) ? status.disk.measure()?.then(answer) : undefined) ?? answer()
+}

@@ -1,0 +1,65 @@
+/** The server state that is reported by four-letter words, the AdminServer and metrics. Functions return the current values. */
+import type { Member } from "../../base/ensemble.ts"
+import type { State } from "../../protocol/machine/state.ts"
+import type { ServiceStatus } from "../../store/service/statistics.ts"
+import type { ReplayedTree } from "../../store/storage/replica.ts"
+import type { Counters } from "../client-port/connections.ts"
+import type { ServerConfig, StandaloneConfig } from "../config/load.ts"
+import { type FileWaits, hangsAfterMs, stallText } from "../disk/file-waits.ts"
+import type { FolderMeter } from "../disk/folder-sizes.ts"
+import type { Connections } from "../quorum-port/connections.ts"
+import type { ServerStats } from "./server-stats.ts"
+
+/** The state that only a member of an ensemble has. */
+type EnsembleStatus = {
+  /** The current state of the server's state machine. */
+  readonly state: () => State
+  /** The connections of the quorum port. */
+  readonly connections: Pick<Connections, "with">
+}
+
+export type ServerStatus = {
+  readonly config: ServerConfig | StandaloneConfig
+  /** The text of zoo.cfg when the server started; null if the file could not be read. */
+  readonly configurationText: string | null
+  readonly service: ServiceStatus
+  /** The counters of the client ports; undefined until all client ports are open. */
+  readonly clientPort: () => Counters | undefined
+  /** The tree, and the transactions after which its digest differed from the leader's. */
+  readonly replica: () => Pick<ReplayedTree, "tree" | "differing">
+  /** Null for a standalone server. */
+  readonly ensemble: EnsembleStatus | null
+  readonly stats: ServerStats
+  /** The sizes of the data folders, and the operations for which the server waits. */
+  readonly disk: FolderMeter & Pick<FileWaits, "longestMs" | "stall">
+}
+
+/** The reason for which health checks fail; undefined unless the disk hangs. */
+export const diskFailure = ({ disk }: ServerStatus): string | undefined => {
+  const stall = disk.stall()
+  return stall !== undefined && stall.ms >= hangsAfterMs ? `the disk hangs: ${stallText(stall)}` : undefined
+}
+
+/** True while the server serves clients. Most commands work only then. */
+export const isServing = ({ service }: ServerStatus): boolean => service.mode() !== undefined
+
+/** ZooKeeper's answer to most commands while the server does not serve clients. */
+export const notServing = "This ZooKeeper instance is not currently serving requests"
+
+// Lists the learners of a leader. (Apache: Leader.getForwardingFollowers, getObservingLearners.)
+
+/** A server that is connected to this leader. */
+type Learner = Pick<Member, "id" | "role"> & {
+  /** True if the learner is synchronized and serves clients. */
+  readonly isSynced: boolean
+}
+
+/** The learners sorted by id; empty if this server does not lead. */
+export const learnersOf = ({ state }: EnsembleStatus): readonly Learner[] => {
+  const { role, learners, settings } = state().zab
+  if (role !== "LEADING") return []
+  return settings.ensemble.members.flatMap(({ id, role: part }, position): readonly Learner[] => {
+    const learner = learners[position]
+    return learner === undefined ? [] : [{ id, role: part, isSynced: learner.progress === "SERVING" }]
+  })
+}

@@ -1,0 +1,276 @@
+/**
+ * The ports for clients: one without TLS, which can accept both, and one that requires TLS. They also stay open while the server has no
+ * leader and serves no clients.
+ * (Apache: NIOServerCnxnFactory, NettyServerCnxnFactory.)
+ */
+import type { X509Certificate } from "node:crypto"
+import { type AddressInfo, createServer, Socket } from "node:net"
+import type { TlsOptions } from "node:tls"
+import * as Data from "effect/Data"
+import * as Effect from "effect/Effect"
+import type * as Scope from "effect/Scope"
+import type { Identity } from "../../store/prepare/access.ts"
+import { type Address, formatAddress, isWildcard } from "../../store/wire/address.ts"
+import { bindFailure } from "../../platform/bind-failure.ts"
+import { lastReading } from "../../platform/clock.ts"
+import type { ClientPortSettings, TlsSettings } from "../config/service-settings.ts"
+import { remoteOf } from "../../platform/host-addresses.ts"
+import { type TimeSlices, timeSlicesOf } from "../../platform/time-slices.ts"
+import type { Serving } from "./connection.ts"
+import { clientConnections, type Counters, type Reason } from "./connections.ts"
+import { type SecureArrivals, secureArrivals, type SecureOptions } from "./secure-arrivals.ts"
+import type { CheckClientNames } from "../tls/client-names.ts"
+import type { Renewals } from "../tls/renewal.ts"
+import type { RevocationCheck } from "../tls/revocation.ts"
+
+// Listens on a client port. (Apache: NIOServerCnxnFactory.configure.)
+
+/** The server cannot listen on a client port. */
+export class ClientPortError extends Data.TaggedError("ClientPortError")<{
+  readonly key: "clientPort" | "secureClientPort"
+  readonly address: Address
+  /** The system's error code, such as EADDRINUSE. */
+  readonly code: string
+  readonly wrong: string
+  readonly right: string
+}> {
+  override get message(): string {
+    return `${this.key}: ${this.wrong}; ${this.right}`
+  }
+}
+
+const errorOf = (key: ClientPortError["key"], address: Address, error: NodeJS.ErrnoException): ClientPortError => {
+  const code = error.code ?? error.message
+  const [why, right] = bindFailure("client", code) ?? [error.message, "give an address this server can listen on"]
+  const wrong = `cannot listen for clients on ${formatAddress(address)}: ${why} (${code})`
+  return new ClientPortError({ key, address, code, wrong, right })
+}
+
+/**
+ * The default backlog. It is high, because all clients of a failed server reconnect at once. The operating system may have a lower limit.
+ */
+const backlogMax = 65_535
+
+type ListenerOptions = {
+  /** The configuration key of the port. */
+  readonly key: ClientPortError["key"]
+  /** Port 0 selects a free port. */
+  readonly address: Address
+  readonly settings: Pick<ClientPortSettings, "listenBacklog" | "keepAlive">
+  /** True if Node.js must not read from a socket before it is passed to `accepted`. */
+  readonly pauseOnConnect: boolean
+  readonly accepted: (socket: Socket) => void
+}
+
+/** An open port. */
+type Listener = {
+  /** The address on which the port listens. */
+  readonly address: Address
+  /** Stops listening. Calls `closed` when all sockets that were passed to `accepted` are closed. */
+  readonly close: (closed: () => void) => void
+}
+
+/** Listens until `close` is called. If the effect is interrupted, the port is closed. */
+const listen = ({
+  key,
+  address,
+  settings: { listenBacklog, keepAlive },
+  pauseOnConnect,
+  accepted,
+}: ListenerOptions): Effect.Effect<Listener, ClientPortError> =>
+  Effect.callback<Listener, ClientPortError>((resume) => {
+    const server = createServer({ pauseOnConnect, allowHalfOpen: true, noDelay: true, keepAlive })
+    const close = (closed: () => void): void => void server.close(() => closed())
+    const failed = (cause: NodeJS.ErrnoException): void => resume(Effect.fail(errorOf(key, address, cause)))
+    server.once("error", failed)
+    server.on("connection", accepted)
+    const { host, port } = address
+    // Without a host, Node listens on every IPv4 and IPv6 address, as Java does for 0.0.0.0.
+    const backlog = listenBacklog > 0 ? listenBacklog : backlogMax
+    server.listen({ port, backlog, ...(isWildcard(host) ? {} : { host }) }, () => {
+      server.off("error", failed)
+      // Ignores errors when the system cannot accept a connection, for example because too many files are open. The client connects again.
+      server.on("error", () => undefined)
+      resume(Effect.succeed({ address: { host, port: (server.address() as AddressInfo).port }, close }))
+    })
+    return Effect.callback<void>((closed) => close(() => closed(Effect.void)))
+  })
+
+// Reads the data of all accepted connections into one shared buffer. Node.js supports this only for outgoing connections (`onread` of
+// net.connect). For accepted connections, it allocates a buffer for each read, which takes about a third of the time of a small request. So
+// this module moves the connection's handle from Node's socket to a new socket that uses the shared buffer.
+
+/** The shared buffer for connections without TLS. */
+const readBuffer = new Uint8Array(65_536)
+
+/** The private field in which Node.js stores the handle of a connection. */
+type WithHandle = { _handle: object | null }
+
+/**
+ * Moves a connection to a new socket, and returns this socket. Must be called before any data is read from `accepted`. `receive` is called
+ * with the shared buffer and the number of received bytes, and may use the buffer only during the call. If this version of Node.js stores
+ * the handle elsewhere, the connection stays on its socket.
+ */
+export const adopt = (accepted: Socket, receive: (bytes: Uint8Array, count: number) => void): Socket => {
+  const withHandle = accepted as unknown as WithHandle
+  const handle = withHandle._handle
+  if (handle === null || typeof handle !== "object") return receiveData(accepted, receive).resume()
+  withHandle._handle = null
+  // The listening server then no longer counts the old socket as open. The connection stays open, because the old socket has no handle any
+  // more.
+  accepted.destroy()
+  const onread = {
+    buffer: readBuffer,
+    callback: (count: number, bytes: Uint8Array): boolean => {
+      receive(bytes, count)
+      return true
+    },
+  }
+  return new Socket({ handle, onread, allowHalfOpen: true } as object)
+}
+
+/** Calls `receive` for the data of a socket, with a new buffer each time. */
+const receiveData = (socket: Socket, receive: (bytes: Uint8Array, count: number) => void): Socket =>
+  // Converts the Buffer to a Uint8Array, because the service copies parts of requests with `slice`. For a Buffer, `slice` does not copy the
+  // data.
+  socket.on("data", ({ buffer, byteOffset, length }: Buffer) => receive(new Uint8Array(buffer, byteOffset, length), length))
+
+// Opens the ports, and hands their connections to the service.
+
+/** Settings for connections with TLS. */
+export type Security = {
+  readonly tls: TlsOptions
+  /** Reports new keys and certificates. */
+  readonly renewals?: Renewals | undefined
+  readonly settings: Pick<TlsSettings, "detectionTimeoutMs">
+  /** Checks that the certificates of clients are not revoked; null without a check. */
+  readonly checkRevocation?: RevocationCheck | null
+  /** Checks the names in the certificates of clients; null if any name is accepted. */
+  readonly checkNames?: CheckClientNames | null
+  /** Returns the identities of a client with this verified certificate. */
+  readonly identify: (certificate: X509Certificate) => readonly Identity[]
+}
+
+export type ClientPortOptions = {
+  readonly settings: ClientPortSettings
+  /** Null if no port accepts TLS. */
+  readonly security: Security | null
+  readonly serving: Serving
+  /** Called each time the port closes a connection for one of the reasons in `Reason`. `why` contains details, and may be empty. */
+  readonly refused?: (address: string, reason: Reason | "authentication", why: string) => void
+  /**
+   * Limit for the unsent answers to all clients that read too slowly, in bytes. A separate limit of the same size applies to the incomplete
+   * and waiting requests of all clients.
+   */
+  readonly behindBytesMax?: number
+  /** The time limit for sending the last answers when a connection is closed. */
+  readonly flushTimeoutMs?: number
+  /** Shares the processing time between all clients. */
+  readonly slices?: TimeSlices
+}
+
+export type ClientPort = {
+  /** The addresses on which the ports listen; null for a port that is not open. */
+  readonly plain: Address | null
+  readonly secure: Address | null
+  /** The counters of both ports. The ports continue to update this object. */
+  readonly counters: Counters
+}
+
+const behindBytesMax = 2 ** 28
+const defaults = { behindBytesMax, flushTimeoutMs: 5000 }
+
+/**
+ * Opens the ports until the scope closes. When the scope closes, clients still receive their last answers, if that takes no longer than
+ * `flushTimeoutMs`.
+ */
+export const open: (options: ClientPortOptions) => Effect.Effect<ClientPort, ClientPortError, Scope.Scope> = Effect.fnUntraced(function* ({
+  settings,
+  security,
+  serving,
+  refused = () => undefined,
+  // The service reads the clock for each request, so the last reading is recent.
+  slices = timeSlicesOf({ lastReading }),
+  ...others
+}) {
+  const connections = clientConnections({ settings, serving, refused, slices, ...defaults, ...others })
+  const { admit, keep, begin, refuse, counters } = connections
+
+  const takePlain = (accepted: Socket): void => {
+    const remote = admit(accepted)
+    if (remote === undefined) return
+    const socket = adopt(accepted, (bytes, count) => connection.receive(bytes, count))
+    keep(socket, remote)
+    const connection = begin(socket, remote, [])
+  }
+
+  /** Handles the connections of a port that accepts TLS. `plain` serves clients without TLS; null if the port requires TLS. */
+  const arrivalsOf = (plain: SecureOptions["plain"]): SecureArrivals | null =>
+    security === null
+      ? null
+      : secureArrivals({
+          tls: security.tls,
+          renewals: security.renewals,
+          checkRevocation: security.checkRevocation ?? null,
+          checkNames: security.checkNames ?? null,
+          handshakeTimeoutMs: settings.sessionlessTimeoutMs,
+          detectionTimeoutMs: security.settings.detectionTimeoutMs,
+          secured: (socket, certificate, accepted) => {
+            const identities = certificate === undefined ? [] : security.identify(certificate)
+            const connection = begin(socket, remoteOf(socket), identities, accepted)
+            receiveData(socket, connection.receive)
+          },
+          plain,
+          refuse,
+          counters,
+        })
+  const requiringTls = arrivalsOf(null)
+  const acceptingBoth = !settings.tlsOnPlainPort
+    ? null
+    : arrivalsOf((socket, first) => {
+        const connection = begin(socket, remoteOf(socket), [])
+        connection.receive(new Uint8Array(first), first.length)
+        receiveData(socket, connection.receive)
+      })
+
+  const listeners: Listener[] = []
+  yield* Effect.addFinalizer(() =>
+    Effect.callback<void>((resume) => {
+      // `listener.close` calls back only after all sockets that the listener has accepted are closed. So listeners and connections are
+      // closed at the same
+      // time.
+      let left = listeners.length + 1
+      const closed = (): void => {
+        left -= 1
+        if (left === 0) resume(Effect.void)
+      }
+      for (const listener of listeners) listener.close(closed)
+      requiringTls?.close()
+      acceptingBoth?.close()
+      connections.close(closed)
+    }),
+  )
+  /** Opens a port. `arrivals` handles the connections of a port that accepts TLS; null for one without. */
+  const listenAt = (
+    key: ClientPortError["key"],
+    address: Address | null,
+    arrivals: SecureArrivals | null,
+  ): Effect.Effect<Address | null, ClientPortError> => {
+    if (address === null) return Effect.succeed(null)
+    const takeAny = (accepted: Socket): void => {
+      const remote = admit(accepted)
+      if (remote === undefined) return
+      keep(accepted, remote)
+      arrivals?.arrived(accepted)
+    }
+    const accepted = arrivals === null ? takePlain : takeAny
+    return Effect.map(listen({ key, address, settings, pauseOnConnect: arrivals === null, accepted }), (listener) => {
+      listeners.push(listener)
+      return listener.address
+    })
+  }
+  const plain = yield* listenAt("clientPort", settings.plain, acceptingBoth)
+  // Without keys, this port must stay closed, because it would serve clients without TLS.
+  const secure = yield* listenAt("secureClientPort", requiringTls === null ? null : settings.secure, requiringTls)
+  return { plain, secure, counters }
+})

@@ -1,0 +1,203 @@
+/** Runs the service for clients (src/store/service): derives its settings from the configuration, and gives it clocks and a timer. */
+import { userInfo } from "node:os"
+import * as Effect from "effect/Effect"
+import type * as Scope from "effect/Scope"
+import type { AccessSettings } from "../store/prepare/access.ts"
+import { errorCode } from "../store/request/error-code.ts"
+import { type Audit, auditLine } from "../store/service/auditing.ts"
+import type { ServiceDependencies, Settings } from "../store/service/dependencies.ts"
+import { type Service, serviceOf } from "../store/service/service.ts"
+import { findText } from "../store/tree/reading.ts"
+import * as Row from "../store/tree/row.ts"
+import { dataView, type Tree } from "../store/tree/tree.ts"
+import { defaultLimits } from "../store/wire/quorum-packet.ts"
+import type { Clocks } from "./administration/server-stats.ts"
+import { readClock } from "../platform/clock.ts"
+import type { LogSettings } from "./config/log-keys.ts"
+import type { ServiceSettings } from "./config/service-settings.ts"
+import { auditPart, type Log, warnOnce } from "./log/log.ts"
+import { logRefusals, treeLimits } from "./tree-limits.ts"
+
+/** The server id that a standalone server puts into its session ids. */
+const standaloneId = 1
+
+/** The time at which this process started, on the machine's monotonic clock, in ms. */
+const beganMs = Number(process.hrtime.bigint()) / 1e6 - performance.now()
+
+export const clocks: Clocks = { wallMs: Date.now, elapsedMs: () => Math.floor(beganMs + readClock()) }
+
+/**
+ * Limit for unanswered requests, in bytes. Above it, the server stops reading from the clients that send more. A higher limit would not
+ * increase throughput. Besides, the outstanding requests of all servers must fit into the leader's send queue for each learner
+ * (`queueBytesMax` of the quorum port).
+ */
+const outstandingBytesMax = 2 ** 24
+
+/**
+ * Limit for the length of one answer, in bytes. It equals `behindBytesMax` of the client port, the limit for the unsent answers to all slow
+ * clients together. With a larger answer, a client would be disconnected as too slow.
+ */
+const answerBytesMax = 2 ** 28
+
+/** Limit for the memory of all watches, in bytes. It is enough for three million watches on paths of usual length. */
+const watchBytesMax = 2 ** 29
+
+/**
+ * Limit for the identities with which one client has authenticated, in bytes. It is enough for about a thousand identities. Learners send
+ * these identities with each request, and a leader disconnects a learner that sends more.
+ */
+export const identityBytesMax = defaultLimits.authinfoBytesMax
+
+/** Reads the data of the node `/key` in the current tree, for the authentication scheme `key`. */
+export const keyNodeIn = (tree: () => Tree) => (): Uint8Array | null => {
+  const row = findText(tree(), "/key")
+  return row === Row.none ? null : (dataView(tree(), row) ?? new Uint8Array(0))
+}
+
+/** Refuses every `reconfig` request, because a standalone server has no ensemble. */
+export const refuseReconfig: Settings["prepare"]["reconfigure"] = () => errorCode.unimplemented
+
+/** The authentication schemes that access control lists may contain. */
+const schemesOf = ({ digest, saslUsers, keyEnabled }: ServiceSettings["authentication"]): Settings["prepare"]["schemes"] => [
+  "ip",
+  "x509",
+  ...(keyEnabled ? (["key"] as const) : []),
+  ...(digest.enabled ? (["digest"] as const) : []),
+  ...(saslUsers === null ? [] : (["sasl"] as const)),
+]
+
+/** The settings with which permissions are checked. */
+export const accessSettingsOf = ({ requests, authentication }: ServiceSettings): AccessSettings => ({
+  skipAcl: requests.aclSkipped,
+  schemes: schemesOf(authentication),
+  anySaslUser: authentication.anySaslUser ?? undefined,
+  x509SuperUser: authentication.x509SuperUser ?? undefined,
+})
+
+/** Explains the usual reason for NoAuth after a login with Kerberos. */
+const logShortNames = (log: Log): ((id: string, listed: string) => void) => {
+  const warn = warnOnce(log)
+  return (id, listed) => {
+    const keys = Object.entries({ Host: "/", Realm: "@" }).filter(([, sign]) => id.includes(sign) && !listed.includes(sign))
+    const lines = keys.map(([part]) => `kerberos.remove${part}FromPrincipal=true`).join(" and ")
+    warn(`NoAuth for the client ${id}, because the access control list has ${listed}; if both are the same user, set ${lines}`)
+  }
+}
+
+/** Derives the service's settings from the configuration. `reconfigure` is undefined unless `reconfigEnabled` is set. */
+export const serviceSettingsOf = (
+  settings: ServiceSettings,
+  tickTimeMs: number,
+  reconfigure: Settings["prepare"]["reconfigure"],
+  log: Log,
+  serverId = standaloneId,
+): Settings => {
+  const { sessions, requests, authentication, containers, clientPort } = settings
+  return {
+    serverId,
+    tickTimeMs,
+    minSessionTimeoutMs: sessions.minTimeoutMs,
+    maxSessionTimeoutMs: sessions.maxTimeoutMs,
+    localSessions: sessions.localEnabled,
+    localSessionsUpgrade: sessions.localUpgrading,
+    outstandingMax: requests.outstandingMax,
+    requiredSchemes: authentication.requiredSchemes,
+    lengthMax: 2 * clientPort.frameBytesMax,
+    outstandingBytesMax,
+    answerBytesMax,
+    watchBytesMax,
+    identityBytesMax,
+    containers,
+    throttle: sessions.throttle,
+    ttlOf353Enabled: requests.ttlEnabled && requests.ttlOf353Enabled,
+    prepare: {
+      ...accessSettingsOf(settings),
+      nearlyAdmitted: authentication.kerberos === null ? undefined : logShortNames(log),
+      extendedTypesEnabled: requests.ttlEnabled,
+      enforceQuota: requests.quotaEnforced,
+      reconfigure,
+      closeSessionTxnEnabled: true,
+      digestEnabled: true,
+      txnBytesMax: 2 * clientPort.frameBytesMax,
+      limits: treeLimits(),
+      refused: logRefusals(log, clocks.elapsedMs),
+    },
+  }
+}
+
+type ServiceOptions = {
+  readonly settings: Settings
+  /** The value of the key `leaderServes`. If it is false, the server accepts no clients while it leads. */
+  readonly leaderServes: boolean
+  readonly dependencies: Omit<ServiceDependencies, "wallClockMs" | "elapsedMs">
+}
+
+/**
+ * Skips one tick after the process or the machine was suspended. The requests that clients have sent
+ * meanwhile are still unread, so this tick would expire the sessions of live clients. A session lasts at least two ticks by default, and its client pings
+ * after a third of that. So a pause that can end a session delays a tick by more than a quarter.
+ */
+export const pauseAwareTick = (tick: () => void, tickTimeMs: number, elapsedMs: () => number): (() => void) => {
+  let last = elapsedMs()
+  let isSkipped = false
+  return () => {
+    const now = elapsedMs()
+    isSkipped = !isSkipped && now - last > 1.25 * tickTimeMs
+    last = now
+    if (!isSkipped) tick()
+  }
+}
+
+/** Creates the service, and calls its `tick` regularly until the scope closes. */
+export const openService = ({ settings, leaderServes, dependencies }: ServiceOptions): Effect.Effect<Service, never, Scope.Scope> =>
+  Effect.acquireRelease(
+    Effect.sync(() => {
+      const service = serviceOf(settings, { ...dependencies, wallClockMs: clocks.wallMs, elapsedMs: clocks.elapsedMs })
+      const accept: Service["accept"] = (transport) =>
+        !leaderServes && service.status.mode() === "leader" ? undefined : service.accept(transport)
+      return {
+        service: { ...service, accept },
+        ticking: setInterval(pauseAwareTick(service.tick, settings.tickTimeMs, clocks.elapsedMs), settings.tickTimeMs),
+        // After a pause of this process, the leader's PING may still be unread. So the event loop reads the sockets first.
+        releasing: setInterval(() => setImmediate(service.releaseUnreported), settings.tickTimeMs / 4),
+      }
+    }),
+    ({ service, ticking, releasing }) =>
+      Effect.sync(() => {
+        clearInterval(ticking)
+        clearInterval(releasing)
+        service.stop()
+      }),
+  ).pipe(Effect.map(({ service }) => service))
+
+/** The time for which a stopped learner waits for the results of its clients' requests, and the pause between two looks, in ms. */
+const answersWithinMs = 1000
+const answersEveryMs = 5
+
+/** Waits until the service has answered the requests that it has read, or until no answer can come. */
+export const answerAccepted = Effect.fnUntraced(function* (service: Service, mayAnswer: () => boolean) {
+  for (let leftMs = answersWithinMs; leftMs > 0 && mayAnswer() && service.owesAnswers(); leftMs -= answersEveryMs)
+    yield* Effect.sleep(answersEveryMs)
+})
+
+// Connects the service with the audit log. (Apache: ZKAuditProvider.)
+
+const serverUser = (): string => {
+  try {
+    return userInfo().username
+  } catch {
+    // The system has no name for this user.
+    return String(process.getuid?.() ?? "")
+  }
+}
+
+/** Records the start of the server, and its end when the scope closes. Returns undefined if the audit log is disabled. */
+export const openAuditLog = (settings: LogSettings["audit"], log: Log): Effect.Effect<Audit | undefined, never, Scope.Scope> =>
+  Effect.gen(function* () {
+    if (settings === null) return undefined
+    const user = serverUser()
+    const line: Audit["line"] = (text, isFailure) => log(isFailure ? "ERROR" : "INFO", text, auditPart)
+    line(auditLine({ user, operation: "serverStart" }, "success"), false)
+    yield* Effect.addFinalizer(() => Effect.sync(() => line(auditLine({ user, operation: "serverStop" }, "invoked"), false)))
+    return { line, serverUser: user }
+  })

@@ -1,0 +1,98 @@
+/**
+ * Reads the settings in ZooKeeper's environment variables. For example, `-Dzookeeper.x=y` in JVMFLAGS or SERVER_JVMFLAGS sets the Java
+ * property `zookeeper.x`, which has the same effect as the configuration key `x`. (Apache: zkServer.sh, java.lang.System.getProperty.)
+ */
+import { existsSync } from "node:fs"
+import { dirname, join, resolve } from "node:path"
+import { shown } from "../../base/printable.ts"
+import { keyOfProperty, knownKeys, suggestedKey } from "./keys.ts"
+import type { Setting } from "./settings-reader.ts"
+
+/** The variables with Java flags for servers. If both set a property, the value in JVMFLAGS takes effect. */
+const serverVariables: readonly string[] = ["SERVER_JVMFLAGS", "JVMFLAGS"]
+/** The variables with Java flags for client commands. */
+export const clientVariables: readonly string[] = ["CLIENT_JVMFLAGS", "JVMFLAGS"]
+
+export type Environment = Readonly<Record<string, string | undefined>>
+
+/** The variables that zkServer.sh converts to properties, each with its key and the conversion of its value. */
+const scriptVariables: Readonly<Record<string, readonly [key: string, value: (text: string) => string]>> = {
+  ZOO_DATADIR_AUTOCREATE_DISABLE: ["datadir.autocreate", () => "false"],
+  ZOO_LOG4J_PROP: ["root.logger", (text) => text],
+  ZOO_LOG_DIR: ["log.dir", (text) => text],
+  ZOO_LOG_FILE: ["log.file", (text) => text],
+}
+
+type JavaProperties = {
+  /** The settings from the environment, by configuration key. Unknown keys are included. */
+  readonly given: ReadonlyMap<string, Setting>
+  /** All Java properties, by name. */
+  readonly all: ReadonlyMap<string, string>
+  /** Warnings about properties that begin with `zookeeper.`, but whose keys can be set only in the configuration file. */
+  readonly warnings: readonly string[]
+}
+
+/**
+ * Reads the properties in an environment. Ignores other Java flags, such as memory sizes. Splits the flags at blanks, even inside quotes,
+ * because zkServer.sh does the same.
+ */
+export const propertiesOf = (environment: Environment, variables: readonly string[] = serverVariables): JavaProperties => {
+  const given = new Map<string, Setting>()
+  const all = new Map<string, string>()
+  for (const [file, [key, valueOf]] of Object.entries(scriptVariables)) {
+    const text = environment[file] ?? ""
+    if (text !== "") given.set(key, { file: "environment", line: null, key: file, value: valueOf(text) })
+  }
+  const warnings: string[] = []
+  for (const file of variables)
+    for (const flag of (environment[file] ?? "").split(/\s+/)) {
+      const [, property, value = ""] = /^-D([^=]+)(?:=(.*))?$/s.exec(flag) ?? []
+      if (property === undefined) continue
+      all.set(property, value)
+      const key = keyOfProperty(property)
+      if (key !== null) given.set(key, { file, line: null, key: `-D${property}`, value })
+      else if (property.startsWith("zookeeper.")) {
+        const suggested = suggestedKey(property, knownKeys)
+        const right =
+          suggested === null ? "" : `; write ${suggested}=${value === "" ? "…" : shown(value).slice(1, -1)} into the configuration`
+        warnings.push(`${file}: -D${property}: has no effect${right}`)
+      }
+    }
+  return { given, all, warnings }
+}
+
+// Warns about settings of Java and of its logging libraries. They have no effect here, but operators rely on them: on a port for JMX, on an agent
+// that exports metrics, or on a log level. Nobody relies on other flags, such as those for Java's memory.
+
+const noJmx = "there is no JMX; monitor the server with four-letter words, the AdminServer or metrics"
+const noAgents = "there is no Java VM; metricsProvider.className serves metrics for Prometheus"
+const logging = "root.logger, console.threshold, log.dir and similar keys configure the log"
+
+/** Java flags, with the reasons why they have no effect. */
+const flags: readonly (readonly [beginning: RegExp, because: string])[] = [
+  [/^-Dcom\.sun\.management\.jmxremote\.port=/, noJmx],
+  [/^-(?:javaagent|agentlib|agentpath):/, noAgents],
+  [/^-D(?:logback\.configurationFile|log4j2?\.configuration(?:File)?)=/, logging],
+]
+
+const loggingFiles = ["logback.xml", "log4j.properties", "log4j2.xml", "log4j2.properties"]
+
+/** The warnings for a server with this configuration file, one line each. */
+export const javaWarnings = (file: string, environment: Environment): readonly string[] => {
+  const valueOf = (name: string): string => environment[name] ?? ""
+  const folders = [dirname(file), ...(valueOf("ZOOCFGDIR") === "" ? [] : [valueOf("ZOOCFGDIR")])]
+  const files = folders.flatMap((folder) => loggingFiles.map((name) => join(folder, name)))
+  return [
+    ...(valueOf("JMXPORT") === "" ? [] : [`JMXPORT: has no effect; ${noJmx}`]),
+    ...serverVariables.flatMap((name) =>
+      valueOf(name)
+        .split(/\s+/)
+        .flatMap((flag) =>
+          flags.flatMap(([beginning, because]) => (beginning.test(flag) ? [`${name}: ${flag}: has no effect; ${because}`] : [])),
+        ),
+    ),
+    ...files
+      .filter((path, at) => files.findIndex((other) => resolve(other) === resolve(path)) === at && existsSync(path))
+      .map((path) => `${path}: has no effect; ${logging}`),
+  ]
+}

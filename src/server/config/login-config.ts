@@ -1,0 +1,208 @@
+/**
+ * Reads passwords and Kerberos principals for SASL from a JAAS login configuration, from which Apache's servers and clients read them, too. (Java:
+ * sun.security.provider.ConfigFile, Krb5LoginModule. Apache: SaslServerCallbackHandler.)
+ */
+import { shown } from "../../base/printable.ts"
+import type { KerberosKeys, KerberosLogin } from "../../platform/kerberos/settings.ts"
+import { fatal, type Parsed, value, withWarning, wrong } from "./settings-reader.ts"
+
+/** Matches blanks, a comment, a quoted string, a word, or a punctuation mark. The last group matches a quote that is not closed. */
+const token = /\s+|\/\/[^\r\n]*|\/\*[\s\S]*?\*\/|"((?:[^"\\\r\n]|\\[^\r\n])*)"|([^\s"{};=]+)|([{};=])|([\s\S])/g
+
+type Token = { readonly text: string; readonly kind: "text" | "sign" | "end"; readonly line: number }
+
+const escapes: Readonly<Record<string, string>> = { a: "\x07", b: "\b", f: "\f", n: "\n", r: "\r", t: "\t", v: "\v" }
+
+const unescaped = (text: string): string =>
+  text.replaceAll(/\\([0-3][0-7]{0,2}|[4-7][0-7]?|[\s\S])/g, (_whole, code: string) =>
+    /^[0-7]/.test(code) ? String.fromCharCode(Number.parseInt(code, 8)) : (escapes[code] ?? code),
+  )
+
+/** Returns the value of a Java property; undefined if it is not set. */
+export type Properties = (name: string) => string | undefined
+
+/** Converts the value of `java.security.auth.login.config` to a path. As in Java, it may also be a URL, and may begin with `=`. */
+export const loginFile = (given: string): string => {
+  const named = given.replace(/^=/, "")
+  if (!/^file:/i.test(named)) return named
+  const path = named.slice("file:".length).replace(/^\/\/(?:localhost)?(?=\/)/i, "")
+  try {
+    return decodeURIComponent(path)
+  } catch {
+    return path
+  }
+}
+
+/** A login module in a section. */
+type Module = { readonly name: string; readonly line: number; readonly options: ReadonlyMap<string, string> }
+
+/** The file has a syntax error, or uses a Java property that is not set. */
+class Unreadable extends Error {}
+
+/** The line of the first `#` that is not in a value; undefined if there is none. */
+const hashLine = (text: string): number | undefined => {
+  let isValue = false
+  for (const { 1: quoted, 2: word, 3: sign, index } of text.matchAll(token)) {
+    if (word?.startsWith("#") === true && !isValue) return text.slice(0, index).split("\n").length
+    if ((quoted ?? word ?? sign) !== undefined) isValue = sign === "="
+  }
+  return undefined
+}
+
+/** Describes the error. A comment with `#` is read as words, so the error only shows later, and somewhere else. */
+const problemOf = ({ message }: Unreadable, text: string, right: string): Parsed<never> => {
+  const line = hashLine(text)
+  return line === undefined ? wrong(message, right) : wrong(`line ${line} has #, which begins no comment in this file`, "write // instead")
+}
+
+const tokensOf = (text: string): readonly Token[] => {
+  const tokens: Token[] = []
+  let line = 1
+  for (const [whole, quoted, word, sign, other] of text.matchAll(token)) {
+    if (other !== undefined) throw new Unreadable(`line ${line} has a quote that is not closed`)
+    if (quoted !== undefined) tokens.push({ text: unescaped(quoted), kind: "text", line })
+    else if (word !== undefined) tokens.push({ text: word, kind: "text", line })
+    else if (sign !== undefined) tokens.push({ text: sign, kind: "sign", line })
+    line += whole.split("\n").length - 1
+  }
+  return [...tokens, { text: "the end of the file", kind: "end", line }]
+}
+
+/** Replaces `${name}` with the value of the Java property. (Java: PropertyExpander.expand.) */
+const expanded = (text: string, line: number, properties: Properties): string =>
+  text.replaceAll(/\$\{(\{[^}]*\}|[^{}]*)\}/g, (whole, name: string) => {
+    if (name.startsWith("{")) return whole
+    const found = name === "/" ? "/" : properties(name)
+    if (found === undefined) throw new Unreadable(`line ${line} has ${shown(whole)}, but this Java property is not set`)
+    return found
+  })
+
+/**
+ * The login modules of a section; undefined if the file has no such section.
+ * @throws Unreadable if the file has a syntax error, or the section uses a Java property that is not set
+ */
+const modulesOf = (text: string, section: string, properties: Properties): readonly Module[] | undefined => {
+  const tokens = tokensOf(text)
+  let at = 0
+  /** Returns the next token, which must be `sign`, or a text if `sign` is undefined. `what` describes the token for the error message. */
+  const take = (what: string, sign?: string): Token => {
+    const found = tokens[at]
+    if (found === undefined || found.kind !== (sign === undefined ? "text" : "sign") || (sign !== undefined && found.text !== sign)) {
+      const last = found ?? { text: "the end of the file", line: 0 }
+      throw new Unreadable(`line ${last.line} has ${shown(last.text)} instead of ${what}`)
+    }
+    at += 1
+    return found
+  }
+  const isNext = (sign: string): boolean => tokens[at]?.kind === "sign" && tokens[at]?.text === sign
+  while (tokens[at]?.kind !== "end") {
+    const { text: name } = take("the name of a section")
+    const modules: Module[] = []
+    take("{", "{")
+    while (!isNext("}")) {
+      const { text: module, line: moduleLine } = take("a module")
+      take("required, requisite, sufficient or optional")
+      const options = new Map<string, string>()
+      while (!isNext(";")) {
+        const { text: key } = take("an option or a semicolon")
+        take("=", "=")
+        const { text: given, line } = take("a value")
+        options.set(key, name === section ? expanded(given, line, properties) : given)
+      }
+      take(";", ";")
+      modules.push({ name: module, line: moduleLine, options })
+    }
+    take("}", "}")
+    take("a semicolon", ";")
+    if (name === section) return modules
+  }
+  return undefined
+}
+
+const rightServer = (section: string): string =>
+  `write ${section} { org.apache.zookeeper.server.auth.DigestLoginModule required user_bob="password"; };`
+
+/** The first module for Kerberos. */
+const kerberosIn = (modules: readonly Module[]): Module | undefined => modules.find(({ name }) => name.endsWith("Krb5LoginModule"))
+
+const rightKerberos = 'write useKeyTab=true keyTab="/path/of/keytab" principal="name/host@REALM"'
+
+/** Reads the options of a module for Kerberos. */
+const kerberosLoginOf = ({ options, line }: Module): Parsed<KerberosLogin> => {
+  const isOn = (key: string): boolean => options.get(key)?.toLowerCase() === "true"
+  const [principal, keytab, cache] = [options.get("principal"), options.get("keyTab"), options.get("ticketCache")]
+  const ticketCache = isOn("useTicketCache") ? (cache ?? true) : undefined
+  if (isOn("useKeyTab") && keytab !== undefined && principal !== undefined)
+    return value({ principal, keytab: loginFile(keytab), ticketCache })
+  if (ticketCache !== undefined) return value({ principal, ticketCache })
+  return fatal(`the module for Kerberos in line ${line} has no keytab with a principal, and no ticket cache`, rightKerberos)
+}
+
+/** The logins that a section accepts. `keys` is null without Kerberos. */
+export type Logins = { readonly users: ReadonlyMap<string, string>; readonly keys: KerberosKeys | null }
+
+/**
+ * Reads the users, passwords and Kerberos keys from all modules of a section. Returns null if the section is missing. That needs no warning if the file is for clients or for other servers.
+ */
+export const readLogins = (text: string, section: string, properties: Properties = () => undefined): Parsed<Logins | null> => {
+  try {
+    const modules = modulesOf(text, section, properties)
+    if (modules === undefined)
+      return /\b(?:Client|Quorum\w+)\s*\{/.test(text)
+        ? value(null)
+        : withWarning(null, `has no section ${section}, so nobody can log in; ${rightServer(section)}`)
+    const users = new Map(
+      modules.flatMap(({ options }) =>
+        [...options].flatMap(([key, given]) => (key.startsWith("user_") ? [[key.slice("user_".length), given] as const] : [])),
+      ),
+    )
+    const kerberosModule = kerberosIn(modules)
+    if (kerberosModule === undefined)
+      return users.size > 0
+        ? value({ users, keys: null })
+        : withWarning({ users, keys: null }, `its section ${section} has no users, so nobody can log in; ${rightServer(section)}`)
+    const login = kerberosLoginOf(kerberosModule)
+    const { principal, keytab } = login._tag === "Value" ? login.value : {}
+    if (principal !== undefined && keytab !== undefined) {
+      const logins = { users, keys: { principal, keytab } }
+      return users.size === 0 ? value(logins) : withWarning(logins, `its section ${section} accepts passwords as well as Kerberos`)
+    }
+    const problem = `the module for Kerberos in line ${kerberosModule.line} has no keytab with a principal`
+    if (users.size === 0) return wrong(problem, rightKerberos)
+    return withWarning({ users, keys: null }, `${problem}, so only passwords are accepted; ${rightKerberos}`)
+  } catch (error) {
+    if (error instanceof Unreadable) return problemOf(error, text, rightServer(section))
+    throw error
+  }
+}
+
+/** The user name and the password with which a client logs in. */
+export type ClientLogin = { readonly username: string; readonly password: string }
+
+const rightClient = (section: string): string =>
+  `write ${section} { org.apache.zookeeper.server.auth.DigestLoginModule required username="bob" password="…"; }; into the file`
+
+/**
+ * Reads the login of a client from a section; null if the section is missing. A wrong module for Kerberos is a fatal problem. (Apache:
+ * DigestLoginModule.initialize.)
+ */
+export const readClientLogin = (
+  text: string,
+  section: string,
+  properties: Properties = () => undefined,
+): Parsed<ClientLogin | KerberosLogin | null> => {
+  try {
+    const modules = modulesOf(text, section, properties)
+    if (modules === undefined) return value(null)
+    for (const { options } of modules) {
+      const [username, password] = [options.get("username"), options.get("password")]
+      if (username !== undefined && password !== undefined) return value({ username, password })
+    }
+    const kerberosModule = kerberosIn(modules)
+    if (kerberosModule !== undefined) return kerberosLoginOf(kerberosModule)
+    return wrong(`its section ${section} has no username and password`, rightClient(section))
+  } catch (error) {
+    if (error instanceof Unreadable) return problemOf(error, text, rightClient(section))
+    throw error
+  }
+}

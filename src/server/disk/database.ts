@@ -1,0 +1,495 @@
+/**
+ * The tree of one server in memory, and its files on disk. Recovers the tree at the start, applies transactions to it, and executes disk
+ * tasks in order. All transactions that wait to be logged are written and synced together. (Apache: ZKDatabase, SyncRequestProcessor.)
+ */
+import { crc32 } from "node:zlib"
+import { assert } from "../../base/assert.ts"
+import * as Zxid from "../../base/zxid.ts"
+import type { RepairResult, RepairTask } from "../../protocol/machine/repair.ts"
+import type { Recovered } from "../../protocol/machine/state.ts"
+import { type FileNames, type FileReading, type Refusal, snapshotName, snapshotsIn, Unreadable } from "../../store/storage/directory.ts"
+import { recordEpochs } from "../../store/storage/epoch-record.ts"
+import type { FileStep } from "../../store/storage/file-step.ts"
+import { forgetLogs, recordLog } from "../../store/storage/log-record.ts"
+import { appendAll, flush, type LogSettings, logWriter, roll, defaultLogSettings } from "../../store/storage/log-writer.ts"
+import { applyChecked, type ReplayedTree, snapshotPartBytes as defaultSnapshotPartBytes, treeReplica } from "../../store/storage/replica.ts"
+import { install } from "../../store/storage/snapshot-writing.ts"
+import { type LoggedTxn, missingTxns } from "../../store/storage/window.ts"
+import { type EpochFile, writeEpoch } from "../../store/storage/number-file.ts"
+import { type Recovered as Found, recovery } from "../../store/storage/recovery.ts"
+import { recoveryRules, trustingRules } from "../../store/storage/recovery-rules.ts"
+import type { Note } from "../../store/storage/replay.ts"
+import { planTruncation, type Truncation } from "../../store/storage/truncation.ts"
+import { type Applied, emptyApplied } from "../../store/tree/apply.ts"
+import { useNativeCrc } from "../../store/tree/crc32.ts"
+import { nodeBytesOf } from "../../store/tree/limits.ts"
+import { type FrozenSnapshot, freeze } from "../../store/tree/snapshot.ts"
+import type { Txn } from "../../protocol/zab/packet.ts"
+import { emptySnapshot } from "../../protocol/zab/learner.ts"
+import type { DiskResult, DiskTask } from "../../protocol/zab/disk-task.ts"
+import { diskOver, type Folders } from "./file-steps.ts"
+import { readInParts } from "./file-reading.ts"
+import { fileWaits, type FileWaits } from "./file-waits.ts"
+import { makeFolder, readFolders } from "./folders.ts"
+import { purgeFolders } from "./purging.ts"
+import type { ScrubbedFiles } from "./scrubbing.ts"
+import { certainDefect, defectIn, repairOf, saveDiscarded, usableData } from "./repair.ts"
+import { isFull, type SnapshotInterval, snapshotsOf } from "./snapshots.ts"
+
+export type DatabaseOptions = {
+  readonly folders: Folders
+  /** The number of recent transactions that stay in memory, so that a leader can send them to learners. */
+  readonly windowSize: number
+  readonly logSettings?: LogSettings
+  /** True for a standalone server. */
+  readonly alone?: boolean
+  /** True if other servers can replace damaged files and missing logs. Otherwise, such files are refused. */
+  readonly repairs?: boolean
+  /** If true, a log without a snapshot may begin with the first transaction of any epoch (`snapshot.trust.empty`). */
+  readonly trustsEmpty?: boolean
+  /**
+   * Returns the number of transactions and the number of logged bytes until the next periodic snapshot, which starts when one of them is
+   * reached. Called once for each snapshot. Without this function, there are no periodic snapshots.
+   */
+  readonly snapshotInterval?: () => SnapshotInterval
+  /** The approximate size of the parts of a periodic snapshot. The server applies transactions between two parts. */
+  readonly snapshotPartBytes?: number
+  /** The size at which a new log file begins, in bytes; 0 for no limit. */
+  readonly logSizeLimitBytes?: number
+  /** Called after each periodic snapshot. */
+  readonly snapshotTaken?: (name: string, tookMs: number) => void
+  /** Called with the reason if there is no space for a periodic snapshot. The server continues without it. */
+  readonly snapshotOmitted?: (why: string) => void
+  /** Called after transactions were written and synced, with their number. */
+  readonly flushed?: (tookMs: number, transactions: number) => void
+  /** Records all file operations while they run. */
+  readonly waits?: FileWaits
+  /** Called when a task is complete. */
+  readonly done: (done: DiskResult) => void
+  /** Called when a task of a repair is complete. */
+  readonly repaired?: (result: RepairResult) => void
+  /** Called once, when a disk operation fails. The database executes no tasks after that. */
+  readonly failed: (why: string) => void
+}
+
+export type Database = {
+  /** The epochs and transactions that were on the disk at the start. */
+  readonly recovered: Recovered
+  /** The reason for `recovered.loss`, as a clause. */
+  readonly loss: string | undefined
+  /** A line for each file, or part of a file, that recovery has ignored or corrected. */
+  readonly notes: readonly string[]
+  /** The current tree. */
+  readonly state: () => ReplayedTree
+  /**
+   * Applies a transaction to the tree, and returns its effects, which are valid until the next call. Abandons a snapshot in progress if it
+   * is uncertain whether the transaction is committed.
+   */
+  readonly deliver: (txn: Txn, isCommitted: boolean) => Applied
+  /** Adds a task to the queue. */
+  readonly submit: (task: DiskTask | RepairTask) => void
+  /**
+   * Waits for the tasks in the queue, and then removes old snapshots and logs. Keeps the newest `retained` snapshots, and all logs that
+   * these snapshots need. Returns the names of the removed files. Rejects if a file cannot be removed. The server can continue in this
+   * case.
+   */
+  readonly purge: (retained: number) => Promise<readonly string[]>
+  readonly waits: FileWaits
+  readonly scrubbed: ScrubbedFiles
+  /** The bytes of transactions that wait to be logged. */
+  readonly waitingBytes: () => number
+  /**
+   * Begins a snapshot of the current tree. The caller reads it in parts, while the server continues to apply transactions. The last part
+   * ends with the bytes of `ending`.
+   */
+  readonly snapshot: (ending?: Uint8Array) => FrozenSnapshot
+  /** Begins a periodic snapshot now, unless one is being written, or a repair has not begun yet. All transactions in the tree must be committed. */
+  readonly takeSnapshot: () => void
+  /**
+   * Waits for the tasks in the queue. Then returns the reason why the log cannot be truncated after this zxid, or undefined if that is
+   * possible. Also returns undefined if the log cannot be read, because the truncation itself reports that.
+   */
+  readonly truncationProblem: (zxid: Zxid.Zxid) => Promise<string | undefined>
+  /**
+   * Reads from the log the transactions that a learner lacks. Meanwhile, the server continues to write to the log. Returns undefined if the
+   * log does not contain all of them, if sending a snapshot is faster, or if the disk stalls: a snapshot comes from memory.
+   */
+  readonly missingTxns: (learner: Zxid.Zxid) => Promise<readonly Txn[] | undefined>
+  /** Completes the tasks in the queue, abandons a snapshot in progress, and closes the files. Accepts no more tasks. */
+  readonly close: () => Promise<void>
+}
+
+/** The files are damaged or inconsistent, and the server must not use them. The message is one line. */
+export class FilesRefused extends Error {}
+
+/** Resolves in the next turn of the event loop, after all events that have already arrived were handled. */
+const endOfTurn = (): Promise<void> => new Promise((resolve) => void setImmediate(resolve))
+
+/** The bytes of a transaction. Zab does not know their type, because it never reads them. */
+const bytesOf = (txn: Txn): Uint8Array => txn.payload as Uint8Array
+
+const noteText = ({ file, offset, what }: Note): string => `${file}${offset === undefined ? "" : `, offset ${offset}`}: ${what}`
+
+const asTxn = ({ zxid, bytes }: LoggedTxn): Txn => ({ zxid, payload: bytes })
+
+/**
+ * If the transactions that a learner lacks are larger than this share of the tree, the learner gets a snapshot instead. (Apache's default
+ * for zookeeper.snapshotSizeFactor.)
+ */
+const snapshotSizeFactor = 0.33
+
+/** The transactions that a learner lacks are sent in one turn of the event loop, so their size is limited. A snapshot is sent in parts. */
+const missingBytesMax = 64 * 1024 * 1024
+
+const windowOf = ({ recent }: Found<ReplayedTree>): readonly Txn[] => recent.map(asTxn)
+
+type RecoveryOptions = Pick<DatabaseOptions, "windowSize" | "alone" | "repairs" | "trustsEmpty">
+
+/** Recovers the files at the start. Returns the result, and functions that read and change the files later. */
+const recoverFolders = async (
+  folders: Folders,
+  waits: FileWaits,
+  { windowSize, alone = false, repairs = false, trustsEmpty = false }: RecoveryOptions,
+) => {
+  const disk = diskOver(folders, waits)
+  const names = (): Promise<FileNames> => readFolders(folders, waits)
+  /** Runs a function of src/store/storage on the files that exist now. */
+  const readFiles = async <A>(reading: (names: FileNames) => FileReading<A>): Promise<A> =>
+    readInParts(folders, reading(await names()), { waits })
+
+  const refusedFor = (refusal: Refusal): FilesRefused => new FilesRefused(`${defectIn(folders, refusal)}; ${refusal.remedy}`)
+  const rules = trustsEmpty ? trustingRules : recoveryRules
+  const recover = (): Promise<Found<ReplayedTree> | Refusal> =>
+    readFiles((files) => recovery(files, treeReplica(), { rules, alone, window: windowSize }))
+  const read = async (): Promise<Found<ReplayedTree>> => {
+    const found = await recover()
+    if (found._tag === "Refused") throw refusedFor(found)
+    return found
+  }
+
+  for (const folder of [folders.data, folders.log]) makeFolder(folder)
+  const onDisk = await recover()
+  const defect = certainDefect(onDisk)
+  if (defect !== undefined && (alone || !repairs || defect.isMistake === true)) throw refusedFor(defect)
+  const repair = repairOf({ folders, disk, names, read }, onDisk)
+  const first = usableData(onDisk)
+  await disk.run(first.steps)
+  return { disk, names, readFiles, refusedFor, read, repair, first }
+}
+
+/**
+ * Opens the files of a server. Completes file operations that a crash has interrupted.
+ * @throws FilesRefused if the files cannot be used or repaired, or the system's error if they cannot be read or written
+ */
+export const openDatabase = async ({
+  folders,
+  logSettings = defaultLogSettings,
+  snapshotInterval = () => ({ txns: Infinity, bytes: Infinity }),
+  snapshotPartBytes = defaultSnapshotPartBytes,
+  logSizeLimitBytes = 0,
+  snapshotTaken = () => undefined,
+  snapshotOmitted = () => undefined,
+  flushed = () => undefined,
+  waits = fileWaits(),
+  done,
+  repaired = () => undefined,
+  failed,
+  ...options
+}: DatabaseOptions): Promise<Database> => {
+  useNativeCrc(crc32)
+  const replica = treeReplica()
+  const applied = emptyApplied()
+  const { disk, names, readFiles, refusedFor, read, repair, first } = await recoverFolders(folders, waits, options)
+  let { state, epochs } = first
+  let writer = logWriter(first.last, logSettings)
+  let lastSnapshot = first.snapshot
+
+  /**
+   * The zxid of the oldest snapshot. The log cannot be truncated to an earlier zxid. For a later zxid, `planTruncation` decides if a
+   * truncation is possible.
+   */
+  const base = (repair.hasDamagedFiles() ? undefined : snapshotsIn((await names()).data.names).at(-1)?.zxid) ?? Zxid.zero
+
+  /** Tasks that do not come from Zab. */
+  type InternalTask =
+    | { readonly _tag: "Roll"; readonly rolled: () => void }
+    | { readonly _tag: "Exclusive"; readonly work: () => Promise<void> }
+    | { readonly _tag: "PlanTruncation"; readonly zxid: Zxid.Zxid; readonly planned: (plan: Truncation) => void }
+  const tasks: (DiskTask | RepairTask | InternalTask)[] = []
+  let waitingBytes = 0
+  let processing: Promise<void> | undefined
+  let closed = false
+  let hasFailed = false
+
+  /** Removes all consecutive transactions from the front of the queue, so that they can be logged together. */
+  const takeTransactions = (): readonly Txn[] => {
+    const txns: Txn[] = []
+    for (let task = tasks[0]; task?._tag === "Append"; task = tasks[txns.length]) txns.push(task.txn)
+    tasks.splice(0, txns.length)
+    return txns
+  }
+
+  /**
+   * Runs an operation that writes to a log or an epoch file. If the disk is full, a snapshot in progress has probably taken the last space.
+   * Then abandons the snapshot, and runs the whole operation again. This also writes the bytes again whose sync has failed.
+   */
+  const withSpace = async (operation: () => Promise<void>): Promise<void> => {
+    try {
+      await operation()
+    } catch (error) {
+      if (!isFull(error)) throw error
+      await snapshots.makeSpace(error.message)
+      await operation()
+    }
+  }
+
+  const write = (steps: readonly FileStep[]): Promise<void> => withSpace(() => disk.run(steps))
+
+  /** Changes a record. The steps depend on the present files in dataDir, so each attempt plans them again. */
+  const record = (stepsFor: (present: readonly string[]) => readonly FileStep[]): Promise<void> =>
+    withSpace(async () => disk.run(stepsFor((await names()).data.names)))
+
+  const executeRepair = async (task: RepairTask): Promise<RepairResult> => {
+    if (task._tag === "ClearLoss") {
+      await withSpace(() => repair.finish(epochs))
+      return { _tag: "LossCleared" }
+    }
+    await snapshots.abandon()
+    return { _tag: "TreeSaved", file: await saveDiscarded({ folders, disk, names }, state.tree) }
+  }
+
+  /** Appends transactions to the log, and makes them durable with one `fdatasync`. */
+  const log = async (txns: readonly Txn[]): Promise<DiskResult> => {
+    if (repair.isUntouched()) await repair.begin()
+    const plan = flush(appendAll(writer, txns.map(bytesOf)))
+    const bytes = txns.reduce((sum, txn) => sum + bytesOf(txn).length, 0)
+    const begunAtMs = performance.now()
+    await write(plan.steps)
+    if (writer.open === undefined) await record((present) => recordLog(present, txns[0]?.zxid))
+    flushed(performance.now() - begunAtMs, txns.length)
+    writer = plan.writer
+    waitingBytes -= bytes
+    snapshots.flushed()
+    if (logSizeLimitBytes > 0 && (writer.open?.end ?? 0) > logSizeLimitBytes) await rollLog()
+    return { _tag: "Logged", zxids: txns.map(({ zxid }) => zxid) }
+  }
+
+  /** The last truncation plan. It is reused until another task changes the files, because planning takes time: it reads the log. */
+  let lastPlan: { readonly zxid: Zxid.Zxid; readonly plan: Truncation } | undefined
+
+  const truncationPlan = async (zxid: Zxid.Zxid): Promise<Truncation> => {
+    if (repair.hasDamagedFiles()) return { _tag: "Unreachable", what: "the files are damaged" }
+    await snapshots.abandon()
+    if (lastPlan === undefined || !Zxid.equal(lastPlan.zxid, zxid))
+      lastPlan = { zxid, plan: await readFiles((files) => planTruncation(files, zxid)) }
+    return lastPlan.plan
+  }
+
+  const truncate = async (zxid: Zxid.Zxid): Promise<DiskResult> => {
+    // The beginning of a repair changes files.
+    if (repair.isUntouched()) lastPlan = undefined
+    await repair.begin()
+    const plan = await truncationPlan(zxid)
+    lastPlan = undefined
+    if (plan._tag === "Refused") throw refusedFor(plan)
+    if (plan._tag === "Unreachable")
+      throw new FilesRefused(`cannot remove the transactions after ${Zxid.format(zxid)}, which the leader does not have: ${plan.what}`)
+    await disk.run(plan.steps)
+    // The server serves no clients now. So the old tree can be released before the new one is read, and memory contains only one of them.
+    state = replica.empty()
+    const left = await read()
+    // If an epoch file is damaged, recovery can continue with an older epoch. That would be unsafe here, because this server has already
+    // sent the newer epoch to other servers.
+    if (!repair.isNeeded() && (left.epochs.accepted !== epochs.accepted || left.epochs.current !== epochs.current))
+      throw new FilesRefused(`${folders.data}: the files acceptedEpoch and currentEpoch do not contain the last written epochs`)
+    await disk.run(left.steps)
+    state = left.state
+    writer = logWriter(left.last, logSettings)
+    lastSnapshot = left.snapshot
+    return { _tag: "Truncated", lastZxid: left.last, window: windowOf(left) }
+  }
+
+  const installSnapshot = async (zxid: Zxid.Zxid, content: unknown): Promise<DiskResult> => {
+    const received = content === emptySnapshot ? replica.empty() : (content as ReplayedTree)
+    await repair.begin()
+    await snapshots.abandon()
+    await disk.run(install(await names(), zxid, replica.save(received).body))
+    state = received
+    writer = logWriter(zxid, logSettings)
+    lastSnapshot = zxid
+    return { _tag: "SnapshotInstalled", zxid }
+  }
+
+  const rollLog = async (): Promise<void> => {
+    const plan = roll(writer)
+    await write(plan.steps)
+    writer = plan.writer
+  }
+
+  const storeEpoch = async (file: EpochFile, epoch: number): Promise<void> => {
+    epochs = file === "acceptedEpoch" ? { ...epochs, accepted: epoch } : { ...epochs, current: epoch }
+    if (repair.isNeeded()) return
+    await write(writeEpoch(file, epoch))
+    await record((present) => recordEpochs(present, epochs))
+  }
+
+  const execute = async (task: DiskTask): Promise<DiskResult> => {
+    switch (task._tag) {
+      case "WriteAcceptedEpoch":
+        await storeEpoch("acceptedEpoch", task.epoch)
+        return { _tag: "AcceptedEpochWritten", epoch: task.epoch }
+      case "WriteCurrentEpoch":
+        await storeEpoch("currentEpoch", task.epoch)
+        return { _tag: "CurrentEpochWritten", epoch: task.epoch }
+      case "Append":
+        return log([task.txn])
+      case "Truncate":
+        return truncate(task.zxid)
+      case "InstallSnapshot":
+        return installSnapshot(task.zxid, task.content)
+    }
+  }
+
+  const fail = (error: unknown): void => {
+    const isFirst = !hasFailed
+    hasFailed = true
+    if (isFirst) failed(error instanceof Error ? error.message : String(error))
+  }
+
+  const hasWork = (): boolean => tasks.length > 0 && !hasFailed
+
+  const processQueue = async (): Promise<void> => {
+    try {
+      while (hasWork()) {
+        const txns = takeTransactions()
+        const task = txns.length > 0 ? undefined : tasks.shift()
+        if (task?._tag === "PlanTruncation") {
+          task.planned(await truncationPlan(task.zxid))
+          continue
+        }
+        if (task?._tag !== "Truncate") lastPlan = undefined
+        if (task?._tag === "Roll") {
+          await repair.begin()
+          await rollLog()
+          task.rolled()
+          continue
+        }
+        if (task?._tag === "Exclusive") {
+          await task.work()
+          continue
+        }
+        if (task?._tag === "ClearLoss" || task?._tag === "SaveTree") {
+          const result = await executeRepair(task)
+          if (!closed) repaired(result)
+          continue
+        }
+        const finished = task === undefined ? await log(txns) : await execute(task)
+        if (!closed) done(finished)
+      }
+    } catch (error) {
+      fail(error)
+    } finally {
+      processing = undefined
+    }
+  }
+
+  const push = (task: (typeof tasks)[number]): void => {
+    tasks.push(task)
+    // Starts only in the next turn of the event loop, so that all transactions of this turn are logged together.
+    processing ??= endOfTurn().then(processQueue)
+  }
+
+  const exclusively = <A>(work: () => Promise<A>): Promise<A> =>
+    new Promise((resolve, reject) => {
+      if (!closed) push({ _tag: "Exclusive", work: () => work().then(resolve, reject) })
+    })
+
+  const snapshots = snapshotsOf({
+    folders,
+    waits,
+    interval: snapshotInterval,
+    partBytes: snapshotPartBytes,
+    tree: () => state.tree,
+    roll: (rolled) => push({ _tag: "Roll", rolled }),
+    log: () => writer,
+    taken: (label, tookMs) => {
+      lastSnapshot = label
+      snapshotTaken(snapshotName(label), tookMs)
+    },
+    omitted: snapshotOmitted,
+    failed: (error) => fail(error),
+  })
+
+  return {
+    recovered: {
+      acceptedEpoch: first.epochs.accepted,
+      currentEpoch: first.epochs.current,
+      lastZxid: first.last,
+      base,
+      window: windowOf(first),
+      loss: repair.found?.loss,
+    },
+    loss: repair.found?.why,
+    notes: [...first.notes.map(noteText), ...repair.warnings],
+    state: () => state,
+    deliver: (txn, isCommitted) => {
+      const bytes = bytesOf(txn)
+      const wrong = applyChecked(state, applied, bytes, 0, bytes.length)
+      assert(wrong === undefined, `a delivered transaction must be applicable: ${wrong ?? ""}`)
+      snapshots.applied(isCommitted, bytes.length)
+      return applied
+    },
+    submit: (task) => {
+      if (closed || hasFailed) return
+      if (task._tag === "Append") waitingBytes += bytesOf(task.txn).length
+      push(task)
+    },
+    purge: (retained) =>
+      closed || hasFailed || repair.hasDamagedFiles() ? Promise.resolve([]) : exclusively(() => purgeFolders(folders, retained, waits)),
+    scrubbed: {
+      folders,
+      waits,
+      tree: () => state.tree,
+      flushed: () => writer.flushed,
+      snapshot: () => lastSnapshot,
+      exclusively,
+      // After a failed sync, the log must not be used any more.
+      roll: () =>
+        rollLog().catch((error: unknown) => {
+          fail(error)
+          throw error
+        }),
+      writeSnapshot: snapshots.beginNow,
+      forgetLogs: (last) => record((present) => forgetLogs(present, last)),
+    },
+    waits,
+    waitingBytes: () => waitingBytes,
+    takeSnapshot: () => {
+      if (!repair.isUntouched()) void snapshots.beginNow()
+    },
+    snapshot: (ending) => freeze(state.tree, defaultSnapshotPartBytes, ending),
+    truncationProblem: (zxid) =>
+      new Promise((resolve) => {
+        const planned = (plan: Truncation): void => resolve(plan._tag === "Unreachable" ? plan.what : undefined)
+        if (!closed && !hasFailed) push({ _tag: "PlanTruncation", zxid, planned })
+      }),
+    missingTxns: async (learner) => {
+      const bytesMax = Math.min(nodeBytesOf(state.tree) * snapshotSizeFactor, missingBytesMax)
+      if (waits.stall() !== undefined || repair.hasDamagedFiles()) return undefined
+      try {
+        const txns = await waits.unlessStalled(readFiles((files) => missingTxns(files, learner, bytesMax)))
+        return txns?.map(asTxn)
+      } catch (error) {
+        // Autopurge can remove a log that is being read, and the system can refuse to list the folder. The learner then gets a snapshot.
+        if (error instanceof Unreadable || (error as NodeJS.ErrnoException).code !== undefined) return undefined
+        throw error
+      }
+    },
+    close: async () => {
+      closed = true
+      await processing
+      await snapshots.close()
+      await disk.close()
+    },
+  }
+}

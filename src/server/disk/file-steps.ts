@@ -1,0 +1,148 @@
+/**
+ * Executes the file operations that src/store/storage plans as lists of steps. The last written file stays open, because the next step usually
+ * writes to the same file. Worker threads make all system calls, so that a server continues while its disk hangs.
+ */
+import { fdatasync, write } from "node:fs"
+import { open, rename, truncate, unlink, type FileHandle } from "node:fs/promises"
+import { constants } from "node:os"
+import { join, sep } from "node:path"
+import type { FileName, FileStep, Folder } from "../../store/storage/file-step.ts"
+import { sectorBytes } from "../../store/storage/log-scan.ts"
+import { fileWaits, type FileWaits } from "./file-waits.ts"
+import { syncFolder } from "./folders.ts"
+
+/** The paths of the folder for snapshots (`data`) and of the folder for logs (`log`). */
+export type Folders = Readonly<Record<Folder, string>>
+
+export type Disk = {
+  /** Executes the steps in order. If one fails, rejects with the system's error, and does not execute the later ones. */
+  readonly run: (steps: Iterable<FileStep>) => Promise<void>
+  readonly close: () => Promise<void>
+}
+
+/** The code of a system error. Node.js knows an exceeded quota (EDQUOT) only by its number. */
+export const errorCodeOf = (error: unknown): string | undefined => {
+  const { code, errno } = error as NodeJS.ErrnoException
+  return errno === -constants.errno.EDQUOT ? "EDQUOT" : code
+}
+
+const isMissingFile = (error: unknown): boolean => (error as NodeJS.ErrnoException).code === "ENOENT"
+
+/** Writes bytes at an offset, and returns their number. Uses the callback API, like `datasync`. */
+const writeAt = ({ fd }: FileHandle, bytes: Uint8Array, from: number, length: number, offset: number): Promise<number> =>
+  new Promise((resolve, reject) =>
+    write(fd, bytes, from, length, offset, (error, count) => (error === null ? resolve(count) : reject(error))),
+  )
+
+/** Syncs a file. Uses the callback API, because the promise of `FileHandle.datasync` resolves 10 µs later, which adds to each write. */
+const datasync = ({ fd }: FileHandle): Promise<void> =>
+  new Promise((resolve, reject) => fdatasync(fd, (error) => (error === null ? resolve() : reject(error))))
+
+/**
+ * Writes all bytes, because one system call may write only a part. If that part ends within a sector, the rest of the sector is synced before
+ * later sectors are written. Otherwise, a power loss could take only the end of this sector, and the next start would report damage: see
+ * `isTorn`.
+ */
+const writeAll = async (handle: FileHandle, bytes: Uint8Array, offset: number): Promise<void> => {
+  let written = 0
+  while (written < bytes.length) {
+    const filled = written === 0 ? 0 : (offset + written) % sectorBytes
+    const left = Math.min(bytes.length - written, filled === 0 ? Number.POSITIVE_INFINITY : sectorBytes - filled)
+    written += await writeAt(handle, bytes, written, left, offset + written)
+    if (filled !== 0 && written < bytes.length) await datasync(handle)
+  }
+}
+
+/** The size of the parts in which a file is read and written again, in bytes. */
+const rewrittenBytes = 1024 * 1024
+
+/** Reads the bytes from `from` up to `to`, and writes the same bytes again, because their last sync may have failed. */
+const writeAgain = async (handle: FileHandle, { from, to }: { readonly from: number; readonly to: number }): Promise<void> => {
+  const part = new Uint8Array(Math.min(rewrittenBytes, to - from))
+  for (let at = from; at < to;) {
+    const { bytesRead } = await handle.read(part, 0, Math.min(part.length, to - at), at)
+    if (bytesRead === 0) return
+    await writeAll(handle, part.subarray(0, bytesRead), at)
+    at += bytesRead
+  }
+}
+
+/** The names of the steps for operators. */
+const operations: Readonly<Record<FileStep["_tag"], string>> = {
+  Create: "creation",
+  WriteAt: "write",
+  Truncate: "truncation",
+  Datasync: "fdatasync",
+  Rename: "renaming",
+  Unlink: "removal",
+  SyncDirectory: "fsync",
+}
+
+/** Creates an executor for these folders. `waits` records each step while it runs. (Spec: Proceed in module Recovery.) */
+export const diskOver = (folders: Folders, waits: FileWaits = fileWaits()): Disk => {
+  /** The bytes that the next sync has to write. */
+  let unsyncedBytes = 0
+  let opened: { readonly file: FileName; readonly handle: FileHandle } | undefined
+  const pathOf = ({ folder, name }: FileName): string => join(folders[folder], name)
+  /** The handle of the file if it is open. Both folders can be the same. */
+  const openHandleOf = ({ folder, name }: FileName): FileHandle | undefined =>
+    opened?.file.name === name && folders[opened.file.folder] === folders[folder] ? opened.handle : undefined
+
+  const close = async (): Promise<void> => {
+    const { handle } = opened ?? {}
+    opened = undefined
+    await handle?.close()
+  }
+  const openAs = async (file: FileName, flags: "r+" | "wx+"): Promise<FileHandle> => {
+    await close()
+    opened = { file, handle: await open(pathOf(file), flags) }
+    return opened.handle
+  }
+  const closeIfOpen = async (file: FileName): Promise<void> => {
+    if (openHandleOf(file) !== undefined) await close()
+  }
+
+  const create = async (file: FileName): Promise<void> => {
+    await closeIfOpen(file)
+    await unlink(pathOf(file)).catch((error: unknown) => {
+      if (!isMissingFile(error)) throw error
+    })
+    await openAs(file, "wx+")
+  }
+
+  const execute = async (step: FileStep): Promise<void> => {
+    switch (step._tag) {
+      case "Create":
+        return create(step.file)
+      case "WriteAt":
+        return writeAll(openHandleOf(step.file) ?? (await openAs(step.file, "r+")), step.bytes, step.offset)
+      case "Truncate":
+        return truncate(pathOf(step.file), step.size)
+      case "Datasync": {
+        const handle = openHandleOf(step.file) ?? (await openAs(step.file, "r+"))
+        if (step.unsure !== undefined) await writeAgain(handle, step.unsure)
+        return datasync(handle)
+      }
+      case "Rename":
+        await closeIfOpen(step.file)
+        return rename(pathOf(step.file), pathOf({ ...step.file, name: step.to }))
+      case "Unlink":
+        await closeIfOpen(step.file)
+        return unlink(pathOf(step.file))
+      case "SyncDirectory":
+        return syncFolder(folders[step.folder])
+    }
+  }
+
+  return {
+    run: async (steps) => {
+      for (const step of steps) {
+        const path = step._tag === "SyncDirectory" ? folders[step.folder] : `${folders[step.file.folder]}${sep}${step.file.name}`
+        if (step._tag === "WriteAt") unsyncedBytes += step.bytes.length
+        await waits.during(operations[step._tag], path, execute(step), unsyncedBytes)
+        if (step._tag === "Datasync" || step._tag === "Create") unsyncedBytes = 0
+      }
+    },
+    close,
+  }
+}

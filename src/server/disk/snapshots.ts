@@ -1,0 +1,205 @@
+/**
+ * Writes periodic snapshots of the tree, one at a time. Meanwhile, the server continues to log and apply transactions. (Apache:
+ * SyncRequestProcessor, which starts the snapshots, and ZooKeeperServer.takeSnapshot.)
+ */
+import * as Zxid from "../../base/zxid.ts"
+import { snapshotName, temporaryName } from "../../store/storage/directory.ts"
+import { inData, unlink } from "../../store/storage/file-step.ts"
+import { entryFrameBytes } from "../../store/storage/log-entry.ts"
+import type { LogWriter } from "../../store/storage/log-writer.ts"
+import { beginSnapshot, continueSnapshot, endSnapshot } from "../../store/storage/snapshot-writing.ts"
+import { digestOf, lastZxid } from "../../store/tree/apply.ts"
+import { beginSnapshot as beginTree, type Snapshot } from "../../store/tree/snapshot.ts"
+import type { Tree } from "../../store/tree/tree.ts"
+import { digestVersion } from "../../store/tree/txn.ts"
+import { diskOver, errorCodeOf, type Folders } from "./file-steps.ts"
+import type { FileWaits } from "./file-waits.ts"
+
+/** The distance to the next snapshot, which starts after this number of transactions or after this number of logged bytes. */
+export type SnapshotInterval = { readonly txns: number; readonly bytes: number }
+
+export type SnapshotsOptions = {
+  readonly folders: Folders
+  readonly waits: FileWaits
+  /** Returns the distance to the next snapshot. Called once for each snapshot. */
+  readonly interval: () => SnapshotInterval
+  /** The approximate size of the parts in which a snapshot is written, in bytes. */
+  readonly partBytes: number
+  readonly tree: () => Tree
+  /** Waits for the disk tasks in the queue, starts a new log file, and then calls `rolled`. */
+  readonly roll: (rolled: () => void) => void
+  /** The state of the log, which contains the last durable zxid. */
+  readonly log: () => LogWriter
+  /** Called when a snapshot is complete. */
+  readonly taken: (label: Zxid.Zxid, tookMs: number) => void
+  /** Called with the system's error when the disk has no space for a snapshot. The next snapshot is written after the usual interval. */
+  readonly omitted: (why: string) => void
+  /** Called when a disk operation fails for another reason. */
+  readonly failed: (error: unknown) => void
+}
+
+export type Snapshots = {
+  /**
+   * Must be called for each transaction that was applied to the tree. Abandons the current snapshot if it is uncertain whether the
+   * transaction is committed, because a snapshot must contain only committed transactions.
+   */
+  readonly applied: (isCommitted: boolean, bytes: number) => void
+  /**
+   * Begins a snapshot now, unless one is being written. Resolves with the zxid of the complete snapshot, or with undefined if there is none.
+   * All transactions in the tree must be committed.
+   */
+  readonly beginNow: () => Promise<Zxid.Zxid | undefined>
+  /** Must be called when logged transactions have become durable. A snapshot may wait for them. */
+  readonly flushed: () => void
+  /** Abandons the current snapshot and removes its file. */
+  readonly abandon: () => Promise<void>
+  /**
+   * Abandons the current snapshot, because the disk has no space left for other files. `why` is the system's error, with which the snapshot
+   * is then reported as omitted.
+   */
+  readonly makeSpace: (why: string) => Promise<void>
+  /** Abandons the current snapshot and prevents new ones. */
+  readonly close: () => Promise<void>
+}
+
+/** True if the disk, or the quota of this user, has no space left. */
+export const isFull = (error: unknown): error is Error => ["ENOSPC", "EDQUOT"].includes(errorCodeOf(error) ?? "")
+
+/** A snapshot that is being written. */
+type Current = {
+  abandoned: boolean
+  /** The system's error if the disk has no space for this snapshot. */
+  full: string | undefined
+}
+
+/** Creates the writer of periodic snapshots. (Spec: TakeSnapshot in module Recovery.) */
+export const snapshotsOf = ({
+  folders,
+  waits,
+  interval,
+  partBytes,
+  tree,
+  roll,
+  log,
+  taken,
+  omitted,
+  failed,
+}: SnapshotsOptions): Snapshots => {
+  const disk = diskOver(folders, waits)
+  let { txns: txnsLeft, bytes: bytesLeft } = interval()
+  let closed = false
+  let current: (Current & { readonly ended: Promise<Zxid.Zxid | undefined> }) | undefined
+  let wake = (): void => undefined
+
+  /** Waits until `condition` returns true. Checks the condition again after each `wake`. Returns false if the snapshot was abandoned. */
+  const until = async (condition: () => boolean, isAbandoned: () => boolean): Promise<boolean> => {
+    while (!isAbandoned() && !condition())
+      await new Promise<void>((resolve) => {
+        wake = resolve
+      })
+    return !isAbandoned()
+  }
+
+  const remove = (label: Zxid.Zxid): Promise<void> => disk.run([unlink(inData(temporaryName(snapshotName(label))))])
+
+  /** Writes a snapshot of a tree. Returns its zxid, or undefined if it was abandoned. */
+  const writeTree = async (source: Tree, { zxid: label, chunks }: Snapshot, isAbandoned: () => boolean): Promise<Zxid.Zxid | undefined> => {
+    const begun = beginSnapshot(label)
+    let { writer } = begun
+    await disk.run(begun.steps)
+    for (let part = isAbandoned() ? undefined : chunks.next(); part?.done === false; part = isAbandoned() ? undefined : chunks.next()) {
+      const plan = continueSnapshot(writer, part.value)
+      await disk.run(plan.steps)
+      writer = plan.writer
+    }
+    // The snapshot may contain effects of all transactions up to `through`, the last one that was applied. If a crash removed some of these
+    // transactions from the log, the snapshot would be wrong. So the snapshot is completed only when all of them are durable.
+    const through = lastZxid(source)
+    const digest = { zxid: through, version: digestVersion, value: digestOf(source) }
+    if (await until(() => Zxid.compare(log().flushed, through) >= 0, isAbandoned)) {
+      await disk.run(endSnapshot(writer, through, digest, log()))
+      return label
+    }
+    await remove(label)
+    return undefined
+  }
+
+  /**
+   * Writes a snapshot. Returns its zxid, or undefined if there is none. On a full disk, the server continues without it: the log still
+   * contains all transactions, and the removal of the incomplete file leaves space for more.
+   */
+  const write = async (one: Current): Promise<Zxid.Zxid | undefined> => {
+    const isAbandoned = (): boolean => one.abandoned || closed
+    let isRolled = false
+    roll(() => {
+      isRolled = true
+      wake()
+    })
+    if (!(await until(() => isRolled, isAbandoned))) return undefined
+    const source = tree()
+    const snapshot = beginTree(source, partBytes)
+    try {
+      return await writeTree(source, snapshot, isAbandoned)
+    } catch (error) {
+      if (!isFull(error)) throw error
+      // If the file could not even be created, there is nothing to remove.
+      if ((error as NodeJS.ErrnoException).syscall !== "open")
+        await remove(snapshot.zxid).catch(() => {
+          throw error
+        })
+      one.full ??= error.message
+      return undefined
+    }
+  }
+
+  const begin = (): void => {
+    ;({ txns: txnsLeft, bytes: bytesLeft } = interval())
+    const one: Current = { abandoned: false, full: undefined }
+    const begunAtMs = performance.now()
+    const ended = write(one)
+      .then((label) => {
+        if (label !== undefined) taken(label, performance.now() - begunAtMs)
+        else if (one.full !== undefined) omitted(one.full)
+        return label
+      })
+      .catch((error: unknown) => {
+        failed(error)
+        return undefined
+      })
+      .finally(() => {
+        current = undefined
+      })
+    current = Object.assign(one, { ended })
+  }
+
+  const abandon = async (): Promise<void> => {
+    if (current === undefined) return
+    current.abandoned = true
+    wake()
+    await current.ended
+  }
+
+  return {
+    applied: (isCommitted, bytes) => {
+      txnsLeft -= 1
+      bytesLeft -= bytes + entryFrameBytes
+      if (!isCommitted) void abandon()
+      else if ((txnsLeft <= 0 || bytesLeft <= 0) && current === undefined && !closed) begin()
+    },
+    beginNow: async () => {
+      if (current === undefined && !closed) begin()
+      return current?.ended
+    },
+    flushed: () => wake(),
+    abandon,
+    makeSpace: async (why) => {
+      if (current !== undefined) current.full ??= why
+      await abandon()
+    },
+    close: async () => {
+      closed = true
+      await abandon()
+      await disk.close()
+    },
+  }
+}

@@ -1,0 +1,321 @@
+/** The election port of one server: exchanges notifications with other servers. (Apache: QuorumCnxManager. Spec: module Links.) */
+import { type AddressInfo, createServer, type Server, type Socket } from "node:net"
+import * as Data from "effect/Data"
+import * as Effect from "effect/Effect"
+import * as Schedule from "effect/Schedule"
+import type * as Scope from "effect/Scope"
+import { assert } from "../../base/assert.ts"
+import type { ServerId } from "../../base/ensemble.ts"
+import type { Heartbeat, Notification } from "../../protocol/election/notification.ts"
+import { type Address, formatAddress, isWildcard } from "../../store/wire/address.ts"
+import { bindFailure } from "../../platform/bind-failure.ts"
+import type { PeerSecurity } from "../peer-security/peer-security.ts"
+import { type TimeSlices, timeSlicesOf } from "../../platform/time-slices.ts"
+import { callers } from "./callers.ts"
+import { type Connection, connectionOver } from "./connection.ts"
+import { type Counters, type ElectionPortEvent, newCounters, type Rejection } from "./events.ts"
+import { peersOf } from "./peers.ts"
+
+export type Settings = {
+  /** True if the server listens on all addresses of the machine (`quorumListenOnAllIPs`). */
+  readonly listenOnAllAddresses: boolean
+  /** The number of attempts to listen on the port; 0 for no limit (`electionPortBindRetry`). */
+  readonly bindAttempts: number
+  /** The pause between two attempts to listen on the port. */
+  readonly bindPauseMs: number
+  /**
+   * The time limit for connecting to a server, for all its addresses together (`cnxTimeout`). Also the time after which a connection is
+   * closed if the other server does not answer notifications.
+   */
+  readonly connectTimeoutMs: number
+  /** The time limit for the handshake of an incoming connection (`quorumCnxnTimeoutMs`, or else tickTime times syncLimit). */
+  readonly handshakeTimeoutMs: number
+  /** True if TCP checks idle connections (`tcpKeepAlive`). */
+  readonly keepAlive: boolean
+  /** Limit for connections with an incomplete handshake. Above it, the oldest one is closed. */
+  readonly handshakesMax: number
+  /** Limit for connected servers that are not members, such as observers that are not in the configuration. */
+  readonly nonMembersMax: number
+  /** TLS between servers; null without TLS. */
+  readonly security: PeerSecurity | null
+}
+
+/**
+ * The defaults. They are the same as in ZooKeeper, for all settings that ZooKeeper also has. `handshakeTimeoutMs` is 5 ticks of 2 seconds.
+ */
+export const defaultSettings: Settings = {
+  listenOnAllAddresses: false,
+  bindAttempts: 3,
+  bindPauseMs: 1000,
+  connectTimeoutMs: 5000,
+  handshakeTimeoutMs: 10_000,
+  keepAlive: false,
+  handshakesMax: 128,
+  nonMembersMax: 64,
+  security: null,
+}
+
+// Tracks the open sockets of an election port, so that all can be closed with the port.
+
+/** A set of open sockets. A socket leaves the set when it is closed. */
+type Sockets = {
+  readonly add: (socket: Socket) => void
+  /** Closes all sockets. Calls `closed` when the last one is closed. */
+  readonly close: (closed: () => void) => void
+}
+
+/** Creates an empty set. */
+const socketSet = (): Sockets => {
+  const open = new Set<Socket>()
+  let emptied = (): void => undefined
+  return {
+    add: (socket) => {
+      open.add(socket)
+      socket.once("close", () => {
+        open.delete(socket)
+        if (open.size === 0) emptied()
+      })
+    },
+    close: (closed) => {
+      if (open.size === 0) return closed()
+      emptied = closed
+      for (const socket of open) socket.destroy()
+    },
+  }
+}
+
+// Listens on an election port. (Apache: QuorumCnxManager.Listener.)
+
+/**
+ * An attempt to listen on the election port has failed. `listen` fails with this error only after the last attempt. (Apache exits with code
+ * 14.)
+ */
+export class ElectionPortError extends Data.TaggedError("ElectionPortError")<{
+  readonly serverId: ServerId
+  /** The configuration key of the address. */
+  readonly key: string
+  readonly host: string
+  readonly port: number
+  /** The system's error code, such as EADDRINUSE. */
+  readonly code: string
+  readonly wrong: string
+  readonly right: string
+}> {
+  override get message(): string {
+    return `${this.key}: ${this.wrong}; ${this.right}`
+  }
+}
+
+type ListenerOptions = {
+  readonly self: ServerId
+  /** The election address of this server. Port 0 selects a free port. */
+  readonly own: Address
+  readonly settings: Settings
+  /** Called once, if the first attempt fails and another one follows. */
+  readonly retrying: (error: ElectionPortError) => void
+  /** Called with the number of the port when the server listens on it. */
+  readonly bound: (port: number) => void
+  readonly accepted: (socket: Socket) => void
+  /** Called if the operating system cannot accept a connection, for example because too many files are open. */
+  readonly acceptFailed: () => void
+}
+
+type Listener = {
+  /** Starts to listen. */
+  readonly listen: Effect.Effect<void, ElectionPortError>
+  /** Stops listening. Calls `closed` when all accepted connections have ended. */
+  readonly close: (closed: () => void) => void
+}
+
+/** Creates a listener. */
+const listenerOf = ({ self, own, settings, retrying, bound, accepted, acceptFailed }: ListenerOptions): Listener => {
+  let server: Server | null = null
+  let failedBefore = settings.bindAttempts === 1
+  const errorOf = (error: NodeJS.ErrnoException): ElectionPortError => {
+    const code = error.code ?? error.message
+    const [why, right] = bindFailure("election", code) ?? [error.message, "give an election address this server can listen on"]
+    const where = settings.listenOnAllAddresses ? `*:${own.port}` : formatAddress(own)
+    const wrong = `cannot listen on the election port ${where}: ${why} (${code})`
+    return new ElectionPortError({ serverId: self, key: `server.${self}`, ...own, code, wrong, right })
+  }
+  const attempt = Effect.callback<void, ElectionPortError>((resume) => {
+    const candidate = createServer({ noDelay: true, keepAlive: settings.keepAlive })
+    server = candidate
+    const failed = (cause: NodeJS.ErrnoException): void => {
+      const error = errorOf(cause)
+      if (!failedBefore) retrying(error)
+      failedBefore = true
+      resume(Effect.fail(error))
+    }
+    candidate.once("error", failed)
+    candidate.on("connection", accepted)
+    candidate.listen(settings.listenOnAllAddresses || isWildcard(own.host) ? { port: own.port } : own, () => {
+      candidate.off("error", failed)
+      candidate.on("error", acceptFailed)
+      bound((candidate.address() as AddressInfo).port)
+      resume(Effect.void)
+    })
+  })
+  const pauses = Schedule.spaced(settings.bindPauseMs)
+  const schedule = settings.bindAttempts === 0 ? pauses : Schedule.upTo(pauses, { times: settings.bindAttempts - 1 })
+  return {
+    listen: Effect.retry(attempt, schedule),
+    close: (closed) => {
+      if (server === null) return closed()
+      // `server.close` calls its callback even if the server has never listened. It also cancels an attempt to listen while Node.js still
+      // looks up the host name.
+      server.close(() => closed())
+    },
+  }
+}
+
+// The port as a whole.
+
+/** A server with its election address. */
+type Elector = { readonly id: ServerId; readonly host: string; readonly electionPort: number }
+
+export type ElectionPortOptions = {
+  readonly self: ServerId
+  /** All servers of the configuration, including this one. */
+  readonly members: readonly Elector[]
+  /**
+   * Called for each notification. It must not throw, and must limit the memory for what it stores. (Apache keeps 100 messages and drops the
+   * oldest.) The sender may be an observer that is not in the configuration.
+   */
+  readonly onNotification: (from: ServerId, notification: Notification) => void
+  /** Called for each heartbeat. Without it, the port announces none, and refuses them. */
+  readonly onHeartbeat?: ((from: ServerId, heartbeat: Heartbeat) => void) | undefined
+  readonly onEvent?: (event: ElectionPortEvent) => void
+  readonly settings?: Partial<Settings>
+  /** Shares the processing time between all connections. */
+  readonly slices?: TimeSlices
+}
+
+export type ElectionPort = {
+  /** The address on which the port listens. */
+  readonly address: Address
+  /**
+   * Sends a notification to another server. Connects to that server if it is a member and not connected. A newer notification replaces one
+   * that still waits to be sent. Notifications to servers that are not members are dropped unless these servers are connected.
+   */
+  readonly send: (to: ServerId, notification: Notification) => void
+  /**
+   * Sends a heartbeat if the other server has announced them on the present connection. That server sends its own at least every few seconds, so
+   * a connection that stays silent is closed.
+   */
+  readonly sendHeartbeat: (to: ServerId, heartbeat: Heartbeat) => void
+  /** The connected servers. */
+  readonly connected: () => readonly ServerId[]
+  /** Connects to a member that is not connected. The last notification is sent again on the new connection. */
+  readonly call: (id: ServerId) => void
+  /**
+   * Must be called when this server has led or followed in an established epoch, and looks for a leader again. The others had no reason to
+   * answer the last notification of the earlier election, so the wait for their answers starts again. After a role without an established
+   * epoch, the wait continues: otherwise, a server that follows a wrong leader every second would never notice a silent connection.
+   */
+  readonly lookingAgain: () => void
+  /**
+   * Must be called when an epoch is established. The votes that have founded the ensemble are no longer sent on new connections, because a
+   * server that has lost its files would take the ensemble for a new one. `standing` is the present vote of this server.
+   */
+  readonly established: (standing: Notification) => void
+  /** Replaces the members. The port continues to listen on the same address. */
+  readonly configure: (members: readonly Elector[]) => void
+  /** Live counters. */
+  readonly counters: Counters
+}
+
+const addressesOf = (members: readonly Elector[]): ReadonlyMap<ServerId, Address> =>
+  new Map(members.map(({ id, host, electionPort }): [ServerId, Address] => [id, { host, port: electionPort }]))
+
+/**
+ * Opens the election port. When the scope closes, all connections end. If invalid data arrives, the port closes the connection and counts
+ * the reason. The data has no other effect.
+ */
+export const open: (options: ElectionPortOptions) => Effect.Effect<ElectionPort, ElectionPortError, Scope.Scope> = Effect.fnUntraced(
+  function* ({ self, members, onNotification, onHeartbeat, onEvent = () => undefined, settings: given = {}, slices = timeSlicesOf() }) {
+    const addresses = addressesOf(members)
+    const own = addresses.get(self)
+    assert(own !== undefined, "a server is a member of its own configuration")
+    const settings = { ...defaultSettings, ...given }
+    const counters = newCounters()
+    const sockets = socketSet()
+    let address = own
+    let closing = false
+
+    const reject = (connection: Connection, reason: Rejection, detail: string, peer?: ServerId): void => {
+      connection.close()
+      // Connections that end because the port closes are not counted as rejected.
+      if (closing) return
+      counters.rejected[reason] += 1
+      onEvent({ _tag: "Rejected", reason, detail, remote: connection.remote, peer })
+    }
+    const peers = peersOf(addresses, {
+      self,
+      ownAddress: () => address,
+      settings,
+      slices,
+      counters,
+      onNotification,
+      onHeartbeat,
+      onEvent,
+      reject,
+      opened: sockets.add,
+    })
+    const readHandshake = callers({ settings, introduced: peers.introduced, reject })
+    const secured = settings.security?.accept({
+      handshakeTimeoutMs: settings.handshakeTimeoutMs,
+      pendingMax: settings.handshakesMax,
+      beginsWithLogin: false,
+      accepted: (socket) => readHandshake(connectionOver(socket, slices)),
+      refused: (remote, detail) => {
+        if (closing) return
+        counters.rejected.security += 1
+        onEvent({ _tag: "Rejected", reason: "security", detail, remote, peer: undefined })
+      },
+    })
+    const listener = listenerOf({
+      self,
+      own,
+      settings,
+      retrying: ({ message }) => onEvent({ _tag: "Retrying", why: message }),
+      bound: (port) => {
+        address = { host: own.host, port }
+      },
+      accepted: (socket) => {
+        counters.accepted += 1
+        sockets.add(socket)
+        if (secured === undefined) readHandshake(connectionOver(socket, slices))
+        else secured.arrived(socket)
+      },
+      acceptFailed: () => {
+        counters.acceptFailed += 1
+      },
+    })
+
+    yield* Effect.addFinalizer(() =>
+      Effect.callback<void>((resume) => {
+        closing = true
+        secured?.close()
+        peers.close()
+        // `listener.close` calls back only after all accepted connections have ended. So the sockets are closed now, and not only in its
+        // callback.
+        listener.close(() => sockets.close(() => resume(Effect.void)))
+        sockets.close(() => undefined)
+      }),
+    )
+    yield* listener.listen
+    const { send, sendHeartbeat, connected, call, lookingAgain, established } = peers
+    return {
+      address,
+      send,
+      sendHeartbeat,
+      connected,
+      call,
+      lookingAgain,
+      established,
+      configure: (now) => peers.configure(addressesOf(now)),
+      counters,
+    }
+  },
+)

@@ -1,0 +1,351 @@
+/**
+ * A peer: another server with which the election port exchanges notifications. Only one connection to a peer is in use at a time, and at
+ * most one notification waits to be sent. A newer notification replaces the waiting one. If none waits when a new connection opens, the
+ * last notification is sent again. (Spec: module Links. Apache: QuorumCnxManager.SendWorker, RecvWorker, queueSendMap, lastMessageSent.)
+ *
+ * Any caller can claim the id of a peer in its handshake. So a second connection is used only after a notification has arrived on it. A
+ * peer that has really lost its first connection always sends a notification on the second one.
+ */
+import type { Socket } from "node:net"
+import type { ServerId } from "../../base/ensemble.ts"
+import { type Heartbeat, heartbeatVersion, type Notification } from "../../protocol/election/notification.ts"
+import type { Address } from "../../store/wire/address.ts"
+import type { Refused } from "../../store/wire/decoding.ts"
+import { decodeNotification, encodeNotification, frame, takeFrame } from "../../store/wire/notification.ts"
+import { encodeHandshake } from "../../store/wire/handshake.ts"
+import { decodeHeartbeat, encodeHeartbeat, isHeartbeat } from "../../store/wire/heartbeat.ts"
+import type { TimeSlices } from "../../platform/time-slices.ts"
+import { type Connection, connectionOver, dial, type Dialing } from "./connection.ts"
+import type { Settings } from "./election-port.ts"
+import type { CountersInUse, ElectionPortEvent, Rejection } from "./events.ts"
+
+/** Settings and callbacks that the peers of one port share. */
+export type PeerDependencies = {
+  readonly self: ServerId
+  /** The election address of this server, which its handshakes contain. */
+  readonly ownAddress: () => Address
+  readonly settings: Settings
+  /** Shares the processing time between all connections. */
+  readonly slices: TimeSlices
+  readonly counters: CountersInUse
+  readonly onNotification: (from: ServerId, notification: Notification) => void
+  readonly onHeartbeat: ((from: ServerId, heartbeat: Heartbeat) => void) | undefined
+  readonly onEvent: (event: ElectionPortEvent) => void
+  /** Closes the connection and counts the reason. */
+  readonly reject: (connection: Connection, reason: Rejection, detail: string, peer?: ServerId) => void
+  /** Called for each socket with which this server connects to a peer. */
+  readonly opened: (socket: Socket) => void
+  /** Called when a peer is not connected, and this server does not try to connect to it. */
+  readonly unused: (peer: Peer) => void
+}
+
+/** Another server, connected or not. */
+export type Peer = {
+  readonly id: ServerId
+  /** The election address in the configuration; null for a server that is not a member. */
+  readonly configured: Address | null
+  readonly connected: () => boolean
+  /** True if the peer is connected, or this server tries to connect to it. */
+  readonly isUsed: () => boolean
+  /** Sends a notification, now or when the peer is connected. Connects to the peer if it is a member and not connected. */
+  readonly send: (notification: Notification) => void
+  /** See `ElectionPort.sendHeartbeat`. */
+  readonly sendHeartbeat: (heartbeat: Heartbeat) => void
+  /**
+   * Handles a connection whose handshake is complete. If the peer is already connected, the new connection replaces the old one only after
+   * a notification has arrived on the new one.
+   */
+  readonly establish: (connection: Connection, openedBy: "us" | "peer") => void
+  /** Connects to the peer, unless it is connected or an attempt is in progress. */
+  readonly call: (addresses: readonly Address[]) => void
+  /** Connects to a peer that has asked this server to connect, even if the peer seems to be connected. */
+  readonly connectBack: (addresses: readonly Address[]) => void
+  /** Must be called when this server begins to look for a leader; see `ElectionPort.lookingAgain`. */
+  readonly lookingAgain: () => void
+  /** See `ElectionPort.established`. */
+  readonly established: (standing: Notification) => void
+  /** Closes the connection and prevents new ones. */
+  readonly close: () => void
+}
+
+/** A notification and its encoding. */
+type Outgoing = { readonly notification: Notification; readonly bytes: Uint8Array }
+
+/** The heartbeats and the time without an answer after which a connection is closed. The time alone would include pauses of this process. */
+const unansweredMax = { count: 3, ms: 5000 }
+
+/** Creates a peer without a connection. */
+export const peerOf = (id: ServerId, configured: Address | null, dependencies: PeerDependencies): Peer => {
+  const { self, ownAddress, settings, slices, counters, onNotification, onHeartbeat, onEvent, reject, opened, unused } = dependencies
+  let connection: Connection | null = null
+  /** A second connection, on which no notification has arrived yet. */
+  let claimant: { readonly connection: Connection; readonly openedBy: "us" | "peer" } | null = null
+  let dialing: Dialing | null = null
+  let queued: Outgoing | null = null
+  /** The last notification that was sent. */
+  let last: Outgoing | null = null
+  /**
+   * The time at which the oldest unanswered notification was sent; null if there is none. Every received notification counts as an answer.
+   */
+  let unansweredSinceMs: number | null = null
+  /** The connection on which the peer has announced heartbeats. A new one can lead to another version. */
+  let announced: Connection | null = null
+  /** The heartbeat that waits until the system has taken the last message. */
+  let heartbeat: Heartbeat | null = null
+  /** The heartbeats since the last one of the peer. */
+  let unanswered: { readonly count: number; readonly sinceMs: number } | null = null
+  let closed = false
+
+  const outgoing = (notification: Notification): Outgoing => ({
+    notification,
+    bytes: frame(encodeNotification(onHeartbeat === undefined ? notification : { ...notification, version: heartbeatVersion })),
+  })
+
+  const flush = (): void => {
+    if (connection === null || !connection.idle()) return
+    if (queued !== null) {
+      last = queued
+      queued = null
+      counters.sent += 1
+      unansweredSinceMs ??= performance.now()
+      connection.write(last.bytes, flush)
+    } else if (heartbeat !== null && connection === announced) {
+      const bytes = frame(encodeHeartbeat(heartbeat))
+      heartbeat = null
+      connection.write(bytes, flush)
+    }
+  }
+
+  const disconnect = (): void => {
+    if (connection === null) return
+    connection.close()
+    connection = null
+    onEvent({ _tag: "Disconnected", peer: id })
+  }
+
+  /** Closes the second connection, because no notification has arrived on it. */
+  const closeClaimant = (): void => {
+    if (claimant === null) return
+    const { connection: silent, openedBy } = claimant
+    claimant = null
+    const remote = connection?.remote ?? "elsewhere"
+    const detail = `the caller sends no notification and claims to be server ${id}, which is connected from ${remote}`
+    if (openedBy === "peer") reject(silent, "duplicate-id", detail, id)
+    else silent.close()
+  }
+
+  /**
+   * Closes a connection whose notifications are not answered. A firewall may have dropped it silently, and TCP reports that only after many
+   * minutes, in which no leader could be elected. Any live server answers a notification, or sends notifications of its own while it looks
+   * for a leader. A new round does not restart the wait: the others can begin one every second while this server cannot hear them.
+   */
+  const disconnectIfSilent = (): void => {
+    if (unansweredSinceMs !== null && performance.now() - unansweredSinceMs >= settings.connectTimeoutMs) disconnect()
+  }
+
+  const isUsed = (): boolean => connection !== null || dialing !== null
+  const checkUnused = (): void => {
+    if (!isUsed()) unused(peer)
+  }
+
+  const callMember = (): void => {
+    if (configured !== null) call([configured])
+  }
+
+  /** Reads notifications from a connection until it ends. */
+  const readFrom = (current: Connection): void => {
+    const refuse = ({ reason, detail }: Refused): number => {
+      reject(current, reason, detail, id)
+      return 0
+    }
+    current.enter({
+      take: (bytes) => {
+        const taking = takeFrame(bytes)
+        if (taking._tag === "Incomplete") return 0
+        if (taking._tag === "Refused") return refuse(taking)
+        if (onHeartbeat !== undefined && connection === current && isHeartbeat(taking.value)) {
+          const heard = decodeHeartbeat(taking.value)
+          if (heard._tag === "Refused") return refuse(heard)
+          unansweredSinceMs = null
+          unanswered = null
+          onHeartbeat(id, heard.value)
+          return taking.taken
+        }
+        const decoding = decodeNotification(taking.value)
+        if (decoding._tag === "Refused") return refuse(decoding)
+        counters.received += 1
+        if (connection === current) unansweredSinceMs = null
+        if (claimant?.connection === current) {
+          const { openedBy } = claimant
+          claimant = null
+          use(current, openedBy)
+        }
+        if (decoding.value.version === heartbeatVersion && connection === current) announced = current
+        onNotification(id, decoding.value)
+        return taking.taken
+      },
+      closed: (left, byPeer) => {
+        if (byPeer && left > 0) reject(current, "message-truncated", `the connection ended after ${left} bytes of a message`, id)
+        if (claimant?.connection === current) closeClaimant()
+        if (connection !== current) return
+        if (claimant !== null) {
+          const next = claimant
+          claimant = null
+          return use(next.connection, next.openedBy)
+        }
+        disconnect()
+        // Without a new connection, the queued notification would wait for the next call of `send`.
+        if (queued !== null) callMember()
+        checkUnused()
+      },
+      // With TLS, the last packet of a login may still be unwritten when this phase begins.
+      written: () => {
+        if (connection === current) flush()
+      },
+    })
+  }
+
+  /** Makes `next` the peer's connection, and closes the former one. */
+  const use = (next: Connection, openedBy: "us" | "peer"): void => {
+    const old = connection
+    connection = next
+    unansweredSinceMs = null
+    heartbeat = null
+    unanswered = null
+    if (old !== null) {
+      counters.replaced += 1
+      old.close()
+    }
+    counters.connected += 1
+    onEvent({ _tag: "Connected", peer: id, openedBy })
+    if (queued === null && last !== null) {
+      queued = last
+      counters.repeated += 1
+      onEvent({ _tag: "Repeated", peer: id, notification: last.notification })
+    }
+    flush()
+  }
+
+  const establish = (next: Connection, openedBy: "us" | "peer"): void => {
+    if (connection === null) use(next, openedBy)
+    else {
+      closeClaimant()
+      claimant = { connection: next, openedBy }
+    }
+    readFrom(next)
+  }
+
+  /** Sends the handshake to a peer with a larger id. That peer then closes this connection, and connects to this server. */
+  const askForCall = (current: Connection, handshake: Uint8Array): void => {
+    const deadline = setTimeout(current.close, settings.connectTimeoutMs)
+    dialing = { cancel: current.close }
+    current.enter({
+      take: () => 0,
+      closed: () => {
+        clearTimeout(deadline)
+        dialing = null
+        checkUnused()
+      },
+    })
+    current.finish(handshake)
+  }
+
+  const dialFailed = (why: string, isMistake: boolean): void => {
+    dialing = null
+    counters.dialFailed += 1
+    onEvent({ _tag: "DialFailed", peer: id, why, ...(isMistake ? { isMistake } : {}) })
+    checkUnused()
+  }
+
+  /** Uses a new connection. `handshake` is empty if it was already sent. */
+  const begin = (socket: Socket, handshake: Uint8Array): void => {
+    dialing = null
+    const current = connectionOver(socket, slices, (why) =>
+      onEvent({ _tag: "DialFailed", peer: id, why: `${current.remote}: TLS handshake: ${why}`, isMistake: true }),
+    )
+    if (id > self) {
+      // If the peer has connected in the meantime, a handshake would only make it connect again.
+      if (connection === null) askForCall(current, handshake)
+      else current.close()
+    } else {
+      // With TLS, even an empty write can cause a `data` event, for which no phase has begun yet.
+      if (handshake.length > 0) current.write(handshake, flush)
+      establish(current, "us")
+    }
+  }
+
+  const answered = (socket: Socket, host: string): void => {
+    const handshake = encodeHandshake({ layout: "V1", sid: self, addresses: [ownAddress()] })
+    const logIn = settings.security?.logIn ?? null
+    if (logIn === null || (id > self && connection !== null)) return begin(socket, handshake)
+    dialing = { cancel: () => socket.destroy() }
+    socket.write(handshake)
+    logIn(socket, host, settings.connectTimeoutMs, (wrong) => {
+      if (closed) return
+      if (wrong === null) begin(socket, new Uint8Array(0))
+      else dialFailed(wrong, true)
+    })
+  }
+
+  const connectBack = (addresses: readonly Address[]): void => {
+    if (closed || dialing !== null) return
+    counters.dialed += 1
+    dialing = dial({
+      addresses,
+      timeoutMs: settings.connectTimeoutMs,
+      keepAlive: settings.keepAlive,
+      secure: settings.security?.dial ?? null,
+      name: configured?.host,
+      opened,
+      connected: answered,
+      failed: dialFailed,
+    })
+  }
+
+  const call = (addresses: readonly Address[]): void => {
+    if (connection === null) connectBack(addresses)
+  }
+
+  const peer: Peer = {
+    id,
+    configured,
+    connected: () => connection !== null,
+    isUsed,
+    send: (notification) => {
+      if (queued !== null) counters.overwritten += 1
+      queued = outgoing(notification)
+      disconnectIfSilent()
+      flush()
+      // While the system accepts no data, the notification waits, and cannot be answered either.
+      if (connection !== null) unansweredSinceMs ??= performance.now()
+      callMember()
+    },
+    sendHeartbeat: (next) => {
+      if (connection === null) return
+      const nowMs = performance.now()
+      unanswered = { count: (unanswered?.count ?? 0) + 1, sinceMs: unanswered?.sinceMs ?? nowMs }
+      if (unanswered.count > unansweredMax.count && nowMs - unanswered.sinceMs > unansweredMax.ms) return disconnect()
+      heartbeat = next
+      flush()
+    },
+    establish,
+    call,
+    connectBack,
+    lookingAgain: () => {
+      unansweredSinceMs = null
+    },
+    established: (standing) => {
+      // A connection without a notification would get no heartbeats.
+      const instead = onHeartbeat === undefined ? null : outgoing(standing)
+      if (last?.notification.peerEpoch === 0) last = instead
+      if (queued?.notification.peerEpoch === 0) queued = instead
+    },
+    close: () => {
+      closed = true
+      dialing?.cancel()
+      closeClaimant()
+      disconnect()
+    },
+  }
+  return peer
+}

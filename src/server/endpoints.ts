@@ -1,0 +1,112 @@
+/** Opens the client ports and the AdminServer, and starts the regular removal of old snapshots and the check of the files. */
+import * as Effect from "effect/Effect"
+import type * as Scope from "effect/Scope"
+import type { Service } from "../store/service/service.ts"
+import { formatAddress } from "../store/wire/address.ts"
+import { openAdministration } from "./administration/administration.ts"
+import { backupCommandsOf } from "./administration/backup-commands.ts"
+import { isServing, type ServerStatus } from "./administration/server-status.ts"
+import { fourLetterWord } from "./administration/four-letter-words.ts"
+import type { HttpPortError } from "./administration/http-port.ts"
+import { authenticationOf, identitiesOf } from "./client-port/authentication.ts"
+import * as ClientPort from "./client-port/client-port.ts"
+import type { ClientPortError } from "./client-port/client-port.ts"
+import { clientNamesCheck, nameServiceFor } from "./tls/client-names.ts"
+import { openRenewals } from "./tls/renewal.ts"
+import { revocationCheckOf } from "./tls/revocation.ts"
+import { readTls, type TlsError } from "./tls/security.ts"
+import { readNamed } from "../platform/small-files.ts"
+import type { ServiceSettings } from "./config/service-settings.ts"
+import type { Database } from "./disk/database.ts"
+import { openAutopurge } from "./disk/autopurge.ts"
+import { folderMeter } from "./disk/folder-sizes.ts"
+import { foldersOf } from "./disk/folders.ts"
+import { openScrubbing } from "./disk/scrubbing.ts"
+import { backupsOf } from "./administration/backups.ts"
+import { accessSettingsOf } from "./clients.ts"
+import { type Log, logRejections } from "./log/log.ts"
+
+/** A port cannot be opened, or its TLS keys cannot be read. The message is one line that begins with the configuration key. */
+export type EndpointError = ClientPortError | HttpPortError | TlsError
+
+export type EndpointOptions = {
+  readonly status: Omit<ServerStatus, "service" | "configurationText" | "clientPort" | "disk">
+  readonly service: Service
+  readonly database: Database
+  readonly log: Log
+}
+
+/** The text of zoo.cfg, which the AdminServer shows; null if the file cannot be read any more. */
+const configurationText = (file: string): string | null => {
+  const found = readNamed(file)
+  return typeof found === "string" ? found : null
+}
+
+const securityOf = Effect.fnUntraced(function* ({ clientPort, tls, authentication }: ServiceSettings, log: Log) {
+  if (clientPort.secure === null && !clientPort.tlsOnPlainPort) return null
+  const renewals = yield* openRenewals(tls, "ssl.", log)
+  const options = yield* readTls(tls)
+  return {
+    tls: options,
+    renewals,
+    checkRevocation: revocationCheckOf(tls, options, renewals),
+    settings: tls,
+    checkNames: tls.clientNames === undefined ? null : clientNamesCheck(nameServiceFor(tls.clientNames)),
+    identify: (certificate) => identitiesOf(certificate, authentication),
+  } satisfies ClientPort.Security
+})
+
+/** Keeps the ports open and the care of the files active until the scope closes. */
+export const openEndpoints = Effect.fnUntraced(function* ({
+  status: given,
+  service,
+  database,
+  log,
+}: EndpointOptions): Effect.fn.Return<ClientPort.ClientPort, EndpointError, Scope.Scope> {
+  const { service: settings, dataDir, dataLogDir, scrubIntervalMs } = given.config.settings
+  // Undefined until both client ports are open. A four-letter word can arrive at the first port before the second one is open.
+  let counters: ClientPort.ClientPort["counters"] | undefined
+  const status: ServerStatus = {
+    ...given,
+    service: service.status,
+    clientPort: () => counters,
+    disk: { ...database.waits, ...folderMeter(foldersOf(dataDir, dataLogDir), database.waits) },
+    configurationText: configurationText(given.config.file),
+  }
+  const logRefusals = logRejections(log, "client port")
+  const port = yield* ClientPort.open({
+    settings: settings.clientPort,
+    security: yield* securityOf(settings, log),
+    refused: (address, reason, why) => logRefusals(reason, why, address),
+    serving: { accept: service.accept, fourLetterWord: (word, _, rest) => fourLetterWord(word, status, rest) },
+  })
+  counters = port.counters
+  // Tests with Testcontainers wait for ZooKeeper's words.
+  for (const address of [port.plain, port.secure])
+    if (address !== null) log("INFO", `binding to port ${address.host}/${formatAddress(address)}`, "Clients")
+  log("INFO", `ZooKeeper audit is ${given.config.settings.log.audit === null ? "disabled" : "enabled"}.`, "Clients")
+  const unified = settings.clientPort.tlsOnPlainPort ? " with and without TLS" : ""
+  if (port.plain !== null) log("INFO", `clients are served${unified} at ${formatAddress(port.plain)}`, "Clients")
+  if (port.secure !== null) log("INFO", `clients are served with TLS at ${formatAddress(port.secure)}`, "Clients")
+  const backups = backupCommandsOf({
+    backups: backupsOf(database, service, 2 * settings.clientPort.frameBytesMax),
+    settings: settings.administration.http?.backups ?? { snapshot: false, restore: false, intervalMs: 0 },
+    tree: () => database.state().tree,
+    isServing: () => isServing(status),
+    isReadOnly: () => service.status.mode() === "read-only",
+    access: accessSettingsOf(settings),
+    authentication: authenticationOf(settings.authentication),
+    certificates: settings.authentication,
+    elapsedMs: given.stats.clocks.elapsedMs,
+  })
+  yield* openAdministration(status, log, backups)
+  yield* openAutopurge(settings.purge, database, log)
+  yield* openScrubbing({
+    files: database.scrubbed,
+    intervalMs: scrubIntervalMs,
+    isActive: () => isServing(status) && service.status.mode() !== "read-only" && status.ensemble?.state().repair === undefined,
+    metrics: given.stats.metrics,
+    log: (level, text) => log(level, text, "Database"),
+  })
+  return port
+})

@@ -1,0 +1,162 @@
+/**
+ * Turns the packets of the quorum port into inputs of the state machine. Checks the bytes that the state machine does not read, so that a
+ * faulty peer cannot damage the log or the tree, and asks the disk about truncations. Parses a snapshot while it arrives, so that memory never
+ * contains both the received bytes and the tree. (Apache: Learner.syncWithLeader, Follower.processPacket, ZKDatabase.deserializeSnapshot.)
+ */
+import { assert } from "../base/assert.ts"
+import { format, type Zxid } from "../base/zxid.ts"
+import type { Input, State } from "../protocol/machine/state.ts"
+import { type ReplayedTree, treeReplica } from "../store/storage/replica.ts"
+import { inputFrom } from "../store/wire/input.ts"
+import type { DiskTask } from "../protocol/zab/disk-task.ts"
+import { snapshotError } from "../protocol/zab/arrival.ts"
+import { awaitsSynchronization } from "../protocol/zab/learner.ts"
+import { isEstablished } from "../protocol/zab/state.ts"
+import { emptyLayout, locate } from "../store/tree/txn-layout.ts"
+import * as Jute from "../store/wire/jute.ts"
+import type { TxnBytes } from "../store/wire/quorum-packet-data.ts"
+import type { WirePacket } from "../store/wire/quorum-packet-contents.ts"
+import type { Packet } from "../protocol/zab/packet.ts"
+import type { Database } from "./disk/database.ts"
+import type { Connection } from "./quorum-port/connection.ts"
+
+/** The bytes that a leader sends after a snapshot to mark its end. (Apache: LearnerHandler, "BenWasHere".) */
+export const signature = Uint8Array.from([0, 0, 0, 10, ...Array.from("BenWasHere", (one) => one.charCodeAt(0))])
+
+type ArrivingSnapshot = {
+  /** Parses the next bytes. The caller must not change them afterwards. */
+  readonly take: (piece: Uint8Array) => void
+  /** Returns the complete tree, or the reason why the snapshot is invalid. `length` is the number of received bytes, with the signature. */
+  readonly end: (length: number) => ReplayedTree | { readonly wrong: string }
+}
+
+const replica = treeReplica()
+
+/** Creates the parser of one snapshot. `label` is the zxid in the SNAP packet. */
+export const arrivingSnapshot = (label: Zxid): ArrivingSnapshot => {
+  const input = inputFrom(() => undefined)
+  const reading = replica.load(input, 0, label)
+  let step = reading.next()
+  return {
+    take: (piece) => {
+      if (step.done !== true) step = reading.next(piece)
+    },
+    end: (length) => {
+      while (step.done !== true) step = reading.next(new Uint8Array(0))
+      const { value } = step
+      if (value._tag === "Defect") return { wrong: `at byte ${value.offset}, ${value.what}` }
+      const [end, expected] = [input.offset + value.end, length - signature.length]
+      return end === expected ? value.state : { wrong: `the tree ends at byte ${end}, but the snapshot has ${expected} bytes` }
+    },
+  }
+}
+
+/** The task for a disk: applies the transactions that have arrived after a fuzzy snapshot to its tree. */
+export const withCompleteSnapshot = (task: DiskTask): DiskTask => {
+  if (task._tag !== "InstallSnapshot" || task.later === undefined) return task
+  const received = task.content as ReplayedTree
+  for (const { payload } of task.later) {
+    const bytes = payload as Uint8Array
+    assert(replica.apply(received, bytes, 0, bytes.length) === undefined, "received transactions have a valid format")
+  }
+  // Transactions on a fuzzy snapshot cause digest mismatches, which are no errors.
+  const content: ReplayedTree = { tree: received.tree, reader: undefined, differing: { count: 0, first: undefined } }
+  return { _tag: "InstallSnapshot", zxid: task.zxid, content }
+}
+
+export type IncomingOptions = {
+  readonly database: Pick<Database, "truncationProblem">
+  readonly state: () => Pick<State, "zab" | "held">
+  readonly feed: (input: Input) => void
+  /** Closes the connection. `why` is a clause for the log. */
+  readonly refuse: (connection: Connection, why: string) => void
+  /** Limit for the transactions that a learner has received, but not applied, in bytes. It applies after the synchronization. */
+  readonly heldBytesMax?: number
+}
+
+export type Incoming = {
+  readonly packet: (connection: Connection, packet: WirePacket) => void
+  /** Handles the next bytes of a snapshot. */
+  readonly piece: (bytes: Uint8Array) => void
+  /** Handles the end of a snapshot. `length` is its size in bytes, including the signature that marks its end. */
+  readonly snapshotEnd: (connection: Connection, length: number) => void
+  /** Must be called for each applied transaction, which then no longer counts towards `heldBytesMax`. */
+  readonly applied: (bytes: number) => void
+  /** Forgets everything about the leader, also a received snapshot. Must be called when this server stops following the leader. */
+  readonly forget: () => void
+}
+
+/** 1,000 requests of 1 MiB. By default, a leader does not have more outstanding transactions (`globalOutstandingLimit`). */
+const heldBytesMaxDefault = 1000 * 1024 * 1024
+
+/** The offsets of the fields in the last transaction that was checked. The object is reused. */
+const layout = emptyLayout()
+
+/** The first error in the bytes of a transaction; undefined if they are valid. */
+const formatError = ({ payload }: TxnBytes): string | undefined => {
+  const reader = Jute.readerOf(payload)
+  if (locate(reader, layout) || reader.failure === null) return undefined
+  return `the field ${reader.failure.field} cannot be read: ${reader.failure.what}`
+}
+
+/** Creates the packet checks of one server. */
+export const incomingOf = ({ database, state, feed, refuse, heldBytesMax = heldBytesMaxDefault }: IncomingOptions): Incoming => {
+  /** The snapshot that is being received. */
+  let snapshot: { readonly from: Connection; readonly zxid: Zxid; readonly arriving: ArrivingSnapshot } | undefined
+  /** Bytes of transactions that were received from the leader, but not applied. */
+  let held = 0
+  /** The connection whose TRUNC waits for the disk. */
+  let truncating: Connection | undefined
+
+  const txnProblem = (txn: TxnBytes): string | undefined => {
+    const wrong = formatError(txn)
+    if (wrong !== undefined) return `transaction ${format(txn.zxid)}: ${wrong}`
+    // There is no limit during the synchronization: a learner applies nothing before UPTODATE, and the leader sends UPTODATE only after all
+    // transactions that were written in the meantime.
+    if (!isEstablished(state().zab)) return undefined
+    if (held + txn.payload.length > heldBytesMax) return `more than ${heldBytesMax} bytes of transactions wait to be committed`
+    held += txn.payload.length
+    return undefined
+  }
+
+  /** Asks the disk if it can truncate the log. No further packets are read meanwhile. */
+  const checkTruncation = (connection: Connection, packet: Extract<Packet, { readonly _tag: "TRUNC" }>): void => {
+    const from = connection.peer
+    truncating = connection
+    connection.pause()
+    void database.truncationProblem(packet.zxid).then((why) => {
+      if (truncating === connection)
+        feed(why === undefined ? { _tag: "Received", from, packet } : { _tag: "TruncationImpossible", from, zxid: packet.zxid, why })
+      connection.resume()
+    })
+  }
+
+  return {
+    packet: (connection, packet) => {
+      const { zab, held: fuzzy } = state()
+      const why = packet._tag === "SNAP" ? snapshotError(zab, fuzzy, packet.zxid) : "txn" in packet ? txnProblem(packet.txn) : undefined
+      if (why !== undefined) refuse(connection, why)
+      else if (packet._tag === "SNAP") snapshot = { from: connection, zxid: packet.zxid, arriving: arrivingSnapshot(packet.zxid) }
+      else if (packet._tag === "TRUNC" && fuzzy === undefined && awaitsSynchronization(zab)) checkTruncation(connection, packet)
+      else feed({ _tag: "Received", from: connection.peer, packet })
+    },
+    piece: (bytes) => snapshot?.arriving.take(bytes),
+    snapshotEnd: (connection, length) => {
+      if (snapshot?.from !== connection) return
+      const { zxid, arriving } = snapshot
+      snapshot = undefined
+      const content = arriving.end(length)
+      if ("wrong" in content) refuse(connection, `the snapshot: ${content.wrong}`)
+      // The packet does not show if the leader is one of Apache's.
+      else feed({ _tag: "Received", from: connection.peer, packet: { _tag: "SNAP", zxid, content, isFuzzy: true } })
+    },
+    applied: (bytes) => {
+      held = Math.max(0, held - bytes)
+    },
+    forget: () => {
+      snapshot = undefined
+      truncating = undefined
+      held = 0
+    },
+  }
+}

@@ -1,0 +1,88 @@
+/** Derives the settings of the state machine (src/protocol/machine) and of the ports between servers from the configuration. */
+import { epochMax } from "../base/zxid.ts"
+import { times } from "../protocol/election/election.ts"
+import { foundingMs } from "../protocol/machine/voting.ts"
+import { effectiveConfiguration, type Members } from "../protocol/machine/membership.ts"
+import { pauses } from "../protocol/machine/roles.ts"
+import type { Settings } from "../protocol/machine/state.ts"
+import { defaultWindow } from "../store/storage/window.ts"
+import { defaultLimits } from "../store/wire/quorum-packet.ts"
+import type { ServerConfig } from "./config/load.ts"
+import type { ElectionPortOptions } from "./election-port/election-port.ts"
+import type { ConnectionsOptions } from "./quorum-port/connections.ts"
+
+/** The highest counter that a zxid can have. */
+const counterMax = 0xffff_ffff
+
+/** Limit for the learners that are connected to a leader without being members of the ensemble. */
+const nonMembersMax = 16
+
+/** Minimum time without a leader before the server accepts read-only clients, in ms. (Apache: QuorumPeer.run.) */
+const readOnlyAfterMsMin = 2000
+
+/** Limit for each of the two waits of a stopped leader for its followers, in ms. `zkServer.sh stop` fails after 30 seconds. */
+const shutdownMsMax = 12_000
+
+/** Settings of the state machine. */
+export const stateMachineSettings = ({ settings, own }: ServerConfig, members: Members, lastCounter = counterMax): Settings => {
+  const self = own.id
+  const { ensemble, text: configuration } = effectiveConfiguration(members)
+  return {
+    ...(settings.reconfigEnabled ? { members } : {}),
+    election: {
+      ensemble,
+      self,
+      configuration,
+      finalizeWaitMs: times.finalizeWaitMs,
+      minNotificationIntervalMs: settings.minNotificationIntervalMs,
+      maxNotificationIntervalMs: settings.maxNotificationIntervalMs,
+    },
+    zab: {
+      ensemble,
+      self,
+      configuration,
+      windowSize: defaultWindow,
+      lastCounter,
+      lastEpoch: epochMax,
+    },
+    role: {
+      ...pauses,
+      initLimitMs: settings.initLimitTicks * settings.tickTimeMs,
+      tickMs: settings.tickTimeMs,
+      syncLimitMs: settings.syncLimitTicks * settings.tickTimeMs,
+      shutdownMs: Math.min(settings.syncLimitTicks * settings.tickTimeMs, shutdownMsMax),
+      observerDelayMs: settings.observerElectionDelayMs,
+      readOnlyAfterMs: settings.service.sessions.readOnlyEnabled ? Math.max(readOnlyAfterMsMin, settings.tickTimeMs) : null,
+      asksStandalone: true,
+    },
+  }
+}
+
+/** Settings of the quorum port. `isNew` is true for a server that has never led or followed a leader. */
+export const quorumPortSettings = ({ settings }: ServerConfig, isNew: boolean): ConnectionsOptions["settings"] => {
+  const syncLimitMs = settings.syncLimitTicks * settings.tickTimeMs
+  return {
+    listenOnAllAddresses: settings.quorumListenOnAllIPs,
+    bindAttempts: settings.electionPortBindRetryCount,
+    initLimitMs: settings.initLimitTicks * settings.tickTimeMs,
+    syncLimitMs,
+    idleMs: syncLimitMs,
+    answerMs: settings.tickTimeMs,
+    // 20 attempts take 2 seconds. On a busy machine, a new leader can need longer to accept connections than the default of half a second.
+    // If the learner gave up, the leader might miss its quorum, and wait in vain until initLimit is over.
+    connectAttempts: 20,
+    ...(isNew ? { firstCallerWaitMs: foundingMs } : {}),
+    acceptWhileFollowing: settings.reconfigEnabled || settings.service.sessions.keepConnections,
+    nonMembersMax,
+    limits: { ...defaultLimits, dataBytesMax: Math.max(defaultLimits.dataBytesMax, 2 * settings.service.clientPort.frameBytesMax) },
+  }
+}
+
+/** Settings of the election port. */
+export const electionPortSettings = ({ settings }: ServerConfig): NonNullable<ElectionPortOptions["settings"]> => ({
+  listenOnAllAddresses: settings.quorumListenOnAllIPs,
+  bindAttempts: settings.electionPortBindRetryCount,
+  connectTimeoutMs: settings.cnxTimeoutMs,
+  handshakeTimeoutMs: settings.handshakeTimeoutMs,
+  keepAlive: settings.tcpKeepAlive,
+})

@@ -1,0 +1,244 @@
+/**
+ * Secures the connections between servers: with TLS, where both sides send a certificate, and with a login by SASL. (Apache: QuorumX509Util,
+ * UnifiedServerSocket, ZKTrustManager, QuorumAuth.)
+ */
+import { isIP, type Socket } from "node:net"
+import { connect, type ConnectionOptions, type TlsOptions, type TLSSocket } from "node:tls"
+import * as Effect from "effect/Effect"
+import type * as Scope from "effect/Scope"
+import { handshakeFailure, type SecureArrivals, secureArrivals } from "../client-port/secure-arrivals.ts"
+import { type CheckClientNames, clientNamesCheck, nameServiceFor } from "../tls/client-names.ts"
+import { openRenewals, type Renewals } from "../tls/renewal.ts"
+import { type RevocationCheck, revocationCheckOf } from "../tls/revocation.ts"
+import { readTls, type TlsError } from "../tls/security.ts"
+import type { AcceptedLogins, PeerTlsSettings } from "../config/security-keys.ts"
+import { formatIp, withoutFinalDot } from "../../platform/host-addresses.ts"
+import type { Log } from "../log/log.ts"
+import { acceptLogin, type LoggedIn, logIn, type OwnLogin } from "./login.ts"
+
+type TlsOfPeers = {
+  /** Keys and trusted certificates, for accepted connections. */
+  readonly server: TlsOptions
+  /** The same for connections that this server opens; null if it opens them without TLS (`sslQuorum=false`). */
+  readonly client: ConnectionOptions | null
+  /** Reports new keys and certificates, also for connections that this server opens. */
+  readonly renewals?: Renewals | undefined
+  /** Checks that certificates are not revoked; null without a check. */
+  readonly checkRevocation?: RevocationCheck | null
+  /** True if connections without TLS are accepted, too (`portUnification`). */
+  readonly acceptsPlain: boolean
+  /** The name that the certificate of another server must have: its address, or also its host name. Undefined if any name is accepted. */
+  readonly names: { readonly ofServers: "address" | "host" | undefined; readonly ofCallers: "address" | "host" | undefined }
+  /**
+   * The hosts in the `server.N` lines. A caller whose certificate names one of them is this server, although its address can have another name, as in
+   * Kubernetes.
+   */
+  readonly members?: () => readonly string[]
+  /** The time limit for the first bytes of a connection, if it can be one without TLS. */
+  readonly detectionTimeoutMs: number
+}
+
+export type PeerLogins = {
+  /** The logins that this server accepts. */
+  readonly logins: AcceptedLogins | null
+  /** The login of this server. */
+  readonly own: OwnLogin | null
+}
+
+/** The parts that are configured; null for the others. */
+type PeerSecurityOptions = PeerLogins & { readonly tls: TlsOfPeers | null }
+
+/** Called once: with the secured socket, or with the reason why the handshake has failed. */
+type Secured = (result: TLSSocket | string) => void
+
+type Acceptance = {
+  readonly handshakeTimeoutMs: number
+  /** Limit for connections whose handshake is incomplete. Above it, the oldest one is closed. */
+  readonly pendingMax: number
+  /** True if callers log in directly after the TLS handshake. On the election port, they introduce themselves first. */
+  readonly beginsWithLogin: boolean
+  /** Called for a connection that can be used. No data has been read from it. */
+  readonly accepted: (socket: Socket) => void
+  /** Called for a connection that was closed, with the reason. */
+  readonly refused: (remote: string, why: string) => void
+}
+
+export type PeerSecurity = {
+  /** Returns the function that handles new connections of a port, and one that closes those whose handshake is incomplete. */
+  readonly accept: (options: Acceptance) => { readonly arrived: (socket: Socket) => void; readonly close: () => void }
+  /** Performs the handshake on a new connection to `host`. Null if this server opens connections without TLS. */
+  readonly dial: ((socket: Socket, host: string, secured: Secured) => void) | null
+  /** Logs in on a new connection to `host`. Null if this server does not log in. */
+  readonly logIn: ((socket: Socket, host: string, timeoutMs: number, done: LoggedIn) => void) | null
+  /** The logins that this server accepts; null if others cannot log in. */
+  readonly logins: AcceptedLogins | null
+}
+
+const remoteOf = ({ remoteAddress, remotePort }: Socket): string => `${remoteAddress ?? "unknown"}:${remotePort ?? "?"}`
+
+const ignore = (): void => undefined
+
+/** The check for the certificate of a server that was called by its name or address. */
+const serverNamesCheck = (host: string, names: "address" | "host"): CheckClientNames =>
+  clientNamesCheck(isIP(host) === 0 ? null : nameServiceFor(names), () => [host])
+
+const dialer =
+  (client: ConnectionOptions, names: "address" | "host" | undefined, checkRevocation: RevocationCheck | null = null) =>
+  (raw: Socket, host: string, secured: Secured): void => {
+    // Without a name, the other server would not know which certificate to send if it had several. An address is not allowed as a name.
+    const socket = connect({
+      ...client,
+      socket: raw,
+      ...(isIP(host) === 0 ? { servername: withoutFinalDot(host) } : {}),
+      checkServerIdentity: () => undefined,
+    })
+    let isDone = false
+    const done = (result: TLSSocket | string): void => {
+      if (isDone) return
+      isDone = true
+      if (typeof result === "string") socket.destroy()
+      secured(result)
+    }
+    socket.on("error", (error) => done(`TLS handshake: ${handshakeFailure(error)}`))
+    socket.once("close", () => done("the connection was closed during the TLS handshake"))
+    socket.once("secureConnect", () => {
+      const certificate = socket.getPeerX509Certificate()
+      if (names === undefined && checkRevocation === null) return done(socket)
+      if (certificate === undefined) return done("the other server has sent no certificate")
+      const check = async (): Promise<string | undefined> => {
+        const revoked = await checkRevocation?.(certificate)
+        if (revoked !== undefined || names === undefined) return revoked
+        return serverNamesCheck(host, names)(certificate, formatIp(socket.remoteAddress ?? host), () => !socket.destroyed)
+      }
+      check().then(
+        (wrong) => done(wrong ?? socket),
+        (error: unknown) => done(String(error)),
+      )
+    })
+  }
+
+/** Calls `accepted` for each connection after its TLS handshake, and for those without TLS if they are allowed. */
+const acceptTls = (
+  { server, renewals, checkRevocation = null, acceptsPlain, names, members, detectionTimeoutMs }: TlsOfPeers,
+  handshakeTimeoutMs: number,
+  accepted: (socket: Socket) => void,
+  refuse: (remote: string, why: string) => void,
+): SecureArrivals =>
+  secureArrivals({
+    tls: server,
+    renewals,
+    checkRevocation,
+    checkNames: names.ofCallers === undefined ? null : clientNamesCheck(nameServiceFor(names.ofCallers), members),
+    handshakeTimeoutMs,
+    detectionTimeoutMs,
+    secured: accepted,
+    plain: acceptsPlain
+      ? (socket, first) => {
+          socket.pause()
+          socket.unshift(first)
+          accepted(socket)
+        }
+      : null,
+    refuse: (socket, reason, why) => {
+      const remote = remoteOf(socket)
+      socket.destroy()
+      refuse(remote, reason === "tls_handshake" ? `TLS handshake: ${why}` : why)
+    },
+  })
+
+/** Creates the security of all connections between servers. */
+export const peerSecurityOf = ({ tls, logins, own }: PeerSecurityOptions): PeerSecurity => ({
+  dial: tls === null || tls.client === null ? null : dialer(tls.client, tls.names.ofServers, tls.checkRevocation),
+  logIn:
+    own === null ? null : (socket, host, timeoutMs, done) => logIn(socket, typeof own === "function" ? own(host) : own, timeoutMs, done),
+  logins,
+  accept: ({ handshakeTimeoutMs, pendingMax, beginsWithLogin, accepted, refused }) => {
+    /** The connections that cannot be used yet, by the address of the caller, which a TLS socket shares with the original socket. */
+    const pending = new Map<string, Socket>()
+    /** Closes a connection and reports the reason, unless this has already happened. */
+    const refuse = (remote: string, why: string): void => {
+      const socket = pending.get(remote)
+      if (socket === undefined) return
+      pending.delete(remote)
+      socket.destroy()
+      refused(remote, why)
+    }
+    const finish = (socket: Socket, remote: string): void => {
+      if (pending.delete(remote)) accepted(socket)
+      else socket.destroy()
+    }
+    const secured = (socket: Socket): void => {
+      const remote = remoteOf(socket)
+      if (logins === null || !beginsWithLogin) return finish(socket, remote)
+      acceptLogin(socket, logins, handshakeTimeoutMs, (wrong) => (wrong === null ? finish(socket, remote) : refuse(remote, wrong)))
+    }
+    const arrivals = tls === null ? null : acceptTls(tls, handshakeTimeoutMs, secured, refuse)
+    return {
+      arrived: (socket) => {
+        const [oldest] = pending.keys()
+        if (oldest !== undefined && pending.size >= pendingMax)
+          refuse(oldest, `${pendingMax} newer connections have not completed their handshake either`)
+        const remote = remoteOf(socket)
+        pending.set(remote, socket)
+        socket.once("close", () => {
+          if (pending.get(remote) !== socket) return
+          // Monitoring programs connect and send nothing.
+          if (socket.bytesRead === 0) pending.delete(remote)
+          else refuse(remote, "the caller has closed the connection during the TLS handshake or the SASL login")
+        })
+        socket.on("error", ignore)
+        if (arrivals === null) secured(socket)
+        else arrivals.arrived(socket)
+      },
+      close: () => {
+        arrivals?.close()
+        for (const socket of pending.values()) socket.destroy()
+      },
+    }
+  },
+})
+
+// Reads the keys and certificates for the connections between servers.
+
+/** The options that are the same for both directions. */
+const clientOptions = ({
+  key,
+  cert,
+  ca,
+  ciphers,
+  minVersion,
+  maxVersion,
+  secureOptions,
+  allowPartialTrustChain,
+}: TlsOptions): ConnectionOptions =>
+  Object.fromEntries(
+    Object.entries({ key, cert, ca, ciphers, minVersion, maxVersion, secureOptions, allowPartialTrustChain }).filter(
+      ([, value]) => value !== undefined,
+    ),
+  )
+
+const readPeerTls = Effect.fnUntraced(function* (
+  { isCalling, acceptsPlain, tls }: PeerTlsSettings,
+  members: () => readonly string[],
+  log: Log,
+): Effect.fn.Return<TlsOfPeers, TlsError, Scope.Scope> {
+  const renewals = yield* openRenewals(tls, "ssl.quorum.", log)
+  const server = yield* readTls(tls, "ssl.quorum.")
+  const client = isCalling ? clientOptions(server) : null
+  if (client !== null) renewals?.((renewed) => void Object.assign(client, clientOptions(renewed)))
+  const names = { ofServers: tls.serverNames, ofCallers: tls.clientNames }
+  const checkRevocation = revocationCheckOf(tls, server, renewals)
+  return { server, client, renewals, checkRevocation, acceptsPlain, names, members, detectionTimeoutMs: tls.detectionTimeoutMs }
+})
+
+/** Returns null if the servers use neither TLS nor SASL. `members` returns the hosts in the `server.N` lines. */
+export const openPeerSecurity: (
+  peerTls: PeerTlsSettings | null,
+  logins: PeerLogins | null,
+  members: () => readonly string[],
+  log: Log,
+) => Effect.Effect<PeerSecurity | null, TlsError, Scope.Scope> = Effect.fnUntraced(function* (peerTls, logins, members, log) {
+  if (peerTls === null && logins === null) return null
+  const tls = peerTls === null ? null : yield* readPeerTls(peerTls, members, log)
+  return peerSecurityOf({ tls, logins: null, own: null, ...logins })
+})

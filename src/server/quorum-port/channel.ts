@@ -1,0 +1,264 @@
+/**
+ * Sends and receives packets on one TCP connection between leader and learner. Closes the connection if no data arrives for too long.
+ * src/protocol/zab checks the order of the packets. (Apache: LearnerHandler, Learner.readPacket, writePacket.)
+ */
+import type { Socket } from "node:net"
+import { writerOf } from "../../store/wire/jute-writer.ts"
+import { type Arrival, packetStream } from "../../store/wire/packet-stream.ts"
+import { isSentBy, type PacketLimits, type PacketSender } from "../../store/wire/quorum-packet.ts"
+import { encodePacket, type WirePacket } from "../../store/wire/quorum-packet-contents.ts"
+import { plain } from "../../store/wire/quorum-packet-reading.ts"
+import { assert } from "../../base/assert.ts"
+import { diskBytesPerMs } from "../disk/file-waits.ts"
+import type { ChannelCounters, Ending, EndingReason, Traffic } from "./connection.ts"
+import { sendQueue, type SnapshotPieces } from "./send-queue.ts"
+
+export type ChannelOptions = {
+  readonly socket: Socket
+  /** The role of the other side. */
+  readonly from: PacketSender
+  readonly limits: PacketLimits
+  /** Limit for the bytes that wait to be sent. The synchronization of a learner does not count. */
+  readonly queueBytesMax: number
+  /**
+   * Returns the current size of the tree, in bytes. Until the learner has caught up, the queue may exceed `queueBytesMax` by this size. See
+   * `Settings`.
+   */
+  readonly treeBytes: () => number
+  /** The longest time without data from the other side, in ms. */
+  readonly silenceMs: number
+  readonly counters: ChannelCounters
+  /** Called for each received packet and each piece of a snapshot, in order. A piece is a view of a larger buffer. */
+  readonly receive: (arrival: Arrival) => void
+  /** Called once when the connection has ended, unless `close` has ended it. `receive` is not called after that. */
+  readonly ended: (ending: Ending) => void
+}
+
+export type Channel = {
+  /** The address of the other side, for log lines. */
+  readonly remote: string
+  /** Live counters. */
+  readonly traffic: Readonly<Traffic>
+  /** Sends a packet. If too many bytes wait to be sent, the connection ends with the reason `slow`. */
+  readonly send: (packet: WirePacket) => void
+  /** Sends a snapshot. Its SNAP packet must be sent first. Reads each piece only when the socket has taken the one before. */
+  readonly sendSnapshot: (pieces: SnapshotPieces) => void
+  /** The number of bytes that wait to be sent. */
+  readonly queued: () => number
+  /** Sets the size limits for all packets after the current one. */
+  readonly limit: (limits: PacketLimits) => void
+  /** Must be called when NEWLEADER is acknowledged. From then on, `silenceMs` is the longest allowed time without data. */
+  readonly synchronized: (silenceMs: number) => void
+  /** Stops reading until `resume`, so that further packets wait on the other side. Until `synchronized`, silence does not count meanwhile. */
+  readonly pause: () => void
+  readonly resume: () => void
+  /** Ends the connection and counts the reason. */
+  readonly close: (ending: Ending) => void
+}
+
+/**
+ * A learner has caught up when at most this many bytes wait to be sent. The limit is not 0, because the queue is never empty under load.
+ */
+const caughtUpBytes = 65_536
+
+/** The last packet that a channel has sent, and its bytes. A leader sends the same packet to several learners, and encodes it once. */
+const last: { packet: WirePacket | undefined; bytes: Uint8Array } = { packet: undefined, bytes: new Uint8Array(0) }
+const encoded = writerOf(1024)
+
+/** Encodes a packet. The result is valid until the next call. */
+const bytesOf = (packet: WirePacket): Uint8Array => {
+  if (packet !== last.packet) {
+    last.bytes = encodePacket(packet, encoded)
+    last.packet = packet
+  }
+  return last.bytes
+}
+
+/** The remote address of an open connection, for log lines. */
+export const remoteOf = ({ remoteAddress, remotePort }: Socket): string => `${remoteAddress ?? "unknown"}:${remotePort ?? "?"}`
+
+/** Creates a channel on a connected socket. The caller must not have read data from the socket. */
+export const channelOver = ({
+  socket,
+  from,
+  limits,
+  queueBytesMax,
+  treeBytes,
+  silenceMs,
+  counters,
+  receive,
+  ended,
+}: ChannelOptions): Channel => {
+  const stream = packetStream({ from, ...limits })
+  const speaker = from === "leader" ? "learner" : "leader"
+  const traffic: Traffic = { establishedAtMs: Date.now(), packetsReceived: 0, packetsSent: 0, requests: 0 }
+  let allowedMs = silenceMs
+  let closed = false
+  let paused = false
+  let delivering = false
+  let finished = false
+  let silence: NodeJS.Timeout | undefined
+  /** The number of signs of life from the other side. */
+  let signs = 0
+  /**
+   * The size of the synchronization that was sent or received. While the learner writes it to its disk, later packets wait in the queue. So
+   * the queue may exceed its limit by this many bytes until the learner has caught up.
+   */
+  let synchronizationBytes = 0
+  /** True on a leader until it sends NEWLEADER. */
+  let isSynchronizing = from === "learner"
+  /**
+   * True on a leader until the learner has caught up. Until then, the learner may send nothing for a long time, so the progress of the
+   * queue counts as a sign of life.
+   */
+  let isCatchingUp = from === "learner"
+  /** True on a leader until the socket has taken the whole synchronization, which ends with NEWLEADER. */
+  let isSendingSynchronization = from === "learner"
+  /** True after NEWLEADER is acknowledged. */
+  let isSynchronized = false
+
+  const stopSilenceTimer = (): void => {
+    clearTimeout(silence)
+    silence = undefined
+  }
+  const stop = (reason: EndingReason): void => {
+    closed = true
+    stopSilenceTimer()
+    counters.ended[reason] += 1
+    queue.close()
+    socket.destroy()
+  }
+  /** Ends the connection. Calls `ended` later, because the caller of `send` may not expect a callback during the call. */
+  const end = (reason: EndingReason, detail: string): void => {
+    if (closed) return
+    stop(reason)
+    setImmediate(() => ended({ reason, detail }))
+  }
+
+  const queue = sendQueue({
+    socket,
+    progressed: (snapshotBytes, hasMore) => {
+      synchronizationBytes += snapshotBytes
+      // The system takes a few new transactions at once, also if the connection is broken. So they count only if the queue is longer.
+      if (isCatchingUp && (isSendingSynchronization || hasMore)) recordSign()
+      if (!isSynchronizing && !hasMore) isSendingSynchronization = false
+      if (!isSynchronized || queue.length() > caughtUpBytes) return
+      isCatchingUp = false
+      synchronizationBytes = 0
+    },
+    failed: (why) => end("snapshot-failed", `cannot read the snapshot to send: ${why instanceof Error ? why.message : String(why)}`),
+  })
+
+  const startSilenceTimer = (): void => {
+    stopSilenceTimer()
+    // A synchronized learner pauses while its disk is behind, and serves clients meanwhile. So its time limit continues.
+    if (closed || (paused && !isSynchronized)) return
+    // A learner is silent while it writes the leader's snapshot, or while it reads its own files again after TRUNC.
+    const limitMs = isSynchronized ? allowedMs : allowedMs + Math.ceil(synchronizationBytes / diskBytesPerMs)
+    const why = (): string => `received nothing for ${limitMs} ms${paused ? ", because the disk is behind" : ""}`
+    silence = setTimeout(() => {
+      // If this process was suspended, data from the other side may still be unread. So the event loop reads the socket once more.
+      const before = signs
+      setImmediate(() => {
+        if (signs === before && silence !== undefined) end("silent", why())
+      })
+    }, limitMs)
+  }
+  /** Records a sign of life from the other side. */
+  const recordSign = (): void => {
+    signs += 1
+    if (isSynchronized) silence?.refresh()
+    else startSilenceTimer()
+  }
+
+  const take = (): ReturnType<typeof stream.next> => (closed || paused ? null : stream.next())
+
+  /** Passes on received packets until none is left, or the channel is paused or closed. */
+  const deliver = (): void => {
+    if (delivering) return
+    delivering = true
+    for (let next = take(); next !== null; next = take()) {
+      if (next._tag === "Violated") {
+        end(next.reason, `${next.detail} (${next.field} at byte ${next.offset})`)
+        break
+      }
+      if (next._tag === "Packet") {
+        counters.packetsReceived += 1
+        traffic.packetsReceived += 1
+        if (next.packet._tag === "REQUEST") traffic.requests += 1
+        if (next.packet._tag === "TRUNC") synchronizationBytes += treeBytes()
+      }
+      receive(next)
+    }
+    delivering = false
+    if (closed || paused) return
+    if (finished) {
+      if (stream.atBoundary()) end("ended", "the other side closed the connection")
+      else end("truncated", "the other side closed the connection within a packet or a snapshot")
+    } else socket.resume()
+  }
+
+  socket.on("data", (bytes: Uint8Array) => {
+    if (closed) return
+    if (from === "leader" && !isSynchronized) synchronizationBytes += bytes.length
+    recordSign()
+    counters.bytesReceived += bytes.length
+    stream.push(plain(bytes))
+    deliver()
+    // Further data stays in the system's buffer until this data is processed.
+    if (paused) socket.pause()
+  })
+  socket.on("end", () => {
+    finished = true
+    deliver()
+  })
+  socket.on("error", (error: NodeJS.ErrnoException) => end("broken", `connection failed: ${error.code ?? error.message}`))
+  socket.once("close", () => {
+    // After a regular end, received packets may still wait for `resume`. `deliver` then ends the connection.
+    if (!finished) end("broken", "the connection was closed")
+  })
+  startSilenceTimer()
+  socket.resume()
+
+  return {
+    remote: remoteOf(socket),
+    traffic,
+    send: (packet) => {
+      assert(isSentBy(speaker, packet._tag), `a ${speaker} cannot send ${packet._tag}`)
+      if (closed) return
+      const bytes = bytesOf(packet)
+      queue.put(bytes)
+      counters.packetsSent += 1
+      traffic.packetsSent += 1
+      counters.bytesSent += bytes.length
+      if (isSynchronizing) synchronizationBytes += bytes.length
+      if (packet._tag === "TRUNC") synchronizationBytes += treeBytes()
+      if (packet._tag === "NEWLEADER") isSynchronizing = false
+      const bytesMax = queueBytesMax + (isCatchingUp ? Math.max(synchronizationBytes, treeBytes()) : 0)
+      if (queue.length() > bytesMax) end("slow", `more than ${bytesMax} bytes wait to be sent`)
+    },
+    sendSnapshot: queue.putSnapshot,
+    queued: queue.length,
+    limit: stream.limit,
+    synchronized: (milliseconds) => {
+      isSynchronized = true
+      allowedMs = milliseconds
+      signs += 1
+      startSilenceTimer()
+    },
+    pause: () => {
+      paused = true
+      if (!isSynchronized) stopSilenceTimer()
+    },
+    resume: () => {
+      if (!paused || closed) return
+      paused = false
+      signs += 1
+      startSilenceTimer()
+      setImmediate(deliver)
+    },
+    close: ({ reason }) => {
+      if (!closed) stop(reason)
+    },
+  }
+}

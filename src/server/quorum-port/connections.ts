@@ -1,0 +1,215 @@
+/**
+ * The quorum port of one server: accepts learners while the server leads, and connects to the leader while it follows. (Apache:
+ * Leader.lead, Learner.connectToLeader.)
+ */
+import { type AddressInfo, createServer, type Server, type Socket } from "node:net"
+import * as Data from "effect/Data"
+import * as Effect from "effect/Effect"
+import * as Schedule from "effect/Schedule"
+import type * as Scope from "effect/Scope"
+import { assert } from "../../base/assert.ts"
+import type { ServerId } from "../../base/ensemble.ts"
+import { type Address, formatAddress, isWildcard } from "../../store/wire/address.ts"
+import { bindFailure } from "../../platform/bind-failure.ts"
+import { type ChannelCounters, type Connection, type ConnectionEvent, newChannelCounters } from "./connection.ts"
+import { connectToLeader } from "./leader-connection.ts"
+import { learnerConnections } from "./learner-connections.ts"
+import { defaultSettings, type Settings, tcpOptions } from "./settings.ts"
+
+// Listens on a quorum port. (Apache: Leader.createServerSocket.)
+
+/** An attempt to listen on the quorum port has failed. `listen` fails with this error only after the last attempt. */
+export class QuorumPortError extends Data.TaggedError("QuorumPortError")<{
+  readonly key: string
+  readonly address: Address
+  /** The system's error code, such as EADDRINUSE. */
+  readonly code: string
+  readonly wrong: string
+  readonly right: string
+}> {
+  override get message(): string {
+    return `${this.key}: ${this.wrong}; ${this.right}`
+  }
+}
+
+const errorOf = (self: ServerId, address: Address, error: NodeJS.ErrnoException): QuorumPortError => {
+  const code = error.code ?? error.message
+  const [why, right] = bindFailure("quorum", code) ?? [error.message, "give a quorum address this server can listen on"]
+  const wrong = `cannot listen on the quorum port ${formatAddress(address)}: ${why} (${code})`
+  return new QuorumPortError({ key: `server.${self}`, address, code, wrong, right })
+}
+
+type ListenerOptions = {
+  readonly self: ServerId
+  /** The quorum address of this server. Port 0 selects a free port. */
+  readonly own: Address
+  readonly settings: Pick<Settings, "listenOnAllAddresses" | "bindAttempts" | "bindPauseMs" | "idleMs">
+  /** Called once, if the first attempt fails and another one follows. */
+  readonly retrying: (error: QuorumPortError) => void
+  /** Called for each new connection. The socket is paused, and no data has been read from it. */
+  readonly accepted: (socket: Socket) => void
+}
+
+/** Listens until the returned server is closed. Also returns the number of the port. If the effect is interrupted, the port is closed. */
+const listen = ({
+  self,
+  own,
+  settings,
+  retrying,
+  accepted,
+}: ListenerOptions): Effect.Effect<{ readonly server: Server; readonly port: number }, QuorumPortError> => {
+  const address = settings.listenOnAllAddresses ? { host: "*", port: own.port } : own
+  let failedBefore = settings.bindAttempts === 1
+  const attempt = Effect.callback<{ readonly server: Server; readonly port: number }, QuorumPortError>((resume) => {
+    const server = createServer({ pauseOnConnect: true, ...tcpOptions(settings) })
+    const failed = (cause: NodeJS.ErrnoException): void => {
+      const error = errorOf(self, address, cause)
+      if (!failedBefore) retrying(error)
+      failedBefore = true
+      resume(Effect.fail(error))
+    }
+    server.once("error", failed)
+    server.on("connection", accepted)
+    // Without a host, Node listens on all IPv4 addresses. If the system supports IPv6, Node also listens on all IPv6 addresses.
+    server.listen(settings.listenOnAllAddresses || isWildcard(own.host) ? { port: own.port } : own, () => {
+      server.off("error", failed)
+      // Ignores errors when the system cannot accept a connection, for example because too many files are open. The learner connects again.
+      server.on("error", () => undefined)
+      resume(Effect.succeed({ server, port: (server.address() as AddressInfo).port }))
+    })
+    return Effect.callback<void>((closed) => void server.close(() => closed(Effect.void)))
+  })
+  const pauses = Schedule.spaced(settings.bindPauseMs)
+  return Effect.retry(attempt, settings.bindAttempts === 0 ? pauses : Schedule.upTo(pauses, { times: settings.bindAttempts - 1 }))
+}
+
+// The port as a whole.
+
+/** A server with its quorum address. */
+type QuorumServer = { readonly id: ServerId; readonly host: string; readonly quorumPort: number }
+
+export type ConnectionsOptions = {
+  readonly self: ServerId
+  /** All servers of the configuration, including this one. */
+  readonly members: readonly QuorumServer[]
+  readonly on: (event: ConnectionEvent) => void
+  readonly settings: Partial<Settings> & Pick<Settings, "initLimitMs" | "syncLimitMs" | "idleMs">
+}
+
+export type Connections = {
+  /** The address on which the port listens. */
+  readonly address: Address
+  /** Accepts learners, including those that are already waiting. */
+  readonly lead: () => void
+  /** Connects to this leader. */
+  readonly follow: (leader: ServerId) => void
+  /** Closes the connections to the leader and to all learners, because this server looks for a leader. */
+  readonly look: () => void
+  /**
+   * Must be called when this server leads or follows in an established epoch. From then on, an incoming connection waits at most
+   * `callerWaitMs` until this server leads, instead of `firstCallerWaitMs`.
+   */
+  readonly established: () => void
+  /** The connection to an accepted learner, or to the leader, even while that connection is still being opened. */
+  readonly with: (peer: ServerId) => Connection | undefined
+  /** Replaces the members. Existing connections stay open, and the port continues to listen on the same address. */
+  readonly configure: (members: readonly QuorumServer[]) => void
+  /** Live counters. */
+  readonly counters: Readonly<ChannelCounters>
+}
+
+const addressesOf = (members: readonly QuorumServer[]): ReadonlyMap<ServerId, Address> =>
+  new Map(members.map(({ id, host, quorumPort }): [ServerId, Address] => [id, { host, port: quorumPort }]))
+
+/** Opens the quorum port. When the scope closes, all connections end. */
+export const open = ({
+  self,
+  members,
+  on,
+  settings: given,
+}: ConnectionsOptions): Effect.Effect<Connections, QuorumPortError, Scope.Scope> => {
+  let addresses = addressesOf(members)
+  const own = addresses.get(self)
+  assert(own !== undefined, "a server is a member of its own configuration")
+  const settings: Settings = { ...defaultSettings, ...given }
+  const counters = newChannelCounters()
+  const sockets = new Set<Socket>()
+  let closing = false
+  let ids = 0
+  const newId = (): number => {
+    ids += 1
+    return ids
+  }
+  /** Reports an event, unless the port is closing. */
+  const report = (event: ConnectionEvent): void => {
+    if (event._tag === "Disconnected" && event.connection === leader) leader = undefined
+    if (!closing) on(event)
+  }
+
+  let leader: Connection | undefined
+  const learners = learnerConnections({ self, isMember: (sid) => addresses.has(sid), settings, counters, newId, on: report })
+
+  const disconnectFromLeader = (): void => {
+    leader?.close({ reason: "left", detail: "this server changed its role" })
+    leader = undefined
+  }
+  const look = (): void => {
+    disconnectFromLeader()
+    learners.setRole("looking")
+  }
+  const lead = (): void => {
+    disconnectFromLeader()
+    learners.setRole("leading")
+  }
+  const follow = (peer: ServerId): void => {
+    disconnectFromLeader()
+    learners.setRole("learning")
+    const address = addresses.get(peer)
+    assert(address !== undefined && peer !== self, "a server follows only other members of its configuration")
+    leader = connectToLeader({ leader: peer, address, settings, counters, id: newId(), on: report })
+  }
+
+  const secured = settings.security?.accept({
+    handshakeTimeoutMs: settings.initLimitMs,
+    pendingMax: settings.callersMax,
+    beginsWithLogin: true,
+    accepted: learners.accept,
+    refused: (remote, detail) => {
+      if (closing) return
+      counters.ended.security += 1
+      report({ _tag: "Rejected", ending: { reason: "security", detail }, remote })
+    },
+  })
+  const acquire = listen({
+    self,
+    own,
+    settings,
+    retrying: ({ message }) => report({ _tag: "Retrying", why: message }),
+    accepted: (socket) => {
+      sockets.add(socket)
+      socket.once("close", () => sockets.delete(socket))
+      if (secured === undefined) learners.accept(socket)
+      else secured.arrived(socket)
+    },
+  })
+  const release = ({ server }: Effect.Success<typeof acquire>): Effect.Effect<void> =>
+    Effect.callback<void>((resume) => {
+      closing = true
+      secured?.close()
+      server.close(() => resume(Effect.void))
+      look()
+      for (const socket of sockets) socket.destroy()
+    })
+  return Effect.map(Effect.acquireRelease(acquire, release, { interruptible: true }), ({ port }) => ({
+    address: { host: own.host, port },
+    lead,
+    follow,
+    look,
+    established: learners.established,
+    with: (peer) => (leader?.peer === peer ? leader : learners.of(peer)),
+    configure: (now) => {
+      addresses = addressesOf(now)
+    },
+    counters,
+  }))
+}

@@ -1,0 +1,257 @@
+/**
+ * The quorum port, the disk and the tree, as the state machine uses them between two elections. Also carries the packets about clients, which
+ * leader and learners exchange without Zab. (Apache: Leader.lead, Learner, LearnerHandler.)
+ */
+import * as Effect from "effect/Effect"
+import type * as Scope from "effect/Scope"
+import type { ServerId } from "../base/ensemble.ts"
+import * as Zxid from "../base/zxid.ts"
+import { opCode } from "../store/request/request.ts"
+import type { Host, ZabHost } from "../protocol/machine/executor.ts"
+import { isNumbered } from "../protocol/machine/confirmation.ts"
+import { senderOfClientTraffic } from "../protocol/machine/roles.ts"
+import type { Input, Output, State } from "../protocol/machine/state.ts"
+import type { Service } from "../store/service/service.ts"
+import type { FailOver, ServiceDependencies } from "../store/service/dependencies.ts"
+import type { Applied } from "../store/tree/apply.ts"
+import { withoutDigest } from "../store/tree/txn-layout.ts"
+import type { WirePacket } from "../store/wire/quorum-packet-contents.ts"
+import type { ForwardedRequest } from "../store/wire/quorum-packet-data.ts"
+import { isFollowing } from "../protocol/zab/learner.ts"
+import type { Packet, Txn } from "../protocol/zab/packet.ts"
+import type { Database } from "./disk/database.ts"
+import { type Connections, type ConnectionsOptions, open as openConnections, type QuorumPortError } from "./quorum-port/connections.ts"
+import type { Connection, ConnectionEvent, Ending } from "./quorum-port/connection.ts"
+import { incomingOf, signature, withCompleteSnapshot } from "./incoming.ts"
+
+/** The functions of the service that handle messages about clients. Leader and learners exchange these messages without Zab. */
+export type ClientTraffic = Pick<Service, "forwarded" | "learnerLeft" | "touched" | "revalidate" | "takeTouched" | "revalidated" | "synced">
+
+export type ZabHostOptions = {
+  readonly self: ServerId
+  readonly members: ConnectionsOptions["members"]
+  readonly settings: ConnectionsOptions["settings"]
+  readonly tickTimeMs: number
+  readonly database: Database
+  readonly state: () => State
+  readonly feed: (input: Input) => void
+  /** Called for events of the quorum port that are logged. */
+  readonly on: (event: Exclude<ConnectionEvent, { _tag: "PacketReceived" | "SnapshotPiece" | "SnapshotEnd" }>) => void
+  /** Called for each transaction that was applied to the tree. */
+  readonly delivered: (txn: Txn, applied: Applied, isCommitted: boolean) => void
+  readonly clients: ClientTraffic
+}
+
+export type OpenZabHost = Pick<ServiceDependencies, "forward" | "revalidate" | "answerSync"> & {
+  readonly report: FailOver["report"]
+  readonly connections: Connections
+  readonly host: ZabHost &
+    Required<Pick<Host, "acceptLearners" | "connect" | "disconnect" | "dropFollower" | "readLog" | "repair" | "requestTransaction">>
+  /** Must be called after every step. Continues to read from the leader once the disk has written enough. */
+  readonly stepped: () => void
+  /** Ignores later events. */
+  readonly stop: () => void
+}
+
+/** A learner stops reading from its leader while transactions of this many bytes wait for its disk. */
+const waitingBytesMax = 32 * 1024 * 1024
+
+/**
+ * A request that becomes a transaction with every leader, and changes nothing: it closes a session that never existed. The id of a real session
+ * has a time after the id of its server.
+ */
+const emptyWrite = (self: ServerId): ForwardedRequest => ({
+  sessionId: BigInt.asIntN(64, (BigInt(self) << 56n) | 1n),
+  cxid: 0,
+  opcode: opCode.closeSession,
+  request: new Uint8Array(0),
+  authinfo: null,
+})
+
+/**
+ * The last transaction of a session's earlier connections, from the zxid in the leader's REVALIDATE. Apache's leaders send -1. Only then does the
+ * last proposal count: a leader that answers after a commit can have proposed the session's next move meanwhile.
+ */
+const lastBeforeMove = (told: Zxid.Zxid, { pending }: State["zab"]): Zxid.Zxid =>
+  Zxid.equal(told, Zxid.uninitialized) ? (pending.at(-1)?.zxid ?? Zxid.zero) : told
+
+/** Opens the quorum port until the scope closes. */
+export const openZabHost = Effect.fnUntraced(function* (
+  options: ZabHostOptions,
+): Effect.fn.Return<OpenZabHost, QuorumPortError, Scope.Scope> {
+  const { database, feed, state, clients } = options
+  let stopped = false
+  /** The leader's connection while reading from it is paused. */
+  let paused: Connection | undefined
+
+  /** Closes a connection, by default after a protocol violation. */
+  const end = (connection: Connection | undefined, detail: string, reason: Ending["reason"] = "protocol"): void => {
+    if (connection === undefined) return
+    connection.close({ reason, detail })
+    ended(connection, { reason, detail })
+  }
+  const ended = (connection: Connection, ending: Ending): void => {
+    const { peer } = connection
+    options.on({ _tag: "Disconnected", connection, ending })
+    if (paused === connection) paused = undefined
+    clients.learnerLeft(peer)
+    feed({ _tag: "ConnectionLost", other: peer, why: ending.detail, isReplaced: ending.reason === "replaced" })
+  }
+  const incoming = incomingOf({ database, state, feed, refuse: end })
+
+  /** Stops reading from a leader that sends faster than the disk writes. Further packets wait in the leader's send queue. */
+  const throttle = (connection: Connection): void => {
+    if (paused !== undefined || !isFollowing(state().zab, connection.peer) || database.waitingBytes() < waitingBytesMax) return
+    paused = connection
+    connection.pause()
+  }
+  const resume = (): void => {
+    if (paused === undefined || database.waitingBytes() > waitingBytesMax / 2) return
+    paused.resume()
+    paused = undefined
+  }
+
+  /** Handles a packet about clients. Returns false for every other packet, and for a packet about clients outside an established epoch. */
+  const handleClientTraffic = ({ peer, send: answer }: Connection, packet: WirePacket): boolean => {
+    const { zab } = state()
+    switch (senderOfClientTraffic(state(), peer)) {
+      case "leader":
+        if (packet._tag === "SYNC") clients.synced()
+        else if (packet._tag === "REVALIDATE" && "valid" in packet.body)
+          clients.revalidated(packet.body.sessionId, packet.body.valid, lastBeforeMove(packet.zxid, zab))
+        else return false
+        return true
+      case "learner":
+        if (packet._tag === "REQUEST") clients.forwarded(peer, packet.body)
+        else if (packet._tag === "PING" && "body" in packet) {
+          clients.touched(packet.body)
+          return !isNumbered(packet.zxid)
+        } else if (packet._tag === "REVALIDATE" && !("valid" in packet.body)) {
+          const { sessionId } = packet.body
+          // Sends the zxid of the last proposal. Transactions of the session up to this zxid belong to requests of its earlier connections,
+          // so the learner must not take them for results of new requests. An observer cannot find this zxid itself, because it receives no
+          // proposals. Apache's leaders send -1 instead, and Apache's learners ignore the value.
+          clients.revalidate(peer, packet.body, (valid, zxid) => answer({ ...packet, zxid, body: { sessionId, valid } }))
+        } else return false
+        return true
+      default:
+        return false
+    }
+  }
+
+  /** The last ACK from each learner in this turn of the event loop. An ACK also acknowledges all earlier transactions. */
+  const acknowledged = new Map<Connection, WirePacket>()
+  const takeAcknowledgement = (connection: Connection): void => {
+    const packet = acknowledged.get(connection)
+    acknowledged.delete(connection)
+    if (packet !== undefined && !stopped) incoming.packet(connection, packet)
+  }
+
+  /**
+   * Merges the ACKs of a learner. After a flush, a learner acknowledges each transaction separately, and these packets arrive together.
+   * Only the last one is passed on, so that one step commits all transactions. This saves time with a thousand outstanding transactions.
+   * Returns true if the caller must not handle the packet.
+   */
+  const mergeAcknowledgement = (connection: Connection, packet: WirePacket): boolean => {
+    const isOfProposal = packet._tag === "ACK" && packet.zxid.counter !== 0
+    if (isOfProposal) {
+      if (!acknowledged.has(connection)) queueMicrotask(() => takeAcknowledgement(connection))
+      acknowledged.set(connection, packet)
+    } else takeAcknowledgement(connection)
+    return isOfProposal
+  }
+
+  /** Reads transactions that a learner lacks. The server continues to write transactions meanwhile. */
+  const readLog = async ({ learner, packet }: Extract<Output, { _tag: "ReadLog" }>): Promise<void> => {
+    const connection = connections.with(learner)
+    if (connection === undefined) return
+    connection.pause()
+    const txns = await database.missingTxns(packet.lastZxid)
+    if (stopped || connections.with(learner) !== connection) return
+    feed({ _tag: "LogRead", learner, packet, txns })
+    connection.resume()
+  }
+
+  const on = (event: ConnectionEvent): void => {
+    if (stopped) return
+    switch (event._tag) {
+      case "PacketReceived":
+        if (mergeAcknowledgement(event.connection, event.packet) || handleClientTraffic(event.connection, event.packet)) return
+        incoming.packet(event.connection, event.packet)
+        return throttle(event.connection)
+      case "SnapshotPiece":
+        return incoming.piece(event.bytes)
+      case "SnapshotEnd":
+        return incoming.snapshotEnd(event.connection, event.length)
+      case "Connected":
+        options.on(event)
+        // An event without the field `role` says that this server has reached its leader.
+        if ("role" in event) feed({ _tag: "LearnerConnected", learner: event.connection.peer, role: event.role })
+        return
+      case "Disconnected":
+        return ended(event.connection, event.ending)
+      default:
+        return options.on(event)
+    }
+  }
+
+  const connections = yield* openConnections({ self: options.self, members: options.members, on, settings: options.settings })
+  const ticking = setInterval(() => feed({ _tag: "HalfTick", unloggedBytes: database.waitingBytes() }), options.tickTimeMs / 2)
+  yield* Effect.addFinalizer(() => Effect.sync(() => clearInterval(ticking)))
+
+  /** Adds or removes the parts of a packet that Zab does not know. */
+  const completed = (packet: Packet): Packet => {
+    if (packet._tag === "PING" && "body" in packet) return { ...packet, body: clients.takeTouched() }
+    if (packet._tag !== "PROPOSAL" || packet.isRepeated !== true) return packet
+    return { ...packet, txn: { ...packet.txn, payload: withoutDigest(packet.txn.payload as Uint8Array) } }
+  }
+
+  const send = (to: ServerId, packet: Packet): void => {
+    const connection = connections.with(to)
+    if (connection === undefined) return
+    connection.send(completed(packet) as WirePacket)
+    // From now on, both sides use syncLimit instead of initLimit as their timeout.
+    if (packet._tag === "ACK" && packet.zxid.counter === 0) connection.synchronized()
+    if (packet._tag === "UPTODATE") connection.synchronized()
+  }
+
+  const toLeader = (packet: WirePacket): void => connections.with(state().zab.leader)?.send(packet)
+
+  return {
+    connections,
+    forward: (body) => toLeader({ _tag: "REQUEST", body }),
+    revalidate: (body) => toLeader({ _tag: "REVALIDATE", zxid: Zxid.uninitialized, body }),
+    report: (body) => toLeader({ _tag: "PING", zxid: Zxid.uninitialized, body }),
+    answerSync: (learner) => connections.with(learner)?.send({ _tag: "SYNC", zxid: Zxid.zero }),
+    host: {
+      send,
+      sendSnapshot: (to, zxid) => {
+        const connection = connections.with(to)
+        connection?.send({ _tag: "SNAP", zxid })
+        connection?.sendSnapshot(database.snapshot(signature))
+      },
+      close: (peer, why) => end(connections.with(peer), why),
+      dropFollower: (follower, why) => end(connections.with(follower), why, "slow"),
+      submit: (task) => database.submit(withCompleteSnapshot(task)),
+      deliver: (txn, isCommitted) => {
+        const applied = database.deliver(txn, isCommitted)
+        incoming.applied((txn.payload as Uint8Array).length)
+        options.delivered(txn, applied, isCommitted)
+      },
+      acceptLearners: connections.lead,
+      connect: connections.follow,
+      disconnect: () => {
+        paused = undefined
+        incoming.forget()
+        connections.look()
+      },
+      readLog: (request) => void readLog(request),
+      repair: database.submit,
+      requestTransaction: () => toLeader({ _tag: "REQUEST", body: emptyWrite(options.self) }),
+    },
+    stepped: resume,
+    stop: () => {
+      stopped = true
+    },
+  }
+})

@@ -1,0 +1,279 @@
+/** The beginning of a client's connection: its session, and its authentication. */
+import type { Zxid } from "../../base/zxid.ts"
+import type { Identity } from "../prepare/access.ts"
+import { bytesIn } from "../prepare/path.ts"
+import { type ConnectRequest, readConnectRequest, writeConnectResponse } from "../request/connect.ts"
+import { errorCode } from "../request/error-code.ts"
+import { readRequest } from "../request/reading.ts"
+import { opCode } from "../request/request.ts"
+import { heapExceeds } from "../tree/limits.ts"
+import * as Jute from "../wire/jute.ts"
+import { writeBuffer } from "../wire/jute-writer.ts"
+import type { SessionTimeout } from "../wire/quorum-packet-data.ts"
+import { beginFrame, type Connection } from "./connection.ts"
+import type { SaslAnswer } from "./dependencies.ts"
+import { leaseMsOf } from "./gate.ts"
+import { afterCommit } from "./leases.ts"
+import { recordMove } from "./ordering.ts"
+import { requestSession } from "./requests.ts"
+import { beginBareReply, closeConnection, continueReading, ordersTransactions, send, type ServiceContext } from "./service-context.ts"
+import type { Owner } from "./session-registry.ts"
+import { sendWithheldEvents } from "./watching.ts"
+
+// Session passwords. They are computed from the session id, so that every server can check them. (Apache:
+// ZooKeeperServer.generatePasswd, checkPasswd; java.util.Random.)
+
+const secret = 0xb341_5c00n
+const multiplier = 0x5_deec_e66dn
+const bytesInPassword = 16
+
+/** The first 16 bytes of a java.util.Random with the seed `sessionId ^ 0xB3415C00`. */
+export const passwordOf = (sessionId: bigint): Uint8Array => {
+  const password = new Uint8Array(bytesInPassword)
+  const view = new DataView(password.buffer)
+  let state = BigInt.asUintN(48, sessionId ^ secret ^ multiplier)
+  for (let at = 0; at < bytesInPassword; at += 4) {
+    state = BigInt.asUintN(48, state * multiplier + 0xbn)
+    view.setUint32(at, Number(state >> 16n), true)
+  }
+  return password
+}
+
+/** True if this is the session's password. Always false for id 0, which clients send to request a new session. */
+export const isPassword = (sessionId: bigint, passwd: Uint8Array): boolean =>
+  sessionId !== 0n && passwd.length === bytesInPassword && passwordOf(sessionId).every((byte, index) => byte === passwd[index])
+
+// Session setup: a client gets a new session, or resumes the session of an earlier connection, which may have been to another server.
+// (Apache: ZooKeeperServer.processConnectRequest, reopenSession, finishSessionInit.)
+
+const noPassword = new Uint8Array(16)
+
+const respond = (context: ServiceContext, connection: Connection, sessionId: bigint, timeOut: number, passwd: Uint8Array): void => {
+  const readOnly = connection.readOnly === undefined ? undefined : context.mode === "read-only"
+  writeConnectResponse(beginFrame(), { protocolVersion: 0, timeOut, sessionId, passwd, readOnly })
+  send(context, connection)
+}
+
+/** Confirms the session to the client, and starts to read requests. */
+export const openSession = (context: ServiceContext, connection: Connection): void => {
+  connection.phase = "open"
+  const { session, stats } = connection
+  stats.lastOperation = "SESS"
+  connection.greeting = undefined
+  // No other server can end a local session.
+  if (connection.isLocal) connection.leaseEndsAtMs = Number.POSITIVE_INFINITY
+  respond(context, connection, session, stats.timeoutMs, passwordOf(session))
+  continueReading(context, connection)
+}
+
+/** Refuses a session. A client treats a response with timeout 0 as the end of its session. */
+const refuseSession = (context: ServiceContext, connection: Connection, reason: string): void => {
+  respond(context, connection, 0n, 0, noPassword)
+  closeConnection(context, connection, reason)
+}
+
+/**
+ * True if the client has seen a newer transaction than this server has. The server has all committed transactions of earlier epochs. A client
+ * of a read-only server can have seen others, which no server will have again. A zxid with counter 0 marks the beginning of an epoch and is no
+ * transaction, so it is accepted up to the current epoch.
+ */
+const isClientAhead = (context: ServiceContext, { lastZxidSeen: { epoch, counter } }: ConnectRequest): boolean => {
+  const { zxidHigh, zxidLow } = context.dependencies.tree()
+  if (epoch < context.epoch || (counter === 0 && epoch === context.epoch)) return false
+  return epoch > zxidHigh || (epoch === zxidHigh && counter > zxidLow >>> 0)
+}
+
+const startSession = (context: ServiceContext, connection: Connection): void => {
+  const { sessions, dependencies, settings } = context
+  const why = heapExceeds(dependencies.tree(), settings.prepare.limits)
+  if (why !== undefined) {
+    settings.prepare.refused(why)
+    return closeConnection(context, connection, "no_memory_for_session")
+  }
+  connection.session = sessions.next()
+  connection.stats.session = connection.session
+  context.bySession.set(connection.session, connection)
+  const { timeoutMs } = connection.stats
+  if (context.mode !== "read-only" && !settings.localSessions) return requestSession(context, connection.session, timeoutMs)
+  connection.isLocal = true
+  sessions.beginLocal(connection.session, timeoutMs, dependencies.elapsedMs())
+  openSession(context, connection)
+}
+
+/** The result of a session's move. Its transactions up to `proposed` belong to its earlier connections. */
+export type MoveAnswer = (isValid: boolean, proposed: Zxid) => void
+
+/**
+ * Moves a session to `owner`, which is this server or one of its learners. This fails if the session is not open, or if two clients
+ * share its id, because each of them would close the other's connection. Only earlier versions of zoocheck gave the same id to two clients.
+ *
+ * If servers keep their connections during elections, the answer waits until the move is committed; see holding.ts.
+ */
+export const takeOverSession = (
+  context: ServiceContext,
+  { sessionId, timeoutMs }: SessionTimeout,
+  owner: Owner,
+  answer: MoveAnswer,
+): void => {
+  const { sessions, dependencies, leases } = context
+  const hasMoved = sessions.tracker().owner(sessionId) !== owner
+  const isValid = !dependencies.tree().shared.has(sessionId) && sessions.revalidate(sessionId, owner, timeoutMs, dependencies.elapsedMs())
+  if (!leases.recordsMoves) return answer(isValid, context.proposed)
+  const answerAfter = (zxid: Zxid): void => afterCommit(context, leases.moves, zxid, () => answer(isValid, zxid))
+  if (isValid && hasMoved) recordMove(context, sessionId, answerAfter)
+  else answerAfter(context.proposed)
+}
+
+const resumeSession = (context: ServiceContext, connection: Connection, { sessionId, passwd }: ConnectRequest): void => {
+  const { sessions, dependencies } = context
+  context.counters.resumeRequests += 1
+  // Close the session's former connection, before the password check as in ZooKeeper. The client may have lost the former connection,
+  // although it is still open on this server.
+  const former = context.bySession.get(sessionId)
+  if (former !== undefined) closeConnection(context, former, "client_reconnect")
+  if (!isPassword(sessionId, passwd)) return refuseSession(context, connection, "wrong_password")
+  connection.session = sessionId
+  connection.stats.session = sessionId
+  context.bySession.set(sessionId, connection)
+  const { timeoutMs } = connection.stats
+  const now = dependencies.elapsedMs()
+  if (sessions.isLocal(sessionId)) {
+    connection.isLocal = true
+    sessions.renew(sessionId, timeoutMs, now)
+    return openSession(context, connection)
+  }
+  // Only a leader knows if a global session is open, and a read-only server has no leader.
+  if (context.mode === "read-only") return closeConnection(context, connection, "global_session_in_read_only_mode")
+  if (!ordersTransactions(context)) {
+    const unanswered = (context.revalidating.get(sessionId)?.unanswered ?? 0) + 1
+    context.revalidating.set(sessionId, { connection, unanswered })
+    return dependencies.revalidate({ sessionId, timeoutMs })
+  }
+  takeOverSession(context, { sessionId, timeoutMs }, context.settings.serverId, (isValid, proposed) =>
+    finishMove(context, connection, isValid, proposed),
+  )
+}
+
+const finishMove = (context: ServiceContext, connection: Connection, isValid: boolean, proposed: Zxid): void => {
+  if (connection.phase !== "connecting") return
+  connection.after = proposed
+  if (isValid) openSession(context, connection)
+  else refuseSession(context, connection, "session_expired")
+}
+
+/** Handles the leader's answer to `revalidate`. `proposed` is the leader's last proposal before the answer. */
+export const revalidated = (context: ServiceContext, sessionId: bigint, isValid: boolean, proposed: Zxid): void => {
+  const revalidation = context.revalidating.get(sessionId)
+  if (revalidation === undefined) return
+  const { connection, unanswered } = revalidation
+  // The leader answers in order. Only the last answer is for this connection; earlier ones are for closed connections of the session.
+  if (unanswered > 1) return void context.revalidating.set(sessionId, { connection, unanswered: unanswered - 1 })
+  context.revalidating.delete(sessionId)
+  finishMove(context, connection, isValid, proposed)
+}
+
+/** Asks for the session of a connection, or does so again in a new role. */
+export const beginSession = (context: ServiceContext, connection: Connection): void => {
+  const { greeting: request } = connection
+  if (request === undefined) return
+  if (context.bySession.get(connection.session) === connection) context.bySession.delete(connection.session)
+  if (context.mode === "read-only" && request.readOnly !== true) return closeConnection(context, connection, "not_read_only_client")
+  if (isClientAhead(context, request)) return closeConnection(context, connection, "client_zxid_ahead")
+  // The commit of a new session confirms the leader. A session that stays on its server needs no commit, and so a confirmation.
+  if (context.dependencies.failOver !== undefined)
+    connection.leaseEndsAtMs = request.sessionId === 0n ? context.dependencies.elapsedMs() + leaseMsOf(connection) : 0
+  if (request.sessionId === 0n) startSession(context, connection)
+  else resumeSession(context, connection, request)
+}
+
+/** Handles the first frame of a connection. (Spec: Begin, Connect and LearnEnd in module Sessions.) */
+export const connect = (context: ServiceContext, connection: Connection, reader: Jute.Reader): void => {
+  const request = readConnectRequest(reader)
+  if (Jute.isMalformed(request)) return closeConnection(context, connection, "malformed_connect_request")
+  const kind = request.sessionId !== 0n ? "renewed" : context.settings.localSessions ? "local" : "global"
+  if (!context.throttle(kind, context.dependencies.elapsedMs())) return closeConnection(context, connection, "connection_throttled")
+  const { minSessionTimeoutMs, maxSessionTimeoutMs } = context.settings
+  connection.readOnly = request.readOnly
+  connection.stats.timeoutMs = Math.min(Math.max(request.timeOut, minSessionTimeoutMs), maxSessionTimeoutMs)
+  connection.phase = "connecting"
+  connection.stats.lastCxid = 0
+  // Read no requests until the session is confirmed.
+  connection.transport.pause()
+  connection.greeting = { ...request, passwd: request.passwd.slice() }
+  if (context.hold === undefined) beginSession(context, connection)
+}
+
+// Authentication requests. They are answered immediately, before earlier requests that are still waiting. (Apache:
+// ZooKeeperServer.processPacket, processSasl.)
+
+/** The size of the identities, in bytes. Each request to the leader contains them. */
+const bytesOf = (identities: readonly Identity[]): number =>
+  identities.reduce((sum, { scheme, id }) => sum + 8 + bytesIn(scheme) + bytesIn(id), 0)
+
+/** Adds identities to a connection. Returns false if all identities together exceed the size limit. */
+const addIdentities = (context: ServiceContext, connection: Connection, identities: readonly Identity[]): boolean => {
+  const isNew = ({ scheme, id }: Identity): boolean => connection.identities.every((one) => one.scheme !== scheme || one.id !== id)
+  const all = [...identities.filter(isNew), ...connection.identities]
+  if (all.length === connection.identities.length) return true
+  if (bytesOf(all) > context.settings.identityBytesMax) return false
+  connection.identities = all
+  sendWithheldEvents(context, connection)
+  return true
+}
+
+const rejectClient = (context: ServiceContext, connection: Connection, why: string): void => {
+  context.counters.authFailed += 1
+  closeConnection(context, connection, "auth_failed", why)
+}
+
+/** True if the connection has an identity of a required scheme, or no scheme is required. */
+export const isAdmitted = ({ settings }: ServiceContext, { identities }: Connection): boolean =>
+  settings.requiredSchemes.length === 0 || identities.some(({ scheme }) => settings.requiredSchemes.includes(scheme))
+
+/** Answers an auth request. */
+export const authenticate = (context: ServiceContext, connection: Connection, xid: number, reader: Jute.Reader): void => {
+  const request = readRequest(reader, opCode.auth)
+  const proven =
+    request !== undefined && !Jute.isMalformed(request) && request._tag === "auth"
+      ? context.dependencies.authentication.authenticate(request.scheme, request.auth)
+      : undefined
+  // An error in the reply would end the client's session.
+  if (proven === "wrong ensemble") return rejectClient(context, connection, "the client expects another ensemble")
+  const isAccepted = proven !== undefined && addIdentities(context, connection, proven)
+  beginBareReply(xid, isAccepted ? errorCode.ok : errorCode.authFailed)
+  send(context, connection)
+  if (!isAccepted) rejectClient(context, connection, "its scheme is not enabled, or its credentials are not accepted")
+}
+
+const answerSasl = (context: ServiceContext, connection: Connection, xid: number, answer: SaslAnswer): void => {
+  // An error in the reply would end the client's session.
+  if (typeof answer !== "string" && "interrupted" in answer)
+    return closeConnection(context, connection, "login_interrupted", answer.interrupted)
+  const isAccepted = typeof answer !== "string" && addIdentities(context, connection, answer.identities)
+  writeBuffer(beginBareReply(xid, isAccepted ? errorCode.ok : errorCode.authFailed), isAccepted ? answer.token : null)
+  send(context, connection)
+  if (!isAccepted) rejectClient(context, connection, typeof answer === "string" ? answer : "it has too many identities")
+}
+
+/** Answers one token of a SASL exchange. If SASL is not configured, the response has no token, and the client continues unauthenticated. */
+export const authenticateSasl = (context: ServiceContext, connection: Connection, xid: number, reader: Jute.Reader): void => {
+  const { sasl, ignoredSasl } = context.dependencies.authentication
+  const request = readRequest(reader, opCode.sasl)
+  const token = request !== undefined && !Jute.isMalformed(request) && request._tag === "sasl" ? request.token : undefined
+  if (sasl === undefined) {
+    if (token !== undefined) ignoredSasl?.(token)
+    return answerSasl(context, connection, xid, { token: null, identities: [] })
+  }
+  connection.sasl ??= sasl()
+  const answer = token === undefined ? "it sends an invalid SASL request" : connection.sasl.answer(token)
+  if (typeof answer !== "function") return answerSasl(context, connection, xid, answer)
+  // Later requests wait, because their permissions depend on the answer.
+  connection.awaitsLogin = true
+  connection.transport.pause()
+  answer((later) => {
+    if (connection.phase === "closed") return
+    connection.awaitsLogin = false
+    answerSasl(context, connection, xid, later)
+    continueReading(context, connection)
+  })
+}

@@ -1,0 +1,163 @@
+/** The state of one client connection: session, identities, unanswered requests. (Apache: ServerCnxn, CommitProcessor's queues.) */
+import * as Zxid from "../../base/zxid.ts"
+import type { Identity } from "../prepare/access.ts"
+import type { ConnectRequest } from "../request/connect.ts"
+import { type Reader, readerOf, rewind } from "../wire/jute.ts"
+import { type Writer, clear, writeInt, writerOf, writtenView } from "../wire/jute-writer.ts"
+import type { Withheld } from "./gate.ts"
+import { type ConnectionStats, noLatency } from "./statistics.ts"
+import type { ClientTransport, SaslExchange } from "./dependencies.ts"
+
+/** An unanswered request. */
+export type Pending = {
+  readonly xid: number
+  readonly type: number
+  /** The time of its arrival, in milliseconds of a monotonic clock. */
+  readonly receivedAtMs: number
+  /** The event that the request waits for: its transaction, the leader's answer to a sync, or only the requests before it. */
+  awaits: "commit" | "sync" | "turn"
+  /** The length of the request without its header. */
+  readonly bytes: number
+  /** The reader of a copy of the request, which begins at `from`. Only for requests that are parsed or repeated later. */
+  readonly copy: Reader | undefined
+  readonly from: number
+  /** The indexes of the create2 operations in a multi. */
+  readonly create2Parts: readonly number[]
+}
+
+/** The state of a connection. The service changes it in place. */
+export type Connection = {
+  readonly transport: ClientTransport
+  readonly stats: ConnectionStats
+  /** new: no request yet; connecting: a session was requested; open: the session is confirmed; closed: no more responses. */
+  phase: "new" | "connecting" | "open" | "closed"
+  session: bigint
+  /** True if only this server knows the session. */
+  isLocal: boolean
+  /**
+   * True if the client accepts a read-only server. Undefined for old clients, whose connect requests and connect responses do not have this
+   * field.
+   */
+  readOnly: boolean | undefined
+  identities: readonly Identity[]
+  sasl: SaslExchange | undefined
+  /** True while a token is being checked. The transport is paused meanwhile. */
+  awaitsLogin: boolean
+  /**
+   * Transactions of the session up to this zxid belong to requests of its earlier connections. Clients can use the numbers of these requests again, so a new
+   * request could otherwise get the result of an old one.
+   */
+  after: Zxid.Zxid
+  /** Queued requests, oldest first. The first `pendingFrom` entries are already answered. */
+  pending: Pending[]
+  pendingFrom: number
+  /**
+   * The tick in which the session expires if no further request arrives. If a renewal results in the same tick, the server that expires the
+   * session need not record the renewal.
+   */
+  touchedTick: number
+  /** True while too many requests are unanswered. */
+  paused: boolean
+  /** The first request, until the session is confirmed. */
+  greeting: ConnectRequest | undefined
+  /** The last time at which this server has renewed the session. */
+  renewedAtMs: number
+  /** The time until which the client may get output; infinite if it needs no lease. See gate.ts. */
+  leaseEndsAtMs: number
+  withheld: Withheld | undefined
+}
+
+/** Creates the state of a new connection. */
+export const newConnection = (transport: ClientTransport, nowOnWallMs: number): Connection => ({
+  transport,
+  stats: {
+    address: transport.address,
+    port: transport.port,
+    establishedAtMs: nowOnWallMs,
+    session: 0n,
+    timeoutMs: 0,
+    received: 0,
+    sent: 0,
+    outstanding: 0,
+    lastOperation: "NA",
+    lastCxid: -1,
+    lastZxidHigh: -1,
+    lastZxidLow: -1,
+    lastResponseAtMs: 0,
+    latency: noLatency(),
+  },
+  phase: "new",
+  session: 0n,
+  isLocal: false,
+  readOnly: undefined,
+  identities: transport.identities,
+  sasl: undefined,
+  awaitsLogin: false,
+  after: Zxid.zero,
+  pending: [],
+  pendingFrom: 0,
+  touchedTick: -1,
+  paused: false,
+  greeting: undefined,
+  renewedAtMs: Number.NEGATIVE_INFINITY,
+  leaseEndsAtMs: Number.POSITIVE_INFINITY,
+  withheld: undefined,
+})
+
+/** The oldest unanswered request. */
+export const firstPending = ({ pending, pendingFrom }: Connection): Pending | undefined => pending[pendingFrom]
+
+const nothing = readerOf(new Uint8Array(0))
+
+/** A reader at the start of a request. It has no bytes if the request was not copied. */
+export const readerOfCopy = ({ copy, from, bytes }: Pending): Reader => {
+  if (copy === undefined) return nothing
+  rewind(copy, from, from + bytes)
+  return copy
+}
+
+/** True if every request is answered. */
+export const isIdle = ({ pending, pendingFrom }: Connection): boolean => pendingFrom === pending.length
+
+/** The least number of answered requests for which the others are copied to a new array. */
+const answeredMin = 1024
+
+/**
+ * Removes the oldest unanswered request. This takes constant time on average, because the other requests are copied only when at
+ * least half of the array is unused.
+ */
+export const shiftPending = (connection: Connection): void => {
+  connection.pendingFrom += 1
+  if (connection.pendingFrom === connection.pending.length) {
+    connection.pending = []
+    connection.pendingFrom = 0
+  } else if (connection.pendingFrom >= answeredMin && 2 * connection.pendingFrom >= connection.pending.length) {
+    connection.pending = connection.pending.slice(connection.pendingFrom)
+    connection.pendingFrom = 0
+  }
+}
+
+const lengthBytes = 4
+
+const frameBytes = 4096
+
+/** The maximum size of the buffer that is kept for the next frame, in bytes. A larger buffer is replaced. */
+const frameBytesKept = 4 * 1024 * 1024
+
+/** The buffer for all frames to clients, which are written one after the other. */
+const frame = writerOf(frameBytes)
+
+/** Starts a frame. Write its fields into the returned writer. */
+export const beginFrame = (): Writer => {
+  if (frame.bytes.length > frameBytesKept) Object.assign(frame, writerOf(frameBytes))
+  clear(frame)
+  writeInt(frame, 0)
+  return frame
+}
+
+/** Fills in the length prefix of the frame that was started last. The result is valid until the next frame begins. */
+export const endFrame = (): Uint8Array => {
+  const bytes = writtenView(frame)
+  frame.view.setInt32(0, bytes.length - lengthBytes)
+  return bytes
+}

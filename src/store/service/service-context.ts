@@ -1,0 +1,234 @@
+/** State and functions that all parts of the service share. */
+import type { Zxid } from "../../base/zxid.ts"
+import type { Preparation } from "../prepare/prepare.ts"
+import type { Tree } from "../tree/tree.ts"
+import type { Gate } from "./gate.ts"
+import type { Hold } from "./holding.ts"
+import type { Leases } from "./leases.ts"
+import type { MemberChange } from "./ordering.ts"
+import type { CopyRequest } from "./requests.ts"
+import type { Watches } from "./watch/watches.ts"
+import { beginFrame, type Connection, endFrame, type Pending } from "./connection.ts"
+import { type Counters, countLatency, countResponse, type Mode } from "./statistics.ts"
+import type { SessionRegistry } from "./session-registry.ts"
+import type { ServiceDependencies, Settings } from "./dependencies.ts"
+import type { Throttle } from "./throttle.ts"
+import { writeReplyHeader } from "../request/reply.ts"
+import type { Writer } from "../wire/jute-writer.ts"
+
+/** The state of the service. */
+export type ServiceContext = {
+  readonly throttle: Throttle
+  readonly settings: Settings
+  readonly dependencies: ServiceDependencies
+  /** Undefined while no clients are served. */
+  mode: Mode | undefined
+  /** The epoch of the current role; 0 on a standalone server. */
+  epoch: number
+  /** Undefined unless the server keeps its connections between two roles. */
+  hold: Hold | undefined
+  /** True if the process is about to end, and reads no more requests. */
+  isStopping: boolean
+  /** True while the server has no working leader, and expects none soon. */
+  isCutOff: boolean
+  readonly gate: Gate
+  leases: Leases
+  readonly connections: Set<Connection>
+  /** The connection of each session that is connected to this server. */
+  readonly bySession: Map<bigint, Connection>
+  readonly watches: Watches<Connection>
+  readonly counters: Counters
+  readonly sessions: SessionRegistry
+  readonly preparation: Preparation
+  readonly copyRequest: CopyRequest
+  /** The number of unanswered requests on all connections. */
+  outstanding: number
+  /** The total size of the unanswered requests on all connections, in bytes. */
+  outstandingBytes: number
+  /**
+   * Writes whose connection closed before their transactions were applied, by session, oldest first. Without this record, the service could
+   * mistake such a transaction for the result of a later write, if the session's next connection uses the same xid.
+   */
+  readonly abandoned: Map<bigint, Pending[]>
+  /**
+   * Sessions that the leader has not confirmed yet, each with its newest connection. `unanswered` is the number of REVALIDATE requests for
+   * the session that the leader has not answered.
+   */
+  readonly revalidating: Map<bigint, { readonly connection: Connection; readonly unanswered: number }>
+  /**
+   * Syncs that were sent to the leader and are not answered yet, oldest first. Each function is called with true when the leader has answered, and
+   * with false if the role ends before.
+   */
+  readonly syncs: ((isAnswered: boolean) => void)[]
+  /** The unfinished request of this server itself. */
+  ordered: { readonly cxid: number; readonly done: (outcome: OrderOutcome) => void } | undefined
+  /** The zxid of the last transaction that this server has proposed in its current role; zero if there is none. */
+  proposed: Zxid
+  /** Unfinished reconfig requests, by session, on the server that orders transactions. */
+  readonly memberChanges: Map<bigint, MemberChange>
+  /** Syncs of learners, in order. Each waits until the transaction `after` is committed. */
+  learnerSyncs: { readonly learner: number; readonly after: Zxid }[]
+  /** Connections that are paused because too many requests are unanswered. */
+  readonly pausedConnections: Set<Connection>
+}
+
+/**
+ * The end of a request of the server itself. `decided`: its transaction is applied, which can be an error. `unsupported`: the leader does not know
+ * such requests. `ended`: this server no longer has the same role.
+ */
+export type OrderOutcome = "decided" | "unsupported" | "ended"
+
+/** True if this server orders transactions itself. */
+export const ordersTransactions = ({ mode }: ServiceContext): boolean => mode === "leader" || mode === "standalone"
+
+/** Counts a new unanswered request. Above the limits, the connection is paused until `resumeReading`. */
+export const addOutstanding = (context: ServiceContext, connection: Connection, { bytes }: Pending): void => {
+  const { outstandingMax, outstandingBytesMax } = context.settings
+  context.outstanding += 1
+  context.outstandingBytes += bytes
+  if ((context.outstanding <= outstandingMax && context.outstandingBytes <= outstandingBytesMax) || connection.paused) return
+  connection.paused = true
+  context.pausedConnections.add(connection)
+  connection.transport.pause()
+}
+
+/** Subtracts a request from the number and size of unanswered requests, after it was answered or dropped. */
+export const removeOutstanding = (context: ServiceContext, { bytes }: Pending): void => {
+  context.outstanding -= 1
+  context.outstandingBytes -= bytes
+}
+
+/** The server stops reading a connection while this many bytes of its output are withheld. */
+export const withheldBytesPaused = 65_536
+
+/** Reads a connection again, unless another reason against it remains. */
+export const continueReading = (
+  { hold, isStopping }: ServiceContext,
+  { phase, paused, awaitsLogin, withheld, transport }: Connection,
+): void => {
+  if (awaitsLogin || isStopping) return
+  if (phase === "open" && hold === undefined && !paused && (withheld?.bytes ?? 0) < withheldBytesPaused) transport.resume()
+}
+
+/** Resumes the paused connections once the unanswered requests are below half of the limits. */
+export const resumeReading = (context: ServiceContext): void => {
+  const { outstandingMax, outstandingBytesMax } = context.settings
+  if (
+    context.pausedConnections.size === 0 ||
+    context.outstanding > outstandingMax / 2 ||
+    context.outstandingBytes > outstandingBytesMax / 2
+  )
+    return
+  for (const connection of context.pausedConnections) {
+    connection.paused = false
+    continueReading(context, connection)
+  }
+  context.pausedConnections.clear()
+}
+
+/** Drops the requests of a closed connection. Its writes still count as unanswered until their transactions are applied. */
+const abandon = (context: ServiceContext, { session, pending, pendingFrom }: Connection): void => {
+  const left = pending.slice(pendingFrom)
+  const writes = left.filter(({ awaits }) => awaits === "commit")
+  if (writes.length > 0) context.abandoned.set(session, [...(context.abandoned.get(session) ?? []), ...writes])
+  for (const one of left) if (one.awaits !== "commit") removeOutstanding(context, one)
+}
+
+/**
+ * Returns true if the transaction with this session and xid is the result of a write whose connection has closed. In this case, also
+ * removes the write from `abandoned`. (Apache: CommitProcessor, whose queues outlive connections.)
+ */
+export const isAbandoned = (context: ServiceContext, session: bigint, xid: number): boolean => {
+  const writes = context.abandoned.get(session)
+  const oldest = writes?.[0]
+  if (writes === undefined || oldest?.xid !== xid) return false
+  writes.shift()
+  if (writes.length === 0) context.abandoned.delete(session)
+  removeOutstanding(context, oldest)
+  resumeReading(context)
+  return true
+}
+
+/**
+ * Removes the record of an ended session's abandoned writes, and no longer counts them as unanswered. The record is only needed while the
+ * session can have another connection.
+ */
+export const forgetAbandoned = (context: ServiceContext, session: bigint): void => {
+  for (const write of context.abandoned.get(session) ?? []) removeOutstanding(context, write)
+  context.abandoned.delete(session)
+  resumeReading(context)
+}
+
+/** The reasons for closing a connection that the last answer tells the client. */
+const reasonsWithAnswer: ReadonlySet<string> = new Set([
+  "client_closed_session",
+  "auth_failed",
+  "authentication_required",
+  "unknown_operation",
+])
+
+/** Closes a connection after all queued data is sent, and removes its state. (Spec: Break in module Sessions.) */
+export const closeConnection = (context: ServiceContext, connection: Connection, reason: string, why?: string): void => {
+  if (connection.phase === "closed") return
+  const isRefused = connection.phase === "connecting" || reasonsWithAnswer.has(reason)
+  connection.phase = "closed"
+  context.gate.forget(connection, isRefused)
+  context.connections.delete(connection)
+  context.pausedConnections.delete(connection)
+  if (context.bySession.get(connection.session) === connection) context.bySession.delete(connection.session)
+  context.watches.forget(connection)
+  abandon(context, connection)
+  connection.pending = []
+  connection.pendingFrom = 0
+  resumeReading(context)
+  context.counters.closed.set(reason, (context.counters.closed.get(reason) ?? 0) + 1)
+  connection.transport.close(reason, why)
+}
+
+/** Starts a response with the tree's last zxid in its header. Write the body into the returned writer. */
+export const beginReply = (tree: Tree, xid: number, err = 0): Writer => {
+  const writer = beginFrame()
+  writeReplyHeader(writer, xid, tree.zxidHigh, tree.zxidLow, err)
+  return writer
+}
+
+/** Starts a response to auth or sasl, which has zxid 0. */
+export const beginBareReply = (xid: number, err: number): Writer => {
+  const writer = beginFrame()
+  writeReplyHeader(writer, xid, 0, 0, err)
+  return writer
+}
+
+/** The length prefix of a frame. */
+const lengthBytes = 4
+
+/** Sends the frame that was started last. `isAnswer` is false for a watch event. */
+export const send = (context: ServiceContext, connection: Connection, isAnswer = true): void => {
+  const frame = endFrame()
+  const bytes = frame.length
+  connection.stats.sent += 1
+  context.gate.send(connection, frame, isAnswer)
+  context.counters.sent += 1
+  context.counters.bytesSent += bytes
+  countResponse(context.counters, bytes - lengthBytes)
+}
+
+/** Records the latency of a response, and the session's last xid and zxid. */
+export const countAnswer = (
+  context: ServiceContext,
+  connection: Connection,
+  tree: Tree,
+  xid: number,
+  receivedAtMs: number,
+  isWrite: boolean,
+): void => {
+  const tookMs = Math.round(context.dependencies.elapsedMs() - receivedAtMs)
+  const { stats } = connection
+  countLatency(context.counters.latency, tookMs)
+  countLatency(isWrite ? context.counters.updateLatency : context.counters.readLatency, tookMs)
+  countLatency(stats.latency, tookMs)
+  stats.lastCxid = xid
+  stats.lastZxidHigh = tree.zxidHigh
+  stats.lastZxidLow = tree.zxidLow
+  stats.lastResponseAtMs = context.dependencies.wallClockMs()
+}

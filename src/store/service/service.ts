@@ -1,0 +1,457 @@
+/**
+ * Serves clients while the server has a role: connections, sessions, ordered requests, watches. The service runs in one
+ * thread, and every call completes synchronously. Responses to writes and syncs follow later: a write waits until its transaction is
+ * applied, and a sync waits for the leader's answer. (Apache: ZooKeeperServer and its request processors.)
+ *
+ *     frame ──► read ────────────────────────────► response
+ *           └─► write ──► propose or forward … applied ──► watch events, response, reads queued behind the write
+ */
+import * as Zxid from "../../base/zxid.ts"
+import { preparationOf } from "../prepare/prepare.ts"
+import { opCode, restoreOp } from "../request/request.ts"
+import { adoptTtlNodesOf353 } from "../tree/owner.ts"
+import { containerRemoval, ownerlessRemoval } from "./node-removal.ts"
+import { answerReady, dequeue, receivePing, receiveRequest, requestCopies } from "./requests.ts"
+import { countChanges, type Mode, noCounters, type ServiceStatus, serviceStatusOf, shortNames } from "./statistics.ts"
+import { errorCode } from "../request/error-code.ts"
+import type { RestoringRequest } from "../request/restoring.ts"
+import { type Applied, lastZxid, sessionOf, zxidOf } from "../tree/apply.ts"
+import { txnType } from "../tree/txn.ts"
+import type { Tree } from "../tree/tree.ts"
+import { watchesOf } from "./watch/watches.ts"
+import * as Jute from "../wire/jute.ts"
+import type { ForwardedRequest, SessionTimeout } from "../wire/quorum-packet-data.ts"
+import {
+  authenticate,
+  authenticateSasl,
+  connect,
+  isAdmitted,
+  type MoveAnswer,
+  openSession,
+  revalidated,
+  takeOverSession,
+} from "./connecting.ts"
+import { auditDeletions, auditWrite } from "./auditing.ts"
+import { answerCommit } from "./commits.ts"
+import { type Connection, firstPending, newConnection } from "./connection.ts"
+import { gateOf } from "./gate.ts"
+import { beginHold, canContinue, closeAll, endHold } from "./holding.ts"
+import { confirmRenewals, leadConfirmed, noLeases, probeAnswered, probeSession, releaseWaiters, whenConfirmed } from "./leases.ts"
+import { cutOff, owesAnswers, stopReading } from "./leaving.ts"
+import { continueMemberChange, moveXid, orderRequest, parseWrite } from "./ordering.ts"
+import { endOwn, leaveOwn, orderForLearner, orderOwn, syncSelf } from "./own-requests.ts"
+import {
+  beginReply,
+  closeConnection,
+  continueReading,
+  countAnswer,
+  forgetAbandoned,
+  isAbandoned,
+  type OrderOutcome,
+  ordersTransactions,
+  type ServiceContext,
+  send,
+  withheldBytesPaused,
+} from "./service-context.ts"
+import { sessionRegistryOf } from "./session-registry.ts"
+import type { ClientTransport, ServiceDependencies, Settings } from "./dependencies.ts"
+import { throttleOf } from "./throttle.ts"
+import { sendEvents } from "./watching.ts"
+
+/** The callbacks of one client's transport. */
+export type Client = {
+  /** Handles the frame in `bytes.subarray(from, to)`, without its length prefix. The service does not keep the array. */
+  readonly frame: (bytes: Uint8Array, from: number, to: number) => void
+  /**
+   * Renews the session, because the client is alive. Called when a request has arrived but must wait, and when the client reads responses
+   * while the server has stopped reading its requests.
+   */
+  readonly heard: () => void
+  /** Handles the end of the connection, unless the service has closed it. */
+  readonly ended: () => void
+}
+
+export type Service = {
+  /**
+   * Accepts a connection. Returns undefined while no clients are served. The client port then calls this function again when the client's
+   * first request arrives, and closes the connection if the result is still undefined.
+   */
+  readonly accept: (transport: ClientTransport) => Client | undefined
+  /** Starts to serve clients in a role and an epoch; the epoch is 0 on a standalone server. */
+  readonly serve: (mode: Mode, epoch: number) => void
+  /** Ends the role: closes all connections and drops all outstanding requests. */
+  readonly stop: () => void
+  /** Ends the role, but holds the connections for the next one if that is possible. */
+  readonly suspend: () => void
+  /** Reads no more requests, and accepts no connection, because the process is about to end. */
+  readonly stopReading: () => void
+  /** True while a request that was read has no answer, in a role. */
+  readonly owesAnswers: () => boolean
+  /** Disconnects and refuses clients while this server has no working leader, so that they keep their sessions elsewhere. */
+  readonly cutOff: (isCutOff: boolean) => void
+  /** Must be called when the log was truncated or replaced, because the answers that wait for the next role may then be wrong. */
+  readonly treeReplaced: () => void
+  /** On a leader: handles the answer to `confirmLead`. */
+  readonly leadConfirmed: () => void
+  /**
+   * Sends the watch events and answers for a transaction. Must be called with each result of the tree's `apply`, before any other call of
+   * the service, so that no client reads a change before its event.
+   */
+  readonly applied: (result: Applied) => void
+  /**
+   * Expires sessions, and deletes unused containers, expired TTL nodes and ephemeral nodes without an owner. Must be called at every tick.
+   */
+  readonly tick: () => void
+  /** On a leader: handles a request that a learner forwarded for one of its clients. */
+  readonly forwarded: (learner: number, request: ForwardedRequest) => void
+  /** On a leader: drops the syncs of a disconnected learner. The learner expects no answers to them after it reconnects. */
+  readonly learnerLeft: (learner: number) => void
+  /** On a leader: renews sessions that a learner reported as active. */
+  readonly touched: (sessions: readonly SessionTimeout[]) => void
+  /** On a leader: moves a session to the learner that asked, if the session is open. The answer comes now or later, unless the role ends. */
+  readonly revalidate: (learner: number, session: SessionTimeout, answer: MoveAnswer) => void
+  /** On a learner: returns the sessions that were active since the last call. Must be called for each PING of the leader. */
+  readonly takeTouched: () => readonly SessionTimeout[]
+  /**
+   * On a learner: disconnects the clients whose sessions may expire soon, because the leader has not asked for them. They can still keep their
+   * sessions on another server. Also ends a hold that lasts too long. Must be called several times in each tick.
+   */
+  readonly releaseUnreported: () => void
+  /**
+   * On a learner: handles the leader's answer to `revalidate`. `proposed` is the zxid of the leader's last proposal before the answer; zero
+   * or omitted if the learner does not know it.
+   */
+  readonly revalidated: (session: bigint, isValid: boolean, proposed?: Zxid.Zxid) => void
+  /** On a learner: handles the leader's answer to the oldest sync. */
+  readonly synced: () => void
+  /** Orders a request of the server itself, which needs no permissions, and calls `done` at its end. There must be no other one. */
+  readonly order: (request: RestoringRequest, done: (outcome: OrderOutcome) => void) => void
+  /** Calls `done` when all transactions are applied that were committed before this call. Its argument is false if the role ends first. */
+  readonly sync: (done: (isSynced: boolean) => void) => void
+  readonly status: ServiceStatus
+}
+
+const headerBytes = 8
+
+/** The limit for the withheld output of all connections, in bytes. Above it, a connection with much output is closed. */
+const withheldBytesMax = 2 ** 26
+
+/** Forgets everything that belongs to the role, except the connections. */
+const endRole = (context: ServiceContext): void => {
+  context.mode = undefined
+  context.leases = noLeases()
+  context.revalidating.clear()
+  leaveOwn(context)
+  context.learnerSyncs.length = 0
+  context.proposed = Zxid.zero
+  context.memberChanges.clear()
+  context.preparation.forget()
+}
+
+/** Creates a service that does not serve clients yet. */
+export const serviceOf = (settings: Settings, dependencies: ServiceDependencies): Service => {
+  const counters = noCounters()
+  const context: ServiceContext = {
+    throttle: throttleOf(settings.throttle, settings.serverId),
+    settings,
+    dependencies,
+    mode: undefined,
+    epoch: 0,
+    hold: undefined,
+    isStopping: false,
+    isCutOff: false,
+    gate: gateOf({
+      elapsedMs: dependencies.elapsedMs,
+      renew: (connection) => void renewSession(connection),
+      confirm: (done) => confirmRenewals(context, done),
+      changed: (connection, totalBytes) => {
+        if (connection.withheld === undefined) return continueReading(context, connection)
+        if (connection.withheld.bytes < withheldBytesPaused) return
+        if (totalBytes > withheldBytesMax) closeConnection(context, connection, "too_much_withheld")
+        else connection.transport.pause()
+      },
+    }),
+    leases: noLeases(),
+    connections: new Set(),
+    bySession: new Map(),
+    watches: watchesOf<Connection>(),
+    counters,
+    sessions: sessionRegistryOf(settings, dependencies.wallClockMs),
+    preparation: preparationOf(dependencies.tree, settings.prepare, counters.quotaErrors),
+    copyRequest: requestCopies(settings.lengthMax),
+    outstanding: 0,
+    outstandingBytes: 0,
+    abandoned: new Map(),
+    revalidating: new Map(),
+    syncs: [],
+    ordered: undefined,
+    proposed: Zxid.zero,
+    memberChanges: new Map(),
+    learnerSyncs: [],
+    pausedConnections: new Set(),
+  }
+  const { sessions } = context
+
+  /** Renews the session of a connection. Returns the current time, so that the caller does not read the clock again. */
+  const renewSession = (connection: Connection): number => {
+    const now = dependencies.elapsedMs()
+    connection.renewedAtMs = now
+    const tick = Math.floor((now + connection.stats.timeoutMs) / settings.tickTimeMs)
+    // On the server that expires the session, a second renewal within a tick has no effect. A learner must record each
+    // request, because it clears its list of active sessions at every PING.
+    if (tick === connection.touchedTick && ordersTransactions(context)) return now
+    connection.touchedTick = tick
+    sessions.renew(connection.session, connection.stats.timeoutMs, now)
+    return now
+  }
+
+  const request = (connection: Connection, reader: Jute.Reader): void => {
+    const xid = Jute.readInt(reader, "xid")
+    const type = Jute.readInt(reader, "type")
+    connection.stats.lastOperation = shortNames[type] ?? "NA"
+    const now = renewSession(connection)
+    context.gate.heard(connection)
+    if (type === opCode.auth) return authenticate(context, connection, xid, reader)
+    if (type === opCode.sasl) return authenticateSasl(context, connection, xid, reader)
+    if (!isAdmitted(context, connection)) {
+      beginReply(dependencies.tree(), xid, errorCode.sessionClosedRequireSaslAuth)
+      send(context, connection)
+      return closeConnection(context, connection, "authentication_required")
+    }
+    if (type === opCode.ping) receivePing(context, connection, xid, now)
+    else receiveRequest(context, connection, { xid, type, receivedAtMs: now }, reader)
+  }
+
+  /** One reader is reused for all frames of a buffer. */
+  let reader = Jute.readerOf(new Uint8Array(0), 0, 0, settings.lengthMax)
+
+  const frame = (connection: Connection, bytes: Uint8Array, from: number, to: number): void => {
+    if (connection.phase === "closed") return
+    counters.received += 1
+    counters.bytesReceived += to - from
+    connection.stats.received += 1
+    if (reader.bytes === bytes) Jute.rewind(reader, from, to)
+    else reader = Jute.readerOf(bytes, from, to, settings.lengthMax)
+    if (connection.phase === "new") {
+      counters.connectRequests += 1
+      return connect(context, connection, reader)
+    }
+    if (to - from < headerBytes) return closeConnection(context, connection, "malformed_request")
+    counters.requests += 1
+    request(connection, reader)
+  }
+
+  const addSession = (session: bigint, timeoutMs: number): void => {
+    sessions.add(session, timeoutMs, dependencies.elapsedMs())
+    const connection = context.bySession.get(session)
+    if (connection?.phase === "connecting" && connection.greeting?.sessionId === 0n) openSession(context, connection)
+  }
+
+  /** Answers a write, and the requests that waited for it. */
+  const answer = (connection: Connection, tree: Tree, result: Applied): void => {
+    const { txn } = result
+    const pending = firstPending(connection)
+    // The answer to the sync is lost with the leader. The reads after it must not see this write, but the tree contains it already.
+    if (pending?.awaits === "sync" && context.hold !== undefined) return closeConnection(context, connection, "server_stops_serving")
+    if (pending?.awaits !== "commit" || pending.xid !== txn.cxid) return
+    if (connection.after !== Zxid.zero && Zxid.compare(zxidOf(txn), connection.after) <= 0) return
+    dequeue(context, connection, pending)
+    const { body } = txn
+    // The session has moved: the client continues on its other connection.
+    if (body.type === txnType.error && body.err === errorCode.sessionMoved) return closeConnection(context, connection, "session_moved")
+    answerCommit(context, connection, tree, pending, result)
+    auditWrite(context, connection, pending, result)
+    countAnswer(context, connection, tree, pending.xid, pending.receivedAtMs, true)
+    if (pending.type === opCode.closeSession) closeConnection(context, connection, "client_closed_session")
+    else answerReady(context, connection)
+  }
+
+  /** Answers the learners' syncs that wait only for transactions up to `zxid`, which is the last applied one. */
+  const answerLearnerSyncs = (zxid: Zxid.Zxid): void => {
+    for (
+      let oldest = context.learnerSyncs[0];
+      oldest !== undefined && Zxid.compare(oldest.after, zxid) <= 0;
+      oldest = context.learnerSyncs[0]
+    ) {
+      context.learnerSyncs.shift()
+      dependencies.answerSync(oldest.learner)
+    }
+  }
+
+  /** Sends the watch events of a transaction, and then the answers that wait for it. (Spec: Apply in module Sessions.) */
+  const applied = (result: Applied): void => {
+    // A server that has ended its role applies the rest of its log.
+    if (context.mode === undefined && context.hold === undefined) return
+    if (dependencies.failOver !== undefined) context.gate.setTime(dependencies.elapsedMs())
+    const { bytes, txn } = result
+    const { body, failed } = txn
+    sendEvents(context, result)
+    if (body.type === txnType.closeSession) auditDeletions(context, result)
+    if (ordersTransactions(context)) {
+      const zxid = zxidOf(txn)
+      context.preparation.applied(zxid)
+      answerLearnerSyncs(zxid)
+    }
+    const session = sessionOf(txn)
+    countChanges(counters.writeTraffic, bytes, body, failed)
+    if (body.type === txnType.createSession) addSession(session, body.timeOut)
+    else {
+      const ends = body.type === txnType.closeSession
+      if (ends) sessions.remove(session)
+      const wasAbandoned = context.abandoned.size > 0 && isAbandoned(context, session, txn.cxid)
+      const connection = context.bySession.get(session)
+      if (connection !== undefined) {
+        if (!wasAbandoned) answer(connection, dependencies.tree(), result)
+        // The session was closed without a request on this connection: it has expired.
+        if (ends) closeConnection(context, connection, "session_expired")
+        else if (txn.cxid === moveXid && connection.phase === "open" && Zxid.compare(zxidOf(txn), connection.after) > 0)
+          closeConnection(context, connection, "session_moved")
+      }
+    }
+    if (context.ordered !== undefined) endOwn(context, session, txn.cxid, body)
+    if (body.type === txnType.closeSession && context.abandoned.size > 0) forgetAbandoned(context, session)
+    if (context.memberChanges.size > 0) continueMemberChange(context, zxidOf(txn))
+    const { confirmed, moves } = context.leases
+    if (moves.length > 0) releaseWaiters(moves, zxidOf(txn))
+    if (confirmed.length > 0) releaseWaiters(confirmed, zxidOf(txn))
+  }
+
+  /** Ends the sessions whose clients were silent for too long. (Spec: Expire in module Sessions.) */
+  const expireSessions = (): void => {
+    if (context.mode === undefined) return
+    // Requests may be waiting in a paused connection, so its session stays active.
+    for (const connection of context.pausedConnections) renewSession(connection)
+    const { global, local } = sessions.expire(dependencies.elapsedMs())
+    counters.sessionsExpired += global.length + local.length
+    for (const session of global)
+      orderRequest(context, { session, cxid: 0, owner: "server", identities: [], request: { _tag: "closeSession" } })
+    if (global.length > 0) context.leases.lastExpiry = context.proposed
+    for (const session of local) {
+      sessions.endLocal(session)
+      const connection = context.bySession.get(session)
+      if (connection !== undefined) closeConnection(context, connection, "session_expired")
+    }
+  }
+
+  /** The time at which this learner has last reported its sessions, or has begun to serve. */
+  let reportedAtMs = 0
+
+  const releaseUnreported = (): void => {
+    if (context.hold !== undefined && dependencies.elapsedMs() >= context.hold.endsAtMs) closeAll(context)
+    if (context.mode !== "follower" && context.mode !== "observer") return
+    const silentMs = dependencies.elapsedMs() - reportedAtMs
+    if (silentMs <= settings.tickTimeMs) return
+    for (const connection of context.bySession.values()) {
+      const { timeoutMs } = connection.stats
+      // The last report that has reached the leader can be half a tick older. Clients give up a silent server after two thirds of their timeout,
+      // and an earlier limit would disconnect more of them than ZooKeeper does while a link loses packets.
+      if (connection.phase === "open" && !connection.isLocal && silentMs > Math.max(timeoutMs - settings.tickTimeMs, (2 * timeoutMs) / 3))
+        closeConnection(context, connection, "leader_silent")
+    }
+  }
+
+  const removeContainers = containerRemoval(context)
+  const removeOwnerless = ownerlessRemoval(context)
+
+  /** Handles a request that a learner has forwarded. (Spec: AnswerSync in module Sessions.) */
+  const forwarded = (learner: number, { sessionId, cxid, opcode, request: body, authinfo }: ForwardedRequest): void => {
+    if (!ordersTransactions(context)) return
+    if (opcode === opCode.sync) {
+      context.learnerSyncs.push({ learner, after: context.proposed })
+      return answerLearnerSyncs(lastZxid(dependencies.tree()))
+    }
+    const bodyReader = Jute.readerOf(body, 0, body.length, settings.lengthMax)
+    if (opcode === restoreOp) return orderForLearner(context, learner, cxid, bodyReader)
+    const parsed =
+      opcode === opCode.createSession
+        ? ({ _tag: "createSession", timeOut: Jute.readInt(bodyReader, "timeOut") } as const)
+        : parseWrite(bodyReader, opcode)
+    orderRequest(context, { session: sessionId, cxid, owner: learner, identities: authinfo ?? [], request: bodyReader.failure ?? parsed })
+  }
+
+  const stop = (): void => {
+    context.mode = undefined
+    closeAll(context)
+    endRole(context)
+  }
+
+  return {
+    accept: (transport) => {
+      if ((context.mode === undefined && context.hold === undefined) || context.isStopping || context.isCutOff) return undefined
+      const connection = newConnection(transport, dependencies.wallClockMs())
+      context.connections.add(connection)
+      return {
+        frame: (bytes, from, to) => frame(connection, bytes, from, to),
+        heard: () => {
+          if (connection.phase !== "open") return
+          renewSession(connection)
+          context.gate.heard(connection)
+        },
+        // Clients that send four-letter words never ask for a session.
+        ended: () => closeConnection(context, connection, connection.phase === "new" ? "left_without_session" : "client_left"),
+      }
+    },
+    serve: (mode, epoch) => {
+      const continues = canContinue(context, mode, epoch)
+      if (context.hold !== undefined && !continues) closeAll(context)
+      context.mode = mode
+      context.epoch = epoch
+      context.isCutOff = false
+      reportedAtMs = dependencies.elapsedMs()
+      context.preparation.forget()
+      if (settings.ttlOf353Enabled) adoptTtlNodesOf353(dependencies.tree())
+      sessions.begin(ordersTransactions(context), dependencies.tree().sessions, dependencies.elapsedMs(), continues)
+      if (dependencies.failOver !== undefined && mode === "leader") context.leases.recordsMoves = true
+      // The answer shows if the leader records moves.
+      else if (dependencies.failOver !== undefined && mode !== "read-only") confirmRenewals(context, () => undefined)
+      endHold(context)
+    },
+    stop,
+    suspend: () => {
+      if (context.mode === undefined) return
+      beginHold(context)
+      if (context.hold === undefined) stop()
+      else endRole(context)
+    },
+    stopReading: () => stopReading(context),
+    owesAnswers: () => owesAnswers(context),
+    cutOff: (isCutOff) => cutOff(context, isCutOff),
+    treeReplaced: () => (context.hold === undefined ? undefined : closeAll(context)),
+    leadConfirmed: () => leadConfirmed(context),
+    applied,
+    tick: () => {
+      expireSessions()
+      removeContainers()
+      removeOwnerless()
+    },
+    forwarded,
+    learnerLeft: (learner) => {
+      context.learnerSyncs = context.learnerSyncs.filter((one) => one.learner !== learner)
+    },
+    touched: (touched) => sessions.renewReported(touched, dependencies.elapsedMs()),
+    revalidate: (learner, session, respond) => {
+      const isProbe = session.sessionId === probeSession
+      if (!isProbe) counters.revalidations += 1
+      if (isProbe && context.leases.recordsMoves) whenConfirmed(context, () => respond(true, Zxid.zero))
+      else if (ordersTransactions(context)) takeOverSession(context, session, learner, respond)
+      else respond(false, Zxid.zero)
+    },
+    takeTouched: () => {
+      reportedAtMs = dependencies.elapsedMs()
+      return sessions.takeTouched()
+    },
+    releaseUnreported,
+    revalidated: (session, isValid, proposed = Zxid.zero) => {
+      if (session === probeSession) return probeAnswered(context, isValid)
+      context.gate.setTime(dependencies.elapsedMs())
+      revalidated(context, session, isValid, proposed)
+    },
+    synced: () => {
+      context.gate.setTime(dependencies.elapsedMs())
+      context.syncs.shift()?.(true)
+    },
+    order: (restoring, done) => orderOwn(context, restoring, done),
+    sync: (done) => syncSelf(context, done),
+    status: serviceStatusOf(context),
+  }
+}

@@ -1,0 +1,397 @@
+/**
+ * Reads the entries of a log, and reports the position and the reason of their end. (Apache: FileTxnLog.FileTxnIterator.) Accepts any
+ * bytes: the first invalid entry ends the log, and the result describes its defect.
+ */
+import type { Zxid } from "../../base/zxid.ts"
+import { type Input, readBytes, type Reading } from "../wire/input.ts"
+import { adler32 } from "./adler32.ts"
+import {
+  endMark,
+  entryHeadBytes,
+  headerBytes,
+  logMagic,
+  type LogMark,
+  noMark,
+  readMark,
+  txnHeaderBytes,
+  zxidHighAt,
+  zxidLowAt,
+} from "./log-entry.ts"
+
+// Distinguishes an interrupted write from damage. Both leave an invalid entry; the difference is in the missing bytes.
+//
+// A log is written over preallocated zeros, one write for each batch, and each batch is flushed before the next one is written. A
+// killed process leaves the beginning of a write, followed by zeros. A power loss leaves some sectors of it, and zeros in the
+// others. So a crash explains an invalid entry only if zeros replace some of its bytes: either all bytes from some position to the end of
+// the file, or all bytes that lie in one sector.
+
+/** The smallest unit in which a disk writes, in bytes. Larger sectors and pages are multiples of it. */
+export const sectorBytes = 512
+
+const wordBytes = 4
+
+/**
+ * True if all bytes of a range are zero; bytes beyond the end of the file count as zero. Compares four bytes at a time, because the server
+ * checks the whole preallocated part of a log when it starts.
+ */
+export const isZero = (bytes: Uint8Array, from: number, to: number): boolean => {
+  const end = Math.min(to, bytes.length)
+  let at = from
+  for (; at < end && (bytes.byteOffset + at) % wordBytes !== 0; at++) if (bytes[at] !== 0) return false
+  const count = Math.max(0, Math.floor((end - at) / wordBytes))
+  if (count > 0) {
+    const words = new Int32Array(bytes.buffer, bytes.byteOffset + at, count)
+    for (let word = 0; word < count; word++) if (words[word] !== 0) return false
+  }
+  for (at += count * wordBytes; at < end; at++) if (bytes[at] !== 0) return false
+  return true
+}
+
+/** The number of bytes that `lastUsed` compares at once. */
+const stepBytes = 4096
+
+/** The position of the last byte that is not zero; -1 if there is none. */
+export const lastUsed = (bytes: Uint8Array): number => {
+  let end = bytes.length
+  while (end > stepBytes && isZero(bytes, end - stepBytes, end)) end -= stepBytes
+  let at = end - 1
+  while (at >= 0 && bytes[at] === 0) at--
+  return at
+}
+
+/** The number of zeros at the beginning of every entry: a 32-bit checksum is written as a 64-bit number. */
+const zerosAhead = 4
+
+/**
+ * True if a sector contains only zeros instead of its part of the entry. The entry ends before `end`. A sector with only the first four
+ * bytes of an entry does not count, because they are always zero. `offset` is the position of `bytes` in the file, which determines the
+ * sector boundaries. Checks only sectors that contain a byte between the positions `first` and `last`.
+ */
+const hasLostSector = (bytes: Uint8Array, offset: number, end: number, first = 0, last = end): boolean => {
+  for (let from = 0; from < Math.min(end, last);) {
+    const to = from + sectorBytes - ((offset + from) % sectorBytes)
+    if (to > Math.max(zerosAhead, first) && isZero(bytes, from, to)) return true
+    from = to
+  }
+  return false
+}
+
+/** Offset of the length in an entry. */
+const lengthAt = 8
+
+/** The high and the low half of a zxid. */
+type Halves = { readonly high: number; readonly low: number }
+
+/**
+ * Limits the work of a search for entries: the total length of the entries whose checksum is computed can be at most this many times the
+ * number of searched bytes. Without this limit, the search would take too long in a hostile file with many bytes that look like entries.
+ */
+const passesMax = 8
+
+/** True if a valid entry with a later transaction follows, or if the search reaches its limit. */
+const hasLaterEntry = (bytes: Uint8Array, view: DataView, used: number, last: Halves | undefined): boolean => {
+  let budget = passesMax * bytes.length
+  for (let later = 1; later + entryHeadBytes + txnHeaderBytes < used; later++) {
+    const length = view.getInt32(later + 8)
+    const from = later + entryHeadBytes
+    const end = from + length
+    if (view.getUint32(later) !== 0 || length < txnHeaderBytes || end >= used || bytes[end] !== endMark) continue
+    const high = zxidHighAt(view, from)
+    if (last !== undefined && (high < last.high || (high === last.high && zxidLowAt(view, from) <= last.low))) continue
+    budget -= length
+    if (budget < 0 || view.getUint32(later + 4) === adler32(bytes, from, end)) return true
+  }
+  return false
+}
+
+/**
+ * True if a crash explains the invalid entry at the beginning of `bytes`. `offset` is the position of `bytes` in the file. `bytes` can lack
+ * the zeros at the end of the file. `declared` is the end of the entry according to its length field. If the length is not positive,
+ * `declared` is the end of an entry without a transaction. `last` is the zxid of the entry before the invalid one.
+ */
+export const isTorn = (bytes: Uint8Array, offset: number, declared: number, last: Halves | undefined): boolean => {
+  const used = lastUsed(bytes) + 1
+  // If the length is not positive, the entry can extend to the last byte that is not zero. If bytes other than zeros follow the length, a
+  // crash explains the missing length only if a sector with a part of the length was not written.
+  const hasNoLength = declared <= entryHeadBytes + 1
+  if (hasNoLength ? hasLostSector(bytes, offset, used, lengthAt, entryHeadBytes) : hasLostSector(bytes, offset, Math.min(declared, used)))
+    return true
+  if (declared <= used) return false
+  // The entry extends into the final zeros. Either it is incomplete, or only its length is wrong. In the second case, this entry
+  // or a later one is complete.
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
+  const mayBeWhole = used - 1 - entryHeadBytes >= txnHeaderBytes && bytes[used - 1] === endMark
+  if (mayBeWhole && view.getUint32(0) === 0 && view.getUint32(4) === adler32(bytes, entryHeadBytes, used - 1)) return false
+  return !hasLaterEntry(bytes, view, used, last)
+}
+
+// The scan of a log.
+
+/**
+ * The first invalid part of a log, and its description as a clause. `magic` and `header` are parts of the file header. `length`, `checksum`
+ * and `end mark` are parts of an entry. `rest` means that the entry is incomplete, because the file ends or only zeros follow.
+ */
+type Defect = {
+  readonly part: "magic" | "header" | "length" | "checksum" | "end mark" | "rest"
+  readonly what: string
+  /** The length of the transaction as the entry states it. */
+  readonly length?: number
+}
+
+/** The end of a log's valid entries. */
+export type LogEnd = {
+  /** The offset after the last valid entry. */
+  readonly offset: number
+  /** The number of valid entries. */
+  readonly records: number
+  readonly mark: LogMark
+  readonly why:
+    /** The file ends after the last entry. */
+    | { readonly _tag: "End" }
+    /** Only preallocated zeros follow. */
+    | { readonly _tag: "Padding" }
+    /** An incomplete write follows, interrupted by a crash. It was never flushed, so it was never acknowledged. */
+    | ({ readonly _tag: "Torn" } & Defect)
+    /** Damage follows that a crash cannot cause. */
+    | ({ readonly _tag: "Damaged" } & Defect)
+    /** The visitor ended the scan. */
+    | { readonly _tag: "Stopped" }
+}
+
+/**
+ * Called for each entry with the two halves of its zxid, and the range of its transaction in `bytes`. These bytes do not change
+ * later. Returns false to end the scan.
+ */
+type Visit = (high: number, low: number, from: number, to: number, bytes: Uint8Array) => boolean
+
+/** The longest transaction that is read, so that a wrong length cannot exhaust the memory. */
+export const txnBytesMax = 512 * 1024 * 1024
+
+/** The maximum number of bytes after the last entry that are kept in memory to find out why the entries end. A flush never writes more. */
+const tailBytesMax = 2 * txnBytesMax
+
+/**
+ * Returns the defect of the entry at the beginning of `bytes`, or undefined for a valid entry. `left` is the number of bytes to
+ * the end of the file.
+ */
+const defect = (bytes: Uint8Array, view: DataView, left: number): Defect | undefined => {
+  if (left < entryHeadBytes) return { part: "rest", what: "the file ends within the header of an entry" }
+  const length = view.getInt32(8)
+  if (length === 0) return { part: "rest", what: "an entry has the length 0", length }
+  const said = `an entry says that its transaction has ${length} bytes`
+  if (length < txnHeaderBytes) return { part: "length", what: `${said}; the minimum is ${txnHeaderBytes}`, length }
+  const end = entryHeadBytes + length
+  if (end >= left) return { part: "rest", what: `${said}, but the file ends ${end + 1 - left} bytes too soon`, length }
+  if (length > txnBytesMax) return { part: "length", what: `${said}; the maximum is ${txnBytesMax}`, length }
+  if (bytes[end] !== endMark)
+    return { part: "end mark", what: `an entry ends with 0x${(bytes[end] ?? 0).toString(16).padStart(2, "0")} instead of "B"` }
+  if (view.getUint32(0) !== 0 || view.getUint32(4) !== adler32(bytes, entryHeadBytes, end))
+    return { part: "checksum", what: "the checksum of an entry does not match its bytes" }
+  return undefined
+}
+
+/** The result for a file whose header is incomplete or does not begin with the magic number. `bytes` are the first bytes of the file. */
+const withoutHeader = (bytes: Uint8Array, view: DataView): LogEnd => {
+  const none = { offset: 0, records: 0, mark: noMark } as const
+  const start = bytes.subarray(0, 8)
+  const expectedStart = [0x5a, 0x4b, 0x4c, 0x47, 0, 0, 0, 2]
+  const isBeginning = start.subarray(0, lastUsed(bytes) + 1).every((byte, index) => byte === expectedStart[index])
+  if (bytes.length === 0) return { ...none, why: { _tag: "Torn", part: "header", what: "the file is empty" } }
+  // The header is flushed before any entry is written, so a file without a complete header has lost no entries.
+  if (bytes.length <= headerBytes && isBeginning)
+    return { ...none, why: { _tag: "Torn", part: "header", what: "the file ends within its header" } }
+  const hasMagic = bytes.length >= 4 && view.getUint32(0) === 0x5a4b4c47
+  const hex = (part: ArrayLike<number>): string => `0x${Array.from(part, (byte) => byte.toString(16).padStart(2, "0")).join("")}`
+  const found = bytes.length < 4 ? "too few bytes" : hex(start.subarray(0, hasMagic ? 8 : 4))
+  const expected = hasMagic ? `${hex(expectedStart)} ("ZKLG" and version 2)` : '0x5a4b4c47 ("ZKLG")'
+  const what = `the file begins with ${found} instead of ${expected}`
+  return { ...none, why: { _tag: "Damaged", part: "magic", what } }
+}
+
+/**
+ * The progress of a scan: the position in the loaded bytes, the number of entries before it, and the two halves of the last entry's zxid.
+ * `isStopped` is true if the visitor has ended the scan.
+ */
+export type Progress = { at: number; records: number; high: number; low: number; isStopped: boolean }
+
+/**
+ * Visits the entries in memory. Returns 0 if the scan has ended. Otherwise returns the number of bytes from `progress.at` on that must be
+ * in memory before the scan can continue.
+ */
+export const visitEntries = ({ bytes, view }: Input<unknown>, progress: Progress, visit: Visit): number => {
+  let { at } = progress
+  while (at + entryHeadBytes <= bytes.length) {
+    const length = view.getInt32(at + 8)
+    if (length < txnHeaderBytes || length > txnBytesMax) return 0
+    const from = at + entryHeadBytes
+    const to = from + length
+    if (to >= bytes.length) return to + 1 - at
+    if (bytes[to] !== endMark || view.getUint32(at) !== 0 || view.getUint32(at + 4) !== adler32(bytes, from, to)) return 0
+    at = to + 1
+    progress.at = at
+    progress.records += 1
+    progress.high = zxidHighAt(view, from)
+    progress.low = zxidLowAt(view, from)
+    if (!visit(progress.high, progress.low, from, to, bytes)) {
+      progress.isStopped = true
+      return 0
+    }
+  }
+  return entryHeadBytes
+}
+
+/** The end of a file, after its last valid entry. */
+type Tail = {
+  /** The bytes without most of the zeros at the end of the file. */
+  readonly bytes: Uint8Array
+  /** The number of bytes, including all zeros. */
+  readonly left: number
+}
+
+/** Reads the rest of a file after position `at`. Most of it is preallocated zeros, which are not kept. */
+function* tailAfter<R>(input: Input<R>, at: number): Reading<Tail, R> {
+  const parts: { readonly from: number; readonly bytes: Uint8Array }[] = []
+  let part = input.bytes.subarray(at)
+  let left = 0
+  let end = 0
+  while (part.length > 0 && end < tailBytesMax) {
+    const used = lastUsed(part) + 1
+    if (used > 0) {
+      parts.push({ from: left, bytes: part.subarray(0, used) })
+      end = left + used
+    }
+    left += part.length
+    yield* input.load(input.bytes.length, 1)
+    part = input.bytes
+  }
+  // Includes enough zeros to read the header of an incomplete entry.
+  const bytes = new Uint8Array(Math.min(left, end + entryHeadBytes))
+  for (const { from, bytes: some } of parts) bytes.set(some, from)
+  return { bytes, left }
+}
+
+/** Classifies the bytes after the last valid entry. */
+const whyEnded = ({ bytes, left }: Tail, offset: number, durable: number, last: LastZxid): LogEnd["why"] => {
+  const flushed = `, though the file was flushed up to offset ${durable}`
+  // A file that ends directly after a valid entry is not damaged, even if the durable mark is beyond the end of the file: a truncation
+  // shortens the file, but does not change the
+  // mark.
+  if (left === 0) return { _tag: "End" }
+  if (lastUsed(bytes) === -1)
+    return offset < durable ? { _tag: "Damaged", part: "rest", what: `only zeros follow${flushed}` } : { _tag: "Padding" }
+  const view = new DataView(bytes.buffer)
+  const found: Defect = defect(bytes, view, left) ?? { part: "rest", what: "an entry is invalid" }
+  if (offset < durable) return { _tag: "Damaged", ...found, what: `${found.what}${flushed}` }
+  const length = left < entryHeadBytes ? 0 : view.getInt32(8)
+  const declared = entryHeadBytes + Math.max(length, 0) + 1
+  return isTorn(bytes, offset, declared, last) ? { _tag: "Torn", ...found } : { _tag: "Damaged", ...found }
+}
+
+/** The zxid of the last valid entry, as two halves; undefined if there is none. */
+type LastZxid = { readonly high: number; readonly low: number } | undefined
+
+/** Visits the entries of a log file in order. */
+export function* scanEntries<R>(input: Input<R>, visit: Visit): Reading<LogEnd, R> {
+  yield* input.load(0, headerBytes + 1)
+  if (input.bytes.length < headerBytes || input.view.getUint32(0) !== logMagic) return withoutHeader(input.bytes, input.view)
+  const mark = readMark(input.view)
+  const progress: Progress = { at: headerBytes, records: 0, high: 0, low: 0, isStopped: false }
+  for (let needed = visitEntries(input, progress, visit); needed > 0 && !input.isLast; needed = visitEntries(input, progress, visit)) {
+    yield* input.load(progress.at, needed)
+    progress.at = 0
+  }
+  const { at, records, high, low } = progress
+  const offset = input.offset + at
+  if (progress.isStopped) return { offset, records, mark, why: { _tag: "Stopped" } }
+  const tail = yield* tailAfter(input, at)
+  return { offset, records, mark, why: whyEnded(tail, offset, mark.durable, records === 0 ? undefined : { high, low }) }
+}
+
+/** Visits the entries of a log in memory. */
+export const scanLog = (bytes: Uint8Array, visit: Visit): LogEnd => readBytes(bytes, (input) => scanEntries(input, visit))
+
+// Finds the valid transactions after damage in a log. A server never uses them, because transactions before them are lost. An audit reports
+// their number to the operator.
+
+/**
+ * Valid entries that follow each other directly. `begin` is the offset of the first one, `end` the offset after the last one, and `last` the
+ * zxid of the last one. `isAtEnd` is true if only zeros follow, so that the log had no later transactions.
+ */
+export type Run = {
+  readonly begin: number
+  readonly end: number
+  readonly records: number
+  readonly last: Zxid
+  readonly isAtEnd: boolean
+}
+
+/** The longest transaction that the search recognizes, so that damaged lengths cannot make it read the rest of the file into memory. */
+const foundBytesMax = 32 * 1024 * 1024
+
+/**
+ * Limits the total length of the entries that the search checks. The limit is this many times the sum of `foundBytesMax` and the number of
+ * searched bytes. Without this limit, the search would take hours in a hostile file with many bytes that look like entries.
+ */
+const resumePassesMax = 8
+
+/** The end of the entry that may begin at `at`, or 0 if no entry can begin there. The entry may extend beyond the loaded bytes. */
+const candidateEnd = ({ bytes, view }: Input<unknown>, at: number): number => {
+  if (view.getUint32(at) !== 0) return 0
+  const length = view.getInt32(at + 8)
+  if (length < txnHeaderBytes || length > foundBytesMax) return 0
+  const end = at + entryHeadBytes + length
+  return end < bytes.length && bytes[end] !== endMark ? 0 : end + 1
+}
+
+/** Visits all valid entries after the offset `from`, which is in damaged bytes. The input must not have been read before. */
+export function* entriesAfter<R>(input: Input<R>, from: number, visit: Visit): Reading<readonly Run[], R> {
+  yield* input.load(0, entryHeadBytes)
+  while (!input.isLast && input.offset + input.bytes.length <= from) yield* input.load(input.bytes.length, entryHeadBytes)
+  const runs: Omit<Run, "isAtEnd">[] = []
+  /** True if other bytes than zeros follow the last run. */
+  let hasRest = false
+  const found = (): readonly Run[] => runs.map((run, index) => ({ ...run, isAtEnd: index === runs.length - 1 && !hasRest }))
+  let at = Math.max(0, from - input.offset)
+  /** The total length of the entries that were loaded or checked, in bytes. */
+  let checked = 0
+  while (true) {
+    if (at + entryHeadBytes > input.bytes.length) {
+      if (input.isLast) {
+        hasRest ||= input.bytes.subarray(at).some((byte) => byte !== 0)
+        return found()
+      }
+      yield* input.load(Math.min(at, input.bytes.length), entryHeadBytes + 1)
+      at = 0
+      continue
+    }
+    const end = candidateEnd(input, at)
+    const isIncomplete = end > input.bytes.length
+    const checkedMax = resumePassesMax * (foundBytesMax + input.offset + at - from)
+    if (end === 0 || (isIncomplete && input.isLast) || checked + end - at > checkedMax) {
+      hasRest ||= input.bytes[at] !== 0
+      at += 1
+      continue
+    }
+    checked += end - at
+    if (isIncomplete) {
+      yield* input.load(at, end - at)
+      at = 0
+      continue
+    }
+    if (input.view.getUint32(at + 4) !== adler32(input.bytes, at + entryHeadBytes, end - 1)) {
+      hasRest ||= input.bytes[at] !== 0
+      at += 1
+      continue
+    }
+    const begin = input.offset + at
+    const progress: Progress = { at, records: 0, high: 0, low: 0, isStopped: false }
+    for (let needed = visitEntries(input, progress, visit); needed > 0 && !input.isLast; needed = visitEntries(input, progress, visit)) {
+      yield* input.load(progress.at, needed)
+      progress.at = 0
+    }
+    at = progress.at
+    runs.push({ begin, end: input.offset + at, records: progress.records, last: { epoch: progress.high, counter: progress.low } })
+    hasRest = progress.isStopped
+    if (progress.isStopped) return found()
+  }
+}

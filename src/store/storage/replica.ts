@@ -1,0 +1,161 @@
+/**
+ * The replicated state machine as storage uses it, which applies transactions and writes snapshots, and the tree of znodes in this role.
+ */
+import { compare, equal, format, zero, type Zxid } from "../../base/zxid.ts"
+import {
+  type Applied,
+  apply,
+  applyBytes,
+  digestOf,
+  emptyApplied,
+  expectDigest,
+  findOwnerless,
+  lastZxid,
+  missesAwaitedDigest,
+} from "../tree/apply.ts"
+import { beginSnapshot, readTree } from "../tree/snapshot.ts"
+import { emptyTree, type Tree } from "../tree/tree.ts"
+import { digestVersion } from "../tree/txn.ts"
+import { encodeTxn } from "../tree/txn-codec.ts"
+import * as Jute from "../wire/jute.ts"
+import type { ReadBody, SnapshotDigest } from "./snapshot-frame.ts"
+
+/** A state machine with states of type `S`. Recovery changes only states that it has created itself. */
+export type Replica<S> = {
+  /** The state before the first transaction. */
+  readonly empty: () => S
+  /** Reads a state from the body of a snapshot. */
+  readonly load: ReadBody<S>
+  /**
+   * Sets the digest that the state must have after the transaction `digest.zxid`, which may have to be replayed first. Returns true if only
+   * later transactions can show whether the digest is correct. Returns false if it already matches, or if it cannot be compared.
+   */
+  readonly expect: (state: S, digest: SnapshotDigest) => boolean
+  /** The body of a snapshot, whose parts are created on demand, and the digest of the state if digests are enabled. */
+  readonly save: (state: S) => { readonly body: Iterable<Uint8Array>; readonly digest: SnapshotDigest | undefined }
+  /**
+   * Applies the transaction in `bytes.subarray(from, to)`. The state can already contain parts of it, because snapshots are written while
+   * transactions are applied. Returns the defect if the bytes are not a transaction.
+   */
+  readonly apply: (state: S, bytes: Uint8Array, from: number, to: number) => string | undefined
+  /** Sets the last zxid of a state to a later one. */
+  readonly relabel: (state: S, label: Zxid) => void
+  /** True if the digest of the state has matched the digest of its snapshot or of a transaction. */
+  readonly hasMatched: (state: S) => boolean
+  /** The first transaction after which the state's digest differed from the recorded one. */
+  readonly differing: (state: S) => Zxid | undefined
+  /**
+   * Returns a function if the state needs facts that the snapshot does not store. The function receives the transactions from before the
+   * snapshot, in order. It is called after all later transactions are applied.
+   */
+  readonly readEarlier?: (state: S) => ((bytes: Uint8Array, from: number, to: number) => void) | undefined
+  /** Completes a state after the last transaction (Apache: ZooKeeperServer.loadData). Returns messages about its changes. */
+  readonly finish: (state: S) => readonly string[]
+}
+
+// The tree of znodes as the state machine that storage recovers.
+
+/** The size of the parts in which a snapshot is written. Large parts make it worthwhile to write them on another thread. */
+export const snapshotPartBytes = 512 * 1024
+
+/** A tree during recovery, and the results of its digest checks. */
+export type ReplayedTree = {
+  readonly tree: Tree
+  /** The reader, which is reused for all transactions of a file. */
+  reader: Jute.Reader | undefined
+  /** The result of the last transaction of a replay, which is reused for the next one. */
+  replayed?: Applied | undefined
+  /** The number of transactions after which the tree's digest differed from the recorded one, and the first of them. */
+  readonly differing: { count: number; first: Zxid | undefined }
+  /** True if the digest of the tree has matched the digest of its snapshot or of a transaction. */
+  hasMatched?: boolean
+}
+
+const replaying = (tree: Tree): ReplayedTree => ({ tree, reader: undefined, differing: { count: 0, first: undefined } })
+
+const differs = ({ tree, differing }: ReplayedTree): void => {
+  differing.count += 1
+  differing.first ??= lastZxid(tree)
+}
+
+/** Describes an unreadable record and its field. */
+const problem = ({ field, what }: Jute.Malformed): string => `the field ${field} of a transaction cannot be read: ${what}`
+
+/**
+ * Applies the transaction in `bytes.subarray(from, to)`, and counts a digest that differs. Fills `applied` with the result. Returns the
+ * defect if the bytes are not a transaction.
+ */
+export const applyChecked = (
+  state: ReplayedTree,
+  applied: Applied,
+  bytes: Uint8Array,
+  from: number,
+  to: number,
+  lengthMax = Jute.lengthMaxDefault,
+): string | undefined => {
+  if (state.reader?.bytes === bytes) Jute.rewind(state.reader, from, to)
+  else state.reader = Jute.readerOf(bytes, from, to, lengthMax)
+  const result = apply(state.tree, state.reader, applied)
+  if (result._tag === "Malformed") return problem(result)
+  if (result.digest === "differs") differs(state)
+  else if (result.digest === "matches") state.hasMatched = true
+  return undefined
+}
+
+/** Deletes the ephemeral nodes of a session that is not in the session table (Apache: ZooKeeperServer.killSession). */
+const killSession = (tree: Tree, session: bigint): void => {
+  const header = { clientId: session, cxid: 0, zxid: lastZxid(tree), time: 0n }
+  applyBytes(tree, encodeTxn({ header, txn: { _tag: "closeSession", paths: null }, digest: null, rest: new Uint8Array() }))
+}
+
+/**
+ * The state machine of a server. Strings and buffers in transactions and snapshots can have at most `lengthMax` bytes. `inspect` gets the
+ * tree of each snapshot, with the quota usage that the snapshot contains.
+ */
+export const treeReplica = (lengthMax = Jute.lengthMaxDefault, inspect?: (tree: Tree) => void): Replica<ReplayedTree> => ({
+  empty: () => replaying(emptyTree()),
+  *load(input, at, label) {
+    const read = yield* readTree(input, at, label, lengthMax, inspect)
+    if (read._tag === "Malformed")
+      return { _tag: "Defect", offset: read.offset, what: `the field ${read.field} cannot be read: ${read.what}` }
+    return { _tag: "Body", state: replaying(read.tree), end: read.end }
+  },
+  expect: (state, { zxid, version, value }) => {
+    const { tree } = state
+    expectDigest(tree, zxid, version, value)
+    state.hasMatched = version === digestVersion && compare(zxid, zero) > 0 && equal(zxid, lastZxid(tree)) && tree.awaited === null
+    return tree.awaited !== null
+  },
+  save: ({ tree }) => ({
+    body: beginSnapshot(tree, snapshotPartBytes).chunks,
+    digest: { zxid: lastZxid(tree), version: digestVersion, value: digestOf(tree) },
+  }),
+  apply: (state, bytes, from, to) =>
+    applyChecked(state, (state.replayed ??= emptyApplied({ listsChanges: false })), bytes, from, to, lengthMax),
+  relabel: ({ tree }, { epoch, counter }) => {
+    tree.zxidHigh = epoch
+    tree.zxidLow = counter | 0
+  },
+  hasMatched: ({ hasMatched }) => hasMatched === true,
+  differing: ({ tree, differing }) => differing.first ?? tree.awaited?.zxid,
+  readEarlier: ({ tree }) =>
+    tree.hasSmallSessions ? (bytes, from, to) => findOwnerless(tree, Jute.readerOf(bytes, from, to, lengthMax)) : undefined,
+  finish: (state) => {
+    const { tree, differing } = state
+    // The result keeps a part of the last log in memory.
+    state.replayed = undefined
+    if (missesAwaitedDigest(tree)) differs(state)
+    const orphans = [...tree.ephemerals.keys()].filter((session) => !tree.sessions.has(session))
+    for (const session of orphans) killSession(tree, session)
+    const { count, first } = differing
+    return [
+      ...orphans.map(
+        (session) =>
+          `session 0x${BigInt.asUintN(64, session).toString(16)} is not in the session table, so its ephemeral nodes are deleted`,
+      ),
+      ...(first === undefined
+        ? []
+        : [`the digest of the tree differs from the digest in ${count} transactions; the first is ${format(first)}`]),
+    ]
+  },
+})

@@ -1,0 +1,168 @@
+/** Compares two trees: by a fingerprint, and node by node. */
+import type { Zxid } from "../../base/zxid.ts"
+import type { Acl } from "./acl.ts"
+import { type AclCache, parsedAt } from "./acl-cache.ts"
+import { digestOf } from "./apply.ts"
+import { crcBegin, crcEnd, crcOfBytes, crcOfInts } from "./crc32.ts"
+import { find } from "./node-table.ts"
+import { nextBelow, pathTextAt } from "./reading.ts"
+import * as Row from "./row.ts"
+import { encodeUtf8 } from "../wire/utf8.ts"
+import { pathView, type Tree } from "./tree.ts"
+
+/** The fields that are compared as numbers: the name of each field, its index in a row, and its length in 32-bit numbers. */
+const fieldsInRow = [
+  ["czxid", Row.czxid, 2],
+  ["mzxid", Row.mzxid, 2],
+  ["pzxid", Row.pzxid, 2],
+  ["ctime", Row.ctime, 2],
+  ["mtime", Row.mtime, 2],
+  ["version", Row.version, 1],
+  ["cversion", Row.cversion, 1],
+  ["aversion", Row.aversion, 1],
+  ["ephemeralOwner", Row.owner, 2],
+  // The state of a CRC over path and data, which almost always differs for different data of the same length.
+  ["data", Row.dataCrc, 1],
+  ["data", Row.dataLength, 1],
+] as const
+
+/** The parts of a node that are compared. */
+export type NodeField = (typeof fieldsInRow)[number][0] | "acl"
+
+/** A node that is not the same in both trees. */
+export type NodeDifference = {
+  readonly path: string
+  /** `removed`: only the first tree has the node; `added`: only the second one. */
+  readonly kind: "removed" | "added" | "changed"
+  /** The fields of a changed node that differ. */
+  readonly fields: readonly NodeField[]
+}
+
+const bytesOf = (text: string): Uint8Array => Uint8Array.from(text, (character) => character.charCodeAt(0))
+
+const configPath = bytesOf("/zookeeper/config")
+const statsName = bytesOf("/zookeeper_stats")
+
+const endsWith = (path: Uint8Array, ending: Uint8Array): boolean =>
+  path.length >= ending.length && ending.every((byte, index) => byte === path[path.length - ending.length + index])
+
+/** True for the nodes that every server writes for itself, without transactions: the configuration, and the usage of quotas. */
+const isOwn = ({ table: { rows } }: Tree, row: number, path: Uint8Array): boolean =>
+  rows[row + Row.isOutsideDigest] === 1 && (endsWith(path, statsName) || (path.length === configPath.length && endsWith(path, configPath)))
+
+/** Compares two access control lists. */
+export type AclComparison = (one: readonly Acl[], other: readonly Acl[]) => boolean
+
+/** True if two lists have the same entries in the same order. */
+export const isEqualAcl: AclComparison = (one, other) => JSON.stringify(one) === JSON.stringify(other)
+
+/** Compares the access control lists of two trees, and remembers the results, because many nodes use the same list. */
+const aclComparison = (one: AclCache, other: AclCache, isSameList: AclComparison): ((index: number, otherIndex: number) => boolean) => {
+  const known = new Map<string, boolean>()
+  return (index, otherIndex) => {
+    const key = `${index} ${otherIndex}`
+    const found = known.get(key)
+    if (found !== undefined) return found
+    const [list, otherList] = [parsedAt(one, index).list, parsedAt(other, otherIndex).list]
+    // A list is null if a snapshot uses it without defining it, or if it contains text that is not UTF-8. Such a list counts as equal to
+    // every other list.
+    const isSame = list === null || otherList === null || isSameList(list, otherList)
+    known.set(key, isSame)
+    return isSame
+  }
+}
+
+/** The row of the same path in another tree. */
+const counterpart = (tree: Tree, path: Uint8Array, other: Tree, row: number): number =>
+  path.length === 0 ? other.root : find(other.table, other.heap, tree.table.rows[row + Row.pathCrc] as number, path, 0, path.length)
+
+/** The nodes that differ. Parents come before their children; otherwise the order is arbitrary. */
+export function* differencesOf(one: Tree, other: Tree, isSameList = isEqualAcl): Generator<NodeDifference, void, undefined> {
+  const sameAcl = aclComparison(one.acls, other.acls, isSameList)
+  const { rows } = one.table
+  for (let row = one.root; row !== Row.none; row = nextBelow(rows, one.root, row)) {
+    const path = pathView(one, row)
+    if (isOwn(one, row, path)) continue
+    const found = counterpart(one, path, other, row)
+    if (found === Row.none) {
+      yield { path: pathTextAt(one, row), kind: "removed", fields: [] }
+      continue
+    }
+    const { rows: others } = other.table
+    const fields = new Set<NodeField>()
+    for (const [name, at, count] of fieldsInRow)
+      for (let index = at; index < at + count; index += 1) if (rows[row + index] !== others[found + index]) fields.add(name)
+    if (!sameAcl(rows[row + Row.acl] as number, others[found + Row.acl] as number)) fields.add("acl")
+    if (fields.size > 0) yield { path: pathTextAt(one, row), kind: "changed", fields: [...fields] }
+  }
+  const { rows: others } = other.table
+  for (let row = other.root; row !== Row.none; row = nextBelow(others, other.root, row)) {
+    const path = pathView(other, row)
+    if (!isOwn(other, row, path) && counterpart(other, path, one, row) === Row.none)
+      yield { path: pathTextAt(other, row), kind: "added", fields: [] }
+  }
+}
+
+/** The sessions that only one of the trees has, or whose timeouts differ. */
+export const sessionDifferences = ({ sessions: ones }: Tree, { sessions: others }: Tree): readonly bigint[] => [
+  ...[...ones].flatMap(([id, timeout]) => (others.get(id) === timeout ? [] : [id])),
+  ...[...others.keys()].filter((id) => !ones.has(id)),
+]
+
+/** The newest zxid in the stats of all nodes. */
+export const newestZxid = (tree: Tree): Zxid => {
+  const { rows } = tree.table
+  let [high, low] = [0, 0]
+  for (let row = tree.root; row !== Row.none; row = nextBelow(rows, tree.root, row))
+    for (const at of [Row.czxid, Row.mzxid, Row.pzxid]) {
+      const [epoch, counter] = [rows[row + at] as number, (rows[row + at + 1] as number) >>> 0]
+      if (epoch > high || (epoch === high && counter > low)) [high, low] = [epoch, counter]
+    }
+  return { epoch: high, counter: low }
+}
+
+/**
+ * Mixes the bits of a hash before it is added to others. Without this, two nodes that have exchanged a part of their content often have the
+ * same sum, because a CRC is linear. (The finalizer of MurmurHash3.)
+ */
+const mixed = (hash: number): number => {
+  const once = Math.imul(hash ^ (hash >>> 16), 0x85eb_ca6b)
+  const twice = Math.imul(once ^ (once >>> 13), 0xc2b2_ae35)
+  return twice ^ (twice >>> 16)
+}
+
+/**
+ * A text that is equal for trees with equal nodes, access control lists and sessions, and almost never for others. The nodes that every
+ * server writes for itself do not count. ZooKeeper's digest alone is not enough, because it covers neither access control lists nor
+ * sessions, and no nodes below /zookeeper.
+ */
+export const fingerprintOf = (tree: Tree): string => {
+  const { rows } = tree.table
+  const hashes = new Map<number, number>()
+  const aclHash = (index: number): number => {
+    const known = hashes.get(index)
+    if (known !== undefined) return known
+    const bytes = encodeUtf8(JSON.stringify(parsedAt(tree.acls, index).list))
+    const hash = crcOfBytes(crcBegin, bytes, 0, bytes.length)
+    hashes.set(index, hash)
+    return hash
+  }
+  let lists = 0
+  let count = 0
+  let system = 0
+  for (let row = tree.root; row !== Row.none; row = nextBelow(rows, tree.root, row)) {
+    if (rows[row + Row.isOutsideDigest] === 1) {
+      if (isOwn(tree, row, pathView(tree, row))) continue
+      system = (system + mixed(crcOfInts(rows[row + Row.dataCrc] as number, rows, row, row + Row.statEnd))) | 0
+    }
+    lists = (lists + mixed((rows[row + Row.pathCrc] as number) ^ aclHash(rows[row + Row.acl] as number))) | 0
+    count += 1
+  }
+  let sessions = 0
+  const numbers = new Int32Array(3)
+  for (const [id, timeout] of tree.sessions) {
+    numbers.set([Number(BigInt.asIntN(32, id >> 32n)), Number(BigInt.asIntN(32, id)), timeout])
+    sessions = (sessions + mixed(crcOfInts(crcBegin, numbers, 0, numbers.length))) | 0
+  }
+  return [digestOf(tree), system >>> 0, count, lists >>> 0, tree.sessions.size, crcEnd(sessions)].join("-")
+}

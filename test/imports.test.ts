@@ -1,0 +1,86 @@
+/** The imports of the repository, also those of types, follow the tables of docs/architecture.md, and form no cycle across folders. */
+import { readdirSync, readFileSync } from "node:fs"
+import { posix } from "node:path"
+import { expect, it } from "vitest"
+
+const root = new URL("..", import.meta.url)
+const read = (file: string): string => readFileSync(new URL(file, root), "utf8")
+
+const filesIn = (folder: string): readonly string[] =>
+  readdirSync(new URL(folder, root), { withFileTypes: true }).flatMap((entry) => {
+    const path = `${folder}/${entry.name}`
+    if (entry.isDirectory()) return ["node_modules", "dist"].includes(entry.name) ? [] : filesIn(path)
+    return path.endsWith(".ts") ? [path] : []
+  })
+
+/** The imports of each node: paths from the root, or "libraries". */
+type Graph = ReadonlyMap<string, readonly string[]>
+
+const importsOf = (file: string): readonly string[] =>
+  Array.from(read(file).matchAll(/(?:^(?:import|export|\}) [^"\n]*?from |^import |\bimport\()"([^"]+)"/gm), ([, specifier = ""]) =>
+    specifier.startsWith(".") ? posix.join(posix.dirname(file), specifier) : "libraries",
+  )
+
+const files: Graph = new Map(["src", "properties", "bench", "packages"].flatMap(filesIn).map((file) => [file, importsOf(file)]))
+
+/** The rows of the tables with three columns: a folder, and all that it may import. */
+const rows = Array.from(
+  read("docs/architecture.md").matchAll(/^\| `([\w/]+)` \|[^|\n]+\|([^|\n]*)\|$/gm),
+  ([, folder = "", list = ""]) => ({
+    folder,
+    allowed: [folder, ...(list.match(/[\w/.]+/g) ?? [])],
+  }),
+)
+
+const isIn = (path: string, folder: string): boolean => `${path}/`.startsWith(`${folder}/`)
+
+const forbiddenIn = (graph: Graph): readonly string[] =>
+  [...graph].flatMap(([file, imports]) =>
+    imports
+      .filter((target) => rows.some(({ folder, allowed }) => isIn(file, folder) && !allowed.some((one) => isIn(target, one))))
+      .map((target) => `${file} imports ${target}`),
+  )
+
+/** The edges between two groups that lie on a cycle. */
+const cyclicIn = (graph: Graph, groupOf: (node: string) => string): readonly string[] =>
+  [...graph].flatMap(([from, targets]) => {
+    const leadsBack = (target: string): boolean => {
+      const reached = new Set([target])
+      for (const node of reached) for (const next of graph.get(node) ?? []) reached.add(next)
+      return reached.has(from)
+    }
+    return targets.filter((target) => groupOf(target) !== groupOf(from) && leadsBack(target)).map((target) => `${from} imports ${target}`)
+  })
+
+it("each folder of src has a row", () => {
+  const listed = rows.map(({ folder }) => folder)
+  expect(listed).toEqual(expect.arrayContaining(filesIn("src").flatMap((file) => /^src\/[\w-]+(?=\/)/.exec(file) ?? [])))
+})
+
+it("each folder imports only what its row allows", () => {
+  expect(files.get("src/server/server.ts")).toContain("src/protocol/machine/server.ts")
+  expect(forbiddenIn(files)).toEqual([])
+})
+
+it("no cycle of imports crosses a folder", () => {
+  expect(cyclicIn(files, posix.dirname)).toEqual([])
+})
+
+it("the folders of the server do not depend on each other in a circle", () => {
+  const folders = new Map<string, string[]>()
+  for (const [file, imports] of files) {
+    const folder = posix.dirname(file)
+    if (isIn(file, "src/server")) folders.set(folder, [...new Set([...(folders.get(folder) ?? []), ...imports.map(posix.dirname)])])
+  }
+  expect(cyclicIn(folders, (folder) => folder)).toEqual([])
+})
+
+it("a forbidden import and a cycle would be found", () => {
+  const [zab, election] = ["src/protocol/zab/a.ts", "src/protocol/election/b.ts"]
+  const planted: Graph = new Map([
+    [zab, ["src/base/zxid.ts", election, "libraries"]],
+    [election, [zab]],
+  ])
+  expect(forbiddenIn(planted)).toEqual([`${zab} imports ${election}`, `${zab} imports libraries`, `${election} imports ${zab}`])
+  expect(cyclicIn(planted, posix.dirname)).toEqual([`${zab} imports ${election}`, `${election} imports ${zab}`])
+})

@@ -1,0 +1,72 @@
+/** Runs `campaign -- all` with programs that print the results of campaigns. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { afterAll, beforeAll, expect, it, vi } from "vitest"
+import { allCampaigns, type CampaignResult } from "../../../properties/campaign/all.ts"
+
+let folder = ""
+let program = ""
+
+const violation = { property: "SessionsEndInTime", again: "npm run campaign -- lost --replay 5:30" }
+
+/** A program that behaves according to the name of the campaign. */
+const source = `
+const [name, ...args] = process.argv.slice(2)
+const seed = Number(args[args.indexOf("--seed") + 1])
+const print = (violations) => console.log(JSON.stringify({ campaign: name, seed, summary: args.join(" "), processorSeconds: 2, violations }))
+if (name === "broken") throw new Error("the disk is full")
+print(name === "lost" ? [${JSON.stringify(violation)}] : [])
+process.exitCode = { quiet: 0, short: 2 }[name] ?? 1
+`
+
+beforeAll(() => {
+  folder = mkdtempSync(join(tmpdir(), "campaigns-"))
+  program = join(folder, "program.mjs")
+  writeFileSync(program, source)
+})
+afterAll(() => rmSync(folder, { recursive: true }))
+
+const run = async (storing: readonly string[], others: readonly string[], ...args: readonly string[]) => {
+  const write = vi.spyOn(process.stdout, "write").mockReturnValue(true)
+  try {
+    const code = await allCampaigns(program, storing, others, args)
+    return { code, text: write.mock.calls.map(([text]) => String(text)).join("") }
+  } finally {
+    write.mockRestore()
+  }
+}
+
+it("passes if no campaign finds a violation, also if the time was too short for rare situations", async () => {
+  const { code, text } = await run(["short"], ["quiet"], "--seconds", "20", "--seed", "7", "--threads", "1", "--no-keep", "--json")
+  expect(code).toBe(0)
+  const { campaigns, processorSeconds } = JSON.parse(text) as { campaigns: readonly CampaignResult[]; processorSeconds: number }
+  expect(processorSeconds).toBe(4)
+  expect(campaigns.map(({ campaign, seed, violations }) => [campaign, seed, violations])).toEqual([
+    ["quiet", 7, []],
+    ["short", 7, []],
+  ])
+  const [first, second] = campaigns.map(({ summary }) => summary)
+  expect(first).toBe("--seed 7 --seconds 10 --threads 1 --json")
+  expect(second, "gets the time that the first one left").toMatch(/^--seed 7 --seconds (?:1\d|20) --threads 1 --no-keep --json$/)
+})
+
+it("ends with the commands that repeat the violations", async () => {
+  const { code, text } = await run(["lost", "incomplete", "broken"], ["quiet"], "--seconds", "3", "--seed", "7")
+  expect(code).toBe(1)
+  expect(text).toContain("VIOLATED: SessionsEndInTime")
+  expect(text).toContain("an expected situation never occurred")
+  expect(text).toContain("the disk is full")
+  const commands = text.slice(text.indexOf("repeat with:")).trimEnd().split("\n").slice(1)
+  expect(commands).toEqual([
+    `  ${violation.again}`,
+    expect.stringMatching(/^ {2}npm run campaign -- incomplete --seed 7 --seconds \d+ --threads 2$/),
+    expect.stringMatching(/^ {2}npm run campaign -- broken --seed 7 --seconds \d+ --threads 2$/),
+  ])
+})
+
+it("refuses a duration that is given twice", async () => {
+  using errors = vi.spyOn(process.stderr, "write").mockReturnValue(true)
+  expect((await run([], [], "--seconds", "3", "--minutes", "1")).code).toBe(2)
+  expect(String(errors.mock.calls[0]?.[0])).toContain("--seconds and --minutes exclude each other")
+})

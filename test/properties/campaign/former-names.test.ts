@@ -1,0 +1,20 @@
+/** Command lines and stored runs of earlier versions contain former names of properties. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { expect, it, onTestFinished } from "vitest"
+import { readOptions } from "../../../properties/protocol/zab/campaign/main.ts"
+
+it.each([
+  ["CommittedAgree", "PrefixAgreement"],
+  ["RecoveryIsMemory", "RecoveryIsPrefixInMemory"],
+])("%s means %s in --property, and in a stored run", (former, present) => {
+  const folder = mkdtempSync(join(tmpdir(), "zoocheck-names-"))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const file = join(folder, "run.json")
+  writeFileSync(file, JSON.stringify({ property: former, constants: { members: [] }, events: [] }))
+  expect(readOptions("zab", ["--property", former, "--replay", file])).toMatchObject({
+    only: present,
+    replay: { stored: { property: present } },
+  })
+})

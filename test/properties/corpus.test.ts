@@ -1,0 +1,49 @@
+/** Repeats the runs in properties/corpus. A run of a mutant still violates its property, and the correct code passes all runs. */
+import { afterAll, describe, expect, it } from "vitest"
+import type { Kept, ViolatingRun } from "../../properties/campaign/corpus.ts"
+import { repairMutantNames } from "../../properties/mutants/machine.ts"
+import { serverMutantNames } from "../../properties/mutants/server.ts"
+import { readCorpus } from "../../properties/server/finding.ts"
+import { playerOf } from "../../properties/server/player.ts"
+import { findings as elections } from "./protocol/elections/runs.ts"
+import { findings as machine } from "./protocol/machine/runs.ts"
+import { findings as zab } from "./protocol/zab/runs.ts"
+
+const describeCorpus = <Finding extends ViolatingRun>(
+  name: string,
+  least: number,
+  findings: { readonly readCorpus: () => readonly Kept<Finding>[]; readonly violatesAgain: (finding: Finding) => Promise<boolean> },
+): void =>
+  void describe(`the corpus of ${name}`, () => {
+    const corpus = findings.readCorpus()
+
+    it("has runs", () => {
+      expect(corpus.length).toBeGreaterThan(least)
+    })
+
+    it.each(corpus)("$file violates its property only with a mutant", async ({ finding }) => {
+      expect(await findings.violatesAgain(finding)).toBe(finding.mutant !== undefined)
+      expect(await findings.violatesAgain({ ...finding, mutant: undefined })).toBe(false)
+    })
+  })
+
+describeCorpus("elections", 25, elections)
+describeCorpus("Zab", 25, zab)
+describeCorpus("complete servers", 10, machine)
+
+it("the corpus of complete servers has a run for each of their mutants", () => {
+  expect(machine.readCorpus().map(({ finding }) => finding.mutant)).toEqual(expect.arrayContaining([...serverMutantNames]))
+})
+
+it.each(repairMutantNames)("the corpus has a run in which the mutant %s loses a committed transaction", (name) => {
+  expect(machine.readCorpus().map(({ finding }) => [finding.mutant, finding.property])).toContainEqual([name, "LeaderIsComplete"])
+})
+
+describe("the corpus of simulated server processes", () => {
+  const player = playerOf(undefined)
+  afterAll(() => player.close())
+
+  it.each(readCorpus().filter(({ mutant }) => mutant === undefined))("passes now: $what", async (finding) => {
+    expect((await player.play(finding.plan)).wrong).toEqual([])
+  })
+})

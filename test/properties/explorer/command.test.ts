@@ -1,0 +1,76 @@
+// Runs `npm run explore` as a user does, and checks its output and exit codes.
+import { spawnSync } from "node:child_process"
+import { mkdtempSync, readFileSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { afterAll, describe, expect, it } from "vitest"
+import { asFromSources, executable } from "../../cli/zk-server/process.ts"
+
+const folder = mkdtempSync(join(tmpdir(), "zoocheck-explore-"))
+afterAll(() => rmSync(folder, { recursive: true }))
+
+const explore = (...args: readonly string[]): { readonly code: number | null; readonly out: string; readonly err: string } => {
+  const { status, stdout, stderr } = spawnSync(executable, ["explore", ...args], { encoding: "utf8" })
+  return { code: status, out: asFromSources(stdout), err: asFromSources(stderr) }
+}
+
+describe("npm run explore", () => {
+  it("reports that all properties hold, the number of states, and the probability of a collision", () => {
+    const { code, out } = explore("election", "--bound", "live")
+    expect(out).toMatch(/^All properties hold in every reachable state\.\n\n2,381 distinct states, 6,875 generated, diameter 20, /)
+    expect(out).toContain("with a probability of at most 1.5e-13.")
+    expect(out).toContain("Repeat with: npm run explore -- election --bound live\n")
+    expect(code).toBe(0)
+  })
+
+  it("prints the shortest counterexample as a list and as a diagram, and writes its trace", () => {
+    const trace = join(folder, "marker.ndjson")
+    const { code, out } = explore("election", "--mutant", "MarkerEarly", "--trace", trace)
+    expect(out).toMatch(/^AdvertisedIsDurable is broken after 4 steps\. There is no shorter run:\n\n1 {2}HearProposal {2}3 → 1: LOOKING 3 /)
+    expect(out).toMatch(/\n4 {2}LeaveOffice {6}│ +│ +●\n/)
+    expect(readFileSync(trace, "utf8").trimEnd().split("\n")).toHaveLength(8)
+    expect(code).toBe(1)
+  })
+
+  it("prints the result as JSON", () => {
+    const { code, out } = explore("election", "--mutant", "MarkerEarly", "--json", "--threads", "2")
+    expect(JSON.parse(out)).toMatchObject({
+      bound: "mutant-marker-early",
+      mutant: "MarkerEarly",
+      threads: 2,
+      verdict: "violated",
+      properties: ["AdvertisedIsDurable"],
+      diameter: 4,
+      levels: [1, 6, 32, 130],
+      trace: [{ action: "HearProposal" }, { action: "HearProposal" }, { action: "Finalize" }, { action: "LeaveOffice" }],
+    })
+    expect(code).toBe(1)
+  })
+
+  it("reports a limit with exit code 2", () => {
+    const { code, out } = explore("election", "--max-states", "1000", "--property", "TypeOK")
+    expect(out).toMatch(/^Not decided: there are more than 1,000 states \(--max-states\)\./)
+    expect(code).toBe(2)
+  })
+
+  it.each([
+    [[], "the subject is missing; choose from election, zab, server\n"],
+    [["atomic"], 'unknown subject "atomic"; choose from election, zab, server\n'],
+    [["election", "--threads", "0"], '--threads must be an integer from 1 to 16, not "0"\n'],
+    [["election", "--threads", "two"], '--threads must be an integer from 1 to 16, not "two"\n'],
+    [["election", "--max-states", "-1"], "--max-states"],
+    [["election", "--bound", "nowhere"], 'unknown --bound "nowhere"; choose from three-servers, send-queues, '],
+    [["election", "--mutant", "Nobody"], 'unknown --mutant "Nobody"; choose from VoteOrderNotTotal, '],
+    [["election", "--property", "Foo"], 'unknown --property "Foo"; choose from TypeOK, '],
+    [["election", "--mutant", "MarkerEarly", "--trace", "/nowhere/at/all"], "--trace: ENOENT"],
+    [["election", "--html=run.html"], "--html takes no value; to write a file, use --html > run.html"],
+    [["election", "--html", "run.html"], 'unexpected argument "run.html"; to write a file, use --html > run.html'],
+    [["election", "--no-such-option"], "unknown option --no-such-option"],
+  ])("refuses %j", (args, message) => {
+    const { code, out, err } = explore(...args)
+    expect(err).toContain(message)
+    expect(err).not.toContain("    at ")
+    expect(out).toBe("")
+    expect(code).toBe(2)
+  })
+})

@@ -1,0 +1,85 @@
+/** The three properties of properties/invariants.ts hold for the code, and each of them fails for a mutant. */
+import { describe, expect, it } from "vitest"
+import { violationText } from "../../properties/campaign/campaign.ts"
+import type { Batch } from "../../properties/campaign/falsify.ts"
+import type { InvariantName } from "../../properties/invariants.ts"
+import { violationOf } from "../../properties/protocol/invariants/main.ts"
+import { optionsIn } from "../../properties/protocol/invariants/options.ts"
+import { counters, openInvariants } from "../../properties/protocol/invariants/search.ts"
+import { judged } from "../../properties/protocol/invariants/storage.ts"
+
+/** Checks a property. `report` has the seed and the path of a violation, its shortened run, and its diagram. */
+const check = async (name: InvariantName, batch: Batch, mutant?: string) => {
+  const tally = counters.empty()
+  const invariants = openInvariants(mutant, () => tally)
+  const finding = await invariants.check(name, batch).finally(invariants.close)
+  const report = finding && violationText(finding, await violationOf(finding)).join("\n")
+  return { finding, report, tally }
+}
+
+const ofEnsembles = ["one server", "seven servers", "observers", "weights", "power loss", "several leaders", "commits in several epochs"]
+
+describe("the code", () => {
+  it.each<[InvariantName, number, readonly string[]]>([
+    ["OneLeaderPerEpoch", 150, ofEnsembles],
+    ["PrefixAgreement", 150, ofEnsembles],
+    ["RecoveryIsPrefix", 15, ["own snapshot", "received snapshot", "purge"]],
+  ])("keeps the promise %s in %d runs", async (name, runs, situations) => {
+    const { report, tally } = await check(name, { seed: name.length, runs })
+    if (report !== undefined) expect.fail(report)
+    expect(tally.runs).toBe(runs)
+    expect(situations.filter((situation) => !(tally.sometimes[situation]! > 0))).toEqual([])
+  })
+})
+
+describe("a mutant", () => {
+  // The search ends at the first violation. The limit is at least twenty times the usual number of runs.
+  it.each<[InvariantName, string, RegExp]>([
+    ["OneLeaderPerEpoch", "EpochFromLog", /VIOLATED: OneLeaderPerEpoch [^]* this part is false/],
+    ["PrefixAgreement", "HeaderAdvances", /VIOLATED: PrefixAgreement [^]* this part is false/],
+    ["RecoveryIsPrefix", "AckBeforeFlush", /VIOLATED: AckedIsDurable [^]*power lost[^]* this part is false/],
+  ])("breaks the promise %s: %s", async (name, mutant, reason) => {
+    const { finding, report = "" } = await check(name, { seed: 1, runs: 2000 }, mutant)
+    expect(report).toMatch(reason)
+    expect(report, "has a diagram").toContain("┆ down")
+    expect(finding?.events.length).toBeLessThan(150)
+
+    const [, args = ""] = /repeat with: npm run campaign -- invariants (.*)/.exec(report) ?? []
+    const { replay: seed = -1, path, ...options } = optionsIn(args.split(" "))
+    expect(options).toMatchObject({ names: [name], mutant })
+    expect((await check(name, { seed, path, runs: 1 }, mutant)).finding).toEqual(finding)
+    expect((await check(name, { seed, path, runs: 1 })).report).toBeUndefined()
+  })
+})
+
+it.each([
+  [0, undefined],
+  [1, "RecoveryIsPrefix"],
+])("the formula judges a recovered node that was never changed, and has the version %d: %s", async (version, property) => {
+  const node = (zxid: number, fields: object) => ({ czxid: zxid, mzxid: zxid, pzxid: 17, version: 0, cversion: 0, owner: 0, ...fields })
+  const nodes = {
+    "#fn": [
+      ["/", node(0, { cversion: 1 })],
+      ["/a", node(17, { version })],
+    ],
+  }
+  const found = { why: "", db: { nodes, sessions: { "#set": [] }, zxid: 17 }, base: 0, tail: [17] }
+  const create = { type: "create", path: "/a", owner: 0, number: 1, paths: { "#set": [] } }
+  const constants = { Operations: { "#fn": [[17, [create]]] }, Terms: [{ history: [17] }], Parents: { "#fn": [["/a", "/"]] } }
+  const recoveries = [{ found, isInHistory: true, promises: [{ term: 1, count: 1 }], causes: [] }]
+  expect((await judged({ constants, recoveries }))?.property).toBe(property)
+})
+
+describe("the command line", () => {
+  it.each([
+    [["--replay", "1"], "--replay needs the property"],
+    [["--path", "0"], "--path needs the seed"],
+    [["--mutant", "EpochInPlace", "--property", "PrefixAgreement"], "use --property RecoveryIsPrefix"],
+  ])("refuses %j", (args, message) => {
+    expect(() => optionsIn(args)).toThrow(message)
+  })
+
+  it("refuses a path that the seed does not have", async () => {
+    await expect(check("PrefixAgreement", { seed: 1, path: "0:99999", runs: 1 })).rejects.toThrow("the seed 1 has no run 0:99999")
+  })
+})

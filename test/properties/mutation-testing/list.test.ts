@@ -1,0 +1,24 @@
+/** The list of seeded faults with the stored results of the checks. */
+import { expect, it } from "vitest"
+import { listings } from "../../../properties/mutation-testing/list.ts"
+import { linesOf } from "../../../properties/report/listing.ts"
+
+it("describes a fault, and the checks that find it", () => {
+  expect(listings().flatMap((listing) => linesOf(listing, ["MarkerEarly"]))).toEqual([
+    "",
+    "Elections:",
+    "",
+    "MarkerEarly: a new leader reports the first zxid of its epoch before that epoch is established",
+    "  reported as: ZOOKEEPER-790",
+    "  model checking: mutant-marker-early: AdvertisedIsDurable, 4 steps",
+    expect.stringMatching(/^ {2}exploration: mutant-marker-early: AdvertisedIsDurable, 4 steps, /),
+    expect.stringMatching(/^ {2}campaign: AdvertisedIsDurable, \d+ steps, .* s \(--replay \d+ --path [\d:]+\)$/),
+    "  trace validation: rejected at step 3 of 4, Finalize",
+  ])
+})
+
+it("has a result for each fault", () => {
+  const lines = listings().flatMap((listing) => linesOf(listing))
+  expect(lines.length).toBeGreaterThan(500)
+  expect(lines.filter((line) => /undefined|no model|not explored|not run/.test(line))).toEqual([])
+})

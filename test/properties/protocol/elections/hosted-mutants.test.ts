@@ -1,0 +1,48 @@
+// Campaigns and explorations find the mutants of the election also if the changed state machine runs as a subject.
+import { describe, expect, it } from "vitest"
+import { openSubject } from "../../../../properties/host/subject.ts"
+import { explore } from "../../../../properties/protocol/elections/explorer/exploration.ts"
+import type { Limits } from "../../../../properties/explorer/search.ts"
+import { type MutantName, mutantNamed, mutantNames } from "../../../../properties/mutants/registry.ts"
+import { anySafety } from "../../../../properties/campaign/conformance.ts"
+import { readRecords } from "../../../../properties/protocol/elections/campaign/mutants.ts"
+import { moduleWith } from "../modules.ts"
+import { electionRun } from "./runs.ts"
+
+const records = readRecords()
+const faulty = mutantNames.filter((name) => mutantNamed(name).breaks !== undefined)
+const controls = mutantNames.filter((name) => mutantNamed(name).breaks === undefined)
+
+const subjectOf = async (name?: MutantName): Promise<string> => {
+  const { file } = await openSubject(moduleWith("election", `electionPart(${name === undefined ? "" : `"${name}"`})`))
+  return file
+}
+
+const limits: Limits = { maxStates: 1_000_000, timeoutSeconds: 3600 }
+const callbacks = { nowMs: () => 0, pause: async () => undefined, isInterrupted: () => false, report: () => undefined }
+
+describe("a subject that is the election", () => {
+  it.each(faulty)("with the fault %s violates the property in the run that the campaign has found", async (name) => {
+    const record = records[name]
+    if (record === undefined || "survives" in record) throw new Error(`${name} has no record`)
+    const { replay, path, property } = record
+    expect(await electionRun(replay, { subject: await subjectOf(name), only: property }, path)).toMatchObject({ violated: property })
+  })
+
+  it.each([undefined, ...controls])("violates no safety property: %s", async (name) => {
+    const subject = await subjectOf(name)
+    for (let seed = 0; seed < 24; seed++) {
+      const { violated } = await electionRun(Math.floor(seed / 4), { subject, only: anySafety }, String(seed % 4))
+      expect([seed, violated]).toEqual([seed, undefined])
+    }
+  })
+
+  it("has the same states as the protocol in an exploration", async () => {
+    const task = { bound: "established", mutant: undefined, properties: undefined } as const
+    const [own, hosted] = [
+      await explore(task, 1, limits, callbacks),
+      await explore({ ...task, subject: await subjectOf() }, 1, limits, callbacks),
+    ]
+    expect([hosted.outcome, hosted.distinct, hosted.diameter]).toEqual([own.outcome, own.distinct, own.diameter])
+  })
+})

@@ -1,0 +1,50 @@
+/** Random runs of complete servers hold for the protocol, and find every mutant. */
+import { describe, expect, it } from "vitest"
+import { repairMutantNames } from "../../../../../properties/mutants/machine.ts"
+import { serverMutantNames } from "../../../../../properties/mutants/server.ts"
+import { coreRules } from "../../../../../properties/protocol/zab/checks/core.ts"
+import { emptyTally, firstViolating, playServers, serverRun } from "../runs.ts"
+
+const seeds = Array.from({ length: 40 }, (_, seed) => seed + 1)
+
+describe("a random run", () => {
+  it("violates no property of the protocol, and ends with servers that serve", async () => {
+    const runs = await Promise.all(seeds.map((seed) => serverRun(seed)))
+    expect(runs.map(({ violated }) => violated)).toEqual(seeds.map(() => undefined))
+    expect(runs.some(({ faulty, events }) => events.length > faulty)).toBe(true)
+  })
+
+  it("takes only steps that ZabCore allows", async () => {
+    for (const rule of coreRules) {
+      const runs = await Promise.all(seeds.map((seed) => serverRun(seed, { only: rule })))
+      expect([rule, ...runs.map(({ violated }) => violated)]).toEqual([rule, ...seeds.map(() => undefined)])
+    }
+  })
+
+  it("has the same events when its seed is repeated", async () => {
+    const [one, again, other] = await Promise.all([7, 7, 8].map((seed) => serverRun(seed)))
+    expect(again).toEqual(one)
+    expect(other?.events).not.toEqual(one?.events)
+  })
+
+  it.each([...serverMutantNames, ...repairMutantNames])("finds the mutant %s", async (name) => {
+    expect(await firstViolating(2000, { mutant: name })).toBeDefined()
+  })
+
+  it.each(["MarkerEarly", "CountObserversInZab", "AckBeforeLog", "HeaderAdvances"] as const)(
+    "finds the mutant %s, which the simulations of elections or of Zab have as well",
+    async (name) => {
+      expect(await firstViolating(2000, { mutant: name })).toBeDefined()
+    },
+  )
+
+  it("ignores all other properties if only one is checked", async () => {
+    const mutant = "VoteKeepsEpoch"
+    const seed = (await firstViolating(2000, { mutant, only: "AnswersWithItsEpoch" })) ?? 0
+    const tally = emptyTally()
+    const finding = await playServers(seed, tally, { mutant, only: "AnswersWithItsEpoch" })
+    expect(finding).toMatchObject({ property: "AnswersWithItsEpoch", mutant })
+    expect(tally.runs).toBe(1)
+    expect(await playServers(seed, tally, { mutant, only: "TypeOK" })).toBeUndefined()
+  })
+})

@@ -1,0 +1,125 @@
+// Tests the commands of the Zab campaigns: arguments, output and exit codes.
+import { spawn } from "node:child_process"
+import { once } from "node:events"
+import { describe, expect, it } from "vitest"
+import { asFromSources, executable } from "../../../../cli/zk-server/process.ts"
+import { judgementOf as judgementWith, minCpuSeconds } from "../../../../../properties/campaign/judgement.ts"
+import { UsageError } from "../../../../../properties/options.ts"
+import { readOptions } from "../../../../../properties/protocol/zab/campaign/main.ts"
+import { readZabRecords } from "../../../../../properties/protocol/zab/campaign/mutants.ts"
+import { missingIn, tables } from "../../../../../properties/protocol/zab/campaign/sometimes.ts"
+import { type Tally, zabWalk } from "../../../../../properties/protocol/zab/campaign/walk.ts"
+
+const run = async (...args: readonly string[]): Promise<{ readonly code: number | null; readonly out: string; readonly err: string }> => {
+  const child = spawn(executable, ["campaign", ...args], { stdio: ["ignore", "pipe", "pipe"] })
+  let [out, err] = ["", ""]
+  child.stdout.on("data", (data: Buffer) => void (out += data.toString()))
+  child.stderr.on("data", (data: Buffer) => void (err += data.toString()))
+  const [code] = (await once(child, "close")) as [number | null]
+  return { code, out: asFromSources(out), err: asFromSources(err) }
+}
+
+const bad: readonly (readonly [args: readonly string[], message: string])[] = [
+  [["--seconds", "soon"], `--seconds must be an integer from 1, not "soon"`],
+  [["--seconds", "1", "--minutes", "1"], "--seconds and --minutes exclude each other"],
+  [["--mutant", "Nobody"], `unknown --mutant "Nobody"; choose from EpochFromLog`],
+  [["--mutant", "AckBeforeFlush+Nobody"], `unknown --mutant "Nobody"`],
+  [["--property", "Nothing"], `unknown --property "Nothing"; choose from safety, TypeOK`],
+  [["--replay", "one"], `--replay must be an integer from 0, not "one"`],
+  [["--pairs", "--mutant", "AckBeforeFlush"], "--pairs runs all mutants, so it excludes --mutant"],
+  [["--what"], "unknown option --what"],
+]
+
+describe("the command line", () => {
+  it.each(bad)("refuses %j", (args, message) => {
+    const read = (): unknown => readOptions("zab", args)
+    expect(read).toThrow(UsageError)
+    expect(read).toThrow(message)
+  })
+
+  it("runs for a minute in two threads by default", () => {
+    expect(readOptions("soak", [])).toMatchObject({ about: "soak", threads: 2, seconds: 60, keep: true, json: false })
+    expect(readOptions("soak", ["--minutes", "30"]).seconds).toBe(1800)
+  })
+})
+
+const { counters } = zabWalk
+
+/** The counts of a campaign in which everything occurred once. */
+const full = (): Tally => {
+  const tally = counters.empty()
+  for (const name of tables.actions) tally.actions[name] = 1
+  for (const name of tables.interrupted) tally.interrupted[name] = 1
+  for (const name of tables.sometimes) tally.sometimes[name] = 1
+  return tally
+}
+
+const judgementOf = (tally: Tally, { mutant }: { readonly mutant: string | undefined }, violations: number) =>
+  judgementWith(missingIn(tally), tally, violations, mutant)
+
+describe("the result of a campaign", () => {
+  const mutant = undefined
+  it("passes if all actions and situations occurred", () => {
+    expect(missingIn(full())).toEqual([])
+    const all = Object.values(tables).flat().length
+    expect(missingIn({ ...counters.empty(), steps: 1e8 })).toHaveLength(all)
+    // A short campaign need not have reached the two rarest situations.
+    expect(missingIn(counters.empty())).toHaveLength(all - 2)
+    expect(judgementOf(full(), { mutant }, 0).exitCode).toBe(0)
+    expect(judgementOf(counters.empty(), { mutant }, 0).exitCode).toBe(2)
+    expect(judgementOf({ ...counters.empty(), cpuMs: 1000 * minCpuSeconds }, { mutant }, 0).exitCode).toBe(1)
+    expect(judgementOf(full(), { mutant }, 1).exitCode).toBe(1)
+    expect(judgementOf(counters.empty(), { mutant: "SnapWhenEqual" }, 0).exitCode).toBe(0)
+  })
+
+  it("adds the counts of all threads", () => {
+    const sum = full()
+    counters.add(sum, { ...full(), runs: 3, slowest: 9 })
+    expect(sum).toMatchObject({ runs: 3, slowest: 9, actions: { Lead: 2 }, sometimes: { "log cut": 2 } })
+  })
+})
+
+describe("npm run campaign", () => {
+  it("reports a short campaign as JSON", async () => {
+    const { code, out } = await run("zab", "--seconds", "2", "--seed", "1", "--threads", "1", "--json", "--no-keep")
+    const report = JSON.parse(out) as { readonly [name: string]: unknown }
+    expect(report).toMatchObject({ campaign: "zab", seed: 1, violations: [], exitCode: code })
+    expect(report["runs"]).toBeGreaterThan(0)
+    expect([0, 2]).toContain(code)
+  })
+
+  it("repeats the run of a violation, and prints its events and a diagram", async () => {
+    const record = readZabRecords().AckBeforeFlush
+    if (record === undefined || "survives" in record) throw new Error("the mutant has no record")
+    const { code, out } = await run(
+      "zab",
+      "--replay",
+      String(record.replay),
+      "--path",
+      record.path,
+      "--mutant",
+      "AckBeforeFlush",
+      "--no-keep",
+    )
+    expect(code).toBe(1)
+    expect(out).toContain(`VIOLATED: ${record.property} by the mutant AckBeforeFlush`)
+    expect(out).toContain(`repeat with: npm run campaign -- zab --replay ${record.replay} --path ${record.path} --mutant AckBeforeFlush`)
+    expect(out).toMatch(new RegExp(`shortened from \\d+ steps to ${record.length}\n`))
+    expect(out).toMatch(/1 {2}Lead +[●│]/)
+  })
+
+  it("repeats a run without violation", async () => {
+    const { code, out } = await run("failover", "--replay", "5")
+    expect(out).toMatch(/^no property is violated in the \d+ steps of run 5/)
+    expect(code).toBe(0)
+  })
+
+  it("prints its usage, and refuses unknown options", async () => {
+    const { code, out } = await run("recovery", "--help")
+    expect(code).toBe(0)
+    expect(out).toContain("npm run campaign -- zab|failover|catch-up|recovery|soak")
+    const wrong = await run("recovery", "--what")
+    expect(wrong.code).toBe(2)
+    expect(wrong.err).toContain("--help lists the options")
+  })
+})

@@ -1,0 +1,16 @@
+/** The wall clocks of simulated machines. */
+import { expect, it } from "vitest"
+import { advanceClocks } from "../../../properties/server/faults/faults.ts"
+
+it("advance to the latest time that one of them has shown, also if it was set back afterwards", () => {
+  const machineWith = (wallOffsetMs: number, wallOffsetMaxMs: number) => ({
+    host: "",
+    isUp: true,
+    whenUp: [],
+    wallOffsetMs,
+    wallOffsetMaxMs,
+  })
+  const machines = [machineWith(-50, 0), machineWith(10, 70), machineWith(30, 30)]
+  advanceClocks(machines)
+  expect(machines.map(({ wallOffsetMs }) => wallOffsetMs)).toEqual([70, 70, 70])
+})

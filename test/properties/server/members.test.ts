@@ -1,0 +1,87 @@
+/** `npm run campaign -- members`: ensembles pass while their members change, and the command keeps its options. */
+import { readFileSync } from "node:fs"
+import { afterAll, afterEach, describe, expect, it, vi } from "vitest"
+import { edited } from "../../../properties/mutants/edit.ts"
+import { membersMutants } from "../../../properties/mutants/members.ts"
+import { endlessProblem, notificationCount } from "../../../properties/server/checks/judging.ts"
+import { simulationCampaign } from "../../../properties/server/main.ts"
+import { playerOf } from "../../../properties/server/player.ts"
+import { isDeep } from "../../deep.ts"
+
+describe("an ensemble with changing members", () => {
+  const player = playerOf(undefined)
+  afterAll(player.close)
+
+  const play = (seed: number) => player.play({ seed, seconds: 0, leftOut: [], skipsSyncs: false, subject: "members" })
+  const seeds = Array.from({ length: isDeep ? 400 : 25 }, (_, index) => index + 1)
+
+  it("loses no transaction, and elects a leader after the faults", async () => {
+    let changes = 0
+    for (const seed of seeds) {
+      const { wrong, counts } = await play(seed)
+      expect(wrong, `npm run campaign -- members --replay ${seed}:0`).toEqual([])
+      changes += counts["old and new quorum"] ?? 0
+    }
+    expect(changes).toBeGreaterThan(seeds.length)
+  })
+
+  it("logs a change that only a later epoch commits, and that removes its leader", async () => {
+    const plan = { seed: 40315566, seconds: 0, leftOut: [5, 4], skipsSyncs: false, conditions: ["acknowledgements", "amounts"] } as const
+    expect((await player.play({ ...plan, subject: "members" })).wrong).toEqual([])
+  })
+
+  it("behaves in the same way with the same seed", async () => {
+    expect((await play(4)).fingerprint).toBe((await play(4)).fingerprint)
+  })
+})
+
+describe("npm run campaign -- members", () => {
+  afterEach(() => void vi.restoreAllMocks())
+
+  it("accepts the options of earlier versions", async () => {
+    const log = vi.spyOn(console, "log").mockReturnValue(undefined)
+    expect(await simulationCampaign("members", ["--seed", "1", "--runs", "1", "--storm", "--singly", "--no-keep"])).toBe(0)
+    expect(String(log.mock.calls[0])).toMatch(/^1 runs, .*no violation \(seed 1\)$/ms)
+  })
+
+  it.each([
+    ["--mutant", "Nobody"],
+    ["--runs", "0"],
+    ["--steps", "1"],
+  ])("refuses %s %s", async (...args) => {
+    vi.spyOn(console, "error").mockReturnValue(undefined)
+    expect(await simulationCampaign("members", args)).toBe(2)
+  })
+})
+
+describe("the mutants of reconfiguration", () => {
+  it.each(Object.entries(membersMutants))("%s changes passages of the source", (_, { edits }) => {
+    for (const edit of edits) {
+      const source = readFileSync(new URL(`../../../src/${edit.file}`, import.meta.url), "utf8")
+      expect(edited(edit, source)).not.toBe(source)
+    }
+  })
+})
+
+describe("servers that answer each other endlessly", () => {
+  const after = (count: number, betweenMs: number): readonly string[] => {
+    const { sent, wrong } = notificationCount()
+    for (let at = 0; at < count; at += 1) sent(at * betweenMs)
+    return wrong()
+  }
+
+  it("are reported, but many notifications in a long time are not", () => {
+    expect(after(3000, 0.4)).toEqual(["the servers have sent 2500 notifications in one second"])
+    expect(after(3000, 1)).toEqual([])
+  })
+})
+
+it("a run without an end names the fault that still waits", () => {
+  const entry = (text: string, server?: number) => ({ atMs: 0, server, text })
+  const log = [entry("fault 1: change to TLS"), entry("fault 12: stop one"), entry("end of fault 12"), entry("fault 2: none", 3)]
+  expect(endlessProblem(log, 1200)).toBe('"fault 1: change to TLS" still waits for its servers after 1200 s')
+  expect(endlessProblem([...log, entry("fault 13: kill all")], 1200)).toMatch(/^"fault 1: change to TLS" or "fault 13: kill all" still/)
+  expect(endlessProblem([...log, entry("end of fault 1 (it could not start)")], 1200)).toBe(
+    "a client still waits for its servers after 1200 s",
+  )
+})

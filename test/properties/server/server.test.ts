@@ -1,0 +1,146 @@
+/** The simulation of the complete server: it repeats itself, passes, and finds losses. */
+import { readFileSync } from "node:fs"
+import { afterAll, describe, expect, it } from "vitest"
+import { edited } from "../../../properties/mutants/edit.ts"
+import { recipesMutants } from "../../../properties/mutants/recipes.ts"
+import { runtimeMutants } from "../../../properties/mutants/runtime.ts"
+import { serviceMutants } from "../../../properties/mutants/service.ts"
+import { planOf, replayOf } from "../../../properties/server/finding.ts"
+import { families, type MutantSubject, readKills } from "../../../properties/server/mutants.ts"
+import type { Plan } from "../../../properties/server/plan.ts"
+import { playerOf } from "../../../properties/server/player.ts"
+import { named, propertyNamed } from "../../../properties/server/checks/properties.ts"
+
+const plan: Plan = { seed: 61, seconds: 0, leftOut: [], skipsSyncs: false }
+
+describe("a simulated run", () => {
+  const players = [playerOf(undefined), playerOf(undefined)] as const
+  afterAll(() => {
+    for (const player of players) player.close()
+  })
+
+  it("is determined by its seed, also after other runs", async () => {
+    const [one, other] = players
+    const first = await one.play(plan)
+    const second = await one.play({ ...plan, seed: 80 })
+    expect(first.steps).toBeGreaterThan(1000)
+    expect(first.acknowledged).toBeGreaterThan(0)
+    expect(second.fingerprint).not.toBe(first.fingerprint)
+    expect(await other.play({ ...plan, seed: 80 })).toEqual(second)
+    expect(await one.play(plan)).toEqual(first)
+  })
+
+  it("uses the tickTime of its plan", async () => {
+    const [usual, short] = [await players[0].play(plan), await players[1].play({ ...plan, tickTimeMs: 400 })]
+    expect(short.acknowledged).toBeGreaterThan(0)
+    expect(short.simulatedMs).toBeLessThan(usual.simulatedMs)
+  })
+
+  it.each([80, 133])("with the seed %i finds nothing wrong", async (seed) => {
+    const outcome = await players[0].play({ ...plan, seed })
+    expect(outcome.wrong).toEqual([])
+    expect(outcome.epochs).toBeGreaterThan(0)
+  })
+
+  it("with the clients of the campaign service finds nothing wrong, reaches rare situations, and repeats itself", async () => {
+    const run: Plan = { ...plan, seed: 894229031, subject: "service" }
+    const outcome = await players[0].play(run)
+    expect((await players[1].play(run)).fingerprint).toBe(outcome.fingerprint)
+    expect(outcome.wrong).toEqual([])
+    expect(outcome.counts).toMatchObject({ "session moved": expect.any(Number), "write without its client": expect.any(Number) })
+  })
+
+  it("lets servers change to TLS while clients write, finds nothing wrong, and repeats itself", async () => {
+    const run: Plan = { ...plan, seed: 15, seconds: 8, subject: "service", conditions: ["tls"] }
+    const outcome = await players[0].play(run)
+    expect(await players[1].play(run)).toEqual(outcome)
+    expect(outcome.wrong).toEqual([])
+    expect(outcome.counts["servers restarted for TLS"]).toBeGreaterThan(1)
+  })
+
+  it.each([
+    ["amounts", 301, "snapshots written"],
+    ["standalone", 214, "standalone servers awaited by new ones"],
+    ["credentials", 705, "starts"],
+    ["kerberos", 13, "faults of Kerberos"],
+    ["minority", 801, "starts"],
+  ] as const)("with the condition %s finds nothing wrong, repeats itself, and changes no later run", async (condition, seed, counted) => {
+    const [one, other] = players
+    const run: Plan = { ...plan, seed, conditions: [condition] }
+    const usual = await one.play({ ...plan, seed })
+    const outcome = await one.play(run)
+    expect(outcome.wrong).toEqual([])
+    expect(outcome.counts[counted]).toBeGreaterThan(0)
+    expect(outcome.fingerprint).not.toBe(usual.fingerprint)
+    expect((await other.play(run)).fingerprint).toBe(outcome.fingerprint)
+    expect((await one.play({ ...plan, seed })).fingerprint).toBe(usual.fingerprint)
+  })
+
+  it("finds writes that are acknowledged before they are durable", async () => {
+    const { wrong } = await players[0].play({ ...plan, skipsSyncs: true })
+    expect(wrong[0]).toMatch(
+      /^AdvertisedIsDurable: server \d sends [A-Z]+ .*, but after a power loss its (?:accepted|current)Epoch can be 0$/,
+    )
+  })
+
+  it("finds a server that does not close a silent connection", async () => {
+    const player = playerOf("SilenceIgnored")
+    try {
+      const { wrong } = await player.play({ ...plan, seed: 1281505948, seconds: 40 })
+      expect(wrong[0]).toMatch(/^Converges: after 90 s the servers still differ/)
+    } finally {
+      player.close()
+    }
+  })
+})
+
+describe("the seeded faults of the server", () => {
+  it.each(Object.entries({ ...runtimeMutants, ...serviceMutants, ...recipesMutants }))(
+    "%s changes passages of the source",
+    (_, { edits }) => {
+      expect(edits.length).toBeGreaterThan(0)
+      for (const edit of edits) {
+        const source = readFileSync(new URL(`../../../src/${edit.file}`, import.meta.url), "utf8")
+        expect(edited(edit, source)).not.toBe(source)
+      }
+    },
+  )
+
+  const subjects: readonly MutantSubject[] = ["server", "service", "members", "recipes"]
+
+  it.each(subjects)("of the campaign %s have stored results", (subject) => {
+    const kills = readKills(subject)
+    const names = Object.keys(families[subject].mutants)
+    expect(names).toEqual(expect.arrayContaining(Object.keys(kills)))
+    // An outdated mutant fails before it has shown its fault.
+    expect(Object.values(kills).filter((kill) => /^(?:ReferenceError|SyntaxError|Error: src)/.test(kill?.what ?? ""))).toEqual([])
+    // Some mutants of the runtime are not found. All others are.
+    if (subject !== "server") expect(Object.keys(kills).toSorted()).toEqual(names.toSorted())
+  })
+})
+
+describe("the properties", () => {
+  it("have names, also in messages of general checks", () => {
+    const lines = ["ReadsInOrder: client 1 got nothing", "server 1 has another tree than its leader", "something else"]
+    expect(named(lines)).toEqual([lines[0], `EqualZxidEqualTree: ${lines[1]}`, lines[2]])
+    expect(named(lines, "ReadsInOrder")).toEqual([lines[0]])
+  })
+
+  it("keep their former names, and are printed with the given name", () => {
+    const lines = ["SessionsEndInTime: c1: too early", "ReadsInOrder: client 1 got nothing"]
+    expect(named(lines, propertyNamed("service", "SessionsEndByOrder"))).toEqual(["SessionsEndByOrder: c1: too early"])
+    expect(named(["WatchesInOrder: c2: too late"], propertyNamed("service", "EventsInTime"))).toEqual(["EventsInTime: c2: too late"])
+    expect(() => propertyNamed("service", "Nothing")).toThrow(/unknown --property "Nothing"; choose from /)
+    expect(() => propertyNamed("members", "TransactionsAreRight")).toThrow(/unknown --property/)
+  })
+})
+
+describe("a run on the command line", () => {
+  it.each([plan, { ...plan, leftOut: [2, 5] }])("is written and read: %j", (one) => {
+    expect(planOf(replayOf(one), { ...plan, seconds: 30 })).toEqual(one)
+  })
+
+  it.each(["", "x", "1:", "1:2:", "1:2:3,", "-1"])("is refused if it is %j", (text) => {
+    expect(planOf(text, plan)).toBeUndefined()
+  })
+})

@@ -1,0 +1,140 @@
+// Simulations and explorations run the code of server processes: each function of src/ that they call must be in use in a server process
+// as well. The test follows the imports from the start of a server, and ignores types. In turn, each module of the server and the
+// client needs a simulated run that enters it, or a reason why it has none.
+import { readdirSync, readFileSync } from "node:fs"
+import { dirname, join } from "node:path"
+import { fileURLToPath } from "node:url"
+import { describe, expect, it } from "vitest"
+import { coverageText, coveredModules, measure, type ModuleCoverage, unexplainedIn } from "../../properties/code-coverage/main.ts"
+import { notSimulated } from "../../properties/code-coverage/not-simulated.ts"
+
+const root = fileURLToPath(new URL("../..", import.meta.url))
+
+type Import = { readonly module: string; readonly names: readonly string[] }
+type Read = (file: string) => string
+
+const fromDisk: Read = (file) => readFileSync(join(root, file), "utf8")
+
+/** The modules that a file loads, with the names that it uses. `*` stands for all names. */
+const importsOf = (read: Read, file: string): readonly Import[] => {
+  const text = read(file)
+  const at = (specifier: string | undefined): string => join(dirname(file), specifier ?? "")
+  const named = [...text.matchAll(/^(?:import|export)\s+(?!type\b)([^"';]*?)\s*from\s+"(\.[^"]+)"/gm)].map(([, clause = "", specifier]) => {
+    const list = /^\{([^}]*)\}$/.exec(clause)?.[1]?.split(",") ?? ["*"]
+    const names = list.map((name) => name.trim().replace(/ as .*/, "")).filter((name) => name !== "" && !name.startsWith("type "))
+    return { module: at(specifier), names }
+  })
+  const dynamic = [...text.matchAll(/\bimport\("(\.[^"]+)"\)/g)].map(([, specifier]) => ({ module: at(specifier), names: ["*"] }))
+  return [...named, ...dynamic].filter(({ names }) => names.length > 0)
+}
+
+/** The modules that a process loads when it starts with this file, each with the names that other modules use. */
+const loadedFrom = (read: Read, start: string): ReadonlyMap<string, ReadonlySet<string>> => {
+  const loaded = new Map([[start, new Set<string>()]])
+  for (const file of loaded.keys())
+    for (const { module, names } of importsOf(read, file)) loaded.set(module, new Set([...(loaded.get(module) ?? []), ...names]))
+  return loaded
+}
+
+const withoutComments = (text: string): string => text.replaceAll(/\/\*[\s\S]*?\*\/|\/\/.*/g, "")
+
+const isUsedInside = (read: Read, module: string, name: string): boolean =>
+  [...withoutComments(read(module)).matchAll(new RegExp(`\\b${name}\\b`, "g"))].length > 1
+
+const server = loadedFrom(fromDisk, "src/cli/zk-server/fast-start.ts")
+const client = loadedFrom(fromDisk, "src/client/index.ts")
+
+/** These parts of src/ check or show results. They are not simulated. */
+const isCheck = (module: string): boolean => /^(?:packages|src\/(?:audit|page|cli\/engines))\//.test(module)
+
+/** Functions that prepare a simulation or read its result. No server needs them. */
+const instruments = new Set([
+  "src/base/random.ts: Random",
+  // Only for stored runs of earlier versions.
+  "src/protocol/adapter.ts: createServer",
+  "src/base/ensemble.ts: majority",
+  "src/protocol/machine/state.ts: actions",
+  "src/store/storage/log-scan.ts: scanLog",
+  "src/store/tree/content.ts: childrenOf",
+  "src/store/tree/content.ts: contentOf",
+  "src/store/tree/content.ts: znodeAt",
+])
+
+/** The functions of src/ that a file of a simulation calls, and no server or client process does. */
+const foreignTo = (file: string, read: Read = fromDisk): readonly string[] =>
+  importsOf(read, file)
+    .filter(({ module }) => module.startsWith("src/") && !isCheck(module))
+    .flatMap(({ module, names }) => {
+      const used = [server, client].flatMap((loaded) => [...(loaded.get(module) ?? [])])
+      const isLoaded = server.has(module) || client.has(module)
+      const isRun = (name: string): boolean =>
+        isLoaded && (name === "*" || used.includes(name) || used.includes("*") || isUsedInside(read, module, name))
+      return names.filter((name) => !isRun(name)).map((name) => `${module}: ${name}`)
+    })
+    .filter((found) => !instruments.has(found))
+
+const files = ["explorer", "mutants", "protocol", "store", "server", "audit/lies"]
+  .flatMap((folder) =>
+    readdirSync(join(root, "properties", folder), { recursive: true, encoding: "utf8" }).map((file) => join(folder, file)),
+  )
+  .filter((file) => file.endsWith(".ts"))
+  .map((file) => join("properties", file))
+
+describe("simulations and explorations", () => {
+  it("call only functions that server processes use", () => {
+    expect(files.length).toBeGreaterThan(100)
+    expect(server.size).toBeGreaterThan(200)
+    expect(files.flatMap((file) => foreignTo(file).map((found) => `${file} calls ${found}`))).toEqual([])
+  })
+
+  it.each([
+    ["server/runs.ts", "src/cli/zk-server/start.ts"],
+    ["protocol/machine/world.ts", "src/protocol/machine/server.ts"],
+    ["store/disk/server.ts", "src/server/disk/database.ts"],
+    ["protocol/zab/world/world.ts", "src/protocol/zab/zab.ts"],
+    ["protocol/elections/world/quorum-peer.ts", "src/protocol/election/election.ts"],
+  ])("%s runs %s", (file, module) => {
+    expect([...loadedFrom(fromDisk, join("properties", file)).keys()]).toContain(module)
+    expect([...server.keys()]).toContain(module)
+  })
+
+  it("would be reported if they called anything else", () => {
+    const planted = "properties/protocol/machine/planted.ts"
+    const text = `import { step } from "../../../src/server/planted.ts"
+import { majority, plantedQuorum } from "../../../src/base/ensemble.ts"
+import type { State } from "../../../src/server/types-only.ts"`
+    const read: Read = (file) => (file === planted ? text : fromDisk(file))
+    expect(foreignTo(planted, read)).toEqual(["src/server/planted.ts: step", "src/base/ensemble.ts: plantedQuorum"])
+  })
+})
+
+describe("the modules of the server and the client", () => {
+  /** Enough runs for each condition of each campaign. The test ends as soon as all modules are entered. */
+  const runsMax = 40
+
+  it("have a simulated run, or a reason in properties/code-coverage/not-simulated.ts", { timeout: 900_000 }, async () => {
+    const measured = await measure(1, ({ coverage, runs }) => runs >= runsMax || unexplainedIn(coverage).length === 0)
+    expect(unexplainedIn(measured.coverage)).toEqual([])
+    const reachesIn = (module: string) => measured.coverage.find((one) => one.module === module)?.functions.map(({ reach }) => reach)
+    expect(reachesIn("src/protocol/machine/server.ts")).toContain("with faults")
+    expect(new Set(reachesIn("src/client/effect.ts"))).toEqual(new Set(["never"]))
+  })
+
+  it("have a reason only if they exist, and few have one", () => {
+    expect(coveredModules()).toEqual(expect.arrayContaining(Object.keys(notSimulated)))
+    expect(Object.keys(notSimulated).length).toBeLessThan(coveredModules().length / 10)
+  })
+
+  it("would be reported without both, like functions that runs enter never or only without faults", () => {
+    const never = { name: "close", line: 7, reach: "never" } as const
+    const coverage: readonly ModuleCoverage[] = [
+      { module: "src/server/new.ts", functions: [{ name: "create", line: 1, reach: "with faults" }, never, never, never] },
+      { module: "src/server/types.ts", functions: [] },
+      { module: "src/server/old.ts", functions: [{ name: "open", line: 3, reach: "without faults" }, never] },
+    ]
+    expect(unexplainedIn(coverage)).toEqual(["src/server/new.ts"])
+    expect(coverageText({ coverage, runs: 1, seconds: 1 }).join("\n")).toMatch(
+      /no run has entered.*\n.*old\.ts {2}close:7\n\n.*only without faults:\n.*old\.ts {2}open:3\n\n.*need a simulated run.*\n.*new\.ts\n/,
+    )
+  })
+})

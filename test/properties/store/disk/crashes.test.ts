@@ -1,0 +1,68 @@
+import { afterAll, describe, expect, it } from "vitest"
+import { recoveries, type Tried } from "../../../../properties/store/disk/crashes.ts"
+import { judge, nothing } from "../../../../properties/store/disk/judging.ts"
+import { run, scriptNames, type Test, testers } from "../../../../properties/store/disk/main.ts"
+import { type Machine, Stuck } from "../../../../properties/store/disk/machine.ts"
+import { operationText, randomScript } from "../../../../properties/store/disk/script.ts"
+import { fileTree } from "../../../../properties/server/system/file-tree.ts"
+import { isDeep } from "../../../deep.ts"
+
+const threads = testers(2)
+afterAll(threads.close)
+
+const crashed = async (script: Test["script"], kind: "one crash" | "two crashes", seed = 1): Promise<Tried> =>
+  (await run(threads, { kind, script, seed })) as Tried
+
+it.each([new Stuck("the server waits"), new TypeError("the server has a defect")])(
+  "a start that ends with %s is a violation",
+  async (error) => {
+    const tree = fileTree()
+    for (const folder of ["/disk", "/disk/data", "/disk/log"]) tree.makeFolder(folder)
+    const machine = { disk: {}, run: () => Promise.reject(error) } as unknown as Machine
+    const recovery = await recoveries(machine)(tree.folderAt("/disk", "open"))
+    expect(judge(recovery, nothing)).toMatchObject({
+      _tag: "Violated",
+      violation: { property: "Restartable", what: expect.stringContaining(error.message) as string },
+    })
+  },
+)
+
+describe("a server recovers from a crash at every point", () => {
+  it.each(scriptNames)("of the sequence %s", async (name) => {
+    const { failure, points, images } = await crashed(name, "one crash")
+    expect(failure).toBeUndefined()
+    expect(points).toBeGreaterThan(40)
+    expect(images).toBeGreaterThan(2 * points)
+  })
+
+  // `npm run campaign -- disk` plays all of them.
+  it.each(scriptNames.filter((name) => isDeep || name === "epochs"))(
+    "of the sequence %s, and from a second crash during the next start",
+    async (name) => {
+      const { failure, points } = await crashed(name, "two crashes")
+      expect(failure).toBeUndefined()
+      expect(points).toBeGreaterThan(2000)
+    },
+  )
+
+  it("if the system has written only a part of an entry at first", async () => {
+    // With this seed, a system call ends within a sector. The power loss then keeps a later sector, and the first part of this one.
+    const { failure, images } = await crashed("relabelled", "one crash", 635_375_300)
+    expect(failure).toBeUndefined()
+    expect(images).toBeGreaterThan(701)
+  })
+
+  /** Sequences after which a server could once not start. 467: a received snapshot had the label of one that was there. */
+  const kept = [467]
+
+  it("of random sequences", async () => {
+    const seeds = [...Array.from({ length: isDeep ? 25 : 8 }, (_, index) => index + 1), ...kept]
+    const results = seeds.map(async (seed) => ({ seed, ...(await crashed("random", "one crash", seed)) }))
+    for (const { seed, failure } of await Promise.all(results))
+      expect({ seed, script: failure === undefined ? [] : randomScript(seed).map(operationText), failure }).toEqual({ seed, script: [] })
+  })
+
+  it("with the same result for the same seed", async () => {
+    expect(await crashed("random", "one crash", 7)).toEqual(await crashed("random", "one crash", 7))
+  })
+})

@@ -1,0 +1,41 @@
+import { readFileSync } from "node:fs"
+import { describe, expect, it } from "vitest"
+import { properties } from "../../../../properties/store/disk/judging.ts"
+import { disk, diskMutantNamed, diskMutantNames, killOf, storedKills } from "../../../../properties/store/disk/main.ts"
+import { edited } from "../../../../properties/mutants/edit.ts"
+import { sampled } from "../../../deep.ts"
+
+describe("the mutants of the storage", () => {
+  const kills = storedKills()
+
+  it("are all in the stored results", () => {
+    expect(Object.keys(kills).toSorted()).toEqual(diskMutantNames.toSorted())
+  })
+
+  it.each(diskMutantNames)("%s changes passages that exist", (name) => {
+    for (const edit of diskMutantNamed(name).edits) {
+      const source = readFileSync(new URL(`../../../../src/${edit.file}`, import.meta.url), "utf8")
+      expect(edited(edit, source)).not.toBe(source)
+    }
+  })
+
+  it.each(sampled(Object.entries(kills), 4))("%s is found by its stored test", async (name, kill) => {
+    expect((await killOf(name, [kill]))?.property).toBe(kill.property)
+  })
+
+  it("violate every property at least once", () => {
+    expect(new Set(Object.values(kills).map(({ property }) => property))).toEqual(new Set(Object.keys(properties)))
+  })
+})
+
+describe("npm run campaign -- disk", () => {
+  it("refuses unknown mutants and options", async () => {
+    expect(await disk(["--mutant", "Nobody"])).toBe(2)
+    expect(await disk(["--seconds", "0"])).toBe(2)
+    expect(await disk(["--fast"])).toBe(2)
+  })
+
+  it("shows how a mutant is found", async () => {
+    expect(await disk(["--mutant", "EpochInPlace"])).toBe(1)
+  })
+})

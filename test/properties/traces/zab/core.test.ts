@@ -1,0 +1,89 @@
+/** Compares the traces of single servers with module ZabCore. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { expect, it, onTestFinished } from "vitest"
+import { tracesOf } from "../../../../properties/protocol/machine/campaign/traces.ts"
+import { beginningIn } from "../../../../properties/protocol/machine/exploration.ts"
+import { runCheckTrace } from "../../../../properties/traces/command.ts"
+import { wrongStepIn } from "../../../../properties/traces/zab/core.ts"
+import { zabHeader } from "../../../../src/protocol/trace/zab-steps.ts"
+import { serverRun } from "../../protocol/machine/runs.ts"
+
+/** The traces of a random run of complete servers, which continues after a violation. */
+const tracesIn = async (seed: number, mutant?: string) => {
+  const { constants, events } = await serverRun(seed, { mutant, only: "none" })
+  return tracesOf(beginningIn(constants, mutant), events)
+}
+
+/** The first trace with a step that breaks a rule, or this rule. */
+const firstWrong = async (runs: number, mutant?: string, rule?: string) => {
+  for (let seed = 1; seed <= runs; seed++)
+    for (const { server, trace } of await tracesIn(seed, mutant)) {
+      const wrong = wrongStepIn(trace.events())
+      if (wrong !== undefined && wrong.rule === (rule ?? wrong.rule))
+        return { ...wrong, server, lines: Array.from(trace.events(), ({ text }) => text) }
+    }
+  return undefined
+}
+
+it("allows the runs of the protocol", async () => {
+  expect(await firstWrong(25)).toBeUndefined()
+})
+
+it.each([
+  ["LeaderEpochLate", "PromisesLaterEpoch"],
+  ["CountObserversInZab", "CommitsWithQuorum"],
+  ["EpochAtUptodate", "AdoptsWithHistory"],
+  ["EpochBeforeHistory", "AdoptsWithHistory"],
+  ["AckBeforeLog", "AdoptsWithHistory"],
+])("finds that the mutant %s breaks the rule %s", async (mutant, rule) => {
+  expect((await firstWrong(100, mutant, rule))?.rule).toBe(rule)
+})
+
+/** A follower in epoch 2 that has logged and acknowledged one proposal, and these further steps: action, packet, and changes of the state. */
+const follower = (...more: readonly (readonly [string, object | undefined, object])[]): readonly string[] => {
+  const members = [1, 2, 3].map((id) => ({ id, role: "participant" }))
+  const disk = { acceptedEpoch: 1, currentEpoch: 1, logged: "0x100000001" }
+  let after: object = { ...disk, role: "FOLLOWING", phase: "DISCOVERY", processed: disk.logged }
+  const steps: typeof more = [
+    ["Follow", undefined, {}],
+    ["HearLeaderInfo", { type: "LEADERINFO", epoch: 2 }, {}],
+    ["WriteAcceptedEpoch", undefined, { acceptedEpoch: 2 }],
+    ["HearDiff", { type: "DIFF", zxid: disk.logged }, {}],
+    ["HearNewLeader", { type: "NEWLEADER", epoch: 2 }, {}],
+    ["WriteCurrentEpoch", undefined, { currentEpoch: 2 }],
+    ["HearUptodate", { type: "UPTODATE" }, { phase: "BROADCAST" }],
+    ["HearProposal", { type: "PROPOSAL", zxid: "0x200000001" }, {}],
+    ["Flush", undefined, { logged: "0x200000001" }],
+    ...more,
+  ]
+  const events = steps.map(([action, packet, changes]) => {
+    after = { ...after, ...changes }
+    return action === "Start" ? { action, server: 1, members, disk: after } : { action, server: 1, from: 2, packet, sent: {}, after }
+  })
+  return [{ action: "Start", server: 1, members, disk }, ...events].map((event) => JSON.stringify(event))
+}
+
+it.each([
+  ["keeps its disk in a restart", "Start", {}, undefined],
+  ["loses a flushed transaction in a restart", "Start", { logged: "0x100000001" }, "KeepsWhatCounts"],
+  ["loses its promise in a restart", "Start", { acceptedEpoch: 1 }, "PromisesLaterEpoch"],
+  ["logs a transaction that it has not received", "Flush", { logged: "0x200000002" }, "WritesForItsLeader"],
+  ["shows a proposal before its commit", "Flush", { processed: "0x200000001" }, "ShowsCommitted"],
+])("judges a follower that %s", (_, action, changes, rule) => {
+  const wrong = wrongStepIn(follower([action, undefined, changes]).map((text, line) => ({ line, text })))
+  expect(wrong && [wrong.line, wrong.rule]).toEqual(rule && [10, rule])
+})
+
+it("check-trace names the rule", async () => {
+  const { server, lines, line } = (await firstWrong(100, "EpochAtUptodate"))!
+  const folder = mkdtempSync(join(tmpdir(), "zoocheck-core-"))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const file = join(folder, "zab.ndjson")
+  writeFileSync(file, `${[JSON.stringify(zabHeader(server)), ...lines].join("\n")}\n`)
+  const printed: string[] = []
+  const print = (text: string): void => void printed.push(text)
+  expect(await runCheckTrace([file], print, print)).toBe(1)
+  expect(printed.at(-1)).toBe(`  line ${line} breaks the rule AdoptsWithHistory of the proved module ZabCore`)
+})

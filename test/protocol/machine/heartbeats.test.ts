@@ -1,0 +1,62 @@
+/** The time after which a follower gives up a silent leader. Server 1 of three follows server 3. */
+import { expect, it } from "vitest"
+import { type Heartbeat, heartbeatVersion } from "../../../src/protocol/election/notification.ts"
+import type { Input, State } from "../../../src/protocol/machine/state.ts"
+import { says, voteFor } from "../election/conversation.ts"
+import { heartbeat, looking, run, tags } from "./leading.ts"
+
+const beat: Input = { _tag: "Beat", busyMs: 0 }
+const beats = (count: number): readonly Input[] => Array.from({ length: count }, () => beat)
+
+const following = (version: number): State => {
+  const vote = (from: number): Input => {
+    const notification = { ...says(from === 3 ? "LEADING" : "FOLLOWING", voteFor(3), 1), version }
+    return { _tag: "Notified", notification: { _tag: "Received", from, notification } }
+  }
+  return run(looking, beat, vote(2), vote(3)).state
+}
+
+const ofLeader = (fields: Partial<Heartbeat> = {}): Input => heartbeat(3, { state: "LEADING", ...fields })
+const agrees = heartbeat(2, { doubts: true, isFree: true })
+
+/** The number of beats without the leader until the role ends; undefined if it lasts for 50. */
+const beatsUntilEnd = (first: State, ofOther: Input): number | undefined => {
+  let state = first
+  for (let count = 1; count <= 50; count += 1) {
+    const next = run(state, beat, ofOther)
+    if (tags(next).includes("RoleEnds")) return count
+    state = next.state
+  }
+  return undefined
+}
+
+const healthy = run(following(heartbeatVersion), ofLeader()).state
+
+it("a follower leaves after four beats if another one has lost the leader, too", () => {
+  expect(beatsUntilEnd(healthy, agrees)).toBe(4)
+})
+
+it("it stays if only its own link is broken", () => {
+  expect(beatsUntilEnd(healthy, heartbeat(2, {}))).toBeUndefined()
+})
+
+it("it leaves for a later epoch, but not for that of its leader, which has not heard it yet", () => {
+  const joining = run(healthy, ofLeader({ epoch: 5, silentBeats: 20 })).state
+  expect(tags(run(joining, heartbeat(2, { epoch: 5 })))).not.toContain("RoleEnds")
+  expect(tags(run(joining, heartbeat(2, { epoch: 6 })))).toContain("RoleEnds")
+})
+
+it("it sends no heartbeats to servers that have not announced them, and does not miss theirs", () => {
+  expect(tags(run(following(2), ...beats(20)))).not.toContain("Heartbeat")
+  expect(beatsUntilEnd(following(2), agrees)).toBeUndefined()
+})
+
+it("it waits longer for a leader that expects long steps", () => {
+  expect(beatsUntilEnd(run(healthy, ofLeader({ busyMs: 2000 })).state, agrees)).toBe(14)
+})
+
+it("it waits longer after a delay of the link, but not after an outage or its own pause", () => {
+  expect(beatsUntilEnd(run(healthy, ...beats(5), ofLeader()).state, agrees)).toBe(12)
+  expect(beatsUntilEnd(run(healthy, ...beats(25), ofLeader()).state, agrees)).toBe(4)
+  expect(beatsUntilEnd(run(healthy, ofLeader({ silentBeats: 10 }), ofLeader()).state, agrees)).toBe(4)
+})

@@ -1,0 +1,14 @@
+import { pauses, type RoleSettings } from "../../../src/protocol/machine/roles.ts"
+import type { Input } from "../../../src/protocol/machine/state.ts"
+
+/** The end of the connection to a leader or a learner. */
+export const lost = (other: number): Input => ({ _tag: "ConnectionLost", other, why: "closed", isReplaced: false })
+
+/** Time limits that do not end during a test. */
+export const roleSettings: RoleSettings = {
+  ...pauses,
+  initLimitMs: 60_000,
+  observerDelayMs: 0,
+  readOnlyAfterMs: null,
+  asksStandalone: false,
+}

@@ -1,0 +1,40 @@
+/** Traces contain each step of an election, also if no message or timer of the election causes it. */
+import { expect, it } from "vitest"
+import { zero } from "../../../src/base/zxid.ts"
+import { server as protocolServer } from "../../../src/protocol/machine/server.ts"
+import type { Input } from "../../../src/protocol/machine/state.ts"
+import { eventsOf } from "../../../src/protocol/trace/steps.ts"
+import { says, settingsOf, voteFor } from "../election/conversation.ts"
+import { roleSettings } from "../machine/role-settings.ts"
+
+const { start, step } = protocolServer
+
+it("an election that waits for missing members has the event Finalize when it ends", () => {
+  const election = settingsOf(2)
+  const common = { ensemble: election.ensemble, self: 2, configuration: "" }
+  let { state } = start(
+    {
+      election,
+      zab: { ...common, windowSize: 5, lastCounter: 9, lastEpoch: 9 },
+      role: { ...roleSettings, asksStandalone: true },
+    },
+    { currentEpoch: 0, acceptedEpoch: 0, lastZxid: zero, base: zero, window: [] },
+  )
+  const actions: (string | undefined)[] = []
+  const inputs: readonly Input[] = [
+    { _tag: "Notified", notification: { _tag: "Received", from: 3, notification: says("LOOKING", voteFor(3), 1) } },
+    { _tag: "TimerEnded" },
+    { _tag: "TimePassed", timer: "founding" },
+    { _tag: "StandaloneFound", zxids: {} },
+  ]
+  for (const input of inputs) {
+    const result = step(state, input)
+    actions.push(
+      eventsOf(2, { ...result, before: state, input }, "")
+        .events.map(({ action }) => action)
+        .join(),
+    )
+    state = result.state
+  }
+  expect(actions).toEqual(["HearProposal", "", "", "Finalize"])
+})

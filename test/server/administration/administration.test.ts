@@ -1,0 +1,172 @@
+/** The AdminServer and the port for Prometheus, with real sockets. */
+import { connect, createServer, type Socket } from "node:net"
+import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
+import * as Scope from "effect/Scope"
+import fc from "fast-check"
+import { afterEach, describe, expect, it } from "vitest"
+import { type Administration, openAdministration } from "../../../src/server/administration/administration.ts"
+import type { AdministrationSettings } from "../../../src/server/config/service-settings.ts"
+import { type Given, type StandIn, standIn } from "./stand-in.ts"
+
+const closers: (() => unknown)[] = []
+afterEach(async () => {
+  for (const close of closers.splice(0).reverse()) await close()
+})
+
+const loopback = "127.0.0.1"
+const backups = { snapshot: true, restore: true, intervalMs: 0 }
+const http = { host: loopback, port: 0, path: "/commands", idleTimeoutMs: 30_000, secure: null, backups }
+const prometheus = { host: loopback, port: 0, processInfo: true }
+
+const withSettings = (status: StandIn, given: Partial<AdministrationSettings>): StandIn => {
+  const { settings } = status.config
+  const administration = { fourLetterWords: "all", http: null, prometheus: null, ...given } as const
+  return {
+    ...status,
+    config: { ...status.config, settings: { ...settings, service: { ...settings.service, administration } } } as StandIn["config"],
+  }
+}
+
+type Opened = Administration & { readonly log: readonly string[] }
+
+/** Opens the configured ports, and closes them after the test. */
+const open = async (settings: Partial<AdministrationSettings>, given: Given = {}): Promise<Opened> => {
+  const log: string[] = []
+  const scope = Scope.makeUnsafe()
+  closers.push(() => Effect.runPromise(Scope.close(scope, Exit.void)))
+  const opened = openAdministration(withSettings(standIn(given), settings), (level, text) => void log.push(`${level} ${text}`))
+  return { ...(await Effect.runPromise(Scope.provide(opened, scope))), log }
+}
+
+const base = ({ admin, metrics }: Administration): string => `http://${loopback}:${(admin ?? metrics)?.port}`
+
+/** Opens a connection, sends these bytes, and returns everything that is received until its end. */
+const exchange = (port: number, bytes: string | Uint8Array): Promise<string> =>
+  new Promise((resolve) => {
+    let text = ""
+    const socket: Socket = connect(port, loopback, () => socket.end(bytes))
+    socket.on("data", (piece) => {
+      text += piece.toString("latin1")
+    })
+    socket.on("error", () => undefined)
+    socket.on("close", () => resolve(text))
+  })
+
+/** A port on which another server listens. */
+const occupiedPort = async (): Promise<number> => {
+  const server = createServer()
+  await new Promise<void>((resolve) => void server.listen(0, loopback, resolve))
+  closers.push(() => void server.close())
+  return (server.address() as { readonly port: number }).port
+}
+
+describe("the AdminServer", () => {
+  it("lists its commands, and answers each with JSON", async () => {
+    const at = base(await open({ http }))
+    const list = await fetch(`${at}/commands`)
+    expect(list.headers.get("content-type")).toBe("text/html; charset=utf-8")
+    const links = Array.from((await list.text()).matchAll(/<a href="([^"]+)">/g), ([, link]) => link)
+    expect(links).toHaveLength(26)
+    for (const link of links) {
+      const answer = await fetch(`${at}${link}`)
+      expect([answer.status, answer.headers.get("content-type")]).toEqual([200, "application/json"])
+      expect(await answer.json()).toHaveProperty("command", link?.replace("/commands/", ""))
+    }
+  })
+
+  it("uses the configured path", async () => {
+    const opened = await open({ http: { ...http, path: "/zk/admin/" } })
+    expect(opened.log).toEqual([
+      `INFO Started AdminServer on address 127.0.0.1, port ${opened.admin?.port} and command URL /zk/admin/`,
+      `INFO the AdminServer answers at http://127.0.0.1:${opened.admin?.port}/zk/admin/`,
+    ])
+    expect((await fetch(`${base(opened)}/zk/admin/ruok`)).status).toBe(200)
+    expect((await fetch(`${base(opened)}/commands/ruok`)).status).toBe(404)
+  })
+
+  it("reports an unknown command with its name", async () => {
+    const at = base(await open({ http }))
+    const answer = await fetch(`${at}/commands/${encodeURIComponent('a/<b>"é')}`)
+    expect(await answer.json()).toEqual({ command: 'a/<b>"é', error: 'Unknown command: a/<b>"é' })
+  })
+
+  it("answers other HTTP methods like ZooKeeper's", async () => {
+    const { admin } = await open({ http })
+    const status = async (method: string): Promise<string> =>
+      (await exchange(admin?.port ?? 0, `${method} /commands/ruok HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n`)).slice(9, 12)
+    expect(await Promise.all(["GET", "HEAD", "OPTIONS", "TRACE", "POST", "PUT", "DELETE"].map(status))).toEqual([
+      "200",
+      "200",
+      "200",
+      "403",
+      "405",
+      "405",
+      "405",
+    ])
+  })
+
+  it("continues to work after random input", async () => {
+    const opened = await open({ http })
+    const target = fc.string({ unit: "binary-ascii" }).map((text) => text.replaceAll(/[\s\0]/g, ""))
+    const requests = fc.oneof(
+      fc.uint8Array({ maxLength: 300 }),
+      target.map((text) => Buffer.from(`GET /commands/${text} HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n`)),
+      target.map((text) => Buffer.from(`GET ${text} HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n`)),
+      fc
+        .constantFrom("CONNECT a:1 HTTP/1.1\r\nHost: x\r\n\r\n", `GET /${"a".repeat(20_000)} HTTP/1.1\r\nHost: x\r\n\r\n`)
+        .map((text) => Buffer.from(text)),
+    )
+    await fc.assert(
+      fc.asyncProperty(requests, async (bytes) => {
+        const text = await exchange(opened.admin?.port ?? 0, bytes)
+        expect(text).toMatch(/^(?:HTTP\/1\.1 (?:200|400|403|404|405|408|431) |$)/)
+      }),
+      { numRuns: 200 },
+    )
+    expect(await (await fetch(`${base(opened)}/commands/ruok`)).json()).toEqual({ command: "ruok", error: null })
+  })
+
+  it("closes idle connections", async () => {
+    const { admin } = await open({ http: { ...http, idleTimeoutMs: 50 } })
+    await new Promise((resolve) => {
+      connect(admin?.port ?? 0, loopback)
+        .on("error", () => undefined)
+        .on("close", resolve)
+        .resume()
+    })
+  })
+})
+
+describe("the port for Prometheus", () => {
+  it("serves only /metrics", async () => {
+    const opened = await open({ prometheus })
+    const answer = await fetch(`${base(opened)}/metrics`)
+    expect(answer.headers.get("content-type")).toBe("text/plain; version=0.0.4; charset=utf-8")
+    expect(await answer.text()).toContain("\nznode_count 7\n")
+    expect((await fetch(`${base(opened)}/`)).status).toBe(404)
+  })
+})
+
+describe("an occupied port", () => {
+  it("prevents the start of a standalone server with an AdminServer", async () => {
+    const port = await occupiedPort()
+    await expect(open({ http: { ...http, port } })).rejects.toThrow(
+      `admin.serverPort: cannot listen on 127.0.0.1:${port}: another process listens there (EADDRINUSE); write another admin.serverPort, or admin.enableServer=false`,
+    )
+  })
+
+  it("disables the AdminServer of a member of an ensemble, with a warning", async () => {
+    const port = await occupiedPort()
+    const { admin, log } = await open({ http: { ...http, port } }, { id: 1, mode: "follower" })
+    expect(admin).toBeNull()
+    expect(log).toEqual([
+      expect.stringMatching(/^WARN starting without the AdminServer: admin\.serverPort: .*another process listens there/),
+    ])
+  })
+
+  it("prevents the start if metrics are configured", async () => {
+    const port = await occupiedPort()
+    await expect(open({ prometheus: { ...prometheus, port } }, { id: 1, mode: "follower" })).rejects.toThrow("metricsProvider.httpPort: ")
+  })
+})

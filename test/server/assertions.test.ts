@@ -1,0 +1,31 @@
+/** A server whose state machine contradicts itself. The seeded fault counts a finished disk task at each input. */
+import { readFileSync, writeFileSync } from "node:fs"
+import { join } from "node:path"
+import * as NodeFileSystem from "@effect/platform-node-shared/NodeFileSystem"
+import * as Effect from "effect/Effect"
+import { expect, it, vi } from "vitest"
+import { freePorts } from "../../properties/processes/real/ports.ts"
+import { startServer } from "../../src/cli/zk-server/start.ts"
+import type * as Rules from "../../src/protocol/machine/rules.ts"
+import { newFolder } from "./disk/folder.ts"
+
+vi.mock("../../src/protocol/machine/rules.ts", async (original) => ({
+  rules: { ...(await original<typeof Rules>()).rules, finishedTaskCount: () => 1 },
+}))
+
+it("a failed assertion ends the server with one line, before it writes the epoch of that step", async () => {
+  const dataDir = newFolder()
+  const [client, quorum, election] = await freePorts(3)
+  const config = join(dataDir, "zoo.cfg")
+  const keys = `standaloneEnabled=false\nadmin.enableServer=false\ntickTime=2000\ninitLimit=10\nsyncLimit=5`
+  writeFileSync(config, `dataDir=${dataDir}\n${keys}\nserver.1=127.0.0.1:${quorum}:${election};127.0.0.1:${client}\n`)
+  writeFileSync(join(dataDir, "myid"), "1")
+  const errors: string[] = []
+  const started = startServer({ config, trace: null }, { out: () => undefined, err: (text) => void errors.push(text) }, {})
+  expect(await Effect.runPromise(Effect.provide(started, NodeFileSystem.layer))).toBe(1)
+  expect(errors).toEqual([
+    "the server stops to protect its data, because this assertion has failed: the disk finishes only tasks that it was given; " +
+      "start it again, and report this bug of zoocheck\n",
+  ])
+  expect(readFileSync(join(dataDir, "version-2", "acceptedEpoch"), "utf8")).toBe("0")
+})

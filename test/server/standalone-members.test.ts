@@ -1,0 +1,45 @@
+/** The questions to servers that may run in standalone mode, and the warnings about them. */
+import { type AddressInfo, createServer } from "node:net"
+import { afterEach, expect, it, vi } from "vitest"
+import { standaloneMembers } from "../../src/server/standalone-members.ts"
+
+const minuteMs = 60_000
+const five = { epoch: 0, counter: 5 }
+
+afterEach(() => void vi.restoreAllMocks())
+
+it("returns the last zxids of standalone servers only", async () => {
+  const answers = ["Zxid: 0x5\nMode: standalone\n", "Zxid: 0x7\nMode: follower\n"]
+  const servers = answers.map((answer) => createServer((socket) => socket.resume().end(answer)))
+  const ports = await Promise.all(
+    servers.map(async (server) => {
+      await new Promise<void>((listening) => void server.listen(0, "127.0.0.1", listening))
+      return (server.address() as AddressInfo).port
+    }),
+  )
+  const clientsOf = (id: number) => (ports[id - 1] === undefined ? undefined : { host: "127.0.0.1", port: ports[id - 1] ?? 0 })
+  const { ask } = standaloneMembers(clientsOf, () => undefined)
+  expect(await ask({ _tag: "AskStandalone", servers: [1, 2, 3], withinMs: 60_000 })).toEqual({ 1: five })
+  for (const server of servers) await new Promise((closed) => void server.close(closed))
+  expect(await ask({ _tag: "AskStandalone", servers: [1], withinMs: 60_000 })).toEqual({})
+})
+
+it("repeats the warning every minute, and names the remedy", () => {
+  let nowMs = 0
+  vi.spyOn(performance, "now").mockImplementation(() => nowMs)
+  const warnings: string[] = []
+  const { warn } = standaloneMembers(
+    () => ({ host: "127.0.0.1", port: 2181 }),
+    (_, text) => void warnings.push(text),
+  )
+  const awaits = { _tag: "AwaitStandalone", server: 1, zxid: five } as const
+  warn(awaits)
+  expect(warnings).toEqual([expect.stringMatching(/^server 1 runs in standalone mode at 127.0.0.1 port 2181 .* up to 0x5; waiting/)])
+  for (const passedMs of [minuteMs - 1, 1, minuteMs - 1, 1]) {
+    nowMs += passedMs
+    warn(awaits)
+  }
+  expect(warnings.slice(1)).toEqual(
+    [1, 2].map(() => expect.stringMatching(/still waiting for server 1.* up to 0x5.*lost for good, restart all servers/)),
+  )
+})

@@ -1,0 +1,81 @@
+/** Trust stores and cipher suites have the same effect on every port of a running server. */
+import { readFileSync } from "node:fs"
+import { connect, type ConnectionOptions } from "node:tls"
+import { expect, it } from "vitest"
+import { freePorts } from "../../properties/processes/real/ports.ts"
+import { newAuthority } from "./client-port/authority.ts"
+import { isAnswered, untilServing } from "./accepted-connections.ts"
+import { ensemble } from "./running.ts"
+
+/** Starts a server with these keys for all ports. Returns a function that tells if the ports answer a caller: all of them, or none. */
+const serverWith = async (keys: readonly string[]) => {
+  const [secureClientPort = 0, adminPort = 0] = await freePorts(2)
+  const lines = [
+    ...keys.flatMap((key) => [`ssl.${key}`, `ssl.quorum.${key}`]),
+    `secureClientPort=${secureClientPort}`,
+    "secureClientPortAddress=127.0.0.1",
+    "client.portUnification=true",
+    "sslQuorum=true",
+    "admin.enableServer=true",
+    `admin.serverPort=${adminPort}`,
+    "admin.serverAddress=127.0.0.1",
+    "admin.forceHttps=true",
+    "admin.needClientAuth=true",
+  ]
+  const alone = await ensemble({ participants: [1], hasClientPorts: true, lines })
+  await alone.start(1)
+  const { settings, own } = alone.configs.get(1) ?? expect.fail("no configuration")
+  const clientPort = settings.service.clientPort.plain?.port ?? 0
+  await untilServing(clientPort)
+  const ports = [
+    ["clientPort", clientPort],
+    ["secureClientPort", secureClientPort],
+    ["quorum port", own.quorumPort],
+    ["election port", own.electionPort],
+    ["admin.serverPort", adminPort],
+  ] as const
+  return async (chain: readonly string[], options: ConnectionOptions = {}): Promise<boolean | undefined> => {
+    const pems = chain.map((file) => readFileSync(file, "utf8"))
+    const caller = { host: "127.0.0.1", rejectUnauthorized: false, key: pems[0], cert: pems.join(""), ...options }
+    const answers = await Promise.all(ports.map(([name, port]) => isAnswered(name, connect({ ...caller, port }))))
+    expect(answers).toEqual(ports.map(() => answers[0]))
+    return answers[0]
+  }
+}
+
+it("a trust store can contain only an issuing authority, or only the certificate of a caller", async (context) => {
+  const root = newAuthority(context, "ec")
+  const issuing = root.issue("issuing", ["basicConstraints=critical,CA:TRUE"])
+  const below = (name: string, issuer: string): string => root.issueFor(name, "IP:127.0.0.1", "-cert", issuer, "-keyfile", issuer)
+  const [alice, bob, stranger] = [below("alice", issuing), below("bob", issuing), root.issue("stranger")]
+  const forged = below("forged", alice)
+  const callers = { alice: [alice], "with chain": [alice, issuing], bob: [bob, issuing], stranger: [stranger], forged: [forged, alice] }
+  const acceptedWith = async (trusted: string): Promise<readonly string[]> => {
+    const answers = await serverWith([`keyStore.location=${bob}`, `trustStore.location=${trusted}`])
+    const accepted: string[] = []
+    for (const [name, chain] of Object.entries(callers)) if (await answers(chain)) accepted.push(name)
+    return accepted
+  }
+  expect(await acceptedWith(issuing)).toEqual(["alice", "with chain", "bob"])
+  expect(await acceptedWith(alice)).toEqual(["alice", "with chain"])
+})
+
+it.for([
+  ["TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384", "ECDHE-ECDSA-AES256-GCM-SHA384"],
+  ["TLS_AES_256_GCM_SHA384", "TLS_AES_256_GCM_SHA384"],
+] as const)("the cipher suite %s excludes all others, in both versions of TLS", async ([suite, expected], context) => {
+  const authority = newAuthority(context, "ec")
+  const own = authority.issue("server")
+  const answers = await serverWith([`keyStore.location=${own}`, `trustStore.location=${authority.trust()}`, `ciphersuites=${suite}`])
+  const accepted: string[] = []
+  for (const ciphers of [
+    "ECDHE-ECDSA-AES256-GCM-SHA384",
+    "ECDHE-ECDSA-AES128-GCM-SHA256",
+    "TLS_AES_256_GCM_SHA384",
+    "TLS_AES_128_GCM_SHA256",
+  ]) {
+    const version = ciphers.startsWith("TLS_") ? "TLSv1.3" : "TLSv1.2"
+    if (await answers([own], { ciphers, minVersion: version, maxVersion: version })) accepted.push(ciphers)
+  }
+  expect(accepted).toEqual([expected])
+})

@@ -1,0 +1,73 @@
+/** Backpressure: the server pauses reading from clients with too many outstanding requests. */
+import { expect, it } from "vitest"
+import { opCode } from "../../../src/store/request/request.ts"
+import { openAcl } from "../../../src/store/tree/acl.ts"
+import { alone } from "./alone.ts"
+import { asking, begun, connecting } from "./talking.ts"
+
+const create = (path: string, bytes: number) =>
+  ({ _tag: "create", path, data: new Uint8Array(bytes), acl: openAcl, flags: 0, ttl: -1n }) as const
+
+it("outstanding requests are limited by their size, too", () => {
+  const { connect, flush, service } = alone({ holds: true, settings: { outstandingBytesMax: 10_000 } })
+  const client = connect()
+  client.say(connecting())
+  flush()
+  begun(client)
+  client.say(asking(1, create("/a", 5000)))
+  expect(client.isPaused()).toBe(false)
+  client.say(asking(2, create("/b", 6000)))
+  expect(client.isPaused()).toBe(true)
+  // A request counts as outstanding until it is done, even if its client has left.
+  client.leave()
+  const other = connect()
+  other.say(connecting())
+  expect(service.status.outstanding()).toBe(2)
+  flush()
+  expect(service.status.outstanding()).toBe(0)
+})
+
+it("a session does not expire while the server has paused reading from its client", () => {
+  const { connect, flush, pass, tree } = alone({ holds: true, settings: { outstandingMax: 0 } })
+  const client = connect()
+  client.say(connecting({ timeOut: 4000 }))
+  flush()
+  begun(client)
+  client.say(asking(1, create("/a", 0)))
+  expect(client.isPaused()).toBe(true)
+  for (let times = 0; times < 10; times += 1) pass(2000)
+  flush()
+  expect(client.isPaused()).toBe(false)
+  expect(tree.sessions.size).toBe(1)
+  for (let times = 0; times < 5; times += 1) pass(2000)
+  flush()
+  expect(tree.sessions.size).toBe(0)
+})
+
+it("a session stays alive while unread requests of its client arrive", () => {
+  const { connect, pass, tree } = alone()
+  const [client, silent] = [connect(), connect()]
+  client.sayLater()
+  for (const one of [client, silent]) one.say(connecting({ timeOut: 4000 }))
+  const { sessionId } = begun(client)
+  for (let times = 0; times < 10; times += 1) {
+    client.sayLater()
+    pass(2000)
+  }
+  expect([...tree.sessions.keys()]).toEqual([sessionId])
+  for (let times = 0; times < 5; times += 1) pass(2000)
+  client.sayLater()
+  expect(tree.sessions.size).toBe(0)
+})
+
+it("outstanding syncs of a learner are discarded when it disconnects", () => {
+  const { connect, flush, service } = alone({ mode: "leader", holds: true })
+  connect().say(connecting())
+  const sync = { sessionId: 1n, cxid: 1, opcode: opCode.sync, request: new Uint8Array(0), authinfo: null }
+  for (const learner of [2, 3, 2]) service.forwarded(learner, sync)
+  expect(service.status.pendingSyncs()).toBe(3)
+  service.learnerLeft(2)
+  expect(service.status.pendingSyncs()).toBe(1)
+  flush()
+  expect(service.status.pendingSyncs()).toBe(0)
+})

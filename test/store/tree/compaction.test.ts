@@ -1,0 +1,46 @@
+import { expect, it } from "vitest"
+import { openAcl } from "../../../src/store/tree/acl.ts"
+import { applyBytes } from "../../../src/store/tree/apply.ts"
+import { znodeAt } from "../../../src/store/tree/content.ts"
+import { emptyTree } from "../../../src/store/tree/tree.ts"
+import { encodeTxn } from "../../../src/store/tree/txn-codec.ts"
+import type { Txn } from "../../../src/store/tree/txn.ts"
+
+const mebibyte = 1024 * 1024
+const nodes = 1500
+
+it("compacts the memory of the tree when most of it is free", () => {
+  const tree = emptyTree()
+  let counter = 0
+  const apply = (txn: Txn): void => {
+    counter += 1
+    const header = { clientId: 1n, cxid: 0, zxid: { epoch: 1, counter }, time: 9n }
+    const outcome = applyBytes(tree, encodeTxn({ header, txn, digest: null, rest: new Uint8Array(0) }))
+    if (outcome._tag !== "Applied" || outcome.error !== 0) throw new Error(`transaction ${counter} was not applied`)
+  }
+  const lengths = new Map<number, number>()
+  const create = (index: number, length: number): void => {
+    lengths.set(index, length)
+    const data = new Uint8Array(length).fill(index)
+    apply({ _tag: "create", path: `/${index}`, data, acl: openAcl, ephemeral: false, parentCVersion: index + 1 })
+  }
+  const heldBytes = (): number => tree.heap.slabs.reduce((sum, { filled }) => sum + filled, 0)
+  let most = 0
+  // In each round the nodes have another length, and one node in ten is kept.
+  for (let round = 0; round < 8; round += 1) {
+    for (let index = 0; index < nodes; index += 1) create(nodes * round + index, 12_000 + 2000 * round)
+    most = Math.max(most, heldBytes())
+    for (let index = 0; index < nodes; index += 1) {
+      if (index % 10 === 3) continue
+      apply({ _tag: "delete", path: `/${nodes * round + index}` })
+      lengths.delete(nodes * round + index)
+    }
+  }
+  const wrong = [...lengths].filter(([index, length]) => {
+    const data = znodeAt(tree, `/${index}`)?.data
+    return data?.length !== length || data.some((byte) => byte !== (index & 0xff))
+  })
+  expect(wrong).toEqual([])
+  // Without compaction, all rounds would need 220 MiB. The last one needs 37 MiB, and the kept nodes of the others 19 MiB.
+  expect(most / mebibyte).toBeLessThan(100)
+})
