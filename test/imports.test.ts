@@ -32,6 +32,8 @@ const rows = Array.from(
   }),
 )
 
+const folderOf = (file: string): string => posix.dirname(file)
+
 const isIn = (path: string, folder: string): boolean => `${path}/`.startsWith(`${folder}/`)
 
 const forbiddenIn = (graph: Graph): readonly string[] =>
@@ -63,14 +65,14 @@ it("each folder imports only what its row allows", () => {
 })
 
 it("no cycle of imports crosses a folder", () => {
-  expect(cyclicIn(files, posix.dirname)).toEqual([])
+  expect(cyclicIn(files, folderOf)).toEqual([])
 })
 
 it("the folders of the server do not depend on each other in a circle", () => {
   const folders = new Map<string, string[]>()
   for (const [file, imports] of files) {
     const folder = posix.dirname(file)
-    if (isIn(file, "src/server")) folders.set(folder, [...new Set([...(folders.get(folder) ?? []), ...imports.map(posix.dirname)])])
+    if (isIn(file, "src/server")) folders.set(folder, [...new Set([...(folders.get(folder) ?? []), ...imports.map(folderOf)])])
   }
   expect(cyclicIn(folders, (folder) => folder)).toEqual([])
 })
@@ -82,5 +84,5 @@ it("a forbidden import and a cycle would be found", () => {
     [election, [zab]],
   ])
   expect(forbiddenIn(planted)).toEqual([`${zab} imports ${election}`, `${zab} imports libraries`, `${election} imports ${zab}`])
-  expect(cyclicIn(planted, posix.dirname)).toEqual([`${zab} imports ${election}`, `${election} imports ${zab}`])
+  expect(cyclicIn(planted, folderOf)).toEqual([`${zab} imports ${election}`, `${election} imports ${zab}`])
 })

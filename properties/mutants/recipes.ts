@@ -111,7 +111,8 @@ client/recipes/cache.ts
 +const listed = await unless(NoAuth, retryOnLoss(() => client.getChildren(path)))
 client/recipes/cache.ts
 -import { ifExists,
-+import { ifExists, retryOnLoss, unless,`,
++import { retryOnLoss } from "../repeat.ts"
++import { ifExists, unless,`,
   LineEndSleeps: mutant("a client behind the watching ones in the line of a queue never looks again", {
     conditions: ["recipes", "amounts"],
   })`
