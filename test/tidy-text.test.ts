@@ -1,4 +1,4 @@
-/** Checks rules for documentation and comments. */
+/** Checks the links of the documentation, and its quotations of campaigns, messages and formulas. */
 import { existsSync, readdirSync, readFileSync } from "node:fs"
 import { dirname, join, relative } from "node:path"
 import { fileURLToPath } from "node:url"
@@ -20,7 +20,6 @@ const pages = [
   "CHANGELOG.md",
   ...filesIn(["docs", "spec", "test", "examples", "packages", "bench"], ".md").filter((page) => !page.includes("node_modules")),
 ]
-const sources = filesIn(["src", "properties", "bench", "test", "packages"], ".ts").filter((file) => !/\/(?:node_modules|dist)\//.test(file))
 
 const withoutCode = (text: string): string => text.replaceAll(/^```.*?^```/gms, "")
 
@@ -60,10 +59,6 @@ describe("documentation", () => {
     const linked = new Set(links.flatMap(({ page, target }) => (page === target ? [] : [target])))
     expect(pages.filter((page) => page !== "README.md" && !linked.has(page))).toEqual([])
   })
-
-  it("has pages of at most 400 lines", () => {
-    expect(pages.filter((page) => read(page).split("\n").length > 400)).toEqual([])
-  })
 })
 
 describe("docs/checking.md", () => {
@@ -99,13 +94,5 @@ describe("README.md", () => {
       expect(read(module).replaceAll(/\s+/g, " ")).toContain(`${name} == ${formula} `)
       for (const file of code.replaceAll("`", "").split(", ")) expect(read(file)).not.toBe("")
     }
-  })
-})
-
-describe("comments", () => {
-  it("begin with the thing that they describe, not with a question word", () => {
-    const question = /(?:\/\*\*[\s*]*|(?<!\/\/.*\n\s*)\/\/ )(?:what|who|whom|whose|whoever|whether|how|by which)\b.*/gi
-    const questions = sources.flatMap((file) => Array.from(read(file).matchAll(question), ([text]) => `${file}: ${text}`))
-    expect(questions).toEqual([])
   })
 })

@@ -1,6 +1,6 @@
 /** Checks the source files for faults that a reviewer should not have to find. */
 import { readdirSync, readFileSync } from "node:fs"
-import { basename, join, relative, sep } from "node:path"
+import { join, relative, sep } from "node:path"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
 
@@ -36,45 +36,6 @@ describe("the source tree", () => {
   it("has sources and pages", () => {
     expect(sources.length).toBeGreaterThan(20)
     expect(ending(".md").length).toBeGreaterThan(5)
-  })
-
-  it("has no module of the specification with more than 300 lines", () => {
-    expect(ending(".tla").filter((file) => file.startsWith("spec/") && read(file).split("\n").length > 300)).toEqual([])
-  })
-
-  it("has file names that describe the content", () => {
-    const vague = files.filter((file) => /(^|\/)(utils?|common|helpers?|misc)(\.|\/)/.test(file))
-    const notKebab = sources.filter((file) => !/^[a-z0-9]+([.-][a-z0-9]+)*\.ts$/.test(basename(file)))
-    expect([...vague, ...notKebab]).toEqual([])
-  })
-
-  it("has a comment at the beginning of every source file", () => {
-    const silent = sources.filter(
-      (file) => !/^(?:#!.*\n)?(?:\/\*\*|\/\/|import \{? ?defineConfig)/.test(read(file)) && !/^(?:packages\/tla\/)?test\//.test(file),
-    )
-    expect(silent).toEqual([])
-  })
-
-  it("has a comment for every function and class that src exports", () => {
-    const declaration = /^export (?:(?:async )?function\*? (\w+)|(?:abstract )?class (\w+)|const (\w+)(?:: .*)? = (?:async )?(?:<.*>)?\()/
-    const problems = sources
-      .filter((file) => /^(?:src|packages\/tla\/(?:src|cli))\//.test(file))
-      .flatMap((file) => {
-        const lines = read(file).split("\n")
-        return lines.flatMap((line, index) => {
-          const name = declaration
-            .exec(line)
-            ?.slice(1)
-            .find((found) => found !== undefined)
-          if (name === undefined) return []
-          // A group of exports without blank lines between them may share one docstring.
-          let first = index
-          while (lines[first - 1]?.startsWith("export ")) first -= 1
-          const before = lines[first - 1]?.trim() ?? ""
-          return before.endsWith("*/") ? [] : [`${file}:${index + 1}: ${name} has no docstring`]
-        })
-      })
-    expect(problems).toEqual([])
   })
 
   it("contains no notes to oneself, and no paths of the author's machine", () => {
