@@ -125,13 +125,13 @@ export const others = (find: Find): Plugin => ({
  * file. `root` is the folder of the repository.
  */
 export const view = (root: string): RolldownOptions => ({
-  input: { view: `${root}/src/page/view/main.ts` },
+  input: { view: `${root}/packages/viewer/view/main.ts` },
   platform: "browser",
   plugins: [
     {
       name: "style",
       generateBundle() {
-        this.emitFile({ type: "asset", fileName: "view.css", source: readFileSync(`${root}/src/page/view/style.css`, "utf8") })
+        this.emitFile({ type: "asset", fileName: "view.css", source: readFileSync(`${root}/packages/viewer/view/style.css`, "utf8") })
       },
     },
   ],

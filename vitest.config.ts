@@ -4,7 +4,7 @@ import { availableParallelism, tmpdir } from "node:os"
 import { join } from "node:path"
 import { defineConfig } from "vitest/config"
 import { BaseSequencer, type TestSpecification } from "vitest/node"
-import { apacheFolder } from "./src/cli/engines/jars.ts"
+import { apacheFolder } from "./src/cli/setup-apache/releases.ts"
 import { isDeep } from "./test/deep.ts"
 
 /** Tests with processes and sockets wait for half of their time, so one more file than there are cores can run. */

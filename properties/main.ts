@@ -96,9 +96,9 @@ const campaigns: ReadonlyMap<string, Run> = new Map<string, Run>([
   ["all", async (args) => (await import("./campaign/all.ts")).allCampaigns(process.argv[1] ?? "", storing, others, args)],
   ["coverage", async (args) => (await import("./code-coverage/main.ts")).coverageCommand(args)],
   ["faults", async (args) => (await import("./mutation-testing/list.ts")).listFaults(args)],
-  ["differential", async (args) => (await import("../packages/tla/differential/main.ts")).differential(args)],
-  ["prover", async (args) => (await import("../packages/tla/differential/own-campaigns.ts")).proverCampaign(args)],
-  ["sets", async (args) => (await import("../packages/tla/differential/own-campaigns.ts")).setsCampaign(args)],
+  ["differential", async (args) => (await import("./tla/differential.ts")).differential(args)],
+  ["prover", async (args) => (await import("./tla/own-campaigns.ts")).proverCampaign(args)],
+  ["sets", async (args) => (await import("./tla/own-campaigns.ts")).setsCampaign(args)],
 ])
 
 /** The campaigns that store violating runs in the corpus, and draw them with `--html`. */

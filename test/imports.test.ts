@@ -28,7 +28,7 @@ const rows = Array.from(
   read("docs/architecture.md").matchAll(/^\| `([\w/]+)` \|[^|\n]+\|([^|\n]*)\|$/gm),
   ([, folder = "", list = ""]) => ({
     folder,
-    allowed: [folder, ...(list.match(/[\w/.]+/g) ?? [])],
+    allowed: [folder, ...(list.match(/[\w/.-]+/g) ?? [])],
   }),
 )
 

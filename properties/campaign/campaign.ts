@@ -1,7 +1,7 @@
 /** Runs a campaign of simulated runs: searches for violations with several threads, stores them, and prints the report. */
-import { pageOf, pageParts } from "../../src/page/page.ts"
+import { pageOf, pageParts } from "../../packages/viewer/page.ts"
 import { explanationsOf, violationsOf } from "../../src/page/manual.ts"
-import type { Run } from "../../src/page/run.ts"
+import type { Run } from "../../packages/viewer/run.ts"
 import { withFormerNames } from "../former-names.ts"
 import { withSubject } from "../host/subject.ts"
 import { count, rate, table } from "../report/table.ts"

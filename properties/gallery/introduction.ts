@@ -1,5 +1,5 @@
 /** A run without mistakes that explains the protocol: an election, a write, a fail-over, and the return of the old leader. */
-import type { Run } from "../../src/page/run.ts"
+import type { Run } from "../../packages/viewer/run.ts"
 import { bounds, settingOf } from "../protocol/machine/bounds.ts"
 import { eventText } from "../protocol/machine/command.ts"
 import { type Event, isFault } from "../protocol/machine/events.ts"

@@ -1,6 +1,6 @@
 /** The mutants of the gallery: each one with its shortest run, beside the same schedule in the correct protocol. */
-import { beside } from "../../src/page/beside.ts"
-import type { Run } from "../../src/page/run.ts"
+import { beside } from "../../packages/viewer/beside.ts"
+import type { Run } from "../../packages/viewer/run.ts"
 import { taskOf, type TaskName } from "../protocol/elections/explorer/exploration.ts"
 import type { SearchCallbacks } from "../explorer/search.ts"
 import { mutantNamed, mutantNames } from "../mutants/registry.ts"

@@ -2,8 +2,8 @@
 import { spawn } from "node:child_process"
 import { createInterface } from "node:readline"
 import { violationsOf } from "../../src/page/manual.ts"
-import { pageOf, pageParts } from "../../src/page/page.ts"
-import type { Run } from "../../src/page/run.ts"
+import { pageOf, pageParts } from "../../packages/viewer/page.ts"
+import type { Run } from "../../packages/viewer/run.ts"
 
 const finding = /\b(?:VIOLATED|WRONG|DIFFERENCE|violates)\b/
 

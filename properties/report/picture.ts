@@ -1,6 +1,6 @@
 /** Converts a run of a simulated ensemble to the form in which a page shows it. */
-import { Links, type LinksNow } from "../../src/page/links.ts"
-import type { Change, Lane, Message, Run, Step as PageStep } from "../../src/page/run.ts"
+import { Links, type LinksNow } from "../../packages/viewer/links.ts"
+import type { Change, Lane, Message, Run, Step as PageStep } from "../../packages/viewer/run.ts"
 
 type Step<World> = { readonly before: World; readonly action: string; readonly after: World }
 

@@ -1,7 +1,7 @@
 /** Shows simulated runs as HTML pages. */
 import { violationsOf } from "../../src/page/manual.ts"
-import { pageOf, pageParts } from "../../src/page/page.ts"
-import { type Change, type Message, type Run, standing, type Step } from "../../src/page/run.ts"
+import { pageOf, pageParts } from "../../packages/viewer/page.ts"
+import { type Change, type Message, type Run, standing, type Step } from "../../packages/viewer/run.ts"
 import { count } from "../report/table.ts"
 import type { PacketEvent } from "./packet-log.ts"
 import type { Outcome } from "./plan.ts"

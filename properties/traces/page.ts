@@ -2,9 +2,9 @@
 import { readFileSync } from "node:fs"
 import { basename } from "node:path"
 import { explanationsOf } from "../../src/page/manual.ts"
-import { pageOf, pageParts } from "../../src/page/page.ts"
+import { pageOf, pageParts } from "../../packages/viewer/page.ts"
 import { type RecordedEvent, RecordedRun } from "../../src/page/recorded-run.ts"
-import type { Run, Step } from "../../src/page/run.ts"
+import type { Run, Step } from "../../packages/viewer/run.ts"
 import type { Diagnosis } from "./diagnosis.ts"
 import { shown, type Verdict, verdictText } from "./verdict.ts"
 

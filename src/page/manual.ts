@@ -1,6 +1,6 @@
 /** Explains properties and actions in the words of the manual. */
 import { readFileSync } from "node:fs"
-import type { Run, Step, Violation } from "./run.ts"
+import type { Run, Step, Violation } from "../../packages/viewer/run.ts"
 
 /** Removes the marks of Markdown from a cell of a table. */
 const plain = (cell: string): string =>

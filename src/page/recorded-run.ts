@@ -1,5 +1,5 @@
 /** Converts the events of traces, in the order in which they arrive. spec/traces/README.md describes their fields. */
-import { type Change, type Message, standing, type Step } from "./run.ts"
+import { type Change, type Message, standing, type Step } from "../../packages/viewer/run.ts"
 
 /** A notification or a packet, with the fields that were recorded. */
 type Content = { readonly [field: string]: unknown }

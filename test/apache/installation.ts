@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process"
 import { existsSync } from "node:fs"
 import { join } from "node:path"
-import { apacheFolder, apacheRelease, apacheReleases } from "../../src/cli/engines/jars.ts"
+import { apacheFolder, apacheRelease, apacheReleases } from "../../src/cli/setup-apache/releases.ts"
 
 export { apacheReleases }
 

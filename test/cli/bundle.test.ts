@@ -26,7 +26,8 @@ const output = (env = process.env): string => {
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), "zoocheck-bundle-"))
   cpSync(executable, join(root, "bin", "zoocheck"))
-  for (const folder of ["src", "cli", "differential"]) put(`packages/tla/${folder}/index.ts`, 0)
+  for (const folder of ["src", "cli", "report", "tlc", "differential"]) put(`packages/tla/${folder}/index.ts`, 0)
+  put("packages/viewer/page.ts", 0)
 })
 afterEach(() => rmSync(root, { recursive: true, force: true }))
 

@@ -1,5 +1,6 @@
 /** Example models, results and jobs for the tests of `check:model`. */
-import { withoutSearch, type EngineName, type Job, type RunResult } from "../../src/cli/engines/engine.ts"
+import { type RunResult, withoutSearch } from "../../packages/tla/report/run-result.ts"
+import type { EngineName, Job } from "../../src/cli/engines/engine.ts"
 import type { Outcome } from "../../src/cli/check-model/judge.ts"
 import type { Model } from "../../src/cli/check-model/manifest.ts"
 

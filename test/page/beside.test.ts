@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest"
-import { beside } from "../../src/page/beside.ts"
-import type { Change, Run, Step } from "../../src/page/run.ts"
+import { beside } from "../../packages/viewer/beside.ts"
+import type { Change, Run, Step } from "../../packages/viewer/run.ts"
 
 const step = (changes: readonly Change[], kind?: Step["kind"]): Step => ({
   action: "Write",

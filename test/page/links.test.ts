@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { Links, type LinksNow } from "../../src/page/links.ts"
+import { Links, type LinksNow } from "../../packages/viewer/links.ts"
 
 /** The messages of two processes. Each step has the queue from the first to the second process, and says if it receives a message. */
 const messagesOf = (steps: readonly (readonly [queue: readonly string[], receives: boolean])[]) => {

@@ -1,5 +1,5 @@
 /** A run for tests of the page: two servers that send each other numbered messages. */
-import type { Run } from "../../src/page/run.ts"
+import type { Run } from "../../packages/viewer/run.ts"
 
 export const longRun = (steps: number, name = "server"): Run => ({
   title: `A run of ${name}`,

@@ -7,8 +7,8 @@ import { type Browser, type BrowserContextOptions, chromium, type Page } from "p
 import { rolldown } from "rolldown"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { view } from "../../rolldown.plugins.ts"
-import { pageOf, type PageParts } from "../../src/page/page.ts"
-import type { Run } from "../../src/page/run.ts"
+import { pageOf, type PageParts } from "../../packages/viewer/page.ts"
+import type { Run } from "../../packages/viewer/run.ts"
 import { longRun } from "./long-run.ts"
 
 const browserPath = (process.env["PATH"] ?? "")

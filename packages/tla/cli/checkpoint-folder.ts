@@ -14,7 +14,7 @@ import {
   writeFileSync,
 } from "node:fs"
 import { dirname, join } from "node:path"
-import type { CheckpointStore } from "../src/checkpoint/checkpoints.ts"
+import type { CheckpointStore } from "../src/checkpoint/checkpoint-store.ts"
 import { TlaError } from "../src/error.ts"
 import type { Spec } from "../src/spec.ts"
 import { exitCodes } from "./exit-code.ts"

@@ -1,8 +1,7 @@
-/** Stores differences and TLC's answers in `properties/corpus/differential.json`. Tests evaluate these texts again, without TLC. */
+/** Reads earlier differences and TLC's answers from `properties/corpus/differential.json`. Tests evaluate these texts again, without TLC. */
 import { readFileSync } from "node:fs"
 import { type Outcome, compareExpression, compareOutcome, outcomeOf } from "./comparison.ts"
 import { checkOwn, evaluateAll } from "./own-evaluator.ts"
-import { readFinding, writeFinding } from "../../../properties/campaign/corpus.ts"
 import { type ExpressionAnswer, type TlcOracle, definition } from "./tlc-oracle.ts"
 
 /** An expression, with the text of the module before it. */
@@ -26,14 +25,6 @@ export type Finding = { readonly seed: number; readonly index: number; readonly 
 const file = new URL("../../../properties/corpus/differential.json", import.meta.url)
 
 export const readCorpus = (): readonly Finding[] => JSON.parse(readFileSync(file, "utf8")) as readonly Finding[]
-
-/** Adds findings to the corpus. An installed package adds them to a file in `zoocheck-findings` in the working folder. */
-export const keepFindings = (findings: readonly Finding[]): void => {
-  if (findings.length === 0) return
-  const name = "differential.json"
-  const earlier = JSON.parse(readFinding(name) ?? "[]") as readonly Finding[]
-  writeFinding(name, `${JSON.stringify([...earlier, ...findings], undefined, 2)}\n`)
-}
 
 /** The TLA+ text that shows a difference, with its configuration if it has one. */
 export const showFinding = (finding: Finding): string =>

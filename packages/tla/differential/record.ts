@@ -5,7 +5,6 @@
  */
 import { readFileSync, readdirSync, writeFileSync } from "node:fs"
 import * as fc from "fast-check"
-import { UsageError } from "../../../properties/options.ts"
 import { type Outcome, outcomeOf } from "./comparison.ts"
 import { expression } from "./generator/place.ts"
 import { prelude } from "./generator/prelude.ts"
@@ -110,5 +109,5 @@ const generated = async (): Promise<void> => {
 
 const tables = { semantics, pinned, expressions, generated }
 const [name = ""] = process.argv.slice(2)
-if (!(name in tables)) throw new UsageError(`the name of a table is expected: ${Object.keys(tables).join(", ")}`)
+if (!(name in tables)) throw new Error(`the name of a table is expected: ${Object.keys(tables).join(", ")}`)
 await tables[name as keyof typeof tables]()

@@ -6,10 +6,9 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { createInterface, type Interface } from "node:readline"
 import type { Readable, Writable } from "node:stream"
-import { findJar, findJava } from "../../../src/cli/engines/jars.ts"
-import { type TlcOutput, tlcReader } from "../../../src/cli/engines/tlc-output.ts"
+import { findJar, findJava } from "../tlc/installation.ts"
+import { type TlcOutput, tlcReader } from "../tlc/output.ts"
 import type { PlainData } from "../src/index.ts"
-import { UsageError } from "../../../properties/options.ts"
 
 /** TLC's answer for an expression. `exceptOnMissing` is true for an EXCEPT outside of the domain, for which TLC only prints a warning. */
 export type ExpressionAnswer =
@@ -21,7 +20,7 @@ export type ExpressionAnswer =
 export type SpecificationAnswer = { readonly exit: number; readonly timeout: boolean; readonly output: TlcOutput }
 
 /** TLC or Java is missing, or the Java process has ended without an answer. The message says what to do. */
-class NoTlc extends UsageError {}
+export class NoTlc extends Error {}
 
 /** SANY, the parser of the TLA+ tools, has refused a module with expressions. */
 export class Unparsable extends Error {}

@@ -4,7 +4,7 @@
  */
 import * as fc from "fast-check"
 import { Random } from "../../../src/base/random.ts"
-import type { Run as Picture } from "../../../src/page/run.ts"
+import type { Run as Picture } from "../../../packages/viewer/run.ts"
 import type { Cause } from "../../../packages/tla/src/index.ts"
 import { LatestSteps } from "../../host/subject-error.ts"
 import type { CampaignOptions, Summary } from "../campaign.ts"

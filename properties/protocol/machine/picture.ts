@@ -1,6 +1,6 @@
 /** Shows runs of complete servers on a page. Each server has separate lanes for its memory, its queue of disk tasks, and its disk. */
 import type { Notification } from "../../../src/protocol/election/notification.ts"
-import { type Change, standing } from "../../../src/page/run.ts"
+import { type Change, standing } from "../../../packages/viewer/run.ts"
 import type { Packet } from "../../../src/protocol/zab/packet.ts"
 import { runOf } from "../../report/picture.ts"
 import { pageLabel, pageStanding, pageText } from "../elections/report/words.ts"

@@ -1,5 +1,5 @@
 /** Formats the result of the suite as text, JSON, JUnit XML or a page. */
-import { pageOf, pageParts } from "../../page/page.ts"
+import { pageOf, pageParts } from "../../../packages/viewer/page.ts"
 import type { Accepted } from "../accepted.ts"
 import type { Answer } from "./answers.ts"
 import { areas } from "./cases.ts"

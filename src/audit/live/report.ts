@@ -1,6 +1,6 @@
 /** Formats the result of an audit or of a saved history. */
-import { pageOf, pageParts } from "../../page/page.ts"
-import { type Change, type Run, standing, type Step } from "../../page/run.ts"
+import { pageOf, pageParts } from "../../../packages/viewer/page.ts"
+import { type Change, type Run, standing, type Step } from "../../../packages/viewer/run.ts"
 import { formatAddress } from "../../store/wire/address.ts"
 import { type Exercise, extentOf } from "./exercise.ts"
 import { evidenceOf, explain, type Shown } from "./explanation.ts"

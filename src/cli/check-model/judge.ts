@@ -3,7 +3,8 @@
  * limit never counts as a pass. A model that the manifest assigns only to other engines is ignored. But if this leaves no model to check,
  * the exit code is 2.
  */
-import type { EngineName, RunResult } from "../engines/engine.ts"
+import type { RunResult } from "../../../packages/tla/report/run-result.ts"
+import type { EngineName } from "../engines/engine.ts"
 import type { Model } from "./manifest.ts"
 
 /** The result of one engine for one model. */

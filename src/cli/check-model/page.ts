@@ -1,7 +1,8 @@
 /** Formats the outcomes as an HTML page, with one counterexample. */
-import { formulaOf, pageOf, pageParts } from "../../page/page.ts"
+import { formulaOf } from "../../../packages/tla/report/formula.ts"
+import { pageOf, pageParts } from "../../../packages/viewer/page.ts"
 import { explanationsOf, violationsOf } from "../../page/manual.ts"
-import { traceRun } from "./diagram.ts"
+import { traceRun } from "../../../packages/tla/report/diagram.ts"
 import { differencesFromManifest, type Judgement, type Outcome } from "./judge.ts"
 import { cellsOf, counted } from "./report.ts"
 

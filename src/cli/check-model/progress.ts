@@ -2,7 +2,8 @@
  * Shows the progress of `check:model`. On a terminal, a block of lines is redrawn in place. In a file or pipe, a line is added when a
  * search starts or ends. In addition, every few seconds a line is added for each running search.
  */
-import type { Job, Progress, RunResult } from "../engines/engine.ts"
+import type { Progress, RunResult } from "../../../packages/tla/report/run-result.ts"
+import type { Job } from "../engines/engine.ts"
 
 const count = (value: number): string => Math.round(value).toLocaleString("en-US")
 

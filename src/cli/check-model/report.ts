@@ -1,6 +1,6 @@
 /** Formats the report at the end of a run: counterexamples, errors, the table of all models, and a summary. */
 import { causeLines } from "../../../packages/tla/src/index.ts"
-import { spaceTimeDiagram } from "./diagram.ts"
+import { spaceTimeDiagram } from "../../../packages/tla/report/diagram.ts"
 import { differencesFromManifest, type Judgement, type Outcome } from "./judge.ts"
 
 type ReportOptions = {

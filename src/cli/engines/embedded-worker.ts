@@ -3,7 +3,7 @@
  * only plain data, because an instance of a class loses its methods when it is sent to another thread.
  */
 import { parentPort } from "node:worker_threads"
-import { withoutSearch, type Progress, type RunResult } from "./engine.ts"
+import { type Progress, type RunResult, withoutSearch } from "../../../packages/tla/report/run-result.ts"
 import type { CheckOptions, CheckOutcome, ExplainedResult } from "../../../packages/tla/src/index.ts"
 
 /** A message to the thread: one model to check. */

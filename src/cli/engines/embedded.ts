@@ -2,7 +2,8 @@
 import { join } from "node:path"
 import { Worker } from "node:worker_threads"
 import * as Effect from "effect/Effect"
-import { withoutSearch, type Engine, type Job, type Progress, type RunResult } from "./engine.ts"
+import { type Progress, type RunResult, withoutSearch } from "../../../packages/tla/report/run-result.ts"
+import type { Engine, Job } from "./engine.ts"
 import type { EmbeddedInput, EmbeddedMessage } from "./embedded-worker.ts"
 
 const evaluatorUrl = new URL("../../../packages/tla/src/index.ts", import.meta.url).href

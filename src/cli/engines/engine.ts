@@ -3,9 +3,8 @@
  * `RunResult`.
  */
 import type { Effect } from "effect/Effect"
+import type { Progress, RunResult } from "../../../packages/tla/report/run-result.ts"
 import type { Model } from "../check-model/manifest.ts"
-import type { Step } from "../check-model/trace.ts"
-import type { Cause } from "../../../packages/tla/src/index.ts"
 
 /** The names of the engines on the command line. */
 export const engineNames = ["embedded", "tlc", "docker"] as const
@@ -31,45 +30,6 @@ export type Job = {
   readonly isExplained?: boolean
 }
 
-/** The counts of a running search, defined as in TLC. */
-export type Progress = {
-  readonly generated: number
-  readonly distinct: number
-  readonly queue: number
-  readonly depth: number
-}
-
-/**
- * The verdict of a run:
- * - `holds`: the search is complete and found no violation
- * - `violated`: the run found a violation; `trace` has the counterexample, if there is one
- * - `not finished`: the search reached a limit
- * - `error`: the model could not be evaluated
- * - `not checked`: the model is not assigned to this engine
- */
-export type Verdict = "holds" | "violated" | "not finished" | "error" | "not checked"
-
-/** The result of one engine for one model. */
-export type RunResult = {
-  readonly verdict: Verdict
-  /**
-   * The violated invariant or property, `Deadlock` or `Assumption`. Null if there is no violation, or if the engine does not name the
-   * violated property.
-   */
-  readonly property: string | null
-  /** The reason for a verdict other than `holds`, such as an error message or the reached limit. */
-  readonly detail: string | null
-  readonly distinct: number
-  readonly generated: number
-  /** Levels of the state graph; for a violation, number of states in the counterexample. */
-  readonly diameter: number
-  readonly seconds: number
-  readonly warnings: readonly string[]
-  readonly trace: readonly Step[]
-  /** The part of the violated formula that is false, if it was asked for and the engine can find it. */
-  readonly cause?: Cause | null
-}
-
 /** `Ready` if the engine can run on this machine; otherwise `Missing`, with instructions for its installation. */
 export type Readiness = { readonly _tag: "Ready"; readonly description: string } | { readonly _tag: "Missing"; readonly install: string }
 
@@ -80,16 +40,3 @@ export type Engine = {
   readonly commandLine: (job: Job) => string
   readonly run: (job: Job, onProgress: (progress: Progress) => void) => Effect<RunResult>
 }
-
-/** The result of a job whose search did not run or has no counts. */
-export const withoutSearch = (verdict: "error" | "not checked" | "not finished", detail: string): RunResult => ({
-  verdict,
-  property: null,
-  detail,
-  distinct: 0,
-  generated: 0,
-  diameter: 0,
-  seconds: 0,
-  warnings: [],
-  trace: [],
-})

@@ -6,15 +6,13 @@ import { tmpdir } from "node:os"
 import * as localPath from "node:path"
 import { join } from "node:path"
 import * as Effect from "effect/Effect"
-import { runChild } from "./child.ts"
-import { type Engine, type Job, type Progress, type RunResult, withoutSearch } from "./engine.ts"
-import { findJar, findJava } from "./jars.ts"
-import { countsOf, tlcReader, tlcResult } from "./tlc-output.ts"
+import { type Progress, type RunResult, withoutSearch } from "../../../packages/tla/report/run-result.ts"
+import { type CommandLine, runChild } from "../child.ts"
+import type { Engine, Job } from "./engine.ts"
+import { findJar, findJava } from "../../../packages/tla/tlc/installation.ts"
+import { countsOf, tlcReader, tlcResult } from "../../../packages/tla/tlc/output.ts"
 
 // Builds the command lines that run TLC with a local Java or in a container.
-
-/** A program and its arguments. */
-export type CommandLine = readonly [program: string, ...args: string[]]
 
 /**
  * The arguments of TLC. TLC runs with a single worker, because with several workers, TLC's diameter and the length of its counterexamples

@@ -5,9 +5,9 @@
 import { closeSync, openSync, readSync } from "node:fs"
 import { createServer, type IncomingMessage, type Server } from "node:http"
 import { explanationsOf } from "../../page/manual.ts"
-import { pageOf, pageParts } from "../../page/page.ts"
+import { pageOf, pageParts } from "../../../packages/viewer/page.ts"
 import { type RecordedEvent, RecordedRun } from "../../page/recorded-run.ts"
-import type { Message, Run, Step } from "../../page/run.ts"
+import type { Message, Run, Step } from "../../../packages/viewer/run.ts"
 import { loopback } from "../../testing/local-layout.ts"
 import type { ServerStatus } from "./status.ts"
 

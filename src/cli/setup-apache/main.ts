@@ -7,9 +7,9 @@ import { existsSync } from "node:fs"
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
-import { fetchJars } from "../engines/child.ts"
-import { apacheFolder, apacheRelease, apacheReleases } from "../engines/jars.ts"
+import { fetchJars } from "../maven.ts"
 import { runMain } from "../platform.ts"
+import { apacheFolder, apacheRelease, apacheReleases } from "./releases.ts"
 
 const setup = Effect.fnUntraced(function* (release: string): Effect.fn.Return<number> {
   const folder = apacheFolder(process.env, release)

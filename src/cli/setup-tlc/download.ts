@@ -4,8 +4,8 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync,
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import * as Effect from "effect/Effect"
-import { runChild } from "../engines/child.ts"
-import { mavenJar, officialJar, type PinnedJar } from "../engines/jars.ts"
+import { runChild } from "../child.ts"
+import { mavenJar, officialJar, type PinnedJar } from "../../../packages/tla/tlc/installation.ts"
 
 /** The downloaded bytes, whose checksum the caller must verify, or the reason for a failure. */
 export type Fetched = { readonly _tag: "Bytes"; readonly bytes: Uint8Array } | { readonly _tag: "Unreachable"; readonly reason: string }

@@ -7,7 +7,7 @@ import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
 import * as Effect from "effect/Effect"
 import { makeFolder } from "../../server/disk/folders.ts"
-import { cacheDirectory, findJava, mavenJar, officialJar } from "../engines/jars.ts"
+import { cacheDirectory, findJava, mavenJar, officialJar } from "../../../packages/tla/tlc/installation.ts"
 import { runMain } from "../platform.ts"
 import { cachedJar, checksumOf, download, type Fetched, fromMaven, storeJar } from "./download.ts"
 

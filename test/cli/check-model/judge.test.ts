@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { withoutSearch } from "../../../src/cli/engines/engine.ts"
+import { withoutSearch } from "../../../packages/tla/report/run-result.ts"
 import { differencesFromManifest, disagreements, judge } from "../../../src/cli/check-model/judge.ts"
 import { outcome, broken, held, model, mutant } from "../outcomes.ts"
 

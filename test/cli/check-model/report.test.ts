@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { withoutSearch } from "../../../src/cli/engines/engine.ts"
+import { withoutSearch } from "../../../packages/tla/report/run-result.ts"
 import { judge, type Outcome } from "../../../src/cli/check-model/judge.ts"
 import { jsonLine, report, table } from "../../../src/cli/check-model/report.ts"
 import { outcome, broken, held, model, mutant } from "../outcomes.ts"

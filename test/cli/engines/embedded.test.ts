@@ -1,7 +1,8 @@
 import * as Effect from "effect/Effect"
 import { describe, expect, it } from "vitest"
+import type { Progress, RunResult } from "../../../packages/tla/report/run-result.ts"
 import { embeddedEngine } from "../../../src/cli/engines/embedded.ts"
-import type { Limits, Progress, RunResult } from "../../../src/cli/engines/engine.ts"
+import type { Limits } from "../../../src/cli/engines/engine.ts"
 import { runPlan } from "../../../src/cli/check-model/run.ts"
 import { job, model } from "../outcomes.ts"
 

@@ -1,7 +1,7 @@
 import { existsSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
-import { cacheDirectory, findJar, mavenJar, officialJar } from "../../../src/cli/engines/jars.ts"
+import { cacheDirectory, findJar, mavenJar, officialJar } from "../../../packages/tla/tlc/installation.ts"
 import { cachedJar, checksumOf, storeJar } from "../../../src/cli/setup-tlc/download.ts"
 import { scratch } from "../fake-program.ts"
 

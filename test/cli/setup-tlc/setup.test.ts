@@ -6,7 +6,7 @@ import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import * as Effect from "effect/Effect"
 import { describe, expect, it, onTestFinished } from "vitest"
-import { mavenJar } from "../../../src/cli/engines/jars.ts"
+import { mavenJar } from "../../../packages/tla/tlc/installation.ts"
 import { download } from "../../../src/cli/setup-tlc/download.ts"
 import { program, scratch } from "../fake-program.ts"
 

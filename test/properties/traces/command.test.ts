@@ -8,7 +8,7 @@ import { runCheckTrace } from "../../../properties/traces/command.ts"
 import type { Verdict } from "../../../properties/traces/verdict.ts"
 import { majority } from "../../../src/base/ensemble.ts"
 import { protocol } from "../../../properties/protocol/elections/world/world.ts"
-import { findJar, findJava } from "../../../src/cli/engines/jars.ts"
+import { findJar, findJava } from "../../../packages/tla/tlc/installation.ts"
 import { isDeep } from "../../deep.ts"
 import { type Loose, newcomer, newcomerFile, runOf, stageFor, textOf, traceOf } from "./traces.ts"
 

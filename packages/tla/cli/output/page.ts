@@ -1,10 +1,11 @@
 /** The result of a check as an HTML page. */
 import { basename } from "node:path"
-import { traceRun } from "../../../../src/cli/check-model/diagram.ts"
-import { formulaOf, pageOf, pageParts } from "../../../../src/page/page.ts"
+import { traceRun } from "../../report/diagram.ts"
+import { pageOf, pageParts } from "../../../viewer/page.ts"
+import { formulaOf } from "../../report/formula.ts"
 import type { Cause } from "../../src/explanation/cause.ts"
 import type { CheckResult, TraceStep } from "../../src/explore/result.ts"
-import type { Step } from "../../../../src/cli/check-model/trace.ts"
+import type { Step } from "../../report/steps.ts"
 
 export type PageResult = Pick<CheckResult, "outcome" | "trace" | "loopsTo" | "actions"> & {
   /** Null for random behaviours, which have no complete state graph. */

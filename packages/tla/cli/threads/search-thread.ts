@@ -2,7 +2,8 @@
 import { parentPort, workerData } from "node:worker_threads"
 import type { Config } from "../../src/config.ts"
 import { loadModel } from "../../src/files.ts"
-import { help, type Assignment } from "../../src/parallel/assisting.ts"
+import { help } from "../../src/parallel/assisting.ts"
+import type { Assignment } from "../../src/parallel/helpers.ts"
 import type { Source } from "../../src/syntax/ast.ts"
 import { fullMemory, limitMemory } from "../memory.ts"
 

@@ -1,6 +1,6 @@
 /** Starts the threads that help with a search. */
 import { Worker } from "node:worker_threads"
-import type { Helpers } from "../../src/parallel/team.ts"
+import type { Helpers } from "../../src/parallel/helpers.ts"
 import type { Spec } from "../../src/spec.ts"
 import type { ThreadInput } from "./search-thread.ts"
 

@@ -6,25 +6,9 @@ import type { Violation } from "../explore/state-checks.ts"
 import type { StateGraph } from "../liveness/state-graph.ts"
 import type { ModelContext } from "../model/context.ts"
 import type { Model } from "../model/model.ts"
-import type { Disk } from "../store/row-store.ts"
 import type { Atom } from "../value/value-table.ts"
+import type { CheckpointStore } from "./checkpoint-store.ts"
 import { SavedList, type Segments } from "./saved-list.ts"
-
-/** The place of the checkpoints of one search. */
-export type CheckpointStore = {
-  /** A disk on which the numbers of earlier checkpoints remain. */
-  readonly disk: Disk
-  /** Makes all numbers durable, and then replaces the description of the last checkpoint. */
-  readonly commit: (description: string) => void
-  /** The description of the checkpoint with which the search continues. Null for a new search. */
-  readonly recovered: string | null
-  /** The time between two checkpoints, in milliseconds. It is longer if checkpoints take long. */
-  readonly everyMs: number
-  /** If a new search ends early, it only writes a checkpoint after this time, in milliseconds. */
-  readonly leastMs: number
-  /** Called if a checkpoint cannot be written. The one before it remains valid, and the search continues. */
-  readonly onFailure: (error: unknown) => void
-}
 
 /** A search between two states: the next state to expand, the end of its level, the number of this level, and everything that changes later. */
 export type Position = {

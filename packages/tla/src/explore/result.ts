@@ -1,7 +1,7 @@
 // The options and results of checking a model.
-import type { CheckpointStore } from "../checkpoint/checkpoints.ts"
+import type { CheckpointStore } from "../checkpoint/checkpoint-store.ts"
 import type { SourceLocation, TlaError } from "../error.ts"
-import type { Helpers } from "../parallel/team.ts"
+import type { Helpers } from "../parallel/helpers.ts"
 import type { StateOverflow } from "../store/state-store.ts"
 import type { PlainData } from "../value/plain.ts"
 

@@ -1,5 +1,5 @@
 // The result of a search, with its counterexample.
-import type { LivenessViolation } from "../liveness/liveness.ts"
+import type { LivenessViolation } from "../liveness/violation.ts"
 import type { Model } from "../model/model.ts"
 import type { StateSet } from "../store/state-set.ts"
 import { stepsByAction } from "./action-counts.ts"

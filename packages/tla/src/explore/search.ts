@@ -2,9 +2,10 @@
 // properties in each step.
 import { TlaError, type SourceLocation } from "../error.ts"
 import { Checkpoints, type InitialStates, type Position } from "../checkpoint/checkpoints.ts"
+import type { LivenessViolation } from "../liveness/violation.ts"
 import type { Model } from "../model/model.ts"
 import type { Exploration } from "../liveness/exploration.ts"
-import { Liveness, type LivenessViolation } from "../liveness/liveness.ts"
+import { Liveness } from "../liveness/liveness.ts"
 import { StateGraph } from "../liveness/state-graph.ts"
 import type { Steps, ThreadSearch } from "../parallel/thread-search.ts"
 import { Team } from "../parallel/team.ts"

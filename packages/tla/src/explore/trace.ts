@@ -1,9 +1,9 @@
 // Builds counterexamples: the path to a state, with the action and parameters of each step. The search stores only the states, so the
 // steps are generated again.
 import { TlaError } from "../error.ts"
+import type { LivenessViolation } from "../liveness/violation.ts"
 import type { Model } from "../model/model.ts"
 import { type ActionFacts, actionRecord, graphRecord } from "../model/run-facts.ts"
-import type { LivenessViolation } from "../liveness/liveness.ts"
 import type { StateSet } from "../store/state-set.ts"
 import { makeTuple, toText } from "../value/runtime.ts"
 import { toPlain } from "../value/plain.ts"

@@ -10,12 +10,7 @@ import { stuttering } from "./evaluator.ts"
 import type { Evaluator } from "./evaluator.ts"
 import type { Literal } from "./formula.ts"
 import type { Pattern, Recurrence } from "./pattern.ts"
-
-/**
- * A counterexample: the indexes of its states, and the position of the state that follows the last one. It never contains the same state
- * twice in succession, because stuttering steps are left out.
- */
-export type Lasso = { readonly states: readonly number[]; readonly loopsTo: number }
+import type { Lasso } from "./violation.ts"
 
 /**
  * The number of visits after which the search for the shortest cycle ends. The counterexample is then the shortest one that was found, or

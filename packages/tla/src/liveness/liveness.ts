@@ -9,18 +9,15 @@ import { FullExploration, type Exploration } from "./exploration.ts"
 import { factsAfterExpansion } from "./facts.ts"
 import { Instantiation, joined } from "./formula.ts"
 import { shortestLasso } from "./lasso.ts"
-import type { Lasso } from "./lasso.ts"
 import { patternsOf } from "./pattern.ts"
 import type { Pattern } from "./pattern.ts"
 import { productOf } from "./product.ts"
 import { regionOf } from "./region.ts"
 import type { TemporalRoles } from "./template.ts"
+import type { Lasso, LivenessViolation } from "./violation.ts"
 
 /** The amount of work between two checks of the limits. */
 const slice = 256
-
-/** A fair behaviour that violates a property. Its states are in `store`. */
-export type LivenessViolation = Lasso & { readonly property: string; readonly store: StateSet }
 
 /** The time of the first check during a search, in milliseconds, which is also the shortest time between two checks. */
 const firstCheckMs = 3000

@@ -1,13 +1,11 @@
 // The part of the threads that help with a search.
 import { ExpandedValues } from "../explore/expanded-values.ts"
+import type { Assignment } from "./helpers.ts"
 import { expandStates } from "./level.ts"
-import { control, stops, type Tables } from "./memory.ts"
+import { control, stops } from "./memory.ts"
 import { SharedStates } from "./shared-states.ts"
 import { SharedSteps } from "./shared-steps.ts"
 import type { ThreadSearch } from "./thread-search.ts"
-
-/** The memory that a helper receives: the tables, and an array for the numbers of generated states (see `ActionCounts`). */
-export type Assignment = { readonly tables: Tables; readonly counts: Float64Array }
 
 /** Helps with each level until the leader no longer uses these tables. `isMemoryFull` is called regularly. */
 export const help = (search: ThreadSearch, { tables, counts }: Assignment, isMemoryFull: () => boolean): void => {

@@ -2,23 +2,13 @@
 // thread finds a violation, the leader repeats the level alone.
 import type { StateGraph } from "../liveness/state-graph.ts"
 import { StateStore, type StateOverflow } from "../store/state-store.ts"
-import type { Assignment } from "./assisting.ts"
+import type { Helpers } from "./helpers.ts"
 import { expandStates } from "./level.ts"
 import { sortLevel } from "./level-order.ts"
 import { control, createTables, stops, tableBytes, type Capacity, type Tables } from "./memory.ts"
 import { SharedStates } from "./shared-states.ts"
 import { collectSteps, SharedSteps } from "./shared-steps.ts"
 import type { ThreadSearch } from "./thread-search.ts"
-
-/** Threads that can help with a search. */
-export type Helpers = {
-  /** The number of threads that have loaded the specification, if it has this number of texts (see `ValueTable`). */
-  readonly ready: (textCount: number) => number
-  /** Gives each ready thread an assignment, with which it calls `help`. */
-  readonly assign: (assignments: readonly Assignment[]) => void
-  /** Ends the threads, which frees the memory that they have shared. */
-  readonly dismiss?: () => void
-}
 
 /** The smallest level that several threads expand. For smaller ones, the coordination takes longer than the work. */
 const levelMin = 64

@@ -1,6 +1,7 @@
 // Checks the temporal properties in one behaviour. Only a behaviour that returns to an earlier state, or that can end, can violate them.
-import { Liveness, type LivenessViolation } from "../liveness/liveness.ts"
+import { Liveness } from "../liveness/liveness.ts"
 import { StateGraph } from "../liveness/state-graph.ts"
+import type { LivenessViolation } from "../liveness/violation.ts"
 import type { Model } from "../model/model.ts"
 import { StateStore } from "../store/state-store.ts"
 import type { Value } from "../value/value.ts"

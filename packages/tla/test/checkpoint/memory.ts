@@ -1,5 +1,5 @@
 /** Checkpoints in the memory of a test. */
-import type { CheckpointStore } from "../../src/checkpoint/checkpoints.ts"
+import type { CheckpointStore } from "../../src/checkpoint/checkpoint-store.ts"
 import type { Disk } from "../../src/store/row-store.ts"
 
 /** Returns a function that opens the same checkpoints again, as in another process. */

@@ -4,7 +4,7 @@ import { expect, test, vi } from "vitest"
 import { stateFile } from "../../cli/state-file.ts"
 import { searchThreads } from "../../cli/threads/starting.ts"
 import type { CheckResult } from "../../src/index.ts"
-import type { Helpers } from "../../src/parallel/team.ts"
+import type { Helpers } from "../../src/parallel/helpers.ts"
 import { memory } from "../checkpoint/memory.ts"
 import { specOf } from "../loading.ts"
 

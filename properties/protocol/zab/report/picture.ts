@@ -1,7 +1,7 @@
 /** Shows runs of Zab on a page. Each server has separate lanes for its memory, its queue of disk tasks, and its disk. */
 import type { Packet, Txn } from "../../../../src/protocol/zab/packet.ts"
 import type { State } from "../../../../src/protocol/zab/state.ts"
-import { type Change, type Lane, standing } from "../../../../src/page/run.ts"
+import { type Change, type Lane, standing } from "../../../../packages/viewer/run.ts"
 import { runOf } from "../../../report/picture.ts"
 import { zxidText } from "../../../report/zxid-text.ts"
 import { historyOf, idOf, type Server, type World } from "../world/world.ts"

@@ -5,9 +5,10 @@
  * A trace does not say which of its values are servers. So the diagram assumes that the servers are the keys that most variables have in
  * common.
  */
-import { Links, type LinksNow } from "../../page/links.ts"
-import type { Change, Run, Step as PageStep } from "../../page/run.ts"
-import { actionText, differences, initialLines, partsOf, type Step } from "./trace.ts"
+import { Links, type LinksNow } from "../../viewer/links.ts"
+import type { Change, Run, Step as PageStep } from "../../viewer/run.ts"
+import { actionText, type Step } from "./steps.ts"
+import { differences, initialLines, partsOf } from "./value-text.ts"
 
 const valueOf = (step: Step, variable: string): string => step.state.find(([name]) => name === variable)?.[1] ?? ""
 

@@ -1,21 +1,11 @@
-/** The campaigns `prover` and `sets`, which compare two parts of this package with each other. */
+/** The campaigns `prover` and `sets`, which compare two parts of the TLA+ checker with each other. */
 import fc from "fast-check"
-import {
-  duration,
-  integer,
-  randomSeed,
-  runCommand,
-  secondsOf,
-  seedOption,
-  someOf,
-  UsageError,
-  type Values,
-} from "../../../properties/options.ts"
-import { MissingSolver, startSolver } from "../cli/solver.ts"
-import { compareProver } from "./prover/comparison.ts"
-import { nearMisses } from "./prover/grammar.ts"
-import { specimens } from "./prover/specimen.ts"
-import { compareSets, setQuestions } from "./symbolic-sets.ts"
+import { duration, integer, randomSeed, runCommand, secondsOf, seedOption, someOf, UsageError, type Values } from "../options.ts"
+import { MissingSolver, startSolver } from "../../packages/tla/cli/solver.ts"
+import { compareProver } from "../../packages/tla/differential/prover/comparison.ts"
+import { nearMisses } from "../../packages/tla/differential/prover/grammar.ts"
+import { specimens } from "../../packages/tla/differential/prover/specimen.ts"
+import { compareSets, setQuestions } from "../../packages/tla/differential/symbolic-sets.ts"
 
 const options = { ...duration, runs: integer("ends after this number of cases (default: no limit)", 1, undefined), seed: seedOption }
 const notes =

@@ -1,6 +1,6 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { initialLines, differences, partsOf } from "../../../src/cli/check-model/trace.ts"
+import { differences, initialLines, partsOf } from "../../report/value-text.ts"
 
 describe("partsOf", () => {
   it("splits functions, records and tuples", () => {

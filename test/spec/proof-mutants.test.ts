@@ -1,12 +1,12 @@
 import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
-import { coreMutants, type CoreMutant } from "../../../../properties/mutants/core.ts"
-import { edited } from "../../../../properties/mutants/edit.ts"
-import { counterexampleTo } from "../../src/prove/counterexample.ts"
-import type { Theory } from "../../src/prove/obligations.ts"
-import { openObligations } from "../../src/prove/prove.ts"
-import { runTo } from "../../src/prove/run.ts"
-import { solverForTests, textOfModule, theoryOf } from "./proving.ts"
+import { coreMutants, type CoreMutant } from "../../properties/mutants/core.ts"
+import { edited } from "../../properties/mutants/edit.ts"
+import { counterexampleTo } from "../../packages/tla/src/prove/counterexample.ts"
+import type { Theory } from "../../packages/tla/src/prove/obligations.ts"
+import { openObligations } from "../../packages/tla/src/prove/prove.ts"
+import { runTo } from "../../packages/tla/src/prove/run.ts"
+import { solverForTests, textOfModule, theoryOf } from "../../packages/tla/test/prove/proving.ts"
 
 const solver = solverForTests()
 
@@ -47,7 +47,7 @@ it.each(faults.filter(([, { run }]) => run === null))("%s is harmless", async (_
 })
 
 it("spec/proof.md lists all mutants with the parts that they break", () => {
-  const page = readFileSync(new URL("../../../../spec/proof.md", import.meta.url), "utf8")
+  const page = readFileSync(new URL("../../spec/proof.md", import.meta.url), "utf8")
   const section = page.split("\n## ").find((text) => text.startsWith("Mutants")) ?? ""
   const rows = [...section.matchAll(/^\| `(\w+)` \| .*? \| (.*?) \| (.*?) \|/gm)].map(([, name, fault, part]) => [name, fault, part])
   expect(rows).toEqual(faults.map(([name, { description, breaks }]) => [name, description, breaks === null ? "" : `\`${breaks[1]}\``]))

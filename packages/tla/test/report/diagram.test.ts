@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest"
-import { serversOf, spaceTimeDiagram, wrap } from "../../../src/cli/check-model/diagram.ts"
-import type { Step } from "../../../src/cli/check-model/trace.ts"
+import { serversOf, spaceTimeDiagram, wrap } from "../../report/diagram.ts"
+import type { Step } from "../../report/steps.ts"
 
 const step = (action: string | null, parameters: readonly string[], state: Readonly<Record<string, string>>): Step => ({
   action,

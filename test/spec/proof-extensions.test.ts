@@ -1,13 +1,13 @@
 /** Changes of the voters and losses of disks are proved to be safe, and each proof fails without any one of its rules. */
 import { basename } from "node:path"
 import { describe, expect, it } from "vitest"
-import type { MutantWithRun } from "../../../../properties/mutants/core-runs.ts"
-import { edited } from "../../../../properties/mutants/edit.ts"
-import { changingMutants } from "../../../../properties/mutants/reconfiguration-core.ts"
-import { repairMutants } from "../../../../properties/mutants/repair-core.ts"
-import { counterexampleTo } from "../../src/prove/counterexample.ts"
-import { prove } from "../../src/prove/prove.ts"
-import { modulesOf, solverForTests, textOfModule, theoryOf } from "./proving.ts"
+import type { MutantWithRun } from "../../properties/mutants/core-runs.ts"
+import { edited } from "../../properties/mutants/edit.ts"
+import { changingMutants } from "../../properties/mutants/reconfiguration-core.ts"
+import { repairMutants } from "../../properties/mutants/repair-core.ts"
+import { counterexampleTo } from "../../packages/tla/src/prove/counterexample.ts"
+import { prove } from "../../packages/tla/src/prove/prove.ts"
+import { modulesOf, solverForTests, textOfModule, theoryOf } from "../../packages/tla/test/prove/proving.ts"
 
 const solver = solverForTests()
 

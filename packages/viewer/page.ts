@@ -1,7 +1,6 @@
 /** Formats a run as one HTML page, without references to other files. */
 import { readFileSync } from "node:fs"
-import type { Cause } from "../../packages/tla/src/index.ts"
-import type { Formula, Run } from "./run.ts"
+import type { Run } from "./run.ts"
 
 /** The script and the style of the page. `npm run build` combines each of them into one file. */
 export type PageParts = { readonly script: string; readonly style: string }
@@ -34,11 +33,3 @@ const builtFile = (name: string): string => readFileSync(new URL(`../../dist/${n
 
 /** Returns the parts of every page. */
 export const pageParts = (): PageParts => ({ script: builtFile("view.js"), style: builtFile("view.css") })
-
-/** The part of the formula that decides its value, with the values that it has. */
-export const formulaOf = ({ text, isTrue, bindings, values, within }: Cause): Formula => ({
-  text,
-  value: isTrue,
-  parts: [...bindings, ...values].map((each) => ({ text: `${each.text} = ${each.value}` })),
-  within,
-})

@@ -3,8 +3,8 @@
  * Between the messages there are plain lines, such as those of TLC's own parser. The numbers are the constants of TLC's class
  * `tlc2.output.EC`, which are the same from TLC 2.15 to 2.19.
  */
-import type { Step } from "../check-model/trace.ts"
-import { type Progress, type RunResult, withoutSearch } from "./engine.ts"
+import { type Progress, type RunResult, withoutSearch } from "../report/run-result.ts"
+import type { Step } from "../report/steps.ts"
 
 /** One message. Severity 0 is information, 1 and 2 are errors, 3 is a warning, 4 is a state. */
 type Message = { readonly code: number; readonly severity: number; readonly text: string }

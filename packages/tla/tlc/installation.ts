@@ -1,11 +1,11 @@
-/** Finds Java, and the jars of TLC and of Apache ZooKeeper in the cache. */
+/**
+ * Finds TLC and Java. TLC is the jar that `TLA2TOOLS_JAR` names, or the one that `npm run setup:tlc` has put into the cache. `setup:tlc`
+ * stores only jars with a known checksum.
+ */
 import { execFileSync } from "node:child_process"
 import { closeSync, existsSync, openSync, readSync, statSync } from "node:fs"
 import { homedir } from "node:os"
 import { join, resolve } from "node:path"
-
-// Finds TLC and Java. TLC is the jar that `TLA2TOOLS_JAR` names, or the one that `npm run setup:tlc` has put into the cache. `setup:tlc`
-// stores only jars with a known checksum.
 
 /** A published jar with TLC, and its SHA-256. */
 export type PinnedJar = { readonly file: string; readonly sha256: string; readonly description: string }
@@ -79,30 +79,3 @@ export const findJava = (environment: Environment): string | null => {
   }
   return null
 }
-
-// The releases of Apache ZooKeeper that `npm run setup:apache` can install, and the folders in which it keeps their jars.
-
-/** The release that is installed by default. */
-export const apacheRelease = "3.9.4"
-
-const logging = "org.slf4j:slf4j-simple:1.7.36"
-
-/** The artifacts that each release needs besides `org.apache.zookeeper:zookeeper`, including one that prints the log. */
-export const apacheReleases: ReadonlyMap<string, readonly string[]> = new Map([
-  [
-    apacheRelease,
-    [
-      "org.slf4j:slf4j-simple:2.0.13",
-      "io.dropwizard.metrics:metrics-core:4.1.12.1",
-      "commons-cli:commons-cli:1.5.0",
-      "org.xerial.snappy:snappy-java:1.1.10.5",
-    ],
-  ],
-  ["3.6.4", [logging, "io.dropwizard.metrics:metrics-core:3.2.5", "commons-cli:commons-cli:1.2", "org.xerial.snappy:snappy-java:1.1.7.7"]],
-  ["3.5.10", [logging, "commons-cli:commons-cli:1.2"]],
-  ["3.4.14", [logging]],
-])
-
-/** The folder with the jars of a release and of its dependencies. */
-export const apacheFolder = (environment: Readonly<Record<string, string | undefined>>, release = apacheRelease): string =>
-  join(cacheDirectory(environment), `apache-zookeeper-${release}`)
