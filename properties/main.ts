@@ -16,6 +16,7 @@ The names are:
     failover         zab with leaders that fail as soon as they serve
     catch-up         zab with servers that miss transactions and return
     recovery         zab with crashes and power losses
+    zab-soak         zab in long runs, in which phases with and without faults alternate
     machine          the state machine of complete servers: elections, Zab and disks together
     disk             crashes and damaged files of one server
     server           the complete server: ensembles with clients, under faults of disks, connections and clocks
@@ -57,11 +58,11 @@ const zab =
 
 /** A campaign with complete servers. */
 const simulation =
-  (subject: "server" | "service" | "soak" | "members"): Run =>
+  (name: "server" | "service" | "soak" | "members"): Run =>
   async (args) =>
-    (await import("./server/main.ts")).simulationCampaign(subject, args)
+    (await import("./server/main.ts")).simulationCampaign(name, args)
 
-/** True for options of `soak` that only the simulation of Zab has. With them, `soak` simulates Zab in long runs. */
+/** True for options that only the simulation of Zab has. With them, `soak` is an alias of `zab-soak`, so that released command lines keep working. */
 const isForZab = (args: readonly string[]): boolean =>
   args.some((one) => /^--(?:trace|validate|formulas|pairs)(?:=|$)/.test(one) || isZabMutantName(one.replace("--mutant=", "")))
 
@@ -74,6 +75,7 @@ const campaigns: ReadonlyMap<string, Run> = new Map<string, Run>([
   ["failover", zab("failover")],
   ["catch-up", zab("catch-up")],
   ["recovery", zab("recovery")],
+  ["zab-soak", zab("soak")],
   ["soak", (args) => (isForZab(args) ? zab("soak") : simulation("soak"))(args)],
   ["zab-mutants", async (args) => (await import("./protocol/zab/campaign/mutants.ts")).zabMutantsCommand(args)],
   ["service", simulation("service")],
@@ -102,7 +104,20 @@ const campaigns: ReadonlyMap<string, Run> = new Map<string, Run>([
 ])
 
 /** The campaigns that store violating runs in the corpus, and draw them with `--html`. */
-const storing = ["invariants", "elections", "zab", "failover", "catch-up", "recovery", "machine", "server", "service", "members", "soak"]
+const storing = [
+  "invariants",
+  "elections",
+  "zab",
+  "failover",
+  "catch-up",
+  "recovery",
+  "zab-soak",
+  "machine",
+  "server",
+  "service",
+  "members",
+  "soak",
+]
 
 /** The other simulated campaigns. */
 const others = ["disk", "audit", "interruptions"]

@@ -23,8 +23,8 @@ const measured: readonly { readonly bound: BoundName; readonly properties: reado
 const target = 100_000
 
 const explore = async (bound: BoundName, properties: readonly string[] | undefined): Promise<{ distinct: number; perSecond: number }> => {
-  const { subject, checks, first } = await prepare({ bound, mutant: undefined, properties })
-  const team = alone(subject, checks, first)
+  const { space, checks, first } = await prepare({ bound, mutant: undefined, properties })
+  const team = alone(space, checks, first)
   let distinct = 0
   const seconds = await cpuSecondsOf(async () => {
     const found = await search(

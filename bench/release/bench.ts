@@ -18,7 +18,7 @@ const slowest = 2 / 3
 /** A fail-over is one short measurement that varies by half, while other figures are averages of thousands. So a round has several. */
 const failOversInRound = 5
 
-/** The commands that measure campaigns, by subject. They exist in both versions, with the same output. */
+/** The commands that measure campaigns, by topic. They exist in both versions, with the same output. */
 const commands = {
   elections: ["election", "--part", "simulation", "--rounds", "3"],
   zab: ["campaigns", "--runs", "300"],

@@ -6,7 +6,7 @@ import { progressOn } from "../report/progress.ts"
 import { count } from "../report/table.ts"
 import { withVariables } from "../server/system/constants.ts"
 import { replayOf } from "../server/finding.ts"
-import { conditionsOf, type Subject } from "../server/campaigns.ts"
+import { conditionsOf, type CampaignName } from "../server/campaigns.ts"
 import { simulationThreads } from "../server/loading/threads.ts"
 import { notSimulated } from "./not-simulated.ts"
 import type { Counted, CoverageThread, Reach } from "./thread.ts"
@@ -50,7 +50,7 @@ export const unexplainedIn = (coverage: readonly ModuleCoverage[]): readonly str
   coverage.filter((one) => isMissed(one) && !Object.hasOwn(notSimulated, one.module)).map(({ module }) => module)
 
 /** The campaigns of complete servers in a round. Most runs belong to those with the most conditions. */
-const subjects: readonly Subject[] = ["server", "service", "server", "members", "server", "service", "soak"]
+const campaigns: readonly CampaignName[] = ["server", "service", "server", "members", "server", "service", "soak"]
 
 /** The number of runs in which a campaign has each of its conditions once. */
 const conditionRounds = 4
@@ -66,7 +66,7 @@ export const measure = async (seed: number, isEnough: (measured: Measured) => bo
   if (!existsSync(program)) throw new UsageError("coverage needs the source files, so it only works in a clone")
   const modules = coveredModules()
   const thread = simulationThreads<CoverageThread>(program, 1)
-  const played = new Map<Subject, number>()
+  const played = new Map<CampaignName, number>()
   try {
     await thread.call(
       "load",
@@ -74,14 +74,14 @@ export const measure = async (seed: number, isEnough: (measured: Measured) => bo
     )
     for (let runs = 0; ; runs += 1) {
       const runSeed = runSeedOf(seed, runs)
-      if (runs % subjects.length === 0) await thread.call("parts", runSeed)
-      const subject = subjects[runs % subjects.length] ?? "server"
-      const number = played.get(subject) ?? 0
-      played.set(subject, number + 1)
-      const conditions = conditionsOf(subject).filter((_, index) => index % conditionRounds === number % conditionRounds)
-      const plan = { seed: runSeed, seconds: 0, leftOut: [], skipsSyncs: false, subject, conditions }
+      if (runs % campaigns.length === 0) await thread.call("parts", runSeed)
+      const campaign = campaigns[runs % campaigns.length] ?? "server"
+      const number = played.get(campaign) ?? 0
+      played.set(campaign, number + 1)
+      const conditions = conditionsOf(campaign).filter((_, index) => index % conditionRounds === number % conditionRounds)
+      const plan = { seed: runSeed, seconds: 0, leftOut: [], skipsSyncs: false, subject: campaign, conditions }
       const [violation] = await thread.call("servers", plan)
-      if (violation !== undefined) console.error(`npm run campaign -- ${subject} --replay ${replayOf(plan)} has a violation: ${violation}`)
+      if (violation !== undefined) console.error(`npm run campaign -- ${campaign} --replay ${replayOf(plan)} has a violation: ${violation}`)
       const counted = await thread.call("counted", undefined)
       const coverage = modules.map((module) => coverageOf(module, counted))
       const measured = { coverage, runs: runs + 1, seconds: thread.processorMs() / 1000 }

@@ -9,7 +9,13 @@ import { subjectIn, withSubject } from "../host/subject.ts"
 import { type FailedExploration, isSubjectError } from "../host/subject-error.ts"
 import { runWithHelp, shellWord, UsageError } from "../options.ts"
 import type { Found, Limits, SearchCallbacks } from "./search.ts"
-import { helpOfSubject, readSubjectOptions, type SubjectNames, type SubjectOptions, type SubjectTask } from "./options.ts"
+import {
+  helpOfExploration,
+  readExplorationOptions,
+  type ExplorationNames,
+  type ExplorationOptions,
+  type ExplorationTask,
+} from "./options.ts"
 import { collisionProbability } from "./visited.ts"
 import { count } from "../report/table.ts"
 import type { Cause } from "../../packages/tla/src/index.ts"
@@ -27,21 +33,23 @@ export type Run = {
 /** A counterexample, with the cause for each violated property. */
 type Explained = Run & { readonly causes: readonly (Cause | null | undefined)[] }
 
-/** A subject of explorations. */
-export type ExploredSubject<B extends string, M extends string> = SubjectNames<B, M> & {
-  readonly explore: (task: SubjectTask<B, M>, limits: Limits, callbacks: SearchCallbacks, threads: number) => Promise<Found>
+/** An exploration: the search of one simulated world, and the texts of its report. */
+export type Exploration<B extends string, M extends string> = ExplorationNames<B, M> & {
+  /** A part of the title of the section in spec/properties.md that describes the properties. */
+  readonly section: string
+  readonly explore: (task: ExplorationTask<B, M>, limits: Limits, callbacks: SearchCallbacks, threads: number) => Promise<Found>
   /** Replays the path to a violation. */
-  readonly replay: (task: SubjectTask<B, M>, path: readonly number[]) => Run
+  readonly replay: (task: ExplorationTask<B, M>, path: readonly number[]) => Run
   /** The task of another implementation: one of these actions must occur. `missing` is the text for the report if none does. */
   readonly goal: { readonly actions: readonly string[]; readonly missing: string }
   /** The checked and unchecked properties of another implementation, for the report. `only` are those that the user has selected. */
   readonly notes?: (file: string, only: readonly string[] | undefined) => readonly string[]
   /** The trace of a path, as text. */
-  readonly traceOf?: (task: SubjectTask<B, M>, path: readonly number[]) => string
+  readonly traceOf?: (task: ExplorationTask<B, M>, path: readonly number[]) => string
 }
 
-/** The part of a subject that its report needs. */
-type Reported = SubjectNames<string, string> & Pick<ExploredSubject<string, string>, "goal" | "notes">
+/** The part of an exploration that its report needs. */
+type Reported = ExplorationNames<string, string> & Pick<Exploration<string, string>, "section" | "goal" | "notes">
 
 /** The largest amount of memory that this process has used, in bytes. */
 const memory = (): number => process.resourceUsage().maxRSS * 1024
@@ -69,40 +77,35 @@ const verdict = ({ outcome }: Found, { maxStates, timeoutSeconds }: Limits, { mi
   }
 }
 
-type Options = SubjectOptions<string, string>
+type Options = ExplorationOptions<string, string>
 
-const commandOf = (subject: string, { task: { bound, mutant, subject: file, properties }, threads }: Options): string =>
+const commandOf = (name: string, { task: { bound, mutant, subject: file, properties }, threads }: Options): string =>
   [
-    `npm run explore -- ${subject} --bound ${bound}`,
+    `npm run explore -- ${name} --bound ${bound}`,
     ...(mutant === undefined ? [] : [`--mutant ${mutant}`]),
     ...(file === undefined ? [] : [`--subject ${shellWord(file)}`]),
-    ...(properties ?? []).map((name) => `--property ${name}`),
+    ...(properties ?? []).map((property) => `--property ${property}`),
     ...(threads === 1 ? [] : [`--threads ${threads}`]),
   ].join(" ")
 
-/** The section of the manual that describes the properties of a subject. */
-const sectionOf = (subject: string): string => ({ zab: "Synchronization", server: "Complete servers" })[subject] ?? subject
-
 /** The result as an HTML page. Without a violation, the page shows what was covered. */
-const asPage = ({ subject, goal, notes }: Reported, options: Options, found: Found, run: Explained | undefined): string => {
+const asPage = ({ name, section, goal, notes }: Reported, options: Options, found: Found, run: Explained | undefined): string => {
   const { outcome, distinct, diameter, actions } = found
   const { bound, mutant, subject: file } = options.task
   const picture = run?.picture() ?? { lanes: [], initial: [], steps: [], messages: [] }
   const rows = [...actions].sort(([a], [b]) => (a < b ? -1 : 1)).map(([action, times]) => [action, count(times)])
   return pageOf(
     {
-      title: `Exploration of ${subject}, bound ${bound}${mutant === undefined ? "" : `, mutant ${mutant}`}${file === undefined ? "" : `, ${file}`}`,
+      title: `Exploration of ${name}, bound ${bound}${mutant === undefined ? "" : `, mutant ${mutant}`}${file === undefined ? "" : `, ${file}`}`,
       summary: [
         outcome._tag === "Violated" ? "There is no shorter run with a violation." : verdict(found, options.limits, goal),
         `${count(distinct)} distinct states, diameter ${diameter}.`,
         ...(file === undefined ? [] : (notes?.(file, options.task.properties) ?? [])),
       ],
       violations:
-        outcome._tag === "Violated"
-          ? violationsOf(outcome.properties, sectionOf(subject)).map((one, at) => withCause(one, run?.causes[at]))
-          : [],
+        outcome._tag === "Violated" ? violationsOf(outcome.properties, section).map((one, at) => withCause(one, run?.causes[at])) : [],
       isUndecided: outcome._tag === "Limit",
-      command: commandOf(subject, options),
+      command: commandOf(name, options),
       ...picture,
       explanations: explanationsOf(picture.steps),
       tables: [{ title: "Steps", rows: [["action", "number"], ...rows] }],
@@ -111,7 +114,7 @@ const asPage = ({ subject, goal, notes }: Reported, options: Options, found: Fou
   )
 }
 
-const asText = ({ subject, threadsMax, goal, notes }: Reported, options: Options, found: Found, run: Explained | undefined): string => {
+const asText = ({ name, threadsMax, goal, notes }: Reported, options: Options, found: Found, run: Explained | undefined): string => {
   const { distinct, generated, diameter, seconds, actions } = found
   const taken = [...actions].sort(([a], [b]) => (a < b ? -1 : 1)).map(([action, times]) => `${action} ${count(times)}`)
   const threads = threadsMax === undefined ? "" : ` with ${options.threads} ${options.threads === 1 ? "thread" : "threads"}`
@@ -124,7 +127,7 @@ const asText = ({ subject, threadsMax, goal, notes }: Reported, options: Options
     `${count(distinct)} distinct states, ${count(generated)} generated, diameter ${diameter}, ${seconds.toFixed(1)} s, ${perSecond(distinct, seconds)} states/s${threads}, ${count(memory() / 1e6)} MB of memory.`,
     `Steps: ${taken.join(", ")}.`,
     `Two different states had the same fingerprint with a probability of at most ${collisionProbability(distinct).toExponential(1)}.`,
-    `Repeat with: ${commandOf(subject, options)}`,
+    `Repeat with: ${commandOf(name, options)}`,
   ].join("\n")}\n`
 }
 
@@ -164,7 +167,10 @@ const withTrace = (use: () => void): void => {
   }
 }
 
-const run = async <B extends string, M extends string>(subject: ExploredSubject<B, M>, options: SubjectOptions<B, M>): Promise<number> => {
+const run = async <B extends string, M extends string>(
+  exploration: Exploration<B, M>,
+  options: ExplorationOptions<B, M>,
+): Promise<number> => {
   const { task, threads, limits, json, html, trace } = options
   if (task.subject !== undefined && !subjectIn(task.subject).returnsStates)
     throw new UsageError(`${task.subject} keeps its states itself, so it can only be tested with npm run campaign; see examples/README.md`)
@@ -186,34 +192,35 @@ const run = async <B extends string, M extends string>(subject: ExploredSubject<
       )
     },
   }
-  const explored = await subject.explore(task, limits, callbacks, threads).catch((error: unknown) => {
+  const explored = await exploration.explore(task, limits, callbacks, threads).catch((error: unknown) => {
     const { path } = error as FailedExploration
     if (!isSubjectError(error) || path === undefined) throw error
-    error.message += path.length === 0 ? "" : `\n\nthe shortest run before this call:\n${subject.replay(task, path).lines.join("\n")}`
-    error.message += `\n\nrepeat with: ${commandOf(subject.subject, options)}`
+    error.message += path.length === 0 ? "" : `\n\nthe shortest run before this call:\n${exploration.replay(task, path).lines.join("\n")}`
+    error.message += `\n\nrepeat with: ${commandOf(exploration.name, options)}`
     throw error
   })
-  const found = task.subject === undefined ? explored : withGoal(explored, subject.goal)
+  const found = task.subject === undefined ? explored : withGoal(explored, exploration.goal)
   const { outcome } = found
   const explained = async (path: readonly number[], properties: readonly string[]): Promise<Explained> => {
-    const shortest = subject.replay(task, path)
+    const shortest = exploration.replay(task, path)
     return { ...shortest, causes: await Promise.all(properties.map(async (name) => shortest.causeOf?.(name))) }
   }
   const shown = outcome._tag === "Violated" ? await explained(outcome.path, outcome.properties) : undefined
-  const names = subject as unknown as Reported
+  const names = exploration as unknown as Reported
   process.stdout.write(
     json ? asJson(options, found, shown) : html ? asPage(names, options, found, shown) : asText(names, options, found, shown),
   )
-  if (trace !== undefined && outcome._tag === "Violated") withTrace(() => writeFileSync(trace, subject.traceOf?.(task, outcome.path) ?? ""))
+  if (trace !== undefined && outcome._tag === "Violated")
+    withTrace(() => writeFileSync(trace, exploration.traceOf?.(task, outcome.path) ?? ""))
   return { Holds: 0, Violated: 1, Limit: 2 }[outcome._tag]
 }
 
 /** Runs the command, and returns its exit code. */
-export const exploreSubject = <B extends string, M extends string>(
-  subject: ExploredSubject<B, M>,
+export const explorationCommand = <B extends string, M extends string>(
+  exploration: Exploration<B, M>,
   args: readonly string[],
 ): Promise<number> =>
-  runWithHelp(args, helpOfSubject(subject as unknown as SubjectNames<string, string>), () => {
-    const options = readSubjectOptions(subject, args)
-    return withSubject(options.task.subject, () => run(subject, options))
+  runWithHelp(args, helpOfExploration(exploration as unknown as ExplorationNames<string, string>), () => {
+    const options = readExplorationOptions(exploration, args)
+    return withSubject(options.task.subject, () => run(exploration, options))
   })

@@ -3,7 +3,7 @@ import { assert } from "../../src/base/assert.ts"
 import { Cached, type Place, type Reader, type Store } from "./cached.ts"
 import type { Parts } from "./parts.ts"
 import { Queues } from "./queues.ts"
-import { compareRows, copyRow, Counters, type Subject } from "./subject.ts"
+import { compareRows, copyRow, Counters, type StateSpace } from "./state-space.ts"
 
 /** The next state, as a step describes it. A step must not read a place that it has already changed. */
 export type Draft = Reader & {
@@ -44,7 +44,7 @@ export const apply = ({ effects }: Move, row: Int32Array, offset: number): Effec
   return effect
 }
 
-/** The events of a subject. Their codes must be equal in all threads, because a path is a list of codes. */
+/** The events of a state space. Their codes must be equal in all threads, because a path is a list of codes. */
 export type Events<Event> = {
   readonly codeOf: (event: Event) => number
   readonly isFault: (event: Event) => boolean
@@ -52,14 +52,14 @@ export type Events<Event> = {
 }
 
 /**
- * The steps of a subject: the function that finds the move of an event, and the parts of `Subject` that execute moves. `settle` can change the state
+ * The steps of a state space: the function that finds the move of an event, and the parts of `StateSpace` that execute moves. `settle` can change the state
  * after a move further; it gets the changed places as bits, and returns all of them.
  */
 export const stepsIn = <Event>(
   store: Store,
   { codeOf, isFault, stepOf }: Events<Event>,
   settle = (_row: Int32Array, _offset: number, changed: number): number => changed,
-): { readonly moveOf: (event: Event) => Move; readonly steps: Pick<Subject<Move>, "store" | "take" | "counters"> } => {
+): { readonly moveOf: (event: Event) => Move; readonly steps: Pick<StateSpace<Move>, "store" | "take" | "counters"> } => {
   const { width } = store
   const moves = new Map<number, Move>()
   const queues = new Map(store.parts.map((parts) => [parts, new Queues(parts as Parts<readonly unknown[]>)]))

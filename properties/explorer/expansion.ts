@@ -1,9 +1,9 @@
 /**
  * Expands the levels of a breadth-first search: calculates all steps from the states of a level, and collects the new states as the next
- * level. States are rows of numbers; see `subject.ts`.
+ * level. States are rows of numbers; see `state-space.ts`.
  */
 import { type FailedExploration, isSubjectError } from "../host/subject-error.ts"
-import type { Counter, RowChecks, StepOfRows, Subject } from "./subject.ts"
+import type { Counter, RowChecks, StepOfRows, StateSpace } from "./state-space.ts"
 import { doubledArray } from "./tuples.ts"
 import { visit, type VisitedMemory, visitTogether } from "./visited.ts"
 
@@ -68,9 +68,9 @@ export const refBits = 26
 
 const none: readonly string[] = []
 
-/** Expands levels. A move is a possible event of the subject. */
+/** Expands levels. A move is a possible event of the state space. */
 export class Expansion<M extends { readonly code: number; readonly isFault?: boolean }> {
-  readonly #subject: Subject<M>
+  readonly #space: StateSpace<M>
   readonly #width: number
   readonly #checks: RowChecks | undefined
   readonly #together: boolean
@@ -88,9 +88,9 @@ export class Expansion<M extends { readonly code: number; readonly isFault?: boo
   /** True until an event that is not a fault changes the state that is being expanded. */
   #isAtRest = false
 
-  constructor(subject: Subject<M>, checks: RowChecks | undefined, thread: { readonly number: number; readonly together: boolean }) {
-    this.#subject = subject
-    this.#width = subject.store.width
+  constructor(space: StateSpace<M>, checks: RowChecks | undefined, thread: { readonly number: number; readonly together: boolean }) {
+    this.#space = space
+    this.#width = space.store.width
     this.#checks = checks
     this.#together = thread.together
     this.#firstRef = thread.number << refBits
@@ -115,8 +115,8 @@ export class Expansion<M extends { readonly code: number; readonly isFault?: boo
     let low = 0
     let high = 0
     for (const [place, part] of first.entries()) {
-      low ^= this.#subject.store.print(place, part, false)
-      high ^= this.#subject.store.print(place, part, true)
+      low ^= this.#space.store.print(place, part, false)
+      high ^= this.#space.store.print(place, part, true)
     }
     frontier.lows[0] = low
     frontier.highs[0] = high
@@ -135,7 +135,7 @@ export class Expansion<M extends { readonly code: number; readonly isFault?: boo
     const violated = new Set<string>()
     for (let at = from; at < size; at++) {
       const offset = at * this.#width
-      this.#subject.meet?.(rows, offset)
+      this.#space.meet?.(rows, offset)
       for (const name of this.#checks?.violated(rows, offset) ?? none) violated.add(name)
     }
     return [...violated]
@@ -169,7 +169,7 @@ export class Expansion<M extends { readonly code: number; readonly isFault?: boo
   #expandOne(visited: VisitedMemory): void {
     const { rows } = this.#frontier
     const offset = this.#at * this.#width
-    const lists = this.#subject.moves(rows, offset)
+    const lists = this.#space.moves(rows, offset)
     this.#isAtRest = true
     for (let list = 0; list < lists.length; list++) {
       const moves = lists[list] as readonly M[]
@@ -186,7 +186,7 @@ export class Expansion<M extends { readonly code: number; readonly isFault?: boo
     const base = this.#next.size * this.#width
     const step = this.#step
     this.generated++
-    const counter: Counter | undefined = this.#subject.take(move, rows, offset, next, base, step)
+    const counter: Counter | undefined = this.#space.take(move, rows, offset, next, base, step)
     if (counter === undefined || step.changed === 0) return
     counter.count++
     if (move.isFault !== true) this.#isAtRest = false

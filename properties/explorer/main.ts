@@ -1,50 +1,51 @@
 /**
- * `npm run explore -- election|zab|server [options]`: visits every state that simulated servers can reach within a bound. Exit codes: 0 all properties hold, 1 a
+ * `npm run explore -- elections|zab|machine [options]`: visits every state that simulated servers can reach within a bound. Exit codes: 0 all properties hold, 1 a
  * property is violated, 2 the result is not decided or the usage is invalid.
  */
 import { withWorld } from "../host/worlds.ts"
 import { known, runWithHelp, UsageError } from "../options.ts"
-import { electionSubject } from "../protocol/elections/command.ts"
-import { serverSubject } from "../protocol/machine/command.ts"
-import { zabSubject } from "../protocol/zab/explorer/command.ts"
-import { exploreSubject } from "./command.ts"
+import { electionsExploration } from "../protocol/elections/command.ts"
+import { machineExploration } from "../protocol/machine/command.ts"
+import { zabExploration } from "../protocol/zab/explorer/command.ts"
+import { explorationCommand } from "./command.ts"
 
-const subjects = {
-  election: (args: readonly string[]) => exploreSubject(electionSubject, args),
-  zab: (args: readonly string[]) => exploreSubject(zabSubject, args),
-  server: (args: readonly string[]) => exploreSubject(serverSubject, args),
-} as const
+/** Runs an exploration. Its messages use `name`, which can be an alias. */
+type Run = (name: string, args: readonly string[]) => Promise<number>
 
-type Subject = keyof typeof subjects
+const elections: Run = (name, args) => explorationCommand({ ...electionsExploration, name }, args)
+const zab: Run = (name, args) => explorationCommand({ ...zabExploration, name }, args)
+const machine: Run = (name, args) => explorationCommand({ ...machineExploration, name }, args)
 
-const names = Object.keys(subjects) as readonly Subject[]
+const names = ["elections", "zab", "machine"] as const
 
-const help = `npm run explore -- SUBJECT [options]
+/** The explorations by their names and aliases. */
+const explorations = { elections, zab, machine, election: elections, server: machine }
+
+const isName = (word: string): word is keyof typeof explorations => Object.hasOwn(explorations, word)
+
+const help = `npm run explore -- NAME [options]
 npm run explore -- --subject FILE [options]
 
-Visits every state that simulated servers can reach within a bound, and checks the properties of each state. The subjects are:
+Visits every state that simulated servers can reach within a bound, and checks the properties of each state. The names are:
 
-  election   leader election
+  elections  leader election (alias: election)
   zab        discovery, synchronization and broadcast
-  server     complete servers: elections, Zab and disks together
+  machine    the state machine of complete servers: elections, Zab and disks together (alias: server)
 
 --subject FILE explores another implementation of the protocol (examples/README.md).
-npm run explore -- SUBJECT --help lists the options.
+npm run explore -- NAME --help lists the options.
 `
 
 const run = async (given: readonly string[]): Promise<number> => {
   let args = given
   if ((await runWithHelp([], help, async () => ((args = await withWorld("explore", given)), 0))) !== 0) return 2
   // The name may follow the options.
-  const subject = names.find((name) => args[0] === name) ?? names.find((name) => args.includes(name))
-  if (subject !== undefined) {
-    const at = args.indexOf(subject)
-    return subjects[subject](args.filter((_, index) => index !== at))
-  }
+  const found = args.find(isName)
+  if (found !== undefined) return explorations[found](found, args.toSpliced(args.indexOf(found), 1))
   return runWithHelp(args, help, () => {
     const [name = ""] = args
-    if (name === "" || name.startsWith("-")) throw new UsageError(`the subject is missing; choose from ${names.join(", ")}`)
-    return subjects[known("subject", name, names)](args.slice(1))
+    if (name === "" || name.startsWith("-")) throw new UsageError(`the name of an exploration is missing; choose from ${names.join(", ")}`)
+    return explorations[known("exploration", name, names)](name, args.slice(1))
   })
 }
 

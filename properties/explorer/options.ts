@@ -16,10 +16,10 @@ import {
 } from "../options.ts"
 import type { Limits } from "./search.ts"
 
-/** The names that the options of a subject accept. */
-export type SubjectNames<B extends string, M extends string> = {
+/** The names that the options of an exploration accept. */
+export type ExplorationNames<B extends string, M extends string> = {
   /** The word after `explore --`. */
-  readonly subject: string
+  readonly name: string
   /** The text of `--help` before the options. */
   readonly about: string
   /** A line of the help text that says where the bounds are described. */
@@ -40,7 +40,7 @@ export type SubjectNames<B extends string, M extends string> = {
 }
 
 /** The task of an exploration. */
-export type SubjectTask<B, M> = {
+export type ExplorationTask<B, M> = {
   readonly bound: B
   readonly mutant: M | undefined
   /** The file with another implementation; undefined for the protocol and its mutants. */
@@ -50,8 +50,8 @@ export type SubjectTask<B, M> = {
 }
 
 /** The options of the command. */
-export type SubjectOptions<B, M> = {
-  readonly task: SubjectTask<B, M>
+export type ExplorationOptions<B, M> = {
+  readonly task: ExplorationTask<B, M>
   readonly threads: number
   readonly limits: Limits
   readonly json: boolean
@@ -64,7 +64,7 @@ export type SubjectOptions<B, M> = {
 /** The largest number of states and of seconds. */
 const most = 2_000_000_000
 
-const optionsOf = ({ bounds, defaultBound, aboutBounds, mutants, properties, threadsMax = 1 }: SubjectNames<string, string>) => {
+const optionsOf = ({ bounds, defaultBound, aboutBounds, mutants, properties, threadsMax = 1 }: ExplorationNames<string, string>) => {
   const property: Option<readonly string[] | undefined> =
     properties === undefined
       ? { ...text("NAMES", ""), read: (values) => (values.length === 0 ? undefined : listIn(values)) }
@@ -89,8 +89,8 @@ const optionsOf = ({ bounds, defaultBound, aboutBounds, mutants, properties, thr
   }
 }
 
-/** The help text of a subject. Options that it does not have are left out. */
-export const helpOfSubject = (names: SubjectNames<string, string>): string => {
+/** The help text of an exploration. Options that it does not have are left out. */
+export const helpOfExploration = (names: ExplorationNames<string, string>): string => {
   const { subject, threads, trace, ...others } = optionsOf(names)
   const options = {
     ...others,
@@ -99,21 +99,21 @@ export const helpOfSubject = (names: SubjectNames<string, string>): string => {
     ...(names.hasTraces === true ? { trace } : {}),
   }
   return helpOf({
-    usage: `npm run explore -- ${names.subject} [options]`,
+    usage: `npm run explore -- ${names.name} [options]`,
     about: names.about,
     options,
     notes: "Exit codes: 0 all properties hold; 1 a property is violated; 2 not decided, or invalid usage.",
   })
 }
 
-/** Reads the command line after the subject. @throws UsageError that names the invalid option */
-export const readSubjectOptions = <B extends string, M extends string>(
-  names: SubjectNames<B, M>,
+/** Reads the command line after the name of the exploration. @throws UsageError that names the invalid option */
+export const readExplorationOptions = <B extends string, M extends string>(
+  names: ExplorationNames<B, M>,
   args: readonly string[],
-): SubjectOptions<B, M> => {
-  const values = readOptions(args, optionsOf(names as unknown as SubjectNames<string, string>))
-  if (values.trace !== undefined && names.hasTraces !== true) throw new UsageError(`--trace is not possible for ${names.subject}`)
-  if (values.subject !== undefined && names.hasHosts !== true) throw new UsageError(`--subject is not possible for ${names.subject}`)
+): ExplorationOptions<B, M> => {
+  const values = readOptions(args, optionsOf(names as unknown as ExplorationNames<string, string>))
+  if (values.trace !== undefined && names.hasTraces !== true) throw new UsageError(`--trace is not possible for ${names.name}`)
+  if (values.subject !== undefined && names.hasHosts !== true) throw new UsageError(`--subject is not possible for ${names.name}`)
   exclude(values, "json", "html")
   exclude(values, "subject", "mutant")
   const mutant = names.mutants.find((name) => name === values.mutant)

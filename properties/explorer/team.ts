@@ -4,7 +4,7 @@ import { type Functions, startThreads, type Threads } from "../campaign/threads.
 import { type Breach, firstBreach } from "./expansion.ts"
 import type { LevelLog } from "./history.ts"
 import { type Found, type Limits, search, type SearchCallbacks } from "./search.ts"
-import type { Prepared, RowChecks, Subject } from "./subject.ts"
+import type { Prepared, RowChecks, StateSpace } from "./state-space.ts"
 import { doubled, placesIn, visitedMemory } from "./visited.ts"
 import { type Thread, threadOf, type WorkerData } from "./worker.ts"
 
@@ -107,10 +107,10 @@ const here = <Program extends Functions>(functions: Program): Threads<Program> =
 
 /** Expands the levels in this thread, beginning with one state. */
 export const alone = <M extends { readonly code: number; readonly isFault?: boolean }>(
-  subject: Subject<M>,
+  space: StateSpace<M>,
   checks: RowChecks | undefined,
   first: Int32Array,
-): Team => teamOf([here(threadOf({ subject, checks, first, settings: [] }, 0, true))])
+): Team => teamOf([here(threadOf({ space, checks, first, settings: [] }, 0, true))])
 
 /** The program of the threads, which calls `serve`, and the task that each of them prepares. */
 export type Source = { readonly program: URL; readonly task: unknown }
@@ -118,13 +118,13 @@ export type Source = { readonly program: URL; readonly task: unknown }
 /** Searches with this number of threads. If there are several, each one prepares the task of `source` again. */
 export const searchWith = async <M extends { readonly code: number }>(
   threads: number,
-  { subject, checks, first }: Prepared<M>,
+  { space, checks, first }: Prepared<M>,
   { program, task }: Source,
   limits: Limits,
   callbacks: SearchCallbacks,
 ): Promise<Found> => {
   const threadWith = (number: number): Threads<Thread> => startThreads(program, 1, { task, number } satisfies WorkerData)
-  const team = threads === 1 ? alone(subject, checks, first) : teamOf(Array.from({ length: threads }, (_, number) => threadWith(number)))
+  const team = threads === 1 ? alone(space, checks, first) : teamOf(Array.from({ length: threads }, (_, number) => threadWith(number)))
   try {
     return await search(team, limits, callbacks)
   } finally {

@@ -3,7 +3,7 @@ import { workerData } from "node:worker_threads"
 import { serveCalls } from "../campaign/threads.ts"
 import { Expansion } from "./expansion.ts"
 import { Exchange, type StateTransfer } from "./state-transfer.ts"
-import type { Prepared } from "./subject.ts"
+import type { Prepared } from "./state-space.ts"
 import type { VisitedMemory } from "./visited.ts"
 
 /** The arguments of a thread. */
@@ -19,8 +19,8 @@ export type Thread = ReturnType<typeof threadOf>
  * another implementation must end the thread: only then the error keeps its name and its properties on the way to the search.
  */
 export const threadOf = <M extends { readonly code: number }>(prepared: Prepared<M>, number: number, isAlone = false) => {
-  const expansion = new Expansion(prepared.subject, prepared.checks, { number, together: !isAlone })
-  const exchange = new Exchange(prepared.subject.store, prepared.settings, number)
+  const expansion = new Expansion(prepared.space, prepared.checks, { number, together: !isAlone })
+  const exchange = new Exchange(prepared.space.store, prepared.settings, number)
   return {
     /** Returns the names of the invariants that the initial state violates. The first thread has this state. */
     begin: (visited: VisitedMemory) => Promise.resolve(number === 0 ? expansion.begin(prepared.first, visited) : []),
@@ -41,7 +41,7 @@ export const threadOf = <M extends { readonly code: number }>(prepared: Prepared
       exchange.receive(transfer, expansion.frontier)
       return Promise.resolve(expansion.meet(known))
     },
-    counters: () => Promise.resolve([...prepared.subject.counters()]),
+    counters: () => Promise.resolve([...prepared.space.counters()]),
   }
 }
 

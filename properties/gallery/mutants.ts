@@ -7,7 +7,7 @@ import { mutantNamed, mutantNames } from "../mutants/registry.ts"
 import { serverMutantNamed, serverMutantNames } from "../mutants/server.ts"
 import { zabMutantNamed, zabMutantNames } from "../mutants/zab.ts"
 import { election } from "../mutation-testing/election.ts"
-import { stored } from "../mutation-testing/subject.ts"
+import { stored } from "../mutation-testing/mutated-protocol.ts"
 import { zab } from "../mutation-testing/zab.ts"
 import { electionRun } from "../protocol/elections/report/picture.ts"
 import { stepsOf as electionSteps } from "../protocol/elections/report/lines.ts"
@@ -71,7 +71,7 @@ const elections = (): readonly Exhibit[] => {
       electionRun(faulty, electionSteps(faulty, events), true),
       electionRun(correct, correctly(correct, events, takeElection) as ReturnType<typeof electionSteps>, false),
     )
-    const command = `npx zoocheck explore election --mutant ${name}`
+    const command = `npx zoocheck explore elections --mutant ${name}`
     return [{ name, file: name, chapter: "Elections", section: "The election", ...mutantNamed(name), properties, command, picture }]
   })
 }
@@ -117,7 +117,7 @@ const completeServers = async (callbacks: SearchCallbacks): Promise<readonly Exh
     const events = steps.map(({ event }) => event)
     const run = serverRun(eventText)
     const picture = compared(run(steps[0]?.before ?? correct, steps, true), run(correct, correctly(correct, events, takeServer), false))
-    const command = `npx zoocheck explore server --mutant ${name}`
+    const command = `npx zoocheck explore machine --mutant ${name}`
     const place = { file: name, chapter: "Complete servers", section: "Complete servers" }
     exhibits.push({ name, ...place, description, issues: [], properties: outcome.properties, command, picture })
   }

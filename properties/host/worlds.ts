@@ -4,11 +4,8 @@ import { storedIn, type ViolatingRun } from "../campaign/corpus.ts"
 import { shellWord, UsageError } from "../options.ts"
 import { closeSubject, openSubject } from "./subject.ts"
 
-/** For each kind of check, the name of the simulated world that runs a part. */
-const worlds = {
-  campaign: { election: "elections", follower: "zab", zab: "zab", server: "machine" },
-  explore: { election: "election", follower: "zab", zab: "zab", server: "server" },
-} as const satisfies Readonly<Record<string, Readonly<Record<PartName, string>>>>
+/** The name of the campaign and of the exploration whose simulated world runs a part. */
+const worlds: Readonly<Record<PartName, string>> = { election: "elections", follower: "zab", zab: "zab", server: "machine" }
 
 const valueOf = (option: string, args: readonly string[]): string | undefined => {
   const at = args.indexOf(option)
@@ -26,12 +23,12 @@ const subjectIn = (args: readonly string[]): string | undefined => {
  * Inserts the name of the world into a command line that begins with an option, and names an implementation.
  * @throws UsageError if the implementation has parts for several worlds
  */
-export const withWorld = async (command: keyof typeof worlds, args: readonly string[]): Promise<readonly string[]> => {
+export const withWorld = async (command: "campaign" | "explore", args: readonly string[]): Promise<readonly string[]> => {
   const file = args[0]?.startsWith("--") === true ? subjectIn(args) : undefined
   if (file === undefined) return args
   const { parts } = await openSubject(file)
   closeSubject(file)
-  const names = [...new Set((Object.keys(parts) as readonly PartName[]).map((part) => worlds[command][part]))]
+  const names = [...new Set((Object.keys(parts) as readonly PartName[]).map((part) => worlds[part]))]
   const [name] = names
   // The build replaces each of these commands by the one of the package.
   const program = { campaign: "npm run campaign --", explore: "npm run explore --" }[command]

@@ -3,7 +3,7 @@ import { explore, replay, taskOf, type TaskName, traceOfPath } from "../protocol
 import { mutantNamed, type MutantName, mutantNames } from "../mutants/registry.ts"
 import type { Event } from "../protocol/elections/world/step.ts"
 import { validate } from "../protocol/elections/campaign/validation.ts"
-import { type MutatedProtocol, resultIn } from "./subject.ts"
+import { type MutatedProtocol, resultIn } from "./mutated-protocol.ts"
 
 const limits = { maxStates: 5_000_000, timeoutSeconds: Number.POSITIVE_INFINITY }
 

@@ -1,10 +1,10 @@
 /** `npm run campaign -- faults`: lists all seeded faults, with the stored results of the checks that find them. */
 import { helpOf, known, readWords, runWithHelp, say } from "../options.ts"
 import { linesOf, type Listing } from "../report/listing.ts"
-import { families, mutantTable as simulatedTable, type MutantSubject, readKills } from "../server/mutants.ts"
+import { families, mutantTable as simulatedTable, type FamilyName, readKills } from "../server/mutants.ts"
 import { diskMutantTable, storedKills } from "../store/disk/main.ts"
 import { election } from "./election.ts"
-import { stored } from "./subject.ts"
+import { stored } from "./mutated-protocol.ts"
 import { mutantTable, repairMutantTable, serverMutantTable } from "./table.ts"
 import { zab } from "./zab.ts"
 
@@ -23,7 +23,7 @@ export const listings = (): readonly Listing[] => [
   serverMutantTable(),
   repairMutantTable(),
   diskMutantTable(storedKills()),
-  ...(Object.keys(families) as readonly MutantSubject[]).map((subject) => simulatedTable(subject, readKills(subject))),
+  ...(Object.keys(families) as readonly FamilyName[]).map((family) => simulatedTable(family, readKills(family))),
 ]
 
 /** Runs the command, and returns its exit code. */

@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs"
 import { flag, helpOf, known, readWords, runWithHelp } from "../options.ts"
 import { election } from "./election.ts"
-import { type MutantResult, type MutatedProtocol, resultsFile, stored, Undecided } from "./subject.ts"
+import { type MutantResult, type MutatedProtocol, resultsFile, stored, Undecided } from "./mutated-protocol.ts"
 import { zab } from "./zab.ts"
 
 const options = { write: flag("also stores the results, which npm run campaign -- faults prints") }

@@ -1,5 +1,5 @@
 /** Lists the mutants of elections, of Zab and of complete servers with their stored results. */
-import type { Model, MutantResult, MutatedProtocol, Stored } from "./subject.ts"
+import type { Model, MutantResult, MutatedProtocol, Stored } from "./mutated-protocol.ts"
 import { repairMutants } from "../mutants/machine.ts"
 import { serverMutantNamed, serverMutantNames } from "../mutants/server.ts"
 import type { Listing } from "../report/listing.ts"

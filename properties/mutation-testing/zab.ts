@@ -5,7 +5,7 @@ import { explore, replay } from "../protocol/zab/explorer/exploration.ts"
 import type { Step } from "../protocol/zab/report/lines.ts"
 import type { Event } from "../protocol/zab/world/step.ts"
 import { abstraction } from "../protocol/zab/world/abstraction.ts"
-import { type Killed, type MutatedProtocol, resultIn } from "./subject.ts"
+import { type Killed, type MutatedProtocol, resultIn } from "./mutated-protocol.ts"
 
 const limits = { maxStates: 20_000_000, timeoutSeconds: Number.POSITIVE_INFINITY }
 

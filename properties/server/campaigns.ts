@@ -3,10 +3,10 @@ import { Random } from "../../src/base/random.ts"
 import { known } from "../options.ts"
 
 /** The campaigns. They differ in clients, faults and duration. */
-export type Subject = "server" | "service" | "soak" | "members"
+export type CampaignName = "server" | "service" | "soak" | "members"
 
 /** The usual value of `Plan.seconds`. Short runs find more errors per second of real time. */
-export const runSecondsOf = (subject: Subject): number => ({ server: 40, service: 8, soak: 120, members: 8 })[subject]
+export const runSecondsOf = (campaign: CampaignName): number => ({ server: 40, service: 8, soak: 120, members: 8 })[campaign]
 
 /** The conditions. Each of them tests a part of the server or the client that other runs do not reach. */
 const conditions = {
@@ -37,7 +37,7 @@ const conditions = {
 
 export type Condition = keyof typeof conditions
 
-const available: Readonly<Record<Subject, readonly Condition[]>> = {
+const available: Readonly<Record<CampaignName, readonly Condition[]>> = {
   server: [
     "counters",
     "acknowledgements",
@@ -91,10 +91,10 @@ const available: Readonly<Record<Subject, readonly Condition[]>> = {
 export const sizeConditions = ["three", "four", "five"] as const
 
 /** The conditions that a campaign can use. */
-export const conditionsOf = (subject: Subject): readonly Condition[] => [
-  ...available[subject],
+export const conditionsOf = (campaign: CampaignName): readonly Condition[] => [
+  ...available[campaign],
   "hangs",
-  ...(subject === "members" ? [] : sizeConditions),
+  ...(campaign === "members" ? [] : sizeConditions),
 ]
 
 /** The probability of each condition in a run that has another one. */
@@ -119,18 +119,18 @@ const furtherShares: { readonly [condition in Condition]?: number } = {
 const hangsShare = 0.4
 
 /** The conditions of a run in a campaign. Every other run has each condition in turn, and possibly further ones. Any run can have hangs. */
-export const conditionsIn = (subject: Subject, seed: number, number: number): readonly Condition[] => {
+export const conditionsIn = (campaign: CampaignName, seed: number, number: number): readonly Condition[] => {
   const hangs: readonly Condition[] = new Random(seed * 10_000 + 9300).chance(hangsShare) ? ["hangs"] : []
   if (number % 2 === 0) return hangs
   const random = new Random(seed * 10_000 + 3)
-  const possible = available[subject]
+  const possible = available[campaign]
   const first = ((number - 1) / 2) % possible.length
   return [...possible.filter((name, index) => index === first || random.chance(furtherShares[name] ?? furtherShare)), ...hangs]
 }
 
 /** Reads a list such as `counters,acl`; `none` is the empty list. @throws UsageError if the campaign does not have a condition */
-export const readConditions = (subject: Subject, text: string): readonly Condition[] => {
-  const possible = conditionsOf(subject)
+export const readConditions = (campaign: CampaignName, text: string): readonly Condition[] => {
+  const possible = conditionsOf(campaign)
   if (text === "none") return []
   return text.split(",").map((name) => known("--with", name, possible))
 }

@@ -64,7 +64,7 @@ const mentions = (text: string, name: string): boolean =>
   text.includes(name) && new RegExp(`(?<![\\w/.-])${name.replaceAll(/[^\w/]/g, "\\$&")}(?![\\w-]|\\.\\w)`).test(text)
 
 /** The paths, zxids and sessions in a message. A message without them is about the last sessions of the clients that it names. */
-const subjectsOf = (message: string, histories: readonly History[]): readonly string[] => {
+const topicsOf = (message: string, histories: readonly History[]): readonly string[] => {
   const named = message.split("\n", 1)[0]?.match(/(?<![\w./])\/[\w./-]*\w|\b0x[0-9a-f]{2,}\b/g) ?? []
   if (named.length > 0) return named
   return histories
@@ -72,31 +72,31 @@ const subjectsOf = (message: string, histories: readonly History[]): readonly st
     .flatMap(({ entries }) => entries.findLast((entry) => entry._tag === "opened")?.session ?? [])
 }
 
-const subjectsMax = 6
+const topicsMax = 6
 /** The number of shown events of the clients that a message names, and of other clients. */
 const clientEventsMax = 3
 
-/** The last event of each server that concerns a subject, and the last ones of clients. */
-const lastEvents = (moments: readonly Moment[], message: string, subject: string): readonly string[] => {
+/** The last event of each server that concerns a topic, and the last ones of clients. */
+const lastEvents = (moments: readonly Moment[], message: string, topic: string): readonly string[] => {
   // A violation that is found at once is in the log, and later events cannot have caused it.
   const found = moments.findIndex(({ place, text }) => place === "" && message.endsWith(text))
   const earlier = found === -1 ? moments : moments.filter(({ atMs }) => atMs <= (moments[found]?.atMs ?? 0) + 0.5)
-  const touching = earlier.filter(({ place, text }) => place !== "" && mentions(text, subject))
+  const touching = earlier.filter(({ place, text }) => place !== "" && mentions(text, topic))
   const ofServers = new Map(touching.filter(({ isOfClient }) => isOfClient !== true).map((moment) => [moment.place, moment]))
   const ofClients = touching.filter(({ isOfClient }) => isOfClient === true)
   const ofNamed = ofClients.filter(({ place }) => mentions(message, place))
   const shown = new Set([...ofServers.values(), ...ofNamed.slice(-clientEventsMax), ...ofClients.slice(-1)])
-  return shown.size === 0 ? [] : [`the last events with ${subject}:`, ...touching.filter((moment) => shown.has(moment)).map(lineOf)]
+  return shown.size === 0 ? [] : [`the last events with ${topic}:`, ...touching.filter((moment) => shown.has(moment)).map(lineOf)]
 }
 
 /** Explains the violations of a recorded run. `correct` is the same run without its seeded fault, if it has one. */
 export const causesOf = (run: RecordedRun, correct?: RecordedRun): readonly string[] => {
   const moments = momentsOf(run)
-  const subjects = run.wrong
-    .flatMap((message) => subjectsOf(message, run.histories ?? []).map((subject) => ({ message, subject })))
-    .filter(({ subject }, index, all) => all.findIndex((other) => other.subject === subject) === index)
+  const topics = run.wrong
+    .flatMap((message) => topicsOf(message, run.histories ?? []).map((topic) => ({ message, topic })))
+    .filter(({ topic }, index, all) => all.findIndex((other) => other.topic === topic) === index)
   return [
     ...(correct === undefined ? [] : firstDifference(moments, momentsOf(correct))),
-    ...subjects.slice(0, subjectsMax).flatMap(({ message, subject }) => lastEvents(moments, message, subject)),
+    ...topics.slice(0, topicsMax).flatMap(({ message, topic }) => lastEvents(moments, message, topic)),
   ]
 }

@@ -69,8 +69,8 @@ export const planOf = (replay: string, usual: Plan): Plan | undefined => {
 
 /** Writes a finding to the corpus, and returns the path of its file. A seed makes another run with other conditions, so these are in the name. */
 export const keep = (finding: Finding): string => {
-  const { subject = [], seed, conditions = [] } = finding.plan
-  const name = [finding.mutant ?? "protocol", subject, seed, conditions].flat().join("-")
+  const { subject: campaign = [], seed, conditions = [] } = finding.plan
+  const name = [finding.mutant ?? "protocol", campaign, seed, conditions].flat().join("-")
   return writeFinding(`server/${name}.json`, `${JSON.stringify(finding, undefined, 2)}\n`)
 }
 

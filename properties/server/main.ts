@@ -18,9 +18,9 @@ import type { Outcome, Plan } from "./plan.ts"
 import { type Player, playerOf } from "./player.ts"
 import { propertyNamed, propertyNamesOf } from "./checks/properties.ts"
 import { coveragePage, runPage } from "./pages.ts"
-import { conditionsIn, conditionsOf, readConditions, runSecondsOf, type Subject } from "./campaigns.ts"
+import { conditionsIn, conditionsOf, readConditions, runSecondsOf, type CampaignName } from "./campaigns.ts"
 
-const about: Readonly<Record<Subject, string>> = {
+const about: Readonly<Record<CampaignName, string>> = {
   server: "The clients use the library zoocheck/client.",
   service: `The clients send several requests without waiting for the replies, move their sessions between servers, and fall silent. Each reply,
 watch event and transaction is compared with a simple model of ZooKeeper.`,
@@ -36,12 +36,12 @@ const linesMax = 60
 const minor =
   / INFO (?:clients are served|binding to port|ZooKeeper audit|server \d+, |listening for|connected to server|(?:election|quorum) port: |wrote snapshot|stopped)/
 
-const commandFor = (subject: Subject) => ({
-  usage: `npm run campaign -- ${subject} [options]`,
+const commandFor = (campaign: CampaignName) => ({
+  usage: `npm run campaign -- ${campaign} [options]`,
   about: `Runs the real server in a simulation: 3 to 5 servers in one process, with simulated files, connections and clocks. Servers are killed at
 any point, lose power, are paused, and meet errors of their disks and connections. At the end, all replies and events that clients
 received must agree with each other and with the files of every server.
-${about[subject]}`,
+${about[campaign]}`,
   options: {
     ...commonOptions(2, []),
     runs: integer(
@@ -49,28 +49,28 @@ ${about[subject]}`,
       1,
       Number.POSITIVE_INFINITY,
     ),
-    mutant: oneOf("adds a seeded fault to the server; npm run campaign -- faults describes them", mutantNamesOf(subject)),
+    mutant: oneOf("adds a seeded fault to the server; npm run campaign -- faults describes them", mutantNamesOf(campaign)),
     property: option(
       "NAME",
-      `reports only violations of this property, which docs/checking.md describes: ${propertyNamesOf(subject).join(", ")}`,
-      (name) => (name === undefined ? undefined : propertyNamed(subject, name)),
+      `reports only violations of this property, which docs/checking.md describes: ${propertyNamesOf(campaign).join(", ")}`,
+      (name) => (name === undefined ? undefined : propertyNamed(campaign, name)),
     ),
     "lying-disks": flag("disks report a sync without doing it; the campaign must find the lost data"),
     with: option(
       "NAMES",
-      `gives all runs these conditions, separated by commas: ${conditionsOf(subject).join(", ")}, or none (default: two of five runs have hangs, and every other run has others)`,
-      (names) => (names === undefined ? undefined : readConditions(subject, names)),
+      `gives all runs these conditions, separated by commas: ${conditionsOf(campaign).join(", ")}, or none (default: two of five runs have hangs, and every other run has others)`,
+      (names) => (names === undefined ? undefined : readConditions(campaign, names)),
     ),
     replay: text("RUN", "repeats one run; the report of a violation contains the complete command"),
     // Accepted without effect, so that old scripts work.
-    ...(subject === "members" ? { storm: flag("has no effect"), singly: flag("has no effect") } : {}),
+    ...(campaign === "members" ? { storm: flag("has no effect"), singly: flag("has no effect") } : {}),
   },
   notes: `Exit codes: 0 no violation; 1 a violation, or an expected situation never occurred; 2 too few runs to decide, or
 invalid usage.`,
 })
 
 type Options = Values<ReturnType<typeof commandFor>["options"]> & {
-  readonly subject: Subject
+  readonly campaign: CampaignName
   readonly seconds: number
   readonly seed: number
 }
@@ -120,23 +120,23 @@ const findingText = (finding: Finding, { wrong, log, simulatedMs }: Outcome, cau
 const expectedAfterSeconds = 400
 
 /** The expected situations that never occurred. */
-const missingIn = (subject: Subject, counts: Tally["counts"]): readonly SometimesName[] =>
-  subject === "service" ? sometimesNames.filter((name) => counts[name] === undefined) : []
+const missingIn = (campaign: CampaignName, counts: Tally["counts"]): readonly SometimesName[] =>
+  campaign === "service" ? sometimesNames.filter((name) => counts[name] === undefined) : []
 
 /** The plan of a run, except for its seed and its conditions. */
-const planFor = ({ subject, "lying-disks": skipsSyncs }: Options): Plan => ({
+const planFor = ({ campaign, "lying-disks": skipsSyncs }: Options): Plan => ({
   seed: 0,
-  seconds: runSecondsOf(subject),
+  seconds: runSecondsOf(campaign),
   leftOut: [],
   skipsSyncs,
-  ...(subject === "server" ? {} : { subject }),
+  ...(campaign === "server" ? {} : { subject: campaign }),
 })
 
-const campaign = async (options: Options): Promise<number> => {
-  const { subject, seconds, runs, seed, threads, mutant, json, html } = options
+const runCampaign = async (options: Options): Promise<number> => {
+  const { campaign, seconds, runs, seed, threads, mutant, json, html } = options
   const stream = json || html ? process.stderr : process.stdout
   stream.write(
-    `${subject}, seed ${seed}, ${Number.isFinite(seconds) ? `${seconds} s` : `${runs} runs`}, ${threads} threads${mutant === undefined ? "" : `, with ${mutant}`}\n`,
+    `${campaign}, seed ${seed}, ${Number.isFinite(seconds) ? `${seconds} s` : `${runs} runs`}, ${threads} threads${mutant === undefined ? "" : `, with ${mutant}`}\n`,
   )
   const progress = progressOn(stream, seconds)
   const began = performance.now()
@@ -151,7 +151,7 @@ const campaign = async (options: Options): Promise<number> => {
   const search = async (player: Player, index: number): Promise<void> => {
     for (let number = index; !isOver && number < runs && elapsed() < seconds; number += threads) {
       const runSeed = runSeedOf(seed, number)
-      const plan: Plan = { ...planFor(options), seed: runSeed, conditions: options.with ?? conditionsIn(subject, runSeed, number) }
+      const plan: Plan = { ...planFor(options), seed: runSeed, conditions: options.with ?? conditionsIn(campaign, runSeed, number) }
       const outcome = await player.play(plan)
       counters.add(tally, { runs: 1, ...outcome })
       if (outcome.wrong.length > 0 && !isOver) {
@@ -176,7 +176,7 @@ const campaign = async (options: Options): Promise<number> => {
   // A test replays the violations of the corpus, and expects that they no longer occur. With lying disks they always occur, so such
   // violations are not stored.
   const file = found !== undefined && !options["no-keep"] && !options["lying-disks"] ? keep(found.finding) : undefined
-  const missing = found === undefined && mutant === undefined ? missingIn(subject, tally.counts) : []
+  const missing = found === undefined && mutant === undefined ? missingIn(campaign, tally.counts) : []
   const isTooShort = processorSeconds() < expectedAfterSeconds
   const exitCode = found !== undefined ? 1 : missing.length === 0 ? 0 : isTooShort ? 2 : 1
   const summary = [
@@ -186,7 +186,7 @@ const campaign = async (options: Options): Promise<number> => {
   ]
   if (json) {
     const result = {
-      campaign: subject,
+      campaign,
       seed,
       summary: summary[0] ?? "",
       seconds: elapsed(),
@@ -207,7 +207,7 @@ const campaign = async (options: Options): Promise<number> => {
   }
   const rows = Object.entries(tally.counts).toSorted(([one], [other]) => (one < other ? -1 : 1))
   if (html) {
-    const title = `Campaign ${subject}${mutant === undefined ? "" : `, mutant ${mutant}`}`
+    const title = `Campaign ${campaign}${mutant === undefined ? "" : `, mutant ${mutant}`}`
     const tables = [
       ...(missing.length === 0
         ? []
@@ -242,7 +242,7 @@ const campaign = async (options: Options): Promise<number> => {
 }
 
 const replay = async (run: string, options: Options): Promise<number> => {
-  const { subject, mutant, property, json, html } = options
+  const { campaign, mutant, property, json, html } = options
   const plan = planOf(run, { ...planFor(options), isRecorded: html })
   if (plan === undefined) throw new UsageError(`--replay needs a run such as 7:30 or 7:30:1,4, not ${JSON.stringify(run)}`)
   const player = playerOf(mutant, property)
@@ -250,7 +250,7 @@ const replay = async (run: string, options: Options): Promise<number> => {
     const outcome = await player.play(plan)
     const finding: Finding = { plan, mutant, what: outcome.wrong[0] ?? "" }
     if (json) console.log(JSON.stringify({ plan, mutant, ...outcome }, undefined, 2))
-    else if (html) process.stdout.write(runPage({ title: `Run ${run} of the campaign ${subject}`, command: commandOf(finding), outcome }))
+    else if (html) process.stdout.write(runPage({ title: `Run ${run} of the campaign ${campaign}`, command: commandOf(finding), outcome }))
     else if (outcome.wrong.length > 0) console.log(findingText(finding, outcome, await explain(player, finding)).join("\n"))
     else console.log(`no violation in ${count(outcome.steps)} events; the fingerprint is ${outcome.fingerprint}`)
     return outcome.wrong.length > 0 ? 1 : 0
@@ -260,10 +260,10 @@ const replay = async (run: string, options: Options): Promise<number> => {
 }
 
 /** Runs the command, and returns its exit code. */
-export const simulationCampaign = (subject: Subject, args: readonly string[]): Promise<number> =>
-  runCommand(args, commandFor(subject), (values) => {
+export const simulationCampaign = (campaign: CampaignName, args: readonly string[]): Promise<number> =>
+  runCommand(args, commandFor(campaign), (values) => {
     exclude(values, "json", "html")
     const seconds = secondsOf(values, Number.isFinite(values.runs) ? Number.POSITIVE_INFINITY : 60)
-    const options: Options = { ...values, subject, seconds, seed: values.seed ?? randomSeed() }
-    return options.replay === undefined ? campaign(options) : replay(options.replay, options)
+    const options: Options = { ...values, campaign, seconds, seed: values.seed ?? randomSeed() }
+    return options.replay === undefined ? runCampaign(options) : replay(options.replay, options)
   })

@@ -15,7 +15,7 @@ import { serviceMutants } from "../mutants/service.ts"
 import { runSeedOf } from "../campaign/run-seed.ts"
 import { keep, replayOf, shorten } from "./finding.ts"
 import type { Plan } from "./plan.ts"
-import { type Condition, conditionsIn, conditionsOf, runSecondsOf, type Subject } from "./campaigns.ts"
+import { type Condition, conditionsIn, conditionsOf, runSecondsOf, type CampaignName } from "./campaigns.ts"
 import { type Player, playerOf } from "./player.ts"
 
 /** The stored result of a mutant. */
@@ -26,7 +26,7 @@ export type Kill = {
   readonly runs: number
   readonly seconds: number
   /** The campaign that has found the mutant. */
-  readonly campaign: Subject
+  readonly campaign: CampaignName
   /** The shortened run, for `--replay`, and its simulated time in seconds. */
   readonly replay: string
   readonly simulatedSeconds: number
@@ -40,7 +40,7 @@ type Family = {
   /** The changed code, for the help text. */
   readonly about: string
   /** The campaigns that search for the mutants, in turn. */
-  readonly campaigns: readonly [Subject, ...(readonly Subject[])]
+  readonly campaigns: readonly [CampaignName, ...(readonly CampaignName[])]
   /** The conditions of all runs. If undefined, the runs have the usual ones. */
   readonly conditions?: readonly Condition[]
   /** The file with the stored results, if it does not have the name of the family. */
@@ -55,21 +55,21 @@ export const families = {
   recipes: { mutants: recipesMutants, about: "src/client", campaigns: ["server"], conditions: ["recipes"] },
 } as const satisfies Readonly<Record<string, Family>>
 
-export type MutantSubject = keyof typeof families
+export type FamilyName = keyof typeof families
 
 /** The names of the mutants that a campaign accepts. */
-export const mutantNamesOf = (subject: Subject): readonly string[] => {
+export const mutantNamesOf = (campaign: CampaignName): readonly string[] => {
   const [runtime, service] = [Object.keys(runtimeMutants), Object.keys(serviceMutants)]
-  if (subject === "members") return Object.keys(membersMutants)
-  if (subject === "service") return [...service, ...runtime]
-  return [...runtime, ...service, ...(subject === "server" ? Object.keys(recipesMutants) : [])]
+  if (campaign === "members") return Object.keys(membersMutants)
+  if (campaign === "service") return [...service, ...runtime]
+  return [...runtime, ...service, ...(campaign === "server" ? Object.keys(recipesMutants) : [])]
 }
 
-const commandFor = (subject: MutantSubject) => ({
-  usage: `npm run campaign -- ${subject}-mutants [options]`,
-  about: `Runs the simulated server with each seeded fault of ${families[subject].about} until a check fails.`,
+const commandFor = (family: FamilyName) => ({
+  usage: `npm run campaign -- ${family}-mutants [options]`,
+  about: `Runs the simulated server with each seeded fault of ${families[family].about} until a check fails.`,
   options: {
-    mutant: someOf("runs only these mutants", Object.keys(families[subject].mutants)),
+    mutant: someOf("runs only these mutants", Object.keys(families[family].mutants)),
     seconds: decimal("processor time for each mutant, in seconds", 0.1, 60),
     runs: integer("limit of runs for each mutant (default: no limit)", 1, Number.POSITIVE_INFINITY),
     seed: integer("seed of the campaign", 0, 1),
@@ -79,13 +79,13 @@ const commandFor = (subject: MutantSubject) => ({
 })
 
 /** The file with the stored results. */
-const resultsOf = (subject: MutantSubject): URL => {
-  const { file = subject }: Family = families[subject]
+const resultsOf = (family: FamilyName): URL => {
+  const { file = family }: Family = families[family]
   return new URL(`../mutants/${file}.json`, import.meta.url)
 }
 
 /** Reads the stored results. */
-export const readKills = (subject: MutantSubject): Kills => readResults(resultsOf(subject)) as Kills
+export const readKills = (family: FamilyName): Kills => readResults(resultsOf(family)) as Kills
 
 /**
  * Shortens the description of a problem for a list: removes the client's name and everything after the name of the property, or after the first colon or semicolon, and
@@ -97,10 +97,10 @@ const kindOf = (what: string): string =>
     .replaceAll(/(?:transaction )?0x[0-9a-f]+/g, "a transaction")
     .split(/[:;]\s/)[0] ?? what
 
-export const mutantTable = (subject: MutantSubject, kills: Kills): Listing => ({
-  about: `Changes of ${families[subject].about}, with the campaigns of complete servers`,
+export const mutantTable = (family: FamilyName, kills: Kills): Listing => ({
+  about: `Changes of ${families[family].about}, with the campaigns of complete servers`,
   titles: ["source", "first problem", "shortest run"],
-  rows: Object.entries(families[subject].mutants).map(([name, { edits, description }]) => {
+  rows: Object.entries(families[family].mutants).map(([name, { edits, description }]) => {
     const kill = kills[name]
     const found =
       kill === undefined
@@ -110,7 +110,7 @@ export const mutantTable = (subject: MutantSubject, kills: Kills): Listing => ({
   }),
 })
 
-const store = (subject: MutantSubject, kills: Kills): void => writeFileSync(resultsOf(subject), `${JSON.stringify(kills, undefined, 2)}\n`)
+const store = (family: FamilyName, kills: Kills): void => writeFileSync(resultsOf(family), `${JSON.stringify(kills, undefined, 2)}\n`)
 
 /** A player without a mutant, and the runs that fail even with this player. */
 type Healthy = { readonly player: Player; readonly wrong: Set<string> }
@@ -134,7 +134,7 @@ const wrongRunsMax = 5
 
 /** Searches for a run that is wrong only with the mutant. */
 const killOf = async (
-  family: MutantSubject,
+  family: FamilyName,
   name: string,
   healthy: Healthy,
   { seed, seconds, runsMax }: { readonly seed: number; readonly seconds: number; readonly runsMax: number },
@@ -174,15 +174,15 @@ const killOf = async (
 }
 
 /** Runs the command, and returns its exit code. */
-export const mutantsCommand = (subject: MutantSubject, args: readonly string[]): Promise<number> =>
-  runCommand(args, commandFor(subject), async (options) => {
-    const all = Object.keys(families[subject].mutants)
-    const kills: Record<string, Kill | undefined> = { ...readKills(subject) }
+export const mutantsCommand = (family: FamilyName, args: readonly string[]): Promise<number> =>
+  runCommand(args, commandFor(family), async (options) => {
+    const all = Object.keys(families[family].mutants)
+    const kills: Record<string, Kill | undefined> = { ...readKills(family) }
     let survivors = 0
     const healthy: Healthy = { player: playerOf(undefined), wrong: new Set() }
     try {
       for (const name of options.mutant ?? all) {
-        const kill = await killOf(subject, name, healthy, { ...options, runsMax: options.runs })
+        const kill = await killOf(family, name, healthy, { ...options, runsMax: options.runs })
         if (kill === undefined) {
           survivors += 1
           delete kills[name]
@@ -191,7 +191,7 @@ export const mutantsCommand = (subject: MutantSubject, args: readonly string[]):
           kill &&
           `${kill.seconds} s, run ${kill.runs}, shortened to ${kill.simulatedSeconds} s (${kill.campaign} --replay ${kill.replay}): ${kill.what}`
         process.stdout.write(`${name.padEnd(24)} ${found ?? `survives ${options.seconds} s`}\n`)
-        if (options.record) store(subject, kills)
+        if (options.record) store(family, kills)
       }
       return survivors === 0 && healthy.wrong.size === 0 ? 0 : 1
     } finally {

@@ -3,7 +3,7 @@ import type { History } from "../../src/audit/live/clients/history.ts"
 import { countHistories } from "../../src/audit/live/clients/population.ts"
 import type { Round } from "../rounds/round.ts"
 import type { PacketEvent } from "./packet-log.ts"
-import type { Condition, Subject } from "./campaigns.ts"
+import type { Condition, CampaignName } from "./campaigns.ts"
 
 /** The plan of a run. The seed determines everything that the other fields do not. */
 export type Plan = {
@@ -17,8 +17,8 @@ export type Plan = {
   readonly leftOut: readonly number[]
   /** True for disks that report a sync without doing it. */
   readonly skipsSyncs: boolean
-  /** `server` if omitted. */
-  readonly subject?: Subject
+  /** The campaign; `server` if omitted. Stored runs and `--json` have it under this key, which has nothing to do with `--subject`. */
+  readonly subject?: CampaignName
   /** None if omitted. */
   readonly conditions?: readonly Condition[]
   /** The tickTime of the servers, if it is not the usual one of the campaign. */

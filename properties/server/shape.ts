@@ -8,7 +8,7 @@ import { ttlMaxMs } from "./service/clients/workload.ts"
 import { type Constants, lowConstantsIn } from "./system/constants.ts"
 import type { Plan } from "./plan.ts"
 import { type Drawn, drawSettings, furtherChoices, linesOf, loginLine, usualChoices } from "./settings.ts"
-import { type Condition, sizeConditions, type Subject } from "./campaigns.ts"
+import { type Condition, sizeConditions, type CampaignName } from "./campaigns.ts"
 
 /** The servers, clients and faults of a run. */
 export type Shape = Required<
@@ -144,7 +144,7 @@ const membersShape = (random: Random, tickTimeMs?: number): Shape => ({
   certainFault: "old and new quorum",
 })
 
-const shapes: Readonly<Record<Subject, (random: Random, tickTimeMs?: number) => Shape>> = {
+const shapes: Readonly<Record<CampaignName, (random: Random, tickTimeMs?: number) => Shape>> = {
   server: (random, tickTimeMs = defaultTickMs) => ({
     ...serverShape(random, tickTimeMs),
     // Only these faults reveal servers that ignore silence.
@@ -288,12 +288,12 @@ const sizeIn = (random: Random, conditions: readonly Condition[]): Partial<Shape
 
 type Drawing = Omit<Plan, "seconds" | "leftOut" | "skipsSyncs">
 
-const firstShapeOf = ({ seed, subject = "server", tickTimeMs, conditions = [] }: Drawing): Shape => {
+const firstShapeOf = ({ seed, subject: campaign = "server", tickTimeMs, conditions = [] }: Drawing): Shape => {
   const random = new Random(seed * 10_000 + 4)
-  const ofSubject = { ...shapes[subject](new Random(seed), tickTimeMs), ...sizeIn(new Random(seed * 10_000 + 9400), conditions) }
-  const withRecipes = { ...ofSubject, ...recipesShape(new Random(seed * 10_000 + 9), ofSubject) }
+  const ofCampaign = { ...shapes[campaign](new Random(seed), tickTimeMs), ...sizeIn(new Random(seed * 10_000 + 9400), conditions) }
+  const withRecipes = { ...ofCampaign, ...recipesShape(new Random(seed * 10_000 + 9), ofCampaign) }
   const hasRecipes = conditions.includes("recipes") || conditions.includes("pauses")
-  const usual = conditions.includes("races") ? racesShape(withRecipes) : hasRecipes ? withRecipes : ofSubject
+  const usual = conditions.includes("races") ? racesShape(withRecipes) : hasRecipes ? withRecipes : ofCampaign
   const shape = conditions.includes("settings") ? { ...usual, ...withSettings(new Random(seed * 10_000 + 7), usual) } : usual
   const [firstCounter, apacheLearners, isSwitchedOn] = [highCounterIn(random), apacheLearnersIn(random, shape), random.chance(0.5)]
   return {

@@ -1,5 +1,5 @@
-/** The subject of `npm run explore -- election`: leader election. */
-import type { ExploredSubject } from "../../explorer/command.ts"
+/** `npm run explore -- elections`: leader election. */
+import type { Exploration } from "../../explorer/command.ts"
 import { explore, replay, taskOf, traceOfPath } from "./explorer/exploration.ts"
 import { mutantNamed, type MutantName, mutantNames } from "../../mutants/registry.ts"
 import { type BoundName, boundNames } from "./bounds/bounds.ts"
@@ -8,8 +8,9 @@ import { causeOf } from "./checks/specification.ts"
 import { checkedText, electionIn } from "./implementation.ts"
 import { electionRun } from "./report/picture.ts"
 
-export const electionSubject: ExploredSubject<BoundName, MutantName> = {
-  subject: "election",
+export const electionsExploration: Exploration<BoundName, MutantName> = {
+  name: "elections",
+  section: "election",
   about: `Runs the code of the election in every state that simulated servers can reach within a bound, and checks the properties of the
 specification in each state.`,
   aboutBounds: "each bound has the constants of the model with the same name in spec/models.md or spec/mutants.md",

@@ -1,5 +1,5 @@
-/** The subject of `npm run explore -- server`: complete servers, with elections, Zab and disks. */
-import type { ExploredSubject, Run } from "../../explorer/command.ts"
+/** `npm run explore -- machine`: complete servers, with elections, Zab and disks. */
+import type { Exploration, Run } from "../../explorer/command.ts"
 import { serverMutantNamed, type ServerMutantName, serverMutantNames } from "../../mutants/server.ts"
 import { plainPacket } from "../zab/world/abstraction.ts"
 import { txnsText as historyText } from "../zab/report/words.ts"
@@ -92,8 +92,9 @@ export const runOf = (steps: readonly Step[]): Run => {
   }
 }
 
-export const serverSubject: ExploredSubject<BoundName, ServerMutantName> = {
-  subject: "server",
+export const machineExploration: Exploration<BoundName, ServerMutantName> = {
+  name: "machine",
+  section: "Complete servers",
   about: `Runs the state machine of complete servers (elections, Zab, disks) in every state within a bound, also after crashes and
 power losses. Checks the invariants of module SyncProperties, and properties that connect the parts of a server. Compares each
 step with the proved module ZabCore.`,

@@ -2,10 +2,10 @@
 import { assert } from "../../../src/base/assert.ts"
 import { Cached } from "../../explorer/cached.ts"
 import { apply, type Draft, type Move, stepsIn } from "../../explorer/drafts.ts"
-import type { Prepared, RowChecks, Subject } from "../../explorer/subject.ts"
+import type { Prepared, RowChecks, StateSpace } from "../../explorer/state-space.ts"
 import type { Found, Limits, SearchCallbacks } from "../../explorer/search.ts"
 import { searchWith } from "../../explorer/team.ts"
-import type { SubjectTask } from "../../explorer/options.ts"
+import type { ExplorationTask } from "../../explorer/options.ts"
 import { openSubject } from "../../host/subject.ts"
 import { decorated } from "../../mutants/machine.ts"
 import type { ServerMutantName } from "../../mutants/server.ts"
@@ -23,7 +23,7 @@ import { first, protocol, stageOf, type World } from "./world.ts"
 import { asZabServer, asZabWorld, zabChecks } from "./zab-checks.ts"
 
 /** The task of an exploration. */
-export type Task = SubjectTask<BoundName, ServerMutantName>
+export type Task = ExplorationTask<BoundName, ServerMutantName>
 
 /** The state in which an exploration begins. */
 export const beginningOf = ({ bound, mutant, subject }: Task): World =>
@@ -42,7 +42,7 @@ export const beginningIn = (constants: Bound, mutant: string | undefined, subjec
 }
 
 /** The states and steps for the search. If notifications take no time, they belong to the step before them. */
-const subjectOf = (packing: Packing, delays: boolean): Subject<Move> => {
+const spaceOf = (packing: Packing, delays: boolean): StateSpace<Move> => {
   const { store, stage } = packing
   const { width } = store
   const events = { codeOf, isFault, stepOf: (event: Event) => (draft: Draft) => applyEvent(stage, event, draft) }
@@ -113,7 +113,7 @@ const prepareFrom = async (beginning: World, delays: boolean, properties?: reado
   const ofServers = serverChecks(packing, properties)
   const checksZab = properties === undefined || properties.some((name) => invariants.includes(name))
   const prepared = {
-    subject: subjectOf(packing, delays),
+    space: spaceOf(packing, delays),
     checks: checksZab
       ? together(ofServers, zabChecks(packing, (await specificationOf(asZabWorld(first(stage)))).inspector, properties))
       : ofServers,

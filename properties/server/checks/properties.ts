@@ -4,7 +4,7 @@ import { properties as ofRecipes } from "../recipes/judging.ts"
 import { type CoreRule, coreRules, isRule, type RepairRule, repairRules } from "../../protocol/zab/checks/core.ts"
 import { type ChangeRule, changeRules, isChangeRule } from "../../traces/zab/changes.ts"
 import { known } from "../../options.ts"
-import type { Subject } from "../campaigns.ts"
+import type { CampaignName } from "../campaigns.ts"
 
 /** The properties of the complete server, and patterns for the messages about their violations. */
 const general = {
@@ -71,7 +71,7 @@ const names = [
 ] as readonly PropertyName[]
 
 /** The properties that only the clients of one campaign check. */
-const special: Partial<Record<Subject, object>> = { server: { ...ofRecipes, ...guarantees }, service: ofService }
+const special: Partial<Record<CampaignName, object>> = { server: { ...ofRecipes, ...guarantees }, service: ofService }
 
 /** Former names, with the properties that they stand for in `--property`. Some names once had a wider meaning. */
 const aliases = {
@@ -99,14 +99,15 @@ export type GivenName = PropertyName | keyof typeof aliases
 const presentNames = (name: string): readonly string[] => (Object.hasOwn(aliases, name) ? aliases[name as keyof typeof aliases] : [name])
 
 /** The names of the properties that a campaign checks. */
-export const propertyNamesOf = (subject: Subject): readonly PropertyName[] =>
+export const propertyNamesOf = (campaign: CampaignName): readonly PropertyName[] =>
   names.filter(
-    (name) => isRule(name) || isChangeRule(name) || [general, special[subject] ?? {}].some((properties) => Object.hasOwn(properties, name)),
+    (name) =>
+      isRule(name) || isChangeRule(name) || [general, special[campaign] ?? {}].some((properties) => Object.hasOwn(properties, name)),
   )
 
 /** Checks that a campaign has a property with this present or former name. @throws UsageError if there is none */
-export const propertyNamed = (subject: Subject, name: string): GivenName => {
-  for (const present of presentNames(name)) known("--property", present, propertyNamesOf(subject))
+export const propertyNamed = (campaign: CampaignName, name: string): GivenName => {
+  for (const present of presentNames(name)) known("--property", present, propertyNamesOf(campaign))
   return name as GivenName
 }
 

@@ -23,6 +23,15 @@ describe("npm run explore", () => {
     expect(code).toBe(0)
   })
 
+  it.each([
+    ["elections", "election", "live"],
+    ["machine", "server", "start"],
+  ])("explores %s also by the name %s", (name, alias, bound) => {
+    const [first, second] = [name, alias].map((one) => explore("--bound", bound, one, "--max-states", "100").out)
+    expect(first).toContain(`Repeat with: npm run explore -- ${name} --bound ${bound}`)
+    expect(second).toContain(/^Steps: .*$/m.exec(first ?? "")?.[0])
+  })
+
   it("prints the shortest counterexample as a list and as a diagram, and writes its trace", () => {
     const trace = join(folder, "marker.ndjson")
     const { code, out } = explore("election", "--mutant", "MarkerEarly", "--trace", trace)
@@ -54,8 +63,8 @@ describe("npm run explore", () => {
   })
 
   it.each([
-    [[], "the subject is missing; choose from election, zab, server\n"],
-    [["atomic"], 'unknown subject "atomic"; choose from election, zab, server\n'],
+    [[], "the name of an exploration is missing; choose from elections, zab, machine\n"],
+    [["atomic"], 'unknown exploration "atomic"; choose from elections, zab, machine\n'],
     [["election", "--threads", "0"], '--threads must be an integer from 1 to 16, not "0"\n'],
     [["election", "--threads", "two"], '--threads must be an integer from 1 to 16, not "two"\n'],
     [["election", "--max-states", "-1"], "--max-states"],

@@ -6,7 +6,7 @@ import { recipesMutants } from "../../../properties/mutants/recipes.ts"
 import { runtimeMutants } from "../../../properties/mutants/runtime.ts"
 import { serviceMutants } from "../../../properties/mutants/service.ts"
 import { planOf, replayOf } from "../../../properties/server/finding.ts"
-import { families, type MutantSubject, readKills } from "../../../properties/server/mutants.ts"
+import { families, type FamilyName, readKills } from "../../../properties/server/mutants.ts"
 import type { Plan } from "../../../properties/server/plan.ts"
 import { playerOf } from "../../../properties/server/player.ts"
 import { named, propertyNamed } from "../../../properties/server/checks/properties.ts"
@@ -106,16 +106,16 @@ describe("the seeded faults of the server", () => {
     },
   )
 
-  const subjects: readonly MutantSubject[] = ["server", "service", "members", "recipes"]
+  const familyNames: readonly FamilyName[] = ["server", "service", "members", "recipes"]
 
-  it.each(subjects)("of the campaign %s have stored results", (subject) => {
-    const kills = readKills(subject)
-    const names = Object.keys(families[subject].mutants)
+  it.each(familyNames)("of the campaign %s have stored results", (family) => {
+    const kills = readKills(family)
+    const names = Object.keys(families[family].mutants)
     expect(names).toEqual(expect.arrayContaining(Object.keys(kills)))
     // An outdated mutant fails before it has shown its fault.
     expect(Object.values(kills).filter((kill) => /^(?:ReferenceError|SyntaxError|Error: src)/.test(kill?.what ?? ""))).toEqual([])
     // Some mutants of the runtime are not found. All others are.
-    if (subject !== "server") expect(Object.keys(kills).toSorted()).toEqual(names.toSorted())
+    if (family !== "server") expect(Object.keys(kills).toSorted()).toEqual(names.toSorted())
   })
 })
 

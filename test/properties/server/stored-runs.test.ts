@@ -1,7 +1,7 @@
 /** The simulation finds seeded faults again with their stored runs. Each fault needs a thread of its own. */
 import { expect, it } from "vitest"
 import { planOf } from "../../../properties/server/finding.ts"
-import { type MutantSubject, readKills } from "../../../properties/server/mutants.ts"
+import { type FamilyName, readKills } from "../../../properties/server/mutants.ts"
 import { runSecondsOf } from "../../../properties/server/campaigns.ts"
 import { playerOf } from "../../../properties/server/player.ts"
 import { runSeedOf } from "../../../properties/campaign/run-seed.ts"
@@ -10,7 +10,7 @@ import { sampled } from "../../deep.ts"
 /** The maximum number of further runs with a mutant. */
 const runsMax = 15
 
-const storedOf = (subject: MutantSubject) => Object.entries(readKills(subject)).map(([name, kill]) => ({ name, kill }))
+const storedOf = (family: FamilyName) => Object.entries(readKills(family)).map(([name, kill]) => ({ name, kill }))
 
 it.each([...sampled([...storedOf("server"), ...storedOf("service"), ...storedOf("recipes")], 6), ...storedOf("members")])(
   "$name is found by its stored run, or soon after",

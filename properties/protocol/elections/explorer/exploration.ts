@@ -6,7 +6,7 @@ import { type Step, stepsOf } from "../report/lines.ts"
 import type { World } from "../world/world.ts"
 import { eventOf } from "./event-code.ts"
 import type { Found, Limits, SearchCallbacks } from "../../../explorer/search.ts"
-import type { Prepared, RowChecks } from "../../../explorer/subject.ts"
+import type { Prepared, RowChecks } from "../../../explorer/state-space.ts"
 import { searchWith } from "../../../explorer/team.ts"
 import { type Transition, Transitions } from "./transitions.ts"
 import { rulesOf, uncheckedIn } from "../implementation.ts"
@@ -15,12 +15,12 @@ import { specificationOf } from "../checks/specification.ts"
 import type { MutantName } from "../../../mutants/registry.ts"
 import { checksOf } from "./judging.ts"
 import { known } from "../../../options.ts"
-import type { SubjectTask } from "../../../explorer/options.ts"
+import type { ExplorationTask } from "../../../explorer/options.ts"
 import { Packing } from "./packing.ts"
 import { settles, Settling, withSettling } from "./settling.ts"
 
 /** The definition of a task, which every thread receives. Another implementation must be open in the thread. */
-export type TaskName = SubjectTask<BoundName, MutantName>
+export type TaskName = ExplorationTask<BoundName, MutantName>
 
 /** A task with its initial state. */
 export type Task = { readonly name: TaskName; readonly first: World; readonly packing: Packing }
@@ -66,7 +66,7 @@ export const prepare = async (name: TaskName): Promise<Prepared<Transition>> => 
   const { store, stage } = task.packing
   const transitions = new Transitions(task.packing)
   return {
-    subject: {
+    space: {
       store,
       moves: (rows, offset) => transitions.of(rows, offset),
       take: (transition, rows, offset, next, base, step) => transition.take(rows, offset, transitions.up, next, base, step),

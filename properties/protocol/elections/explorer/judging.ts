@@ -7,7 +7,7 @@ import { finals, variables } from "../abstraction/state.ts"
 import { dark, type Server, type Wire, type World } from "../world/world.ts"
 import { Cached, type Reader, Store, whole } from "../../../explorer/cached.ts"
 import type { Packing, Rest } from "./packing.ts"
-import type { RowChecks } from "../../../explorer/subject.ts"
+import type { RowChecks } from "../../../explorer/state-space.ts"
 import { Tuples } from "../../../explorer/tuples.ts"
 
 /** Reads a variable from the state whose first place is `first`. */

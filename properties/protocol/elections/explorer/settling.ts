@@ -10,7 +10,7 @@ import { enabled, variantsOf } from "../world/enabled.ts"
 import { type Event, applyEvent } from "../world/step.ts"
 import type { World } from "../world/world.ts"
 import type { Packing } from "./packing.ts"
-import type { RowChecks } from "../../../explorer/subject.ts"
+import type { RowChecks } from "../../../explorer/state-space.ts"
 
 /** The name of the property in the specification. */
 export const settles = "Settles"

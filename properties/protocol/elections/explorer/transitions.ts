@@ -9,7 +9,7 @@ import type { Server, Wire, World } from "../world/world.ts"
 import { Cached, type Lens, type Reader, whole } from "../../../explorer/cached.ts"
 import { codeOf } from "./event-code.ts"
 import type { Packing, Rest } from "./packing.ts"
-import { compareRows, copyRow, type Counter, Counters, type StepOfRows } from "../../../explorer/subject.ts"
+import { compareRows, copyRow, type Counter, Counters, type StepOfRows } from "../../../explorer/state-space.ts"
 import { doubledArray, Tuples } from "../../../explorer/tuples.ts"
 
 const others = ({ count }: Packing, position: number): readonly number[] =>

@@ -1,4 +1,4 @@
-/** `npm run campaign -- zab|failover|catch-up|recovery|soak`: random runs of Zab with faults, checked by the specification. */
+/** `npm run campaign -- zab|failover|catch-up|recovery|zab-soak`: random runs of Zab with faults, checked by the specification. */
 import { walkCommand, walkOptions, walkOptionsIn } from "../../../campaign/walk/command.ts"
 import { zabMutantNames } from "../../../mutants/zab.ts"
 import { flag, helpOf, integer, known, option, readOptions as read, text, UsageError } from "../../../options.ts"
@@ -37,14 +37,14 @@ export const readOptions = (about: Options["about"], args: readonly string[]) =>
 export const zabCampaign = (about: Options["about"], args: readonly string[]): Promise<number> =>
   walkCommand<World, Event, Constants, ReturnType<typeof readOptions>, Tally>(zabWalk, {
     help: helpOf({
-      usage: "npm run campaign -- zab|failover|catch-up|recovery|soak [options]",
+      usage: "npm run campaign -- zab|failover|catch-up|recovery|zab-soak [options]",
       about: `Simulates discovery, synchronization and broadcast with faults, and checks every state and the end of every run.
 
   zab        elections with faults, failover, catch-up and recovery, in random order
   failover   leaders fail as soon as they serve
   catch-up   servers miss transactions, return, and synchronize by DIFF, TRUNC or SNAP
   recovery   crashes and power losses, mostly during disk operations
-  soak       long runs, in which phases with and without faults alternate`,
+  zab-soak   long runs, in which phases with and without faults alternate`,
       options,
       notes: `Exit codes: 0 no violation; 1 a violation, or an expected situation never occurred; 2 too few runs to
 decide, or invalid usage. With --pairs: 0 every pair violates a property; 1 a pair violates none; 2 not enough time for all pairs, or invalid usage.`,

@@ -244,7 +244,7 @@ export const unlikeFormulas: ReadonlySet<string> = new Set(["PackedIncrement"])
 export const propertyNames: readonly string[] = [...invariantNames, ...coreRules, ...liveness]
 
 export const zabWalk: Walk<World, Event, Constants, Options, Tally> = {
-  nameOf: ({ about }) => about,
+  nameOf: ({ about }) => (about === "soak" ? "zab-soak" : about),
   folder: "zab",
   scenarios: (options) => {
     const { phases = 1 }: Topic = topics[options.about === "zab" ? "elections" : options.about]

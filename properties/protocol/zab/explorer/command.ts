@@ -1,5 +1,5 @@
-/** The subject of `npm run explore -- zab`: Zab between two elections. */
-import type { ExploredSubject } from "../../../explorer/command.ts"
+/** `npm run explore -- zab`: Zab between two elections. */
+import type { Exploration } from "../../../explorer/command.ts"
 import { zabMutantNamed, type ZabMutantName, zabMutantNames } from "../../../mutants/zab.ts"
 import { type BoundName, boundNames } from "./bounds.ts"
 import { explore, replay, worldOf } from "./exploration.ts"
@@ -10,8 +10,9 @@ import { hidden } from "../hosting/hosting.ts"
 import { lines } from "../report/lines.ts"
 import { zabRun } from "../report/picture.ts"
 
-export const zabSubject: ExploredSubject<BoundName, ZabMutantName> = {
-  subject: "zab",
+export const zabExploration: Exploration<BoundName, ZabMutantName> = {
+  name: "zab",
+  section: "Synchronization",
   about: `Runs the code of Zab in every state that simulated servers can reach within a bound, and checks the invariants of module
 SyncProperties in each state. Compares each step with the proved module ZabCore.`,
   aboutBounds: "spec/models.md describes the bounds that begin with sync",

@@ -6,7 +6,7 @@ import { Store } from "../../../explorer/cached.ts"
 import { Memo } from "../../../explorer/memo.ts"
 import { contentOf, Parts } from "../../../explorer/parts.ts"
 import type { Found } from "../../../explorer/search.ts"
-import type { Prepared, RowChecks, Subject } from "../../../explorer/subject.ts"
+import type { Prepared, RowChecks, StateSpace } from "../../../explorer/state-space.ts"
 import { Tuples } from "../../../explorer/tuples.ts"
 import { comparedIn, coreRules, CoreRun, isRule } from "../checks/core.ts"
 import type { Position, Server, World } from "../world/world.ts"
@@ -26,8 +26,8 @@ export const withCore = <M>(
 ): Prepared<M> => {
   const rules = coreRules.filter((rule) => only?.includes(rule) ?? true)
   if (rules.length === 0) return prepared
-  const { subject, checks = noChecks } = prepared
-  const { width, parts } = subject.store
+  const { space, checks = noChecks } = prepared
+  const { width, parts } = space.store
   const run = new CoreRun(first)
   // After a wrong step, the name of the rule replaces the facts.
   const facts = new Parts<string>((text) => text, ...coreRules)
@@ -49,8 +49,8 @@ export const withCore = <M>(
     }
     return results[step]!
   }
-  const take: Subject<M>["take"] = (move, rows, offset, next, base, step) => {
-    const counter = subject.take(move, rows, offset, next, base, step)
+  const take: StateSpace<M>["take"] = (move, rows, offset, next, base, step) => {
+    const counter = space.take(move, rows, offset, next, base, step)
     if (counter === undefined) return undefined
     let known = rows[offset + width]!
     for (let at = 0; at < places.length && !isBroken(known); at++) {
@@ -70,7 +70,7 @@ export const withCore = <M>(
   }
   return {
     ...prepared,
-    subject: { ...subject, store: new Store([...parts, facts as Parts<unknown>]), take },
+    space: { ...space, store: new Store([...parts, facts as Parts<unknown>]), take },
     checks: { ...checks, violatedByStep },
     first: Int32Array.of(...prepared.first, facts.numberOf(run.facts)),
   }

@@ -1,8 +1,8 @@
 /** Runs an exploration of Zab, and replays its result. */
 import { type Move, stepsIn } from "../../../explorer/drafts.ts"
-import type { SubjectTask } from "../../../explorer/options.ts"
+import type { ExplorationTask } from "../../../explorer/options.ts"
 import { type Found, type Limits, search, type SearchCallbacks } from "../../../explorer/search.ts"
-import type { Subject } from "../../../explorer/subject.ts"
+import type { StateSpace } from "../../../explorer/state-space.ts"
 import { alone } from "../../../explorer/team.ts"
 import type { ZabMutantName } from "../../../mutants/zab.ts"
 import { UsageError } from "../../../options.ts"
@@ -18,7 +18,7 @@ import { withCore, withDamage } from "./core.ts"
 import { Packing, stepOf } from "./packing.ts"
 import { checksOf } from "./judging.ts"
 
-export type Task = SubjectTask<BoundName, ZabMutantName>
+export type Task = ExplorationTask<BoundName, ZabMutantName>
 
 /** The initial state. An implementation must be open in this thread. @throws UsageError if it does not support the bound */
 export const worldOf = (task: Task): World => {
@@ -45,7 +45,7 @@ const codeOf = (event: Event): number => {
   return code
 }
 
-const subjectOf = (packing: Packing): Subject<Move> => {
+const spaceOf = (packing: Packing): StateSpace<Move> => {
   const { moveOf, steps } = stepsIn<Event>(packing.store, { codeOf, isFault: () => false, stepOf: stepOf(packing) })
   return { ...steps, moves: (rows, offset) => [candidates(packing.unpack(rows, offset)).map(moveOf)] }
 }
@@ -60,8 +60,8 @@ export const explore = async (task: Task, limits: Limits, callbacks: SearchCallb
       const place = packing.server(at)
       return { place, serverOf: (part: number) => packing.store.parts[place]!.part(part) as Server }
     })
-    const prepared = withCore({ subject: subjectOf(packing), checks: judge, first: packing.pack(first), settings: [] }, first, places, only)
-    return search(alone(prepared.subject, prepared.checks, prepared.first), limits, callbacks)
+    const prepared = withCore({ space: spaceOf(packing), checks: judge, first: packing.pack(first), settings: [] }, first, places, only)
+    return search(alone(prepared.space, prepared.checks, prepared.first), limits, callbacks)
   }
   return withDamage(searchFor, task.properties, stateNames)
 }

@@ -1,7 +1,7 @@
 /** Checks encoded states, called rows, with the invariants. A violation is reported only if the formulas of the specification confirm it. */
 import type { Inspector } from "../../../../packages/tla/src/index.ts"
 import { Formulas } from "../../../campaign/formulas.ts"
-import type { RowChecks } from "../../../explorer/subject.ts"
+import type { RowChecks } from "../../../explorer/state-space.ts"
 import { stateNames, type Twin, twins } from "../checks/invariants.ts"
 import { seenBy } from "../checks/specification.ts"
 import type { Packing } from "./packing.ts"

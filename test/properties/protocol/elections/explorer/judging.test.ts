@@ -5,7 +5,7 @@ import { boundNamed, firstWorld } from "../../../../../properties/protocol/elect
 import { specificationOf } from "../../../../../properties/protocol/elections/checks/specification.ts"
 import { checksOf } from "../../../../../properties/protocol/elections/explorer/judging.ts"
 import { Packing } from "../../../../../properties/protocol/elections/explorer/packing.ts"
-import type { RowChecks } from "../../../../../properties/explorer/subject.ts"
+import type { RowChecks } from "../../../../../properties/explorer/state-space.ts"
 import { enabled } from "../../../../../properties/protocol/elections/world/enabled.ts"
 import { applyEvent } from "../../../../../properties/protocol/elections/world/step.ts"
 import { protocol, type World } from "../../../../../properties/protocol/elections/world/world.ts"

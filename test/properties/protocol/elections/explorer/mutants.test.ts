@@ -5,7 +5,7 @@ import { boundNamed, firstWorld } from "../../../../../properties/protocol/elect
 import { judgeOf } from "../../../../../properties/protocol/elections/checks/judge.ts"
 import { election } from "../../../../../properties/mutation-testing/election.ts"
 import { mutantNamed, mutantNames } from "../../../../../properties/mutants/registry.ts"
-import { stored } from "../../../../../properties/mutation-testing/subject.ts"
+import { stored } from "../../../../../properties/mutation-testing/mutated-protocol.ts"
 import { stepsOf } from "../../../../../properties/protocol/elections/report/lines.ts"
 import { protocol } from "../../../../../properties/protocol/elections/world/world.ts"
 import { modelOf } from "./spec-graph.ts"

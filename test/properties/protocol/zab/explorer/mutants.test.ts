@@ -1,7 +1,7 @@
 // Checks the stored run of each Zab mutant. The mutant can take its steps, only the last state violates the invariant, and the
 // specification forbids at least one step.
 import { describe, expect, it } from "vitest"
-import { type Killed, stored } from "../../../../../properties/mutation-testing/subject.ts"
+import { type Killed, stored } from "../../../../../properties/mutation-testing/mutated-protocol.ts"
 import { rejectionOf, zab } from "../../../../../properties/mutation-testing/zab.ts"
 import type { Event } from "../../../../../properties/protocol/zab/world/step.ts"
 import { zabMutantNamed, type ZabMutantName, zabMutantNames } from "../../../../../properties/mutants/zab.ts"

@@ -1,4 +1,4 @@
-/** The interface between the search and its subjects: elections, Zab, and complete servers. States are rows of numbers. */
+/** The interface between the search and the state spaces of elections, Zab, and complete servers. States are rows of numbers. */
 
 import type { Store } from "./cached.ts"
 
@@ -33,8 +33,8 @@ export type StepOfRows = {
   changed: number
 }
 
-/** The states and steps of a subject. A move is a possible event. */
-export type Subject<M> = {
+/** The states and steps of a state space. A move is a possible event. */
+export type StateSpace<M> = {
   /** The parts that the numbers in a row stand for. */
   readonly store: Store
   /** The possible events of a state. */
@@ -55,7 +55,7 @@ export type Subject<M> = {
 
 type Check = (changed: number, rows: Int32Array, offset: number, before: Int32Array, offsetBefore: number) => readonly string[]
 
-/** The checks of a subject. Each function returns the names of the violated properties. */
+/** The checks of a state space. Each function returns the names of the violated properties. */
 export type RowChecks = {
   readonly violated: (rows: Int32Array, offset: number) => readonly string[]
   /**
@@ -72,9 +72,9 @@ export type RowChecks = {
   readonly violatedAtRest?: (rows: Int32Array, offset: number) => readonly string[]
 }
 
-/** A subject at the beginning of an exploration. */
+/** A state space at the beginning of an exploration. */
 export type Prepared<M> = {
-  readonly subject: Subject<M>
+  readonly space: StateSpace<M>
   /** Undefined if no property is checked. */
   readonly checks: RowChecks | undefined
   /** The initial state. */
