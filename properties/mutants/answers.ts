@@ -32,7 +32,7 @@ store/service/connecting.ts
 +  if (former !== undefined) former.isFormer = true
 store/service/requests.ts
 -  if (isWrite) return write(context, connection, pending, reader)
-+  if (connection.isFormer) return void (beginReply(context.dependencies.tree(), xid, errorCode.badVersion), send(context, connection))
++  if (connection.isFormer) return void (beginReply(context, context.dependencies.tree(), xid, errorCode.badVersion), send(context, connection))
 +  if (isWrite) return write(context, connection, pending, reader)`,
   NewerClientAccepted: deviation("sessions/ahead", "a client that has seen a later zxid gets a session")`
 store/service/connecting.ts

@@ -48,7 +48,7 @@ server/disk/database.ts
   WriterKeptAfterSnapshot: mutant("after a snapshot from the leader, new transactions are appended to the old log")`
 server/disk/database.ts
 -    state = received
--    writer = logWriter(zxid, logSettings)
+-    writer = logWriter(zxid, logSettings, sizes)
 +    state = received`,
   TreeKeptAfterTruncation: mutant("after a truncation, the tree still contains the truncated transactions")`
 server/disk/database.ts

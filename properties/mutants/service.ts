@@ -65,7 +65,7 @@ store/service/requests.ts
 +  submit(context, connection, pending, reader)
 +  if (!ordersTransactions(context) || pending.type !== opCode.delete || firstPending(connection) !== pending) return
 +  dequeue(context, connection, pending)
-+  writeReplyHeader(beginFrame(), pending.xid, context.proposed.epoch, context.proposed.counter, errorCode.ok)
++  writeReplyHeader(beginFrame(context), pending.xid, context.proposed.epoch, context.proposed.counter, errorCode.ok)
 +  send(context, connection)`,
   WriteMadeTwice: mutant("a held write is repeated although the new history contains it", { conditions: ["counters"] })`
 store/service/service.ts
@@ -198,8 +198,8 @@ store/service/requests.ts
 -context.mode === "read-only" || ordersTransactions(context) ? "turn" : "sync"
 +"turn"`,
   FullBlockReused: mutant("a full block of waiting requests is used again, although some of them are not answered yet")`
-store/service/requests.ts
--      block = writerOf(blockBytes)
+store/service/request-copies.ts
+-      block = writerOf(copyBlockBytes)
 -      reader = readerOf(block.bytes, 0, 0, lengthMax)
 +      block.at = 0`,
 }

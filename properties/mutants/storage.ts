@@ -99,7 +99,7 @@ store/storage/recovery.ts
 +const logs = replacement === undefined && present.length > 0 ? logsIn(log.names) : []`,
   ReplayIgnoresGap: mutant("a missing part of the log is not noticed", { isInApache: true, kind: "damage" })`
 store/storage/recovery-rules.ts
--  follows: adjacent,
+-  follows: (before, after) => adjacent(before, after, firstCounter),
 -  isLinked: (link, last) => link === linkOf(last),
 +  follows: () => true,
 +  isLinked: () => true,`,

@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { gunzipSync } from "node:zlib"
 import { type Directory, refusalText } from "../../src/store/storage/directory.ts"
+import { recoveryRulesOf } from "../../src/store/storage/recovery-rules.ts"
 import { defaultRecovery, recover } from "../../src/store/storage/recovery.ts"
 import { treeReplica } from "../../src/store/storage/replica.ts"
 import { lastZxid } from "../../src/store/tree/apply.ts"
@@ -22,10 +23,11 @@ const directoryAt = (folder: string): Directory => ({
 })
 
 /** Returns the tree that a server recovers from its folders version-2, or the reason why it refuses to start or warns. */
-export const treeOf = (folder: string, logFolder = folder): Tree | { readonly refused: string } => {
+export const treeOf = (folder: string, logFolder = folder, firstCounter = 1): Tree | { readonly refused: string } => {
   const data = directoryAt(folder)
   const found = recover({ data, log: logFolder === folder ? data : directoryAt(logFolder) }, treeReplica(), {
     ...defaultRecovery,
+    rules: recoveryRulesOf({ firstCounter }),
     gunzip: (bytes: Uint8Array) => new Uint8Array(gunzipSync(bytes)),
   })
   if (found._tag === "Refused") return { refused: refusalText(found) }
@@ -34,10 +36,10 @@ export const treeOf = (folder: string, logFolder = folder): Tree | { readonly re
 }
 
 /** True if the files of running servers end with the same transaction. False if a server deletes a file while it is read. */
-export const haveLoggedTheSame = (members: readonly Folders[]): boolean => {
+export const haveLoggedTheSame = (members: readonly Folders[], firstCounter?: number): boolean => {
   try {
     const zxids = members
-      .map(({ folder, logFolder }) => treeOf(folder, logFolder))
+      .map(({ folder, logFolder }) => treeOf(folder, logFolder, firstCounter))
       .map((tree) => ("refused" in tree ? undefined : numberOf(lastZxid(tree))))
     return zxids.every((zxid) => zxid !== undefined && zxid === zxids[0])
   } catch (error) {
@@ -80,11 +82,12 @@ const differences = (one: Tree, other: Tree): string => {
 /** The tree of the first server that starts, and an error for each server that does not start or has a different tree. */
 export const lastTree = (
   members: readonly (Folders & { readonly id: number })[],
+  firstCounter?: number,
 ): { readonly last: LastTree | undefined; readonly wrong: readonly string[] } => {
   const wrong: string[] = []
   let first: (ReturnType<typeof lastTreeOf> & { readonly id: number; readonly tree: Tree }) | undefined
   for (const { id, folder, logFolder } of members) {
-    const tree = treeOf(folder, logFolder)
+    const tree = treeOf(folder, logFolder, firstCounter)
     if ("refused" in tree) {
       wrong.push(`server ${id} does not start with its files: ${tree.refused}`)
       continue

@@ -62,6 +62,8 @@ export type RoundOptions<Of extends Ensemble = Ensemble> = {
   readonly others?: ReadonlyMap<number, OtherProgram> | undefined
   /** True if members are added and removed. In this case, links between servers have no faults. */
   readonly reconfigures?: boolean
+  /** The counter of the first transaction in each epoch, if simulated servers do not begin with 1. */
+  readonly firstCounter?: number | undefined
   readonly faultMaxMs?: number
   /**
    * The time after the end of a fault in which it can still have effects. For example, servers have the same tree, but one of them has not yet written
@@ -214,6 +216,7 @@ export const playRound = async <Of extends Ensemble>({
   closing,
   leader = async ({ log }) => leaderIn(log),
   startClients = populate,
+  firstCounter,
   pauseMs,
   timeoutsMs,
   pollIntervalMs = pollDefaultIntervalMs,
@@ -312,13 +315,13 @@ export const playRound = async <Of extends Ensemble>({
       }
       // Learners apply a committed transaction without waiting for their own log, so a killed one may lack the last transactions of its tree.
       const until = Date.now() + (problem === undefined && ensemble.unexpectedEnds.length === 0 ? convergenceTimeoutMs : 0)
-      while (Date.now() < until && !haveLoggedTheSame(ensemble.members)) await sleep(diskPollIntervalMs)
+      while (Date.now() < until && !haveLoggedTheSame(ensemble.members, firstCounter)) await sleep(diskPollIntervalMs)
     }
     if (wrong.length === 0) wrong.push(...ensemble.unexpectedEnds)
     if (problem !== undefined) wrong.push(problem)
     await Promise.all(ensemble.members.map(({ process }) => process.kill()))
     await population.stop()
-    const { last, wrong: ofDisks } = lastTree(ensemble.members)
+    const { last, wrong: ofDisks } = lastTree(ensemble.members, firstCounter)
     const verdict = last && population.verdict(ensemble.members, last)
     for (const [name, times] of Object.entries(verdict?.seen ?? {})) count(name, times)
     wrong.push(...ofDisks, ...(verdict?.wrong ?? []))

@@ -4,7 +4,9 @@ import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as FileSystem from "effect/FileSystem"
+import { usualSizes } from "../../src/base/sizes.ts"
 import { type ServerOptions, startServer } from "../../src/cli/zk-server/start.ts"
+import { Sizes } from "../../src/server/sizes.ts"
 import { type Ensemble, type EnsembleOptions, type Member, noFaults, type Proxy, type ServerProcess } from "../rounds/ensemble.ts"
 import { traceFileIn } from "./checks/core-steps.ts"
 import { lastStep, tlsLines, writeStores } from "./faults/tls-steps.ts"
@@ -110,9 +112,16 @@ const commonSettings = [...usualLimits, "maxClientCnxns=0", "admin.enableServer=
  * Starts a server in the current simulated process. Returns a function that stops the server as SIGTERM does. `ended` gets the exit code,
  * or a description of the error that has ended the server.
  */
-const startProgram = (options: ServerOptions, out: (text: string) => void, ended: (code: number | string) => void): (() => void) => {
+const startProgram = (
+  options: ServerOptions,
+  sizes: typeof Sizes.Service,
+  out: (text: string) => void,
+  ended: (code: number | string) => void,
+): (() => void) => {
   const server = startServer(options, { out, err: out }, {})
-  const fiber = Effect.runFork(server.pipe(Effect.provideService(FileSystem.FileSystem, FileSystem.makeNoop({}))))
+  const fiber = Effect.runFork(
+    server.pipe(Effect.provideService(FileSystem.FileSystem, FileSystem.makeNoop({})), Effect.provideService(Sizes, sizes)),
+  )
   fiber.addObserver((exit) => ended(Exit.isSuccess(exit) ? exit.value : Cause.hasInterruptsOnly(exit.cause) ? 0 : Cause.pretty(exit.cause)))
   return () => fiber.interruptUnsafe()
 }
@@ -122,6 +131,7 @@ const serverProcessOf = (
   { world, tree }: Simulation,
   machine: Machine,
   config: string,
+  sizes: typeof Sizes.Service,
   onStart: () => void,
   onLine: (line: string) => void,
   onUnexpectedEnd: (code: number | string) => void,
@@ -180,6 +190,7 @@ const serverProcessOf = (
       const own = world.spawn(machine, () => {
         stop = startProgram(
           { config, trace: null, traceZab: traceFileIn(world) },
+          sizes,
           (text) => {
             isLoaded = true
             for (const line of text.split("\n")) if (line !== "") onLine(line)
@@ -229,6 +240,7 @@ const serverProcessOf = (
 export type SimulatedOptions = EnsembleOptions & { readonly [name in "membersAtFirst" | "tls" | "hasLogDir"]?: Shape[name] | undefined } & {
   /** Lines for zoo.cfg. */
   readonly settings: readonly string[]
+  readonly sizes?: typeof Sizes.Service
 }
 
 /** Prepares an ensemble without starting it. Must be called by the process of the clients. */
@@ -244,6 +256,7 @@ export const openSimulated = (
     membersAtFirst = Number.POSITIVE_INFINITY,
     tls,
     hasLogDir = false,
+    sizes = usualSizes,
   }: SimulatedOptions,
 ): SimulatedEnsemble => {
   const { world, tree, network } = simulation
@@ -284,6 +297,7 @@ export const openSimulated = (
       simulation,
       machine,
       `${folder}/zoo.cfg`,
+      sizes,
       () => {
         for (const { started } of listeners) started?.(member)
       },

@@ -1,14 +1,15 @@
 /** Plays simulated runs, in threads in which functions of Node.js are simulated. */
+import { nodeTransport, type Transport } from "../../src/client/transport.ts"
 import { changingKinds, faultKinds, faultsOf } from "../rounds/faults.ts"
 import { playRound, type Round } from "../rounds/round.ts"
 import { type ClientProcesses, recipePopulation } from "./recipes/population.ts"
 import { servicePopulation } from "./service/population.ts"
-import type { Population } from "../../src/audit/live/clients/population.ts"
+import { populate, type Population } from "../../src/audit/live/clients/population.ts"
 import { Random } from "../../src/base/random.ts"
 import { apacheAcknowledgements } from "./faults/acknowledgements.ts"
 import { administrationLines, operatorOf } from "./faults/administration.ts"
 import { claimsOf } from "./checks/claims.ts"
-import { setConstants } from "./system/constants.ts"
+import { clientSizesOf, setConstants, sizesOf } from "./system/constants.ts"
 import { compareWithCore } from "./checks/core-steps.ts"
 import { credentialsOf } from "./faults/credentials.ts"
 import {
@@ -120,7 +121,9 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     hasLogDir = false,
     ...shape
   } = shapeOf(plan)
-  setConstants(constants, firstCounter)
+  setConstants(constants)
+  const [sizes, clientSizes] = [sizesOf(constants, firstCounter), clientSizesOf(constants)]
+  const transport = (): Transport => nodeTransport(undefined, { sizes: clientSizes })
   let broken: { readonly error: unknown } | undefined
   failed = (thrower, error) => {
     if (thrower?.isAlive === false) return
@@ -153,6 +156,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     reconfigures: shape.reconfigures || standalone === "shrunk",
     skipsFlushes: skipsSyncs,
     acknowledgesEarly: apacheLearners !== undefined,
+    firstCounter,
     isUnderRepair: (id) => repairs?.isUnderRepair(id) === true,
   })
   const latencies = new Random(seed * 10_000 + 2)
@@ -251,11 +255,12 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
       ...shape,
       seed,
       seconds,
+      firstCounter,
       leftOut: new Set(leftOut),
       skipsFlushes: skipsSyncs,
       open: async (options) => {
         const settings = [...shape.settings, ...(hasOperator ? administrationLines : []), `tickTime=${tickTimeMs}`]
-        ensemble = openSimulated(simulation, { ...options, settings, membersAtFirst: shape.membersAtFirst, tls, hasLogDir })
+        ensemble = openSimulated(simulation, { ...options, settings, membersAtFirst: shape.membersAtFirst, tls, hasLogDir, sizes })
         repairs = repairsOf(tree, ensemble, {
           keepsQuorum: !hasShortages && standalone === undefined && (hasLosses || !shape.reconfigures),
           removesFiles: standalone === "shrunk",
@@ -269,8 +274,9 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
       },
       opening: growth?.opening,
       closing: shortages ?? operator?.closing(drawn),
-      ...(hasRecipes && { startClients: (options) => recipePopulation({ ...options, processes, conditions: plan.conditions }) }),
-      ...(serviceClients && { startClients: (options) => servicePopulation({ ...options, ...serviceClients }) }),
+      startClients: (options) => populate({ ...options, transport }),
+      ...(hasRecipes && { startClients: (options) => recipePopulation({ ...options, transport, processes, conditions: plan.conditions }) }),
+      ...(serviceClients && { startClients: (options) => servicePopulation({ ...options, ...serviceClients, sizes: clientSizes }) }),
       ...((checkedLimits ?? credentials ?? kerberos) && { checkServers }),
       // With many other kinds of faults, losses would be rare.
       faults: [

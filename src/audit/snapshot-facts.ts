@@ -164,7 +164,7 @@ function* readSnapshot(
     isReachEstimated: false,
   })
   let usages: readonly WrongUsage[] = []
-  const { load } = treeReplica(undefined, (tree) => (usages = wrongUsages(tree)))
+  const { load } = treeReplica({ inspect: (tree) => (usages = wrongUsages(tree)) })
   const read = yield* readSnapshotFile(name, load)
   if (read._tag === "Unusable") {
     const { what, offset, isCut = false } = read

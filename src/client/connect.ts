@@ -20,6 +20,7 @@ import { sessionOf } from "./protocol/session.ts"
 import { isOver, type Login, type SessionKey, type SessionSettings, type SessionState } from "./protocol/session-types.ts"
 import { type Watcher, watchesOf, type WatchEvent } from "./protocol/watches.ts"
 import { readOf, setReadOutsideChroot } from "./read.ts"
+import { setSizes } from "./sizes.ts"
 import { nodeTransport, type Transport } from "./transport.ts"
 
 /** The user name and the password for the login by SASL. */
@@ -157,7 +158,7 @@ export const clientAt = (transport: Transport, connectString: string, options: S
   const read = readOf(ask, reading)
 
   const client: Client = {
-    ...operationsOf(ask, read, createParentsOf(askOf(session, "", errorContext), chroot)),
+    ...operationsOf(ask, read, createParentsOf(askOf(session, "", errorContext), chroot), transport.sizes),
     watch: (path, listener, { ended: onEnd = () => undefined, ...watchOptions } = {}) => {
       const [notify, end] = [listenerOf(listener), listenerOf(onEnd)]
       const watcher: Watcher = { notify: (event) => notify(toClient(event)), end: () => end(ended(path)), identity: listener }
@@ -212,7 +213,8 @@ export const clientAt = (transport: Transport, connectString: string, options: S
     latest = target.servers
     session.replaceServers(latest)
   })
-  const { after, elapsedMs, random } = transport
+  const { after, elapsedMs, random, sizes } = transport
+  if (sizes !== undefined) setSizes(client, sizes)
   if (after !== undefined) setClock(client, { after, elapsedMs, random })
   session.start()
   return client

@@ -1,5 +1,6 @@
 /** Delivers events to the application: to listeners, or through a queue to an async iterator. */
 import { fifoOf } from "./protocol/fifo.ts"
+import { sizesOf } from "./sizes.ts"
 
 /**
  * Wraps a listener of the application, so that its errors do not disturb the session. They become uncaught exceptions, like
@@ -32,15 +33,13 @@ export type EventQueue<A> = {
 
 type Reader<A> = { readonly resolve: (result: IteratorResult<A, never>) => void; readonly reject: (error: unknown) => void }
 
-/** Limit of queued events. When it is exceeded, a single event replaces them all. */
-const queuedMax = 10_000
-
 /**
- * Creates a queue that contains the events `current`. `overflow` replaces the queued events when there are too many. `ended` is called
+ * Creates a queue for a client that contains the events `current`. `overflow` replaces the queued events when there are too many. `ended` is called
  * once, when the queue ends.
  */
-export const eventQueue = <A>(overflow: A, ended: () => void, current: readonly A[] = []): EventQueue<A> => {
+export const eventQueue = <A>(client: object, overflow: A, ended: () => void, current: readonly A[] = []): EventQueue<A> => {
   const end = { done: true, value: undefined } as unknown as IteratorResult<A, never>
+  const { queuedEventsMax } = sizesOf(client)
   const readers: Reader<A>[] = []
   const events = fifoOf<A>()
   events.putFirst(current)
@@ -91,7 +90,7 @@ export const eventQueue = <A>(overflow: A, ended: () => void, current: readonly 
       if (isOver) return
       const reader = readers.shift()
       if (reader !== undefined) return reader.resolve({ done: false, value: event })
-      if (events.length() >= queuedMax + current.length) {
+      if (events.length() >= queuedEventsMax + current.length) {
         events.takeAll()
         events.push(overflow)
       }

@@ -1,4 +1,5 @@
 /** Operations on nodes: converts arguments to requests, and replies to results. */
+import { usualClientSizes } from "../base/sizes.ts"
 import { permission } from "../store/prepare/access.ts"
 import { errorCode } from "../store/request/error-code.ts"
 import type { OperationResult } from "../store/request/reply.ts"
@@ -194,9 +195,6 @@ export const createParentsOf =
 // Operations on several nodes of a path or a subtree. They consist of several requests, so other clients can see intermediate
 // states. (Apache: ZKUtil.)
 
-/** Limit of children that are deleted in parallel. */
-const batchMax = 1000
-
 /** True if a request succeeds, false if it fails with the expected error. */
 const succeeds = async (request: Promise<unknown>, expected: abstract new (...of: never) => Error): Promise<boolean> => {
   try {
@@ -208,15 +206,20 @@ const succeeds = async (request: Promise<unknown>, expected: abstract new (...of
   }
 }
 
-/** Deletes a node and everything below it, including nodes that other clients create there during the deletion. */
-export const deleteTree = async (client: Pick<Client, "getChildren" | "delete">, path: string, options: VersionOptions): Promise<void> => {
+/** Deletes a node and everything below it, including nodes that other clients create there during the deletion; `batchMax` children at once. */
+export const deleteTree = async (
+  client: Pick<Client, "getChildren" | "delete">,
+  path: string,
+  options: VersionOptions,
+  batchMax = usualClientSizes.parallelDeletionsMax,
+): Promise<void> => {
   const { signal } = options
   const deleteAll = async (): Promise<void> => {
     do {
       const { children } = await client.getChildren(path, { signal })
       for (let from = 0; from < children.length; from += batchMax) {
         const batch = children.slice(from, from + batchMax)
-        await Promise.all(batch.map((name) => succeeds(deleteTree(client, childOf(path, name), { signal }), NoNode)))
+        await Promise.all(batch.map((name) => succeeds(deleteTree(client, childOf(path, name), { signal }, batchMax), NoNode)))
       }
     } while (!(await succeeds(client.delete(path, options), NotEmpty)))
   }
@@ -237,7 +240,7 @@ const bufferOf = (bytes: Uint8Array | null): Buffer =>
   bytes === null ? Buffer.alloc(0) : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
 
 /** Creates the operations of a client. */
-export const operationsOf = (ask: Ask, read: Read, createParents: CreateParents): Operations => {
+export const operationsOf = (ask: Ask, read: Read, createParents: CreateParents, sizes = usualClientSizes): Operations => {
   const operations: Operations = {
     create: async (path, data = "", { parents = false, containers = false, signal, ...others } = {}) => {
       const options = { ...others, signal }
@@ -253,7 +256,7 @@ export const operationsOf = (ask: Ask, read: Read, createParents: CreateParents)
       }
     },
     delete: async (path, { version = anyVersion, recursive = false, signal } = {}) => {
-      if (recursive) return deleteTree(operations, path, { version, signal })
+      if (recursive) return deleteTree(operations, path, { version, signal }, sizes.parallelDeletionsMax)
       await ask({ _tag: "delete", path, version }, { signal })
     },
     exists: (async (path: string, options?: WatchableOptions) => {

@@ -237,7 +237,7 @@ export const changesAt = (
 ): AsyncGenerator<WatchEvent, never> => {
   let watch: Watch | undefined
   let isOver = false
-  const queue = eventQueue<WatchEvent>({ type: "missed", path }, () => {
+  const queue = eventQueue<WatchEvent>(client, { type: "missed", path }, () => {
     isOver = true
     void watch?.stop()
   })

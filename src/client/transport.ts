@@ -1,6 +1,7 @@
 /** Sockets, clock and timers of a session in a Node.js process. */
 import { connect as connectPlain, isIP, type LookupFunction, Socket } from "node:net"
 import { checkServerIdentity, connect as connectTls, type ConnectionOptions, createSecureContext } from "node:tls"
+import { type ClientSizes, usualClientSizes } from "../base/sizes.ts"
 import { receiveBuffer } from "../platform/receive-buffer.ts"
 import { findAddresses, withoutFinalDot } from "../platform/host-addresses.ts"
 import { type Clock, processClock } from "./clock.ts"
@@ -41,8 +42,6 @@ type CloseUnused = NonNullable<Parameters<SessionDependencies["hangUp"]>[0]>
 
 /** Limit of a received frame. A list of a million children fits. */
 const frameBytesMax = 256 * 1024 * 1024
-/** The largest first size of the buffer for a batch of sent frames. It grows if the frames need more. */
-const batchBytesMax = 16 * 1024
 /** The buffer of a connection that sends nothing, so that idle clients need little memory. */
 const noBatch = Buffer.alloc(0)
 /** Timeout of `isro`. */
@@ -87,7 +86,7 @@ const sendLast = (socket: Socket, closeUnused: CloseUnused): void => {
 }
 
 /** One connection. The session receives complete frames. Frames that are sent in the same turn of the event loop are written together. */
-const connectionOf = (socket: Socket, session: Session, isTls: boolean) => {
+const connectionOf = (socket: Socket, session: Session, isTls: boolean, { batchBytesMax }: ClientSizes) => {
   const buffer = receiveBuffer()
   let out = noBatch
   /** The size of the last batch, which is the first size of the next buffer. */
@@ -168,6 +167,7 @@ type TransportOptions = {
   readonly holdsProcess?: boolean
   /** Finds the addresses of a host. The default is the option `lookup` of the TLS options, or else `dns.lookup`. */
   readonly lookup?: LookupFunction | undefined
+  readonly sizes?: ClientSizes
 }
 
 /**
@@ -176,7 +176,7 @@ type TransportOptions = {
  */
 export const nodeTransport = (
   given: ConnectionOptions | undefined,
-  { holdsProcess = true, lookup = given?.lookup }: TransportOptions = {},
+  { holdsProcess = true, lookup = given?.lookup, sizes = usualClientSizes }: TransportOptions = {},
 ): Transport => {
   const tls = given === undefined ? undefined : checkedOptions(given)
   const { elapsedMs, after } = processClock({ holdsProcess })
@@ -188,6 +188,7 @@ export const nodeTransport = (
   const lookups = new Set<string>()
   return {
     attach: (attached) => void (session = attached),
+    sizes,
     elapsedMs,
     after,
     random: Math.random,
@@ -205,7 +206,7 @@ export const nodeTransport = (
       if (session === undefined) return
       const socket = openSocket(endpoint, tls)
       if (!holdsProcess) socket.unref()
-      connection = connectionOf(socket, session, tls !== undefined)
+      connection = connectionOf(socket, session, tls !== undefined, sizes)
     },
     send: (frame) => connection?.send(frame),
     hangUp: (closeUnused) => {
@@ -230,6 +231,6 @@ export const nodeTransport = (
           void canWrite(endpoint, tls).then((can) => (can ? session?.foundWritable(endpoint) : undefined))
         }
       }),
-    background: () => nodeTransport(tls, { holdsProcess: false, lookup }),
+    background: () => nodeTransport(tls, { holdsProcess: false, lookup, sizes }),
   }
 }

@@ -2,6 +2,7 @@
 import { userInfo } from "node:os"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
+import type { Sizes } from "../base/sizes.ts"
 import type { AccessSettings } from "../store/prepare/access.ts"
 import { errorCode } from "../store/request/error-code.ts"
 import { type Audit, auditLine } from "../store/service/auditing.ts"
@@ -126,6 +127,7 @@ export const serviceSettingsOf = (
 }
 
 type ServiceOptions = {
+  readonly sizes?: Sizes
   readonly settings: Settings
   /** The value of the key `leaderServes`. If it is false, the server accepts no clients while it leads. */
   readonly leaderServes: boolean
@@ -149,10 +151,10 @@ export const pauseAwareTick = (tick: () => void, tickTimeMs: number, elapsedMs: 
 }
 
 /** Creates the service, and calls its `tick` regularly until the scope closes. */
-export const openService = ({ settings, leaderServes, dependencies }: ServiceOptions): Effect.Effect<Service, never, Scope.Scope> =>
+export const openService = ({ settings, sizes, leaderServes, dependencies }: ServiceOptions): Effect.Effect<Service, never, Scope.Scope> =>
   Effect.acquireRelease(
     Effect.sync(() => {
-      const service = serviceOf(settings, { ...dependencies, wallClockMs: clocks.wallMs, elapsedMs: clocks.elapsedMs })
+      const service = serviceOf(settings, { ...dependencies, wallClockMs: clocks.wallMs, elapsedMs: clocks.elapsedMs }, sizes)
       const accept: Service["accept"] = (transport) =>
         !leaderServes && service.status.mode() === "leader" ? undefined : service.accept(transport)
       return {

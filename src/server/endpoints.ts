@@ -11,6 +11,7 @@ import type { HttpPortError } from "./administration/http-port.ts"
 import { authenticationOf, identitiesOf } from "./client-port/authentication.ts"
 import * as ClientPort from "./client-port/client-port.ts"
 import type { ClientPortError } from "./client-port/client-port.ts"
+import { Sizes } from "./sizes.ts"
 import { clientNamesCheck, nameServiceFor } from "./tls/client-names.ts"
 import { openRenewals } from "./tls/renewal.ts"
 import { revocationCheckOf } from "./tls/revocation.ts"
@@ -89,7 +90,7 @@ export const openEndpoints = Effect.fnUntraced(function* ({
   if (port.plain !== null) log("INFO", `clients are served${unified} at ${formatAddress(port.plain)}`, "Clients")
   if (port.secure !== null) log("INFO", `clients are served with TLS at ${formatAddress(port.secure)}`, "Clients")
   const backups = backupCommandsOf({
-    backups: backupsOf(database, service, 2 * settings.clientPort.frameBytesMax),
+    backups: backupsOf(database, service, 2 * settings.clientPort.frameBytesMax, yield* Sizes),
     settings: settings.administration.http?.backups ?? { snapshot: false, restore: false, intervalMs: 0 },
     tree: () => database.state().tree,
     isServing: () => isServing(status),

@@ -5,7 +5,6 @@ import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import { defaultLogSettings } from "../store/storage/log-writer.ts"
-import { defaultWindow } from "../store/storage/window.ts"
 import type { ServerStats } from "./administration/server-stats.ts"
 import { initialize } from "./config/data-folders.ts"
 import type { ServerSettings } from "./config/zoo-cfg.ts"
@@ -15,6 +14,7 @@ import { fileWaits, type FileWaits, stallText, waitIntervalMs } from "./disk/fil
 import { foldersOf } from "./disk/folders.ts"
 import type { Log } from "./log/log.ts"
 import { ownFolders } from "./ownership.ts"
+import { Sizes } from "./sizes.ts"
 
 /** The server's files cannot be opened, or a disk operation has failed. The message is one line. */
 export class DiskError extends Data.TaggedError("DiskError")<{ readonly message: string }> {}
@@ -39,7 +39,7 @@ export const openFiles = (
   return ownFolders(foldersOf(dataDir, dataLogDir), log, lost).pipe(
     Effect.mapError(({ cause }) => new DiskError({ message: filesMessage(dataDir, cause) })),
     Effect.andThen(watchDisk(log)),
-    Effect.flatMap((waits) => openLocked(settings, random, stats, log, waits, events)),
+    Effect.flatMap((waits) => Sizes.use((sizes) => openLocked(settings, sizes, random, stats, log, waits, events))),
   )
 }
 
@@ -79,6 +79,7 @@ const removeInitialize = (dataDir: string, log: Log): void => {
 /** Opens the database in locked folders. */
 const openLocked = (
   { dataDir, dataLogDir, preallocBytes, snapCount, snapSizeLimitBytes, logSizeLimitBytes, trustsEmpty, autoRepair }: ServerSettings,
+  sizes: typeof Sizes.Service,
   random: () => number,
   { opened, flushed, snapshotTaken, clocks }: ServerStats,
   log: Log,
@@ -94,7 +95,8 @@ const openLocked = (
           alone,
           repairs: autoRepair && hasOtherVoters,
           trustsEmpty,
-          windowSize: defaultWindow,
+          sizes,
+          windowSize: sizes.protocol.windowSize,
           logSettings: { ...defaultLogSettings, preallocBytes },
           // The intervals are random, so that the members do not take snapshots at the same time. (Apache:
           // SyncRequestProcessor.shouldSnapshot.)

@@ -4,6 +4,7 @@
  * contains both the received bytes and the tree. (Apache: Learner.syncWithLeader, Follower.processPacket, ZKDatabase.deserializeSnapshot.)
  */
 import { assert } from "../base/assert.ts"
+import { type Sizes, usualSizes } from "../base/sizes.ts"
 import { format, type Zxid } from "../base/zxid.ts"
 import type { Input, State } from "../protocol/machine/state.ts"
 import { type ReplayedTree, treeReplica } from "../store/storage/replica.ts"
@@ -33,9 +34,9 @@ type ArrivingSnapshot = {
 const replica = treeReplica()
 
 /** Creates the parser of one snapshot. `label` is the zxid in the SNAP packet. */
-export const arrivingSnapshot = (label: Zxid): ArrivingSnapshot => {
+export const arrivingSnapshot = (label: Zxid, sizes = usualSizes): ArrivingSnapshot => {
   const input = inputFrom(() => undefined)
-  const reading = replica.load(input, 0, label)
+  const reading = treeReplica({ sizes }).load(input, 0, label)
   let step = reading.next()
   return {
     take: (piece) => {
@@ -72,6 +73,7 @@ export type IncomingOptions = {
   readonly refuse: (connection: Connection, why: string) => void
   /** Limit for the transactions that a learner has received, but not applied, in bytes. It applies after the synchronization. */
   readonly heldBytesMax?: number
+  readonly sizes?: Sizes
 }
 
 export type Incoming = {
@@ -100,7 +102,7 @@ const formatError = ({ payload }: TxnBytes): string | undefined => {
 }
 
 /** Creates the packet checks of one server. */
-export const incomingOf = ({ database, state, feed, refuse, heldBytesMax = heldBytesMaxDefault }: IncomingOptions): Incoming => {
+export const incomingOf = ({ database, state, feed, refuse, heldBytesMax = heldBytesMaxDefault, sizes }: IncomingOptions): Incoming => {
   /** The snapshot that is being received. */
   let snapshot: { readonly from: Connection; readonly zxid: Zxid; readonly arriving: ArrivingSnapshot } | undefined
   /** Bytes of transactions that were received from the leader, but not applied. */
@@ -136,7 +138,7 @@ export const incomingOf = ({ database, state, feed, refuse, heldBytesMax = heldB
       const { zab, held: fuzzy } = state()
       const why = packet._tag === "SNAP" ? snapshotError(zab, fuzzy, packet.zxid) : "txn" in packet ? txnProblem(packet.txn) : undefined
       if (why !== undefined) refuse(connection, why)
-      else if (packet._tag === "SNAP") snapshot = { from: connection, zxid: packet.zxid, arriving: arrivingSnapshot(packet.zxid) }
+      else if (packet._tag === "SNAP") snapshot = { from: connection, zxid: packet.zxid, arriving: arrivingSnapshot(packet.zxid, sizes) }
       else if (packet._tag === "TRUNC" && fuzzy === undefined && awaitsSynchronization(zab)) checkTruncation(connection, packet)
       else feed({ _tag: "Received", from: connection.peer, packet })
     },

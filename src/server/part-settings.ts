@@ -1,11 +1,11 @@
 /** Derives the settings of the state machine (src/protocol/machine) and of the ports between servers from the configuration. */
+import { usualSizes } from "../base/sizes.ts"
 import { epochMax } from "../base/zxid.ts"
 import { times } from "../protocol/election/election.ts"
 import { foundingMs } from "../protocol/machine/voting.ts"
 import { effectiveConfiguration, type Members } from "../protocol/machine/membership.ts"
 import { pauses } from "../protocol/machine/roles.ts"
 import type { Settings } from "../protocol/machine/state.ts"
-import { defaultWindow } from "../store/storage/window.ts"
 import { defaultLimits } from "../store/wire/quorum-packet.ts"
 import type { ServerConfig } from "./config/load.ts"
 import type { ElectionPortOptions } from "./election-port/election-port.ts"
@@ -24,7 +24,12 @@ const readOnlyAfterMsMin = 2000
 const shutdownMsMax = 12_000
 
 /** Settings of the state machine. */
-export const stateMachineSettings = ({ settings, own }: ServerConfig, members: Members, lastCounter = counterMax): Settings => {
+export const stateMachineSettings = (
+  { settings, own }: ServerConfig,
+  members: Members,
+  lastCounter = counterMax,
+  { windowSize, firstCounter, unloggedBytesMax } = usualSizes.protocol,
+): Settings => {
   const self = own.id
   const { ensemble, text: configuration } = effectiveConfiguration(members)
   return {
@@ -41,7 +46,8 @@ export const stateMachineSettings = ({ settings, own }: ServerConfig, members: M
       ensemble,
       self,
       configuration,
-      windowSize: defaultWindow,
+      windowSize,
+      firstCounter,
       lastCounter,
       lastEpoch: epochMax,
     },
@@ -51,6 +57,7 @@ export const stateMachineSettings = ({ settings, own }: ServerConfig, members: M
       tickMs: settings.tickTimeMs,
       syncLimitMs: settings.syncLimitTicks * settings.tickTimeMs,
       shutdownMs: Math.min(settings.syncLimitTicks * settings.tickTimeMs, shutdownMsMax),
+      unloggedBytesMax,
       observerDelayMs: settings.observerElectionDelayMs,
       readOnlyAfterMs: settings.service.sessions.readOnlyEnabled ? Math.max(readOnlyAfterMsMin, settings.tickTimeMs) : null,
       asksStandalone: true,

@@ -35,6 +35,7 @@ import { electionPortSettings, quorumPortSettings, stateMachineSettings } from "
 import { reconfigurationOf } from "./reconfiguration.ts"
 import type { ServerError } from "./server-error.ts"
 import { openShortage } from "./shortage.ts"
+import { Sizes } from "./sizes.ts"
 import { clientAddress, standaloneMembers } from "./standalone-members.ts"
 import { timersOf } from "./timers.ts"
 import { openTraceFile, tracingOf, zabTracingOf } from "./tracing.ts"
@@ -81,6 +82,7 @@ export const open = Effect.fnUntraced(function* ({
   const { settings, own } = config
   const openedAtMs = performance.now()
   const random = yield* Random.Random
+  const sizes = yield* Sizes
   const defect = yield* Deferred.make<never, DiskError>()
   const moved = yield* Deferred.make<void>()
   const readyToStop = yield* Deferred.make<void>()
@@ -177,7 +179,10 @@ export const open = Effect.fnUntraced(function* ({
     // The last packets for the followers are sent at the end of this turn of the event loop.
     readyToStop: () => void setImmediate(() => Deferred.doneUnsafe(readyToStop, Effect.void)),
   })
-  const machineSettings = { ...stateMachineSettings(config, reconfiguration.first, lastCounter), reader: reconfiguration.reader }
+  const machineSettings = {
+    ...stateMachineSettings(config, reconfiguration.first, lastCounter, sizes.protocol),
+    reader: reconfiguration.reader,
+  }
   const driver = driverOf({
     server: createServer(rules, zabTracing?.around(createZab(rules.zab))),
     settings: machineSettings,
@@ -200,6 +205,7 @@ export const open = Effect.fnUntraced(function* ({
 
   const service = yield* openService({
     settings: serviceSettingsOf(settings.service, settings.tickTimeMs, reconfiguration.reconfigure, log, own.id),
+    sizes,
     leaderServes: settings.service.sessions.leaderServes,
     dependencies: {
       tree,
@@ -244,7 +250,7 @@ export const open = Effect.fnUntraced(function* ({
       reconfiguration.delivered(txn, isCommitted)
     },
     clients: service,
-    settings: { ...quorumPortSettings(config, isNew(database.recovered)), treeBytes: () => contentBytesOf(tree()), security },
+    settings: { ...quorumPortSettings(config, isNew(database.recovered)), treeBytes: () => contentBytesOf(tree()), security, sizes },
   }).pipe(Scope.provide(peers))
   const electionPort = yield* ElectionPort.open({
     self: own.id,

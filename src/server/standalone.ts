@@ -12,6 +12,7 @@ import { type EndpointError, openEndpoints } from "./endpoints.ts"
 import { DiskError, openFiles } from "./files.ts"
 import type { Log } from "./log/log.ts"
 import { type KerberosError, openAuthentication } from "./logins.ts"
+import { Sizes } from "./sizes.ts"
 import { type StandaloneLog, standaloneLog } from "./standalone-log.ts"
 
 export type StandaloneServer = {
@@ -45,6 +46,7 @@ export const openStandalone = Effect.fnUntraced(function* ({
   })
   const service: Service = yield* openService({
     settings: serviceSettingsOf(settings.service, settings.tickTimeMs, settings.reconfigEnabled ? refuseReconfig : undefined, log),
+    sizes: yield* Sizes,
     leaderServes: true,
     dependencies: {
       tree,

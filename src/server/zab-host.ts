@@ -23,6 +23,7 @@ import type { Database } from "./disk/database.ts"
 import { type Connections, type ConnectionsOptions, open as openConnections, type QuorumPortError } from "./quorum-port/connections.ts"
 import type { Connection, ConnectionEvent, Ending } from "./quorum-port/connection.ts"
 import { incomingOf, signature, withCompleteSnapshot } from "./incoming.ts"
+import { Sizes } from "./sizes.ts"
 
 /** The functions of the service that handle messages about clients. Leader and learners exchange these messages without Zab. */
 export type ClientTraffic = Pick<Service, "forwarded" | "learnerLeft" | "touched" | "revalidate" | "takeTouched" | "revalidated" | "synced">
@@ -97,7 +98,7 @@ export const openZabHost = Effect.fnUntraced(function* (
     clients.learnerLeft(peer)
     feed({ _tag: "ConnectionLost", other: peer, why: ending.detail, isReplaced: ending.reason === "replaced" })
   }
-  const incoming = incomingOf({ database, state, feed, refuse: end })
+  const incoming = incomingOf({ database, state, feed, refuse: end, sizes: yield* Sizes })
 
   /** Stops reading from a leader that sends faster than the disk writes. Further packets wait in the leader's send queue. */
   const throttle = (connection: Connection): void => {

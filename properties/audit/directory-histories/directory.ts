@@ -1,10 +1,10 @@
 /** A data directory with the transactions that its servers have acknowledged. Starts a server on the directory, and checks the result. */
+import { usualSizes } from "../../../src/base/sizes.ts"
 import * as Zxid from "../../../src/base/zxid.ts"
 import { type DatabaseOptions, FilesRefused, openDatabase } from "../../../src/server/disk/database.ts"
 import { type LogName, logsIn, readFiles, type SnapshotName, snapshotsIn } from "../../../src/store/storage/directory.ts"
 import { headerBytes, readMark, zxidOf } from "../../../src/store/storage/log-entry.ts"
 import type { ReplayedTree } from "../../../src/store/storage/replica.ts"
-import { defaultWindow } from "../../../src/store/storage/window.ts"
 import { reachOf } from "../../../src/store/storage/snapshot-file.ts"
 import { findText } from "../../../src/store/tree/reading.ts"
 import * as Row from "../../../src/store/tree/row.ts"
@@ -96,7 +96,7 @@ export type Started = {
 /** The options of a database in the simulated folders. */
 export const databaseOptions = {
   folders,
-  windowSize: defaultWindow,
+  windowSize: usualSizes.protocol.windowSize,
   logSettings: { preallocBytes: 1024, marks: true },
   done: () => undefined,
   failed: () => undefined,

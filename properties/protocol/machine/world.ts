@@ -3,6 +3,7 @@
  * servers also run. A state consists of parts at fixed places, so that the search can store and compare them separately. Servers are
  * identified by their position in the ensemble.
  */
+import { usualSizes } from "../../../src/base/sizes.ts"
 import type { Settings as ServerSettings, Server as StateMachine, State } from "../../../src/protocol/machine/state.ts"
 import type { Timer } from "../../../src/protocol/machine/executor.ts"
 import { createServer as createAdapted } from "../../../src/protocol/adapter.ts"
@@ -181,6 +182,7 @@ export const roleSettings = {
   tickMs: 2000,
   syncLimitMs: 10_000,
   shutdownMs: 10_000,
+  unloggedBytesMax: usualSizes.protocol.unloggedBytesMax,
   observerDelayMs: 0,
   readOnlyAfterMs: null,
   asksStandalone: true,

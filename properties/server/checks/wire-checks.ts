@@ -15,6 +15,7 @@ export type WireChecksOptions = {
   readonly skipsFlushes: boolean
   /** True if learners acknowledge proposals before NEWLEADER, as Apache's do. */
   readonly acknowledgesEarly: boolean
+  readonly firstCounter: number | undefined
   readonly isUnderRepair: (id: number) => boolean
 }
 
@@ -23,7 +24,14 @@ const diskRules: readonly WireRule[] = ["logged-kept", "committed-kept", "epoch-
 const lossRules: readonly WireRule[] = ["logged-kept", "epoch-decreases", "epoch-history"]
 
 /** Creates the checks of one run. */
-export const wireChecks = ({ participants, reconfigures, skipsFlushes, acknowledgesEarly, isUnderRepair }: WireChecksOptions) => {
+export const wireChecks = ({
+  participants,
+  reconfigures,
+  skipsFlushes,
+  acknowledgesEarly,
+  firstCounter,
+  isUnderRepair,
+}: WireChecksOptions) => {
   const wrong: string[] = []
   const accepted = allRules.filter(
     (rule) =>
@@ -36,6 +44,7 @@ export const wireChecks = ({ participants, reconfigures, skipsFlushes, acknowled
     ensemble: majority(Array.from({ length: participants }, (_, index) => index + 1)),
     isObserved: () => true,
     accepts,
+    firstCounter,
     onViolation: ({ from, to, packet, what, rule }) => {
       const id = Number(from.split(" ").at(-1))
       // An observer has no vote with which it could announce its loss.

@@ -79,6 +79,7 @@ export const recipePopulation = ({
   acknowledged,
   processes,
   conditions = [],
+  transport = () => nodeTransport(undefined),
 }: RecipePopulationOptions): Population => {
   const common: Common = { newest: 0, acknowledged }
   const hasRaces = conditions.includes("races")
@@ -174,7 +175,7 @@ export const recipePopulation = ({
       const name = `c${index + 1}`
       const random = new Random(seed * 10_000 + 100 + index)
       const sessionTimeoutMs = random.between(...timeoutsMs)
-      const recording = recordingOf(nodeTransport(undefined), common)
+      const recording = recordingOf(transport(), common)
       let checks = 0
       const isSpared = (): boolean => now.isPaused || checks > 0
       const send = (frame: Uint8Array): void => {

@@ -2,6 +2,7 @@
  * The clients of the campaign `service`. They send several requests without waiting for the replies, move their sessions between servers, and
  * fall silent. All replies and events are checked after the run.
  */
+import type { ClientSizes } from "../../../src/base/sizes.ts"
 import { pick } from "../../campaign/ensembles.ts"
 import { setTimeout as sleep } from "node:timers/promises"
 import { type Entry, epochOf, type History } from "../../../src/audit/live/clients/history.ts"
@@ -57,6 +58,7 @@ export const servicePopulation = ({
   count,
   seed,
   connectString,
+  sizes,
   pauseMs = 2,
   timeoutsMs = [3000, 8000],
   acknowledged,
@@ -64,7 +66,7 @@ export const servicePopulation = ({
   restricts,
   hasReadOnlyMode,
   hasRemovableNodes,
-}: PopulationOptions & ServiceHabits): Population => {
+}: PopulationOptions & ServiceHabits & { readonly sizes: ClientSizes }): Population => {
   // The seed itself determines the servers and faults. Other numbers for the clients make all combinations possible.
   const random = new Random(seed * 10_000 + 1)
   const scenario = { ...scenarioIn(random), restricts, hasRemovableNodes }
@@ -113,6 +115,7 @@ export const servicePopulation = ({
     }
     let history: Recorded | undefined
     return clientOf({
+      sizes,
       number,
       timeoutMs: random.between(...timeoutsMs),
       users,

@@ -4,24 +4,25 @@
  */
 import { getDefaultHighWaterMark, setDefaultHighWaterMark } from "node:stream"
 import type { Random } from "../../../src/base/random.ts"
+import { type ClientSizes, type Sizes, usualClientSizes, usualSizes } from "../../../src/base/sizes.ts"
 import { pick } from "../../campaign/ensembles.ts"
 
 /** The key of Node's limit for the unsent bytes of a socket, above which a writer should wait. */
 const socketKey = "node/highWaterMark"
 
 /**
- * The values of the condition `amounts`, by the folder of `src` and the name of the constant. All constants of a folder with this name get
- * the same value. If the code needs one constant to be below another, so are all of their values.
+ * The values of the condition `amounts`, by part and name in the tables of sizes. If the code needs one size to be below another, so are all of
+ * their values. The order decides which values a seed draws, so `unused` keeps the places of sizes that runs no longer lower.
  */
 export const lowValues: Readonly<Record<string, readonly number[]>> = {
   "client/batchBytesMax": [16, 100],
-  "client/batchMax": [1, 3],
-  "client/emptyMin": [1, 3],
-  "client/pathBytesMax": [1, 30, 80],
-  "client/queuedMax": [2, 10],
-  "client/readsMax": [1, 3],
+  "client/parallelDeletionsMax": [1, 3],
+  "unused/1": [0],
+  "client/watchedPathBytesMax": [1, 30, 80],
+  "client/queuedEventsMax": [2, 10],
+  "client/parallelReadsMax": [1, 3],
   "prepare/appliedMax": [1, 4],
-  "prepare/sharedBytes": [100, 300, 1000],
+  "prepare/sharedArrayBytes": [100, 300, 1000],
   "prepare/transactionBytesMin": [8, 100],
   "server/blockBytes": [64, 150, 600],
   "server/caughtUpBytes": [20, 500],
@@ -38,54 +39,59 @@ export const lowValues: Readonly<Record<string, readonly number[]>> = {
   "server/recentMax": [2, 8],
   "server/rewrittenBytes": [512, 1024],
   "server/smallBytes": [20, 48],
-  "machine/unloggedBytesMax": [0, 500],
+  "protocol/unloggedBytesMax": [0, 500],
   "server/waitingMax": [100, 2000],
   "server/waitingBytesMax": [30, 200, 1000],
   "service/answeredMin": [1, 3],
-  "service/blockBytes": [32, 64, 200],
-  "service/childrenMax": [1, 3],
-  "service/frameBytes": [8, 32],
-  "service/frameBytesKept": [32, 128],
-  "service/recentMax": [2, 8],
-  "service/rowsMax": [8, 16],
-  "service/sharedMax": [10, 32],
-  "storage/defaultWindow": [1, 5, 30],
+  "service/copyBlockBytes": [32, 64, 200],
+  "service/countedChildrenMax": [1, 3],
+  "service/firstFrameBytes": [8, 32],
+  "service/keptFrameBytes": [32, 128],
+  "service/latenciesMax": [2, 8],
+  "service/searchedRowsMax": [8, 16],
+  "service/sharedCopyBytesMax": [10, 32],
+  "protocol/windowSize": [1, 5, 30],
   "storage/filledRangeBytes": [256, 1024],
   "storage/fillingFlushBytes": [150, 1000],
-  "storage/initialCapacity": [1, 4],
-  "storage/partMax": [4, 8],
+  "unused/2": [0],
+  "unused/3": [0],
   "storage/snapshotPartBytes": [100, 500, 2000],
-  "storage/stepBytes": [16, 64],
+  "unused/4": [0],
   "storage/syncedPartBytes": [512, 2048],
-  "tree/bytesMax": [16, 200],
-  "tree/chunkBytesDefault": [100, 500],
-  "tree/keptBytes": [0, 64],
+  "tree/compactedBytesMax": [16, 200],
+  "unused/5": [0],
+  "tree/keptChunkBytes": [0, 64],
   "tree/loopBytesMax": [2, 8],
-  "tree/nativeFrom": [4, 16],
-  "tree/parsedBytesMax": [200, 2000],
-  "tree/rowsMax": [1, 4],
+  "unused/6": [0],
+  "tree/parsedAclBytesMax": [200, 2000],
+  "tree/compactedRowsMax": [1, 4],
   "tree/slotsMax": [16, 32],
   "tree/sparseBytesMin": [16, 64],
   "wire/keptBufferBytes": [16, 200],
-  "zab/copiedMax": [1, 4],
+  "unused/7": [0],
   [socketKey]: [16, 100, 1000],
   // New constants come last, so that the seeds of stored runs still give the others the same values.
-  "client/freeMax": [0, 2],
-  "client/watchersMax": [1, 2],
-  "prepare/batchBytesMax": [400, 2000],
-  "prepare/batchOperationsMax": [3, 20],
+  "client/freeReceiptsMax": [0, 2],
+  "client/queueWatchersMax": [1, 2],
+  "prepare/restoredBytesMax": [400, 2000],
+  "prepare/restoredOperationsMax": [3, 20],
   "server/blockLength": [50, 500],
   "tree/chunkBytes": [128, 256],
-  "tree/copiedMax": [256, 2048],
+  "tree/copiedNumbersMax": [256, 2048],
   "tree/reusedChangesMax": [1, 2],
-  "tree/sharedBytesMax": [64, 128],
+  "tree/sharedBlockBytesMax": [64, 128],
   "tree/smallBlocksInitial": [1],
   "tree/sparsePercentMin": [1, 10],
   "service/withheldBytesPaused": [1, 200],
+  // Servers remember ended sessions for at least the longest session timeout, which has more ticks than `syncLimit` in all runs.
+  "service/endedSessionsMsMin": [0, 5000],
 }
 
 /** The large amounts of the server and the client that runs do not lower, by the reason. */
 export const notLowered: Readonly<Record<string, RegExp>> = {
+  "a helper of many parts has it, and a test of this helper reaches the real value":
+    /^(?:client\/emptyMin|storage\/(?:initialCapacity|partMax|stepBytes)|tree\/nativeFrom|zab\/copiedMax)$/,
+  "it is a default for tools, which servers do not use": /^tree\/chunkBytesDefault$/,
   "a format or the system defines it":
     /\/(?:counterMax|numberMax|successorMax|xidMax|timerMax|backlogMax|sectorBytes|preAllocSizeMax|largeMax|pagesMax)$/,
   "larger input is refused, which tests of the limit check":
@@ -101,15 +107,25 @@ export const notLowered: Readonly<Record<string, RegExp>> = {
     /^server\/(?:behind|queue|watch)BytesMax$|^service\/withheldBytesMax$/,
 }
 
-/** The counter of the first transaction in each epoch. */
-const firstCounterKey = "base/firstCounter"
-
 /** The values of a run that differ from those in the code, by key. */
 export type Constants = Readonly<Record<string, number>>
 
 /** Draws a low value for each constant. */
 export const lowConstantsIn = (random: Random): Constants =>
   Object.fromEntries(Object.entries(lowValues).map(([key, values]) => [key, pick(random, values)]))
+
+/** The table of one part, with the values of a run. */
+const lowered = <Table extends object>(part: string, usual: Table, low: Constants): Table =>
+  Object.fromEntries(Object.entries(usual).map(([name, value]) => [name, low[`${part}/${name}`] ?? value])) as Table
+
+/** The sizes of the servers of a run. `firstCounter` is the counter of the first transaction in each epoch. */
+export const sizesOf = (low: Constants = {}, firstCounter = usualSizes.protocol.firstCounter): Sizes => {
+  const values = { ...low, "protocol/firstCounter": firstCounter }
+  return Object.fromEntries(Object.entries(usualSizes).map(([part, usual]) => [part, lowered(part, usual, values)])) as Sizes
+}
+
+/** The sizes of the clients of a run. */
+export const clientSizesOf = (low: Constants = {}): ClientSizes => lowered("client", usualClientSizes, low)
 
 const definition = /^(export )?const (\w+) = (\d[\d_a-fx *<+]*)$/gm
 
@@ -133,7 +149,7 @@ const variablesName = "zoocheck/simulation/variables"
 export const withVariables = (file: string, source: string): string =>
   source.replaceAll(definition, (line, exported: string | undefined, name: string, value: string) => {
     const key = keyOf(file, name)
-    if (key !== firstCounterKey && lowValues[key] === undefined) return line
+    if (!key.startsWith("server/") || lowValues[key] === undefined) return line
     const variable = `["${key}", ${name}, (value) => { ${name} = value }]`
     return `${exported ?? ""}let ${name} = ${value}; (globalThis[Symbol.for("${variablesName}")] ??= []).push(${variable});`
   })
@@ -141,8 +157,7 @@ export const withVariables = (file: string, source: string): string =>
 const usualSocketBytes = getDefaultHighWaterMark(false)
 
 /** Sets the constants for the next run. All others get the values in the code again. */
-export const setConstants = (low: Constants = {}, firstCounter = 1): void => {
-  const values: Constants = { ...low, [firstCounterKey]: firstCounter }
+export const setConstants = (values: Constants = {}): void => {
   const variables = Reflect.get(globalThis, Symbol.for(variablesName)) as readonly Variable[]
   for (const [key, usual, set] of variables) set(values[key] ?? usual)
   setDefaultHighWaterMark(false, values[socketKey] ?? usualSocketBytes)

@@ -1,5 +1,5 @@
 /** Runs a program on a simulated machine, again and again from different disks. */
-import { setConstants } from "../../server/system/constants.ts"
+import { setConstants, sizesOf } from "../../server/system/constants.ts"
 import { fileTree } from "../../server/system/file-tree.ts"
 import type { EnterWorld } from "../../server/system/install.ts"
 import { networkOf } from "../../server/system/network.ts"
@@ -21,7 +21,7 @@ export type Machine = ReturnType<typeof machineOf>
 
 /** Creates a machine with an empty disk. The seed determines the order and the duration of all calls. */
 export const machineOf = (enterWorld: EnterWorld, seed: number) => {
-  setConstants(constantsFor(seed))
+  setConstants()
   const none = (): void => undefined
   let observer = none
   /** Ends the current run with an error that the program has not caught. */
@@ -51,6 +51,7 @@ export const machineOf = (enterWorld: EnterWorld, seed: number) => {
   const root = tree.folderAt(`/${host}`, "open")
   const disk = tree.diskOf(host)
   return {
+    sizes: sizesOf(constantsFor(seed)),
     random: world.random,
     root,
     disk,

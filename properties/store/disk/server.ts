@@ -143,7 +143,7 @@ export type RunOptions = {
   readonly before: Expectation
 }
 
-export const serverRun = ({ random, root }: Machine, { script, from, before }: RunOptions) => {
+export const serverRun = ({ random, root, sizes }: Machine, { script, from, before }: RunOptions) => {
   let operation = -1
   let history: History = []
   /** The number of transactions that the database has reported as durable. */
@@ -331,6 +331,7 @@ export const serverRun = ({ random, root }: Machine, { script, from, before }: R
     let opened: Database | undefined
     const database = await openDatabase({
       ...options,
+      sizes,
       snapshotPartBytes,
       snapshotInterval: () => {
         isWriting = opened !== undefined

@@ -21,6 +21,8 @@ type CheckerOptions = {
   readonly isObserved: (server: ServerId) => boolean
   /** Rules whose violations are ignored. */
   readonly accepts?: ReadonlySet<WireRule> | undefined
+  /** The counter of the first transaction in each epoch, if simulated servers do not begin with 1. */
+  readonly firstCounter?: number | undefined
   readonly onViolation: (violation: WireViolation) => void
   /** Called when a part cannot be checked, for example an encrypted connection. */
   readonly onUnreadable?: ((what: string) => void) | undefined
@@ -122,7 +124,7 @@ const observedElection = (
 // Reads and checks a connection to a quorum port.
 
 /** The facts that the connections of an ensemble share. */
-type Shared = Pick<CheckerOptions, "onViolation" | "onUnreadable" | "accepts" | "recorder"> & {
+type Shared = Pick<CheckerOptions, "onViolation" | "onUnreadable" | "accepts" | "recorder" | "firstCounter"> & {
   readonly terms: Terms
   readonly transactions: Transactions
   readonly counts: Counts
@@ -134,10 +136,10 @@ type Shared = Pick<CheckerOptions, "onViolation" | "onUnreadable" | "accepts" | 
  */
 const observedQuorum = (
   leader: ServerId,
-  { terms, transactions, counts, accepts = new Set(), onViolation, onUnreadable, recorder }: Shared,
+  { terms, transactions, counts, accepts = new Set(), onViolation, onUnreadable, recorder, firstCounter }: Shared,
   isPartial = false,
 ): ObservedConnection => {
-  const connection = quorumConnection(leader, terms, transactions, accepts)
+  const connection = quorumConnection(leader, terms, transactions, accepts, firstCounter)
   const recorded = recorder?.connects(leader)
   if (isPartial) recorder?.stop()
   const readers = { learner: quorumReader("learner"), leader: quorumReader("leader") }

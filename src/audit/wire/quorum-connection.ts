@@ -112,6 +112,7 @@ export const quorumConnection = (
   terms: Terms,
   transactions: Transactions,
   accepts?: ReadonlySet<WireRule>,
+  firstCounter?: number,
 ): QuorumConnection => {
   const unlessAccepted = problemExcept(accepts)
   const stage = { learner: 0, leader: 0 }
@@ -148,7 +149,7 @@ export const quorumConnection = (
   const proposes = (zxid: number, payload: Uint8Array): Problem | undefined => {
     // Apache ZooKeeper 3.4 can send a committed transaction twice before NEWLEADER (Leader.startForwarding).
     const isRepeated = stage.leader === synchronizing && firstEnd < zxid && zxid <= committedEnd
-    const isNext = lastProposal === undefined ? zxid <= end || follows(end, zxid) : follows(lastProposal, zxid)
+    const isNext = lastProposal === undefined ? zxid <= end || follows(end, zxid, firstCounter) : follows(lastProposal, zxid, firstCounter)
     const found =
       (isNext || isRepeated) && !isMarker(zxid)
         ? undefined

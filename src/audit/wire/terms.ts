@@ -19,8 +19,8 @@ export const markerOf = (epoch: number): number => epoch * counters
 export const isMarker = (zxid: number): boolean => zxid % counters === 0
 
 /** True if `next` can follow `zxid` in a history without a gap. (Spec: Follows in module Histories.) */
-export const follows = (zxid: number, next: number): boolean =>
-  (next === zxid + 1 && !isMarker(next)) || (epochOf(next) > epochOf(zxid) && next % counters === firstCounter)
+export const follows = (zxid: number, next: number, first = firstCounter): boolean =>
+  (next === zxid + 1 && !isMarker(next)) || (epochOf(next) > epochOf(zxid) && next % counters === first)
 
 /** The time of one leader in one epoch. */
 export type Term = {

@@ -1,4 +1,5 @@
 /** The interface of the session's state machine: settings, dependencies and functions. */
+import type { ClientSizes } from "../../base/sizes.ts"
 import type { Zxid } from "../../base/zxid.ts"
 import type { Request } from "../../store/request/request.ts"
 import type { Address } from "../../store/wire/address.ts"
@@ -54,6 +55,8 @@ export type SessionSettings = {
 
 /** Functions that the session calls: network, clock and listeners. */
 export type SessionDependencies = {
+  /** The usual ones by default. */
+  readonly sizes?: ClientSizes | undefined
   /** The time of a monotonic clock. */
   readonly elapsedMs: () => number
   /** A random number in [0, 1). */

@@ -159,7 +159,7 @@ export const sessionOf = (settings: SessionSettings, watches: Watches, dependenc
   }
   const requests = requestsOf(frames, { elapsedMs: dependencies.elapsedMs, send })
   const credentials = credentialsOf((request) => send(frames.request(special.auth, request)), hosts.succeeded)
-  const registrations = watchRegistrationsOf((request) => send(frames.request(special.setWatches, request)))
+  const registrations = watchRegistrationsOf((request) => send(frames.request(special.setWatches, request)), dependencies.sizes)
 
   /** The time of the next deadline. */
   const nextMs = (): number => {

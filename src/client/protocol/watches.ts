@@ -8,6 +8,7 @@
  * childrenChanged. From these events, the client derives childrenChanged for its other watches at the parent. Newer servers send no event of a
  * child that the client may not read. But they keep several registrations, so watches of children are also registered beside a recursive one.
  */
+import { usualClientSizes } from "../../base/sizes.ts"
 import type { Zxid } from "../../base/zxid.ts"
 import { eventType } from "../../store/request/reply.ts"
 import type { Request } from "../../store/request/request.ts"
@@ -158,8 +159,6 @@ export const watchesOf = (): Watches => {
 type SetWatches = Extract<Request, { readonly _tag: "setWatches" }>
 type List = "data" | "exist" | "child" | "persistent" | "persistentRecursive"
 
-/** The size of the paths in a request, in bytes, from which further paths go into another request. Servers allow much longer requests. */
-const pathBytesMax = 128 * 1024
 /** The maximum size of an encoded path, in bytes: three for each UTF-16 code unit, and four for the length. */
 const bytesOf = (path: string): number => 3 * path.length + 4
 
@@ -187,7 +186,7 @@ const emptyAt = (relativeZxid: Zxid): SetWatches & Record<List, string[]> => ({
  * Creates the requests that register these watches. For one-shot watches, the server then reports the changes after
  * `relativeZxid`, the zxid up to which the client has seen all changes. For persistent watches, the server does not report them.
  */
-export const setWatchesOf = (watches: Pick<Watches, "paths">, relativeZxid: Zxid): readonly SetWatches[] => {
+export const setWatchesOf = (watches: Pick<Watches, "paths">, relativeZxid: Zxid, sizes = usualClientSizes): readonly SetWatches[] => {
   const requests: SetWatches[] = []
   let request = emptyAt(relativeZxid)
   let bytes = 0
@@ -196,7 +195,7 @@ export const setWatchesOf = (watches: Pick<Watches, "paths">, relativeZxid: Zxid
       if (bytes === 0) requests.push(request)
       request[list].push(path)
       bytes += bytesOf(path)
-      if (bytes < pathBytesMax) continue
+      if (bytes < sizes.watchedPathBytesMax) continue
       request = emptyAt(relativeZxid)
       bytes = 0
     }
@@ -224,7 +223,7 @@ export type WatchRegistrations = {
 }
 
 /** Creates the registrations of one client. */
-export const watchRegistrationsOf = (send: (request: Request) => void): WatchRegistrations => {
+export const watchRegistrationsOf = (send: (request: Request) => void, sizes = usualClientSizes): WatchRegistrations => {
   /** The requests without a reply. For each of them, the server reports the changes of the watched nodes after the zxid `since`. */
   const sent = fifoOf<{ readonly since: Zxid; readonly done: () => void }>()
   /** `since` of the oldest request that had no reply when the last connection ended. Changes after this zxid may be unreported. */
@@ -233,7 +232,7 @@ export const watchRegistrationsOf = (send: (request: Request) => void): WatchReg
     register: (watches, reportedZxid, done) => {
       const since = unreportedSince ?? reportedZxid
       unreportedSince = undefined
-      const requests = setWatchesOf(watches, since)
+      const requests = setWatchesOf(watches, since, sizes)
       if (requests.length === 0) return done()
       for (const [index, request] of requests.entries()) {
         sent.push({ since, done: index === requests.length - 1 ? done : () => undefined })

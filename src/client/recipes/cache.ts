@@ -7,6 +7,7 @@ import { type EventQueue, eventQueue, listenerOf } from "../events.ts"
 import { isClientError } from "../failure.ts"
 import { childOf, parentOf } from "../protocol/path.ts"
 import type { WatchEvent } from "../protocol/watches.ts"
+import { sizesOf } from "../sizes.ts"
 import { ifExists, untilCurrent } from "./retry.ts"
 
 // Keeps a local copy of nodes up to date. The mirror sets a persistent watch before it reads the nodes, so that it misses no change.
@@ -24,8 +25,6 @@ export type CachedNode = NodeData & { readonly path: string }
 /** The copied part of the tree: one node, the node and its children, or the whole subtree. */
 type Scope = "node" | "children" | "tree"
 
-/** Limit of nodes that are read in parallel. */
-const readsMax = 256
 /** The longest pause before everything is read again after a failure. */
 const retryMs = 1000
 
@@ -102,9 +101,9 @@ const mirror = async (client: MirrorClient, root: string, scope: Scope, changed:
     const before = new Map([...unreadable.keys(), ...nodes.keys()].map((path) => [path, nodes.get(path)]))
     let paths: readonly string[] = [root]
     while (paths.length > 0 && !isStopped()) {
-      const batch = paths.slice(0, readsMax)
+      const batch = paths.slice(0, sizesOf(client).parallelReadsMax)
       for (const path of batch) before.delete(path)
-      paths = [...(await Promise.all(batch.map(visit))).flat(), ...paths.slice(readsMax)]
+      paths = [...(await Promise.all(batch.map(visit))).flat(), ...paths.slice(batch.length)]
     }
     /** True for a node below an unreadable one, whose children are unknown. */
     const isHidden = (path: string): boolean => path !== root && (unreadable.has(parentOf(path)) || isHidden(parentOf(path)))
@@ -257,7 +256,7 @@ const cacheOf = async (client: MirrorClient, root: string, scope: Scope, { signa
     },
     changes: (options = {}) => {
       const current = Array.from(nodes, ([path, node]) => changeOf(path, undefined, node))
-      const queue: EventQueue<CacheChange> = eventQueue({ type: "reset", path: root }, () => queues.delete(queue), current)
+      const queue: EventQueue<CacheChange> = eventQueue(client, { type: "reset", path: root }, () => queues.delete(queue), current)
       queues.add(queue)
       queue.abortOn(options.signal)
       // An iteration that begins after the updates have stopped still reports the current nodes.

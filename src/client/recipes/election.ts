@@ -55,7 +55,7 @@ export const leaders = (
 ): AsyncGenerator<string | null, never> => {
   const stop = new AbortController()
   const { signal } = stop
-  const queue = eventQueue<string | null>(null, () => stop.abort())
+  const queue = eventQueue<string | null>(client, null, () => stop.abort())
   queue.abortOn(options.signal)
 
   /** The node of the last reported leader. */

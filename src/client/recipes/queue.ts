@@ -10,6 +10,7 @@ import { BadArguments, BadVersion, NodeExists, NoNode, NoWatcher } from "../erro
 import { bytesOf, type Data, type TransactionPart } from "../operations.ts"
 import { childOf, nameOf } from "../protocol/path.ts"
 import { mayBeDone } from "../repeat.ts"
+import { sizesOf } from "../sizes.ts"
 import {
   type Element,
   elementPrefix,
@@ -37,8 +38,6 @@ import { type ContenderNodes, createContender, leaveSoon } from "./wait-queue.ts
 // Clients without an element form a line. The first ones watch the queue. New elements are shared among the clients in the order of the line, and an
 // element that its client leaves for a moment is free for the others. So a busy or paused client does not hold it back.
 
-/** The number of waiting clients that watch the queue. */
-const watchersMax = 10
 /**
  * Normally the first client takes a new element and leaves the line, which wakes the second one. In case the first one is paused, the others look at
  * the queue after this time, and one after the other. So one look can show many changes.
@@ -170,6 +169,7 @@ const untilNextLook = async (
     do await pause(everyMs)
     while ((await client.exists(path))?.cversion === stat?.cversion)
   }
+  const watchersMax = sizesOf(client).queueWatchersMax
   const reasons: Promise<unknown>[] = [woken]
   if (hasElements) reasons.push(pause(reservedMs + stepMs))
   if (changed === undefined || ahead.length >= watchersMax) {
@@ -245,7 +245,7 @@ const serveAll = async (client: QueueClient, path: string, calls: Calls): Promis
     if (isFound === undefined) return
 
     if (isFound || open.size === 0) return leaveLine()
-    const [isNear, hasWatched] = [ahead.length < watchersMax, watches]
+    const [isNear, hasWatched] = [ahead.length < sizesOf(client).queueWatchersMax, watches]
     watches = isNear
     if (own === undefined) own = await createContender(client, path, { kind: waitingKind, provide: provideParent })
     else if (hasWatched || !isNear) await untilNextLook(client, path, listed, { ahead, hasElements: elements.size > 0, woken, watchLine })

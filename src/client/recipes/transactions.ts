@@ -8,6 +8,7 @@ import { isClientError, withDetails } from "../failure.ts"
 import type { TransactionPart } from "../operations.ts"
 import { childOf, parentOf, upwards } from "../protocol/path.ts"
 import { isReplyLost, repeatIf, retryOnLoss } from "../repeat.ts"
+import { sizesOf } from "../sizes.ts"
 import { perClient, type Reads } from "./recipe-client.ts"
 import { below, provideContainer } from "./parents.ts"
 import { isOneOf, provideNode, retryOnOverload, unless, untilWritten } from "./retry.ts"
@@ -35,8 +36,6 @@ type Receipts = {
 
 const receiptsOf = perClient((): Receipts => ({ free: [], folder: undefined }))
 
-/** Limit of unused receipts that a client keeps for later transactions. */
-const freeMax = 8
 const folderName = "_receipts"
 
 /**
@@ -191,7 +190,7 @@ export const transactOnce = async (
     const once: AskOptions = { withdrawal: signal }
     await client.multi(partsOf(), once)
   } finally {
-    if (receipts.free.length < freeMax) receipts.free.push(receipt)
+    if (receipts.free.length < sizesOf(client).freeReceiptsMax) receipts.free.push(receipt)
     else if (receipt.path !== undefined) discard(client, receipt.path)
   }
 }

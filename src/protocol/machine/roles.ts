@@ -24,6 +24,8 @@ export type RoleSettings = {
   readonly syncLimitMs?: number
   /** The longest time for which a stopped leader waits for its followers (default: `initLimitMs`). */
   readonly shutdownMs?: number
+  /** The most bytes that a leader keeps in memory while its own disk hangs (default: 256 MiB). */
+  readonly unloggedBytesMax?: number
   /** The first pause of a learner whose roles end early, except for its first role. Each further pause is twice as long, up to the longest. */
   readonly firstPauseMs: number
   readonly longestPauseMs: number

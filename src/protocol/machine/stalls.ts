@@ -6,6 +6,7 @@
  * Safety does not depend on these decisions, because the specification lets a connection or a role end at any time.
  */
 import { isQuorum, type ServerId } from "../../base/ensemble.ts"
+import { usualSizes } from "../../base/sizes.ts"
 import * as Zxid from "../../base/zxid.ts"
 import { isSynchronized, lastKnown, type State as ZabState } from "../zab/state.ts"
 import { isBroken } from "./heartbeats.ts"
@@ -28,9 +29,6 @@ export type Stalls = {
 const none: Stall = { zxid: Zxid.zero, ms: 0 }
 
 export const noStalls: Stalls = { followers: {}, commits: none, log: none, quorumMs: 0 }
-
-/** A leader continues without its own disk while its followers are a quorum. It keeps at most this many unlogged bytes in memory meanwhile. */
-const unloggedBytesMax = 256 * 1024 * 1024
 
 /** A follower that is still being synchronized is connected, but may never finish. */
 const hasSynchronizedQuorum = ({ settings: { ensemble, self }, learners }: ZabState): boolean =>
@@ -78,6 +76,7 @@ export const stalledFollowers = ({ stalls, end }: State): readonly ServerId[] =>
 /** The reason for which a leader with enough connected followers must resign; undefined if there is none. */
 export const reasonToResign = ({ stalls, end }: State, unloggedBytes: number): string | undefined => {
   const { tickMs, syncLimitMs } = limitsOf(end.settings)
+  const { unloggedBytesMax = usualSizes.protocol.unloggedBytesMax } = end.settings
   if (stalls.quorumMs > tickMs) return "lost its quorum: too few followers are synchronized"
   // For example, its own disk hangs, and its followers are no quorum without it. They may be one with a server that it cannot reach.
   if (stalls.commits.ms > syncLimitMs) return `lost its quorum: nothing was committed for ${syncLimitMs} ms`

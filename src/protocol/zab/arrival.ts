@@ -67,19 +67,19 @@ export type Arrival = { readonly held: HeldSnapshot | undefined; readonly packet
 const holding = (held: HeldSnapshot): Arrival => ({ held, packets: [] })
 
 /** The error if a transaction does not directly follow the previous one. */
-const gapError = ({ label, committed, proposed }: HeldSnapshot, { zxid }: Txn): Arrival | undefined => {
+const gapError = ({ settings }: State, { label, committed, proposed }: HeldSnapshot, { zxid }: Txn): Arrival | undefined => {
   const before = (proposed.at(-1) ?? committed.at(-1))?.zxid ?? label
-  return follows(before, zxid) ? undefined : { wrong: `${Zxid.format(zxid)} does not follow ${Zxid.format(before)}` }
+  return follows(before, zxid, settings.firstCounter) ? undefined : { wrong: `${Zxid.format(zxid)} does not follow ${Zxid.format(before)}` }
 }
 
 /** Handles a packet between SNAP and NEWLEADER. Ignores transactions that the snapshot contains completely. */
-const afterSnapshot = (held: HeldSnapshot, packet: Packet): Arrival => {
+const afterSnapshot = (state: State, held: HeldSnapshot, packet: Packet): Arrival => {
   const { label, content, committed, proposed } = held
   const isInside = (zxid: Zxid.Zxid): boolean => Zxid.compare(zxid, label) <= 0
   switch (packet._tag) {
     case "PROPOSAL":
       if (isInside(packet.txn.zxid)) return holding(held)
-      return gapError(held, packet.txn) ?? holding({ ...held, proposed: appended(proposed, [packet.txn]) })
+      return gapError(state, held, packet.txn) ?? holding({ ...held, proposed: appended(proposed, [packet.txn]) })
     case "COMMIT":
     case "COMMITANDACTIVATE": {
       if (isInside(packet.zxid)) return holding(held)
@@ -92,7 +92,7 @@ const afterSnapshot = (held: HeldSnapshot, packet: Packet): Arrival => {
     case "INFORMANDACTIVATE":
       if (isInside(packet.txn.zxid)) return holding(held)
       if (proposed.length > 0) return { wrong: `${packet._tag} ${Zxid.format(packet.txn.zxid)} while an earlier proposal is pending` }
-      return gapError(held, packet.txn) ?? holding({ ...held, committed: appended(committed, [packet.txn]) })
+      return gapError(state, held, packet.txn) ?? holding({ ...held, committed: appended(committed, [packet.txn]) })
     case "NEWLEADER": {
       const snapshot: Packet = { _tag: "SNAP", zxid: committed.at(-1)?.zxid ?? label, content, later: arrayOf(committed) }
       return { held: undefined, packets: [snapshot, ...arrayOf(proposed).map((txn): Packet => ({ _tag: "PROPOSAL", txn })), packet] }
@@ -108,7 +108,7 @@ const afterSnapshot = (held: HeldSnapshot, packet: Packet): Arrival => {
 export const arrival = (state: State, held: HeldSnapshot | undefined, packet: Packet): Arrival => {
   const wrong = packetError(state, held, packet)
   if (wrong !== undefined) return { wrong }
-  if (held !== undefined) return afterSnapshot(held, packet)
+  if (held !== undefined) return afterSnapshot(state, held, packet)
   if (packet._tag === "SNAP" && packet.isFuzzy === true)
     return holding({ label: packet.zxid, content: packet.content, committed: [], proposed: [] })
   const isInform = packet._tag === "INFORM" || packet._tag === "INFORMANDACTIVATE"

@@ -37,7 +37,7 @@ export const lastProposed = (state: State): Zxid.Zxid => {
 
 /** The zxid of the next proposal; undefined if the counter is exhausted. */
 export const nextZxid = ({ next }: Pick<Rules, "next">, state: State): Zxid.Zxid | undefined =>
-  next(lastProposed(state), state.settings.lastCounter)
+  next(lastProposed(state), state.settings.lastCounter, state.settings.firstCounter)
 
 /**
  * True if this leader and its connected participants form a quorum. A learner that still follows as an observer does not

@@ -106,7 +106,7 @@ export const createLearner = (rules: Rules) => {
   /** Gives a proposal to the log thread. (Spec: Receive in module Recovery.) */
   const proposal = (state: State, txn: Txn): StepResult => {
     if (state.phase !== "SYNCHRONIZATION" && state.phase !== "BROADCAST") return violation(state, "PROPOSAL before DIFF, TRUNC or SNAP")
-    if (!follows(state.heard, txn.zxid))
+    if (!follows(state.heard, txn.zxid, state.settings.firstCounter))
       return violation(state, `PROPOSAL ${Zxid.format(txn.zxid)} does not follow ${Zxid.format(state.heard)}`)
     const logs = state.phase === "BROADCAST" || state.mode === "LOG"
     return {
@@ -129,7 +129,7 @@ export const createLearner = (rules: Rules) => {
   const inform = (state: State, txn: Txn): StepResult => {
     if (isParticipant(state)) return violation(state, "INFORM to a participant")
     if (state.mode !== "LOG" && state.phase !== "BROADCAST") return violation(state, "INFORM before NEWLEADER")
-    if (!follows(state.heard, txn.zxid))
+    if (!follows(state.heard, txn.zxid, state.settings.firstCounter))
       return violation(state, `INFORM ${Zxid.format(txn.zxid)} does not follow ${Zxid.format(state.heard)}`)
     const heard = { ...state, heard: txn.zxid }
     const log: Output = { _tag: "Do", task: { _tag: "Append", txn } }

@@ -34,7 +34,7 @@ export type Rules = {
   /** The transactions that a server applies to its tree when its role ends: the rest of its log. (Spec: MemoryAfterRole. Apache: ZKDatabase.fastForwardFromEdits.) */
   readonly appliedAtEnd: (state: Pick<State, "commitQueue" | "pending" | "lastLogged">) => readonly Txn[]
   /** The next zxid of the same epoch; undefined if the counter is exhausted. (Spec: Exhausted. Apache: ZooKeeperServer.getNextZxid.) */
-  readonly next: (zxid: Zxid.Zxid, lastCounter: number) => Zxid.Zxid | undefined
+  readonly next: (zxid: Zxid.Zxid, lastCounter: number, firstCounter?: number) => Zxid.Zxid | undefined
 }
 
 /** The decisions of the protocol. */
@@ -51,8 +51,8 @@ export const rules: Rules = {
   mayFollowIn: (epoch, accepted) => epoch >= accepted,
   adoptionTasks: (epoch, received) => [...received.map((txn): DiskTask => ({ _tag: "Append", txn })), { _tag: "WriteCurrentEpoch", epoch }],
   appliedAtEnd: ({ commitQueue, pending, lastLogged }) => upTo([...commitQueue, ...pending], lastLogged),
-  next: (zxid, lastCounter) => {
-    if (Zxid.isMarker(zxid)) return { epoch: zxid.epoch, counter: Zxid.firstCounter }
+  next: (zxid, lastCounter, firstCounter = Zxid.firstCounter) => {
+    if (Zxid.isMarker(zxid)) return { epoch: zxid.epoch, counter: firstCounter }
     return zxid.counter >= lastCounter ? undefined : { epoch: zxid.epoch, counter: zxid.counter + 1 }
   },
 }

@@ -13,6 +13,8 @@ export type Settings = {
   readonly configuration: string
   /** The number of recent commits kept to synchronize learners (zookeeper.commitLogCount). */
   readonly windowSize: number
+  /** The counter of the first transaction in each epoch (default: 1). Simulations begin shortly before the highest one. */
+  readonly firstCounter?: number
   /** The highest counter of a zxid: 2^32 - 1 on a real server. A leader that has used it resigns at the next proposal. */
   readonly lastCounter: number
   /** The highest epoch that a leader proposes: 2^31 - 1 on a real server, lower in tests that explore all reachable states. */
@@ -239,5 +241,5 @@ export const above = (txns: TxnList, zxid: Zxid.Zxid): readonly Txn[] => arrayOf
 export const upTo = (txns: TxnList, zxid: Zxid.Zxid): readonly Txn[] => arrayOf(txns).filter((txn) => Zxid.compare(txn.zxid, zxid) <= 0)
 
 /** True if `next` can directly follow `zxid` in a history. (Spec: Follows.) */
-export const follows = (zxid: Zxid.Zxid, next: Zxid.Zxid): boolean =>
-  next.epoch === zxid.epoch ? next.counter === zxid.counter + 1 : next.epoch > zxid.epoch && next.counter === Zxid.firstCounter
+export const follows = (zxid: Zxid.Zxid, next: Zxid.Zxid, firstCounter = Zxid.firstCounter): boolean =>
+  next.epoch === zxid.epoch ? next.counter === zxid.counter + 1 : next.epoch > zxid.epoch && next.counter === firstCounter

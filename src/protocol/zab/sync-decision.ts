@@ -65,7 +65,7 @@ export const isBeforeWindow = (history: LeaderHistory, peer: Zxid.Zxid): boolean
 /**
  * Adds older transactions in front of the window. Returns the window unchanged if transactions between `txns` and the window are missing.
  */
-export const withOlder = (history: LeaderHistory, txns: readonly Txn[]): TxnList => {
+export const withOlder = (history: LeaderHistory, txns: readonly Txn[], firstCounter?: number): TxnList => {
   const { window } = history
   const first = window.at(0)?.zxid
   const older = txns.filter(({ zxid }) =>
@@ -73,7 +73,7 @@ export const withOlder = (history: LeaderHistory, txns: readonly Txn[]): TxnList
   )
   const last = older.at(-1)?.zxid
   if (last === undefined) return window
-  const isComplete = first === undefined ? Zxid.equal(last, history.processed) : follows(last, first)
+  const isComplete = first === undefined ? Zxid.equal(last, history.processed) : follows(last, first, firstCounter)
   return isComplete ? [...older, ...window] : window
 }
 

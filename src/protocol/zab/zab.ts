@@ -120,7 +120,7 @@ export const createZab = (rules: Rules): Zab => {
           action: "InstallSnapshot",
         }
       case "WindowExtended":
-        return ignored(state.role === "LEADING" ? { ...state, window: withOlder(state, input.txns) } : state)
+        return ignored(state.role === "LEADING" ? { ...state, window: withOlder(state, input.txns, state.settings.firstCounter) } : state)
       case "Propose":
         return leader.propose(state, input.payload, input.members)
     }

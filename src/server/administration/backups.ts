@@ -1,5 +1,6 @@
 /** Reads a backup from a running server, and restores it with transactions. (Apache: ZooKeeperServer.takeSnapshot, restoreFromSnapshot.) */
 import { gunzipSync } from "node:zlib"
+import { usualSizes } from "../../base/sizes.ts"
 import * as Zxid from "../../base/zxid.ts"
 import { restoringRequests } from "../../store/prepare/restoring.ts"
 import { type RestoringRequest, writeRestoring } from "../../store/request/restoring.ts"
@@ -39,12 +40,12 @@ const unzipped = (file: Uint8Array): Uint8Array => {
 }
 
 /** Reads the tree in a snapshot file. @throws BackupRefused */
-export const treeIn = (file: Uint8Array): Tree => {
+export const treeIn = (file: Uint8Array, sizes = usualSizes): Tree => {
   const bytes = gzipMagic.every((byte, at) => file[at] === byte) ? unzipped(file) : file
   const input = new SummedInput<number>(function* (offset) {
     return yield offset
   })
-  const found = readWith(readSnapshotFrom(input, Zxid.zero, treeReplica().load), (offset) => bytes.subarray(offset))
+  const found = readWith(readSnapshotFrom(input, Zxid.zero, treeReplica({ sizes }).load), (offset) => bytes.subarray(offset))
   if (found._tag === "Snapshot") return found.state.tree
   throw new BackupRefused(`the data is not a complete snapshot: at byte ${found.offset}, ${found.what}`)
 }
@@ -74,6 +75,7 @@ export const backupsOf = (
   database: Pick<Database, "state" | "snapshot" | "takeSnapshot">,
   service: Pick<Service, "order" | "sync">,
   txnBytesMax: number,
+  sizes = usualSizes,
 ): Backups => {
   const tree = (): Tree => database.state().tree
   let isRestoring = false
@@ -92,7 +94,7 @@ export const backupsOf = (
   const restoreRound = async (backup: Tree, restored: Set<string>, round: number): Promise<RestoringRequest | undefined> => {
     if (!(await new Promise<boolean>((resolve) => service.sync(resolve)))) throw new BackupRefused(refusals.ended)
     // A refused node makes its whole transaction fail. After a round of single operations, only such nodes are left.
-    const limits = round < roundsMax - 1 ? { txnBytesMax } : { txnBytesMax, operationsMax: 1 }
+    const limits = { txnBytesMax, sizes: sizes.prepare, ...(round >= roundsMax - 1 && { operationsMax: 1 }) }
     let first: RestoringRequest | undefined
     for (const request of restoringRequests(tree(), backup, restored, limits)) {
       await ordered(request)
@@ -127,7 +129,7 @@ export const backupsOf = (
       if (isRestoring) throw new BackupRefused("another backup is being restored")
       isRestoring = true
       try {
-        const [backup, restored] = [treeIn(file), new Set<string>()]
+        const [backup, restored] = [treeIn(file, sizes), new Set<string>()]
         for (let round = 1; ; round += 1) {
           const first = await restoreRound(backup, restored, round)
           if (first === undefined) return lastZxid(tree())

@@ -4,6 +4,7 @@
  */
 import { crc32 } from "node:zlib"
 import { assert } from "../../base/assert.ts"
+import { type Sizes, usualSizes } from "../../base/sizes.ts"
 import * as Zxid from "../../base/zxid.ts"
 import type { RepairResult, RepairTask } from "../../protocol/machine/repair.ts"
 import type { Recovered } from "../../protocol/machine/state.ts"
@@ -12,12 +13,12 @@ import { recordEpochs } from "../../store/storage/epoch-record.ts"
 import type { FileStep } from "../../store/storage/file-step.ts"
 import { forgetLogs, recordLog } from "../../store/storage/log-record.ts"
 import { appendAll, flush, type LogSettings, logWriter, roll, defaultLogSettings } from "../../store/storage/log-writer.ts"
-import { applyChecked, type ReplayedTree, snapshotPartBytes as defaultSnapshotPartBytes, treeReplica } from "../../store/storage/replica.ts"
+import { applyChecked, type ReplayedTree, treeReplica } from "../../store/storage/replica.ts"
 import { install } from "../../store/storage/snapshot-writing.ts"
 import { type LoggedTxn, missingTxns } from "../../store/storage/window.ts"
 import { type EpochFile, writeEpoch } from "../../store/storage/number-file.ts"
 import { type Recovered as Found, recovery } from "../../store/storage/recovery.ts"
-import { recoveryRules, trustingRules } from "../../store/storage/recovery-rules.ts"
+import { recoveryRulesOf } from "../../store/storage/recovery-rules.ts"
 import type { Note } from "../../store/storage/replay.ts"
 import { planTruncation, type Truncation } from "../../store/storage/truncation.ts"
 import { type Applied, emptyApplied } from "../../store/tree/apply.ts"
@@ -41,6 +42,7 @@ export type DatabaseOptions = {
   /** The number of recent transactions that stay in memory, so that a leader can send them to learners. */
   readonly windowSize: number
   readonly logSettings?: LogSettings
+  readonly sizes?: Sizes
   /** True for a standalone server. */
   readonly alone?: boolean
   /** True if other servers can replace damaged files and missing logs. Otherwise, such files are refused. */
@@ -149,6 +151,7 @@ type RecoveryOptions = Pick<DatabaseOptions, "windowSize" | "alone" | "repairs" 
 const recoverFolders = async (
   folders: Folders,
   waits: FileWaits,
+  sizes: Sizes,
   { windowSize, alone = false, repairs = false, trustsEmpty = false }: RecoveryOptions,
 ) => {
   const disk = diskOver(folders, waits)
@@ -158,9 +161,9 @@ const recoverFolders = async (
     readInParts(folders, reading(await names()), { waits })
 
   const refusedFor = (refusal: Refusal): FilesRefused => new FilesRefused(`${defectIn(folders, refusal)}; ${refusal.remedy}`)
-  const rules = trustsEmpty ? trustingRules : recoveryRules
+  const rules = recoveryRulesOf({ trustsEmpty, firstCounter: sizes.protocol.firstCounter })
   const recover = (): Promise<Found<ReplayedTree> | Refusal> =>
-    readFiles((files) => recovery(files, treeReplica(), { rules, alone, window: windowSize }))
+    readFiles((files) => recovery(files, treeReplica({ sizes }), { rules, alone, window: windowSize }))
   const read = async (): Promise<Found<ReplayedTree>> => {
     const found = await recover()
     if (found._tag === "Refused") throw refusedFor(found)
@@ -172,7 +175,7 @@ const recoverFolders = async (
   const defect = certainDefect(onDisk)
   if (defect !== undefined && (alone || !repairs || defect.isMistake === true)) throw refusedFor(defect)
   const repair = repairOf({ folders, disk, names, read }, onDisk)
-  const first = usableData(onDisk)
+  const first = usableData(onDisk, sizes)
   await disk.run(first.steps)
   return { disk, names, readFiles, refusedFor, read, repair, first }
 }
@@ -185,7 +188,8 @@ export const openDatabase = async ({
   folders,
   logSettings = defaultLogSettings,
   snapshotInterval = () => ({ txns: Infinity, bytes: Infinity }),
-  snapshotPartBytes = defaultSnapshotPartBytes,
+  sizes = usualSizes,
+  snapshotPartBytes = sizes.storage.snapshotPartBytes,
   logSizeLimitBytes = 0,
   snapshotTaken = () => undefined,
   snapshotOmitted = () => undefined,
@@ -197,11 +201,11 @@ export const openDatabase = async ({
   ...options
 }: DatabaseOptions): Promise<Database> => {
   useNativeCrc(crc32)
-  const replica = treeReplica()
+  const replica = treeReplica({ sizes })
   const applied = emptyApplied()
-  const { disk, names, readFiles, refusedFor, read, repair, first } = await recoverFolders(folders, waits, options)
+  const { disk, names, readFiles, refusedFor, read, repair, first } = await recoverFolders(folders, waits, sizes, options)
   let { state, epochs } = first
-  let writer = logWriter(first.last, logSettings)
+  let writer = logWriter(first.last, logSettings, sizes)
   let lastSnapshot = first.snapshot
 
   /**
@@ -255,7 +259,7 @@ export const openDatabase = async ({
       return { _tag: "LossCleared" }
     }
     await snapshots.abandon()
-    return { _tag: "TreeSaved", file: await saveDiscarded({ folders, disk, names }, state.tree) }
+    return { _tag: "TreeSaved", file: await saveDiscarded({ folders, disk, names }, state.tree, sizes.storage) }
   }
 
   /** Appends transactions to the log, and makes them durable with one `fdatasync`. */
@@ -304,7 +308,7 @@ export const openDatabase = async ({
       throw new FilesRefused(`${folders.data}: the files acceptedEpoch and currentEpoch do not contain the last written epochs`)
     await disk.run(left.steps)
     state = left.state
-    writer = logWriter(left.last, logSettings)
+    writer = logWriter(left.last, logSettings, sizes)
     lastSnapshot = left.snapshot
     return { _tag: "Truncated", lastZxid: left.last, window: windowOf(left) }
   }
@@ -313,9 +317,9 @@ export const openDatabase = async ({
     const received = content === emptySnapshot ? replica.empty() : (content as ReplayedTree)
     await repair.begin()
     await snapshots.abandon()
-    await disk.run(install(await names(), zxid, replica.save(received).body))
+    await disk.run(install(await names(), zxid, replica.save(received).body, sizes.storage))
     state = received
-    writer = logWriter(zxid, logSettings)
+    writer = logWriter(zxid, logSettings, sizes)
     lastSnapshot = zxid
     return { _tag: "SnapshotInstalled", zxid }
   }
@@ -409,6 +413,7 @@ export const openDatabase = async ({
     waits,
     interval: snapshotInterval,
     partBytes: snapshotPartBytes,
+    sizes: sizes.storage,
     tree: () => state.tree,
     roll: (rolled) => push({ _tag: "Roll", rolled }),
     log: () => writer,
@@ -467,7 +472,7 @@ export const openDatabase = async ({
     takeSnapshot: () => {
       if (!repair.isUntouched()) void snapshots.beginNow()
     },
-    snapshot: (ending) => freeze(state.tree, defaultSnapshotPartBytes, ending),
+    snapshot: (ending) => freeze(state.tree, sizes.storage.snapshotPartBytes, ending),
     truncationProblem: (zxid) =>
       new Promise((resolve) => {
         const planned = (plan: Truncation): void => resolve(plan._tag === "Unreachable" ? plan.what : undefined)
@@ -477,7 +482,7 @@ export const openDatabase = async ({
       const bytesMax = Math.min(nodeBytesOf(state.tree) * snapshotSizeFactor, missingBytesMax)
       if (waits.stall() !== undefined || repair.hasDamagedFiles()) return undefined
       try {
-        const txns = await waits.unlessStalled(readFiles((files) => missingTxns(files, learner, bytesMax)))
+        const txns = await waits.unlessStalled(readFiles((files) => missingTxns(files, learner, bytesMax, sizes.protocol.firstCounter)))
         return txns?.map(asTxn)
       } catch (error) {
         // Autopurge can remove a log that is being read, and the system can refuse to list the folder. The learner then gets a snapshot.

@@ -3,6 +3,7 @@
  * restart finds the loss again. Damaged files stay untouched until this task, or until the first task that changes data.
  */
 import { basename, dirname, join } from "node:path"
+import { type Sizes, usualSizes } from "../../base/sizes.ts"
 import * as Zxid from "../../base/zxid.ts"
 import type { Loss } from "../../protocol/machine/repair.ts"
 import { defectText, type FileNames, type Refusal, restoreAdvice } from "../../store/storage/directory.ts"
@@ -12,7 +13,7 @@ import { discardedName, moveAside, removeEpochs } from "../../store/storage/loss
 import { createEpochFiles } from "../../store/storage/number-file.ts"
 import type { Recovered } from "../../store/storage/recovery.ts"
 import type { Epochs } from "../../store/storage/recovery-rules.ts"
-import { type ReplayedTree, snapshotPartBytes, treeReplica } from "../../store/storage/replica.ts"
+import { type ReplayedTree, treeReplica } from "../../store/storage/replica.ts"
 import { saveAs } from "../../store/storage/snapshot-writing.ts"
 import { digestOf } from "../../store/tree/apply.ts"
 import { freeze } from "../../store/tree/snapshot.ts"
@@ -63,12 +64,12 @@ export const defectIn = (folders: Folders, refusal: Refusal): string => {
 export const certainDefect = (found: Found): Refusal | undefined => (found._tag === "Refused" ? found : found.loss?.missing)
 
 /** The data with which a server starts: an empty tree if its files are damaged. */
-export const usableData = (found: Found): Recovered<ReplayedTree> =>
+export const usableData = (found: Found, sizes = usualSizes): Recovered<ReplayedTree> =>
   found._tag === "Recovered"
     ? found
     : {
         _tag: "Recovered",
-        state: treeReplica().empty(),
+        state: treeReplica({ sizes }).empty(),
         last: Zxid.zero,
         snapshot: undefined,
         recent: [],
@@ -139,12 +140,16 @@ export const repairOf = ({ folders, disk, names, read }: Files, atStart: Found):
 }
 
 /** Saves a tree in a file that nothing overwrites or deletes. Returns its path. */
-export const saveDiscarded = async ({ folders, disk, names }: Omit<Files, "read">, tree: Tree): Promise<string> => {
+export const saveDiscarded = async (
+  { folders, disk, names }: Omit<Files, "read">,
+  tree: Tree,
+  sizes: Sizes["storage"],
+): Promise<string> => {
   const { data } = await names()
-  const frozen = freeze(tree, snapshotPartBytes)
+  const frozen = freeze(tree, sizes.snapshotPartBytes)
   const name = discardedName(data.names, frozen.zxid)
   try {
-    await disk.run(saveAs(name, frozen, { zxid: frozen.zxid, version: digestVersion, value: digestOf(tree) }))
+    await disk.run(saveAs(name, frozen, { zxid: frozen.zxid, version: digestVersion, value: digestOf(tree) }, sizes))
   } finally {
     frozen.return()
   }

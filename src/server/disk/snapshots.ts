@@ -2,6 +2,7 @@
  * Writes periodic snapshots of the tree, one at a time. Meanwhile, the server continues to log and apply transactions. (Apache:
  * SyncRequestProcessor, which starts the snapshots, and ZooKeeperServer.takeSnapshot.)
  */
+import type { Sizes } from "../../base/sizes.ts"
 import * as Zxid from "../../base/zxid.ts"
 import { snapshotName, temporaryName } from "../../store/storage/directory.ts"
 import { inData, unlink } from "../../store/storage/file-step.ts"
@@ -25,6 +26,7 @@ export type SnapshotsOptions = {
   readonly interval: () => SnapshotInterval
   /** The approximate size of the parts in which a snapshot is written, in bytes. */
   readonly partBytes: number
+  readonly sizes: Sizes["storage"]
   readonly tree: () => Tree
   /** Waits for the disk tasks in the queue, starts a new log file, and then calls `rolled`. */
   readonly roll: (rolled: () => void) => void
@@ -78,6 +80,7 @@ export const snapshotsOf = ({
   waits,
   interval,
   partBytes,
+  sizes,
   tree,
   roll,
   log,
@@ -108,7 +111,7 @@ export const snapshotsOf = ({
     let { writer } = begun
     await disk.run(begun.steps)
     for (let part = isAbandoned() ? undefined : chunks.next(); part?.done === false; part = isAbandoned() ? undefined : chunks.next()) {
-      const plan = continueSnapshot(writer, part.value)
+      const plan = continueSnapshot(writer, part.value, sizes)
       await disk.run(plan.steps)
       writer = plan.writer
     }

@@ -3,6 +3,7 @@
  * src/protocol/zab checks the order of the packets. (Apache: LearnerHandler, Learner.readPacket, writePacket.)
  */
 import type { Socket } from "node:net"
+import type { Sizes } from "../../base/sizes.ts"
 import { writerOf } from "../../store/wire/jute-writer.ts"
 import { type Arrival, packetStream } from "../../store/wire/packet-stream.ts"
 import { isSentBy, type PacketLimits, type PacketSender } from "../../store/wire/quorum-packet.ts"
@@ -18,6 +19,7 @@ export type ChannelOptions = {
   /** The role of the other side. */
   readonly from: PacketSender
   readonly limits: PacketLimits
+  readonly sizes?: Sizes | undefined
   /** Limit for the bytes that wait to be sent. The synchronization of a learner does not count. */
   readonly queueBytesMax: number
   /**
@@ -82,6 +84,7 @@ export const channelOver = ({
   socket,
   from,
   limits,
+  sizes,
   queueBytesMax,
   treeBytes,
   silenceMs,
@@ -89,7 +92,7 @@ export const channelOver = ({
   receive,
   ended,
 }: ChannelOptions): Channel => {
-  const stream = packetStream({ from, ...limits })
+  const stream = packetStream({ from, ...limits }, sizes?.wire)
   const speaker = from === "leader" ? "learner" : "leader"
   const traffic: Traffic = { establishedAtMs: Date.now(), packetsReceived: 0, packetsSent: 0, requests: 0 }
   let allowedMs = silenceMs

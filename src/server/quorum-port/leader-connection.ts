@@ -51,6 +51,7 @@ export const connectToLeader = ({ leader, address, settings, counters, id, on }:
       socket: connected,
       from: "leader",
       limits: settings.limits,
+      sizes: settings.sizes,
       queueBytesMax: settings.queueBytesMax,
       treeBytes: settings.treeBytes,
       silenceMs: synchronized ? settings.syncLimitMs : settings.initLimitMs,

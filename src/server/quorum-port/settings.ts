@@ -1,8 +1,10 @@
 /** Timeouts and limits of a quorum port. */
+import type { Sizes } from "../../base/sizes.ts"
 import { defaultLimits, type PacketLimits } from "../../store/wire/quorum-packet.ts"
 import type { PeerSecurity } from "../peer-security/peer-security.ts"
 
 export type Settings = {
+  readonly sizes?: Sizes
   /** True if the server listens on all addresses of the machine (`quorumListenOnAllIPs`). */
   readonly listenOnAllAddresses: boolean
   /** The number of attempts to listen on the port; 0 for no limit. */

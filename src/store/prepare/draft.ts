@@ -1,4 +1,5 @@
 /** A transaction that is being created from a request, and the settings that apply to it. */
+import type { Sizes } from "../../base/sizes.ts"
 import type { Zxid } from "../../base/zxid.ts"
 import type { WriteRequest } from "../request/request.ts"
 import type { ParsedAcl } from "../tree/acl-cache.ts"
@@ -50,6 +51,7 @@ export type PrepareSettings = AccessSettings & {
 /** The context of the current transaction. One draft is reused for all transactions. 64-bit numbers are two signed halves. */
 export type Draft = {
   readonly settings: PrepareSettings
+  readonly sizes: Sizes["prepare"]
   readonly outstanding: Outstanding
   /** The number of requests that exceeded a quota, by the first name of their path. */
   readonly quotaErrors: Map<string, number>

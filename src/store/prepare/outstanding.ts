@@ -187,11 +187,8 @@ export const attempt = (outstanding: Outstanding, make: () => boolean): void => 
   outstanding.digestLow = digestLow
 }
 
-/** The list of changes is compacted when it contains this number of applied changes. */
-const appliedMax = 1024
-
-/** Removes the changes of transactions up to this zxid, which are now applied to the tree. */
-export const removeApplied = (outstanding: Outstanding, zxidHigh: number, zxidLow: number): void => {
+/** Removes the changes of transactions up to this zxid, which are now applied to the tree. Compacts the list after `appliedMax` of them. */
+export const removeApplied = (outstanding: Outstanding, zxidHigh: number, zxidLow: number, appliedMax: number): void => {
   const { changes, latest } = outstanding
   while (outstanding.done < changes.length) {
     const oldest = changes[outstanding.done] as Change

@@ -1,4 +1,5 @@
 /** Creates transactions from requests, on the leader. (Apache: PrepRequestProcessor.) */
+import { type Sizes, usualSizes } from "../../base/sizes.ts"
 import type { Zxid } from "../../base/zxid.ts"
 import { errorCode } from "../request/error-code.ts"
 import type { Operation, WriteRequest } from "../request/request.ts"
@@ -190,24 +191,12 @@ const writeDigest = ({ writer, outstanding }: Draft): void => {
   writeHalves(writer, outstanding.digestHigh, outstanding.digestLow)
 }
 
-/**
- * The size of an array that contains several transactions, in bytes. Creating an array for each transaction would cost more than writing
- * the transaction.
- */
-const sharedBytes = 0x8000
-
-/**
- * The estimated size of a transaction without the node's data, in bytes. If the current array has less free space than this estimate plus
- * the data, a new array is created.
- */
-const transactionBytesMin = 0x800
-
-const bytesExpected = (request: SubmittedRequest["request"]): number =>
+const bytesExpected = (request: SubmittedRequest["request"], { transactionBytesMin }: Sizes["prepare"]): number =>
   "data" in request && request.data !== null ? request.data.length + transactionBytesMin : transactionBytesMin
 
 const begin = (draft: Draft, tree: Tree, { session, cxid, identities, request }: SubmittedRequest, zxid: Zxid, timeMs: number): void => {
-  const expected = bytesExpected(request)
-  if (draft.writer.at + expected > draft.writer.bytes.length) draft.writer = writerOf(Math.max(expected, sharedBytes))
+  const expected = bytesExpected(request, draft.sizes)
+  if (draft.writer.at + expected > draft.writer.bytes.length) draft.writer = writerOf(Math.max(expected, draft.sizes.sharedArrayBytes))
   const { writer } = draft
   const from = writer.at
   writeLong(writer, session)
@@ -227,11 +216,12 @@ const begin = (draft: Draft, tree: Tree, { session, cxid, identities, request }:
   beginChanges(draft.outstanding, tree)
 }
 
-const newDraft = (tree: Tree, settings: PrepareSettings, quotaErrors: Map<string, number>): Draft => ({
+const newDraft = (tree: Tree, settings: PrepareSettings, quotaErrors: Map<string, number>, sizes: Sizes["prepare"]): Draft => ({
   settings,
+  sizes,
   quotaErrors,
   outstanding: nothingOutstanding(),
-  writer: writerOf(sharedBytes),
+  writer: writerOf(sizes.sharedArrayBytes),
   from: 0,
   tree,
   session: 0n,
@@ -248,12 +238,17 @@ const newDraft = (tree: Tree, settings: PrepareSettings, quotaErrors: Map<string
  * Creates the preparation for a leader with this tree. The new preparation has no outstanding changes. It counts the requests that exceed a quota in
  * `quotaErrors`, by the first name of their path.
  */
-export const preparationOf = (tree: () => Tree, settings: PrepareSettings, quotaErrors = new Map<string, number>()): Preparation => {
+export const preparationOf = (
+  tree: () => Tree,
+  settings: PrepareSettings,
+  quotaErrors = new Map<string, number>(),
+  sizes = usualSizes.prepare,
+): Preparation => {
   let draft: Draft | undefined
   return {
     prepare: (submitted, zxid, timeMs) => {
       const now = tree()
-      draft ??= newDraft(now, settings, quotaErrors)
+      draft ??= newDraft(now, settings, quotaErrors, sizes)
       begin(draft, now, submitted, zxid, timeMs)
       const { request } = submitted
       if (request._tag === "refused") refuse(draft, request.err)
@@ -266,7 +261,7 @@ export const preparationOf = (tree: () => Tree, settings: PrepareSettings, quota
       return draft.writer.bytes.subarray(draft.from, draft.writer.at)
     },
     applied: ({ epoch, counter }) => {
-      if (draft !== undefined) removeApplied(draft.outstanding, epoch, counter)
+      if (draft !== undefined) removeApplied(draft.outstanding, epoch, counter, sizes.appliedMax)
     },
     forget: () => {
       draft = undefined

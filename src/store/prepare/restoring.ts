@@ -3,6 +3,7 @@
  * so that all servers, also those of Apache ZooKeeper, get the same tree. (Apache: ZooKeeperServer.restoreFromSnapshot replaces the tree of one
  * server.)
  */
+import { type Sizes, usualSizes } from "../../base/sizes.ts"
 import { opCode, type Operation } from "../request/request.ts"
 import type { RestoringRequest } from "../request/restoring.ts"
 import { type AclComparison, isEqualAcl } from "../tree/difference.ts"
@@ -14,11 +15,7 @@ import { unique } from "./access.ts"
 import { isBuiltIn, parentPath } from "./path.ts"
 
 /** The limits of one transaction. `txnBytesMax` is that of the servers. */
-export type RestoringLimits = { readonly txnBytesMax: number; readonly operationsMax?: number }
-
-/** Transactions with several operations stay below this length, so that they do not delay others. */
-const batchBytesMax = 2 ** 18
-const batchOperationsMax = 1000
+export type RestoringLimits = { readonly txnBytesMax: number; readonly sizes?: Sizes["prepare"]; readonly operationsMax?: number }
 
 /** An upper bound for the bytes of a change in a transaction. A character takes at most three. */
 const bytesOf = (change: Exclude<RestoringRequest, { readonly _tag: "multi" }> | Operation): number => {
@@ -160,11 +157,11 @@ export function* restoringRequests(
   current: Tree,
   backup: Tree,
   restored = new Set<string>(),
-  { txnBytesMax, operationsMax = batchOperationsMax }: RestoringLimits = { txnBytesMax: 2 * 0xf_ffff },
+  { txnBytesMax, sizes = usualSizes.prepare, operationsMax = sizes.restoredOperationsMax }: RestoringLimits = { txnBytesMax: 2 * 0xf_ffff },
 ): Generator<RestoringRequest, void, undefined> {
   let operations: Operation[] = []
   let bytes = 0
-  const bytesMax = Math.min(batchBytesMax, txnBytesMax)
+  const bytesMax = Math.min(sizes.restoredBytesMax, txnBytesMax)
   const exists = (path: string): boolean => findText(current, path) !== Row.none
   function* send(): Generator<RestoringRequest> {
     const [only] = operations

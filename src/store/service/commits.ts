@@ -86,7 +86,7 @@ export const answerCommit = (
 ): void => {
   const { bytes, row } = applied
   const { body } = applied.txn
-  const writer = beginReply(tree, xid, body.type === txnType.error ? body.err : errorCode.ok)
+  const writer = beginReply(context, tree, xid, body.type === txnType.error ? body.err : errorCode.ok)
   switch (body.type) {
     case txnType.create:
       writePath(writer, bytes, body)

@@ -10,13 +10,21 @@ import { heapExceeds } from "../tree/limits.ts"
 import * as Jute from "../wire/jute.ts"
 import { writeBuffer } from "../wire/jute-writer.ts"
 import type { SessionTimeout } from "../wire/quorum-packet-data.ts"
-import { beginFrame, type Connection } from "./connection.ts"
+import type { Connection } from "./connection.ts"
 import type { SaslAnswer } from "./dependencies.ts"
 import { leaseMsOf } from "./gate.ts"
 import { afterCommit } from "./leases.ts"
 import { recordMove } from "./ordering.ts"
 import { requestSession } from "./requests.ts"
-import { beginBareReply, closeConnection, continueReading, ordersTransactions, send, type ServiceContext } from "./service-context.ts"
+import {
+  beginFrame,
+  beginBareReply,
+  closeConnection,
+  continueReading,
+  ordersTransactions,
+  send,
+  type ServiceContext,
+} from "./service-context.ts"
 import type { Owner } from "./session-registry.ts"
 import { sendWithheldEvents } from "./watching.ts"
 
@@ -50,7 +58,7 @@ const noPassword = new Uint8Array(16)
 
 const respond = (context: ServiceContext, connection: Connection, sessionId: bigint, timeOut: number, passwd: Uint8Array): void => {
   const readOnly = connection.readOnly === undefined ? undefined : context.mode === "read-only"
-  writeConnectResponse(beginFrame(), { protocolVersion: 0, timeOut, sessionId, passwd, readOnly })
+  writeConnectResponse(beginFrame(context), { protocolVersion: 0, timeOut, sessionId, passwd, readOnly })
   send(context, connection)
 }
 
@@ -240,7 +248,7 @@ export const authenticate = (context: ServiceContext, connection: Connection, xi
   // An error in the reply would end the client's session.
   if (proven === "wrong ensemble") return rejectClient(context, connection, "the client expects another ensemble")
   const isAccepted = proven !== undefined && addIdentities(context, connection, proven)
-  beginBareReply(xid, isAccepted ? errorCode.ok : errorCode.authFailed)
+  beginBareReply(context, xid, isAccepted ? errorCode.ok : errorCode.authFailed)
   send(context, connection)
   if (!isAccepted) rejectClient(context, connection, "its scheme is not enabled, or its credentials are not accepted")
 }
@@ -250,7 +258,7 @@ const answerSasl = (context: ServiceContext, connection: Connection, xid: number
   if (typeof answer !== "string" && "interrupted" in answer)
     return closeConnection(context, connection, "login_interrupted", answer.interrupted)
   const isAccepted = typeof answer !== "string" && addIdentities(context, connection, answer.identities)
-  writeBuffer(beginBareReply(xid, isAccepted ? errorCode.ok : errorCode.authFailed), isAccepted ? answer.token : null)
+  writeBuffer(beginBareReply(context, xid, isAccepted ? errorCode.ok : errorCode.authFailed), isAccepted ? answer.token : null)
   send(context, connection)
   if (!isAccepted) rejectClient(context, connection, typeof answer === "string" ? answer : "it has too many identities")
 }

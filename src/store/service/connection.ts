@@ -1,9 +1,9 @@
 /** The state of one client connection: session, identities, unanswered requests. (Apache: ServerCnxn, CommitProcessor's queues.) */
+import { usualSizes } from "../../base/sizes.ts"
 import * as Zxid from "../../base/zxid.ts"
 import type { Identity } from "../prepare/access.ts"
 import type { ConnectRequest } from "../request/connect.ts"
 import { type Reader, readerOf, rewind } from "../wire/jute.ts"
-import { type Writer, clear, writeInt, writerOf, writtenView } from "../wire/jute-writer.ts"
 import type { Withheld } from "./gate.ts"
 import { type ConnectionStats, noLatency } from "./statistics.ts"
 import type { ClientTransport, SaslExchange } from "./dependencies.ts"
@@ -119,14 +119,11 @@ export const readerOfCopy = ({ copy, from, bytes }: Pending): Reader => {
 /** True if every request is answered. */
 export const isIdle = ({ pending, pendingFrom }: Connection): boolean => pendingFrom === pending.length
 
-/** The least number of answered requests for which the others are copied to a new array. */
-const answeredMin = 1024
-
 /**
  * Removes the oldest unanswered request. This takes constant time on average, because the other requests are copied only when at
  * least half of the array is unused.
  */
-export const shiftPending = (connection: Connection): void => {
+export const shiftPending = (connection: Connection, { answeredMin } = usualSizes.service): void => {
   connection.pendingFrom += 1
   if (connection.pendingFrom === connection.pending.length) {
     connection.pending = []
@@ -135,29 +132,4 @@ export const shiftPending = (connection: Connection): void => {
     connection.pending = connection.pending.slice(connection.pendingFrom)
     connection.pendingFrom = 0
   }
-}
-
-const lengthBytes = 4
-
-const frameBytes = 4096
-
-/** The maximum size of the buffer that is kept for the next frame, in bytes. A larger buffer is replaced. */
-const frameBytesKept = 4 * 1024 * 1024
-
-/** The buffer for all frames to clients, which are written one after the other. */
-const frame = writerOf(frameBytes)
-
-/** Starts a frame. Write its fields into the returned writer. */
-export const beginFrame = (): Writer => {
-  if (frame.bytes.length > frameBytesKept) Object.assign(frame, writerOf(frameBytes))
-  clear(frame)
-  writeInt(frame, 0)
-  return frame
-}
-
-/** Fills in the length prefix of the frame that was started last. The result is valid until the next frame begins. */
-export const endFrame = (): Uint8Array => {
-  const bytes = writtenView(frame)
-  frame.view.setInt32(0, bytes.length - lengthBytes)
-  return bytes
 }

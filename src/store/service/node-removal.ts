@@ -9,9 +9,6 @@ import { ordersTransactions, type ServiceContext } from "./service-context.ts"
 
 const minuteMs = 60_000
 
-/** The maximum number of nodes to check in one tick, because a tree can have millions. */
-const rowsMax = 50_000
-
 /**
  * Creates a function to be called at every tick. It starts a search at each check interval, and deletes no more nodes than
  * `perMinuteMax` allows.
@@ -34,7 +31,7 @@ export const containerRemoval = (context: ServiceContext): (() => void) => {
     }
     if (from === undefined || pathsMax === 0) return
     const age = { nowMs: context.dependencies.wallClockMs(), neverUsedMs }
-    const { paths, next } = removableNodes(context.dependencies.tree(), age, { from, rowsMax, pathsMax })
+    const { paths, next } = removableNodes(context.dependencies.tree(), age, { from, rowsMax: context.sizes.searchedRowsMax, pathsMax })
     from = next
     pathsMax -= paths.length
     for (const path of paths)

@@ -28,7 +28,7 @@ import { addWatch, setWatches } from "./watching.ts"
 
 /** Sends a response that consists only of a header. */
 const answerError = (context: ServiceContext, connection: Connection, tree: Tree, xid: number, err: number): void => {
-  beginReply(tree, xid, err)
+  beginReply(context, tree, xid, err)
   send(context, connection)
 }
 
@@ -93,7 +93,7 @@ const answerPathRead = (
     return answerError(context, connection, tree, xid, errorCode.noNode)
   }
   const { answerBytesMax, prepare } = context.settings
-  const writer = beginReply(tree, xid)
+  const writer = beginReply(context, tree, xid)
   const begin = writer.at
   writeNode(writer, tree, row, type, answerBytesMax)
   if (writer.at > answerBytesMax) {
@@ -232,7 +232,7 @@ export const answerRead = (
   if (isPathRead(type)) return answerPathRead(context, connection, tree, xid, type, reader)
   const request = readRequest(reader, type)
   if (request === undefined || Jute.isMalformed(request)) return answerError(context, connection, tree, xid, errorCode.marshallingError)
-  const err = writeRead(context, connection, tree, request as ReadRequest, () => beginReply(tree, xid))
+  const err = writeRead(context, connection, tree, request as ReadRequest, () => beginReply(context, tree, xid))
   if (err !== errorCode.ok) return answerError(context, connection, tree, xid, err)
   send(context, connection)
 }

@@ -7,12 +7,12 @@ import { create2Parts, noParts, readRequest } from "../request/reading.ts"
 import { writeReplyHeader } from "../request/reply.ts"
 import { opCode } from "../request/request.ts"
 import * as Jute from "../wire/jute.ts"
-import { type Reader, readerOf, rewind } from "../wire/jute.ts"
-import { writeBytes, writerOf } from "../wire/jute-writer.ts"
-import { beginFrame, type Connection, firstPending, isIdle, type Pending, readerOfCopy, shiftPending } from "./connection.ts"
+import { writeBytes } from "../wire/jute-writer.ts"
+import { type Connection, firstPending, isIdle, type Pending, readerOfCopy, shiftPending } from "./connection.ts"
 import { createsEphemeral, orderRequest, parseWrite, writes } from "./ordering.ts"
 import { answerRead } from "./reads.ts"
 import {
+  beginFrame,
   addOutstanding,
   beginReply,
   closeConnection,
@@ -23,37 +23,6 @@ import {
   send,
   type ServiceContext,
 } from "./service-context.ts"
-
-// Copies of requests that wait for their turn. The buffer in which a request arrives is reused for the next data. Many copies share a block
-// with one reader, because an array and a reader for each request would cost more than the answer to a read.
-
-const blockBytes = 16 * 1024
-
-/** A larger request gets an array of its own, so that a block has many requests. */
-const sharedMax = 1024
-
-/** Copies the rest of a request. Returns the reader of the block, at the start of the copy. Its next use moves it. */
-export type CopyRequest = (request: Reader) => Reader
-
-/** Creates a function that copies requests. `lengthMax` is the limit of strings and buffers in them. */
-export const requestCopies = (lengthMax: number): CopyRequest => {
-  let block = writerOf(blockBytes)
-  let reader = readerOf(block.bytes, 0, 0, lengthMax)
-  return ({ bytes, at, end }) => {
-    const size = end - at
-    if (size > sharedMax) return readerOf(bytes.slice(at, end), 0, size, lengthMax)
-    if (block.at + size > blockBytes) {
-      block = writerOf(blockBytes)
-      reader = readerOf(block.bytes, 0, 0, lengthMax)
-    }
-    const from = block.at
-    writeBytes(block, bytes, at, end)
-    rewind(reader, from, block.at)
-    return reader
-  }
-}
-
-// The queue of each connection.
 
 const reads: ReadonlySet<number> = new Set([
   opCode.exists,
@@ -110,7 +79,7 @@ const enqueue = (context: ServiceContext, connection: Connection, pending: Pendi
 
 /** Removes the oldest request of a connection from the queue, to answer it. */
 export const dequeue = (context: ServiceContext, connection: Connection, oldest: Pending): void => {
-  shiftPending(connection)
+  shiftPending(connection, context.sizes)
   connection.stats.outstanding -= 1
   removeOutstanding(context, oldest)
   resumeReading(context)
@@ -176,13 +145,13 @@ export const repeatRequests = (context: ServiceContext, connection: Connection):
 /** Ends a local session, which needs no transaction. */
 const closeLocal = (context: ServiceContext, connection: Connection, xid: number): void => {
   context.sessions.endLocal(connection.session)
-  beginReply(context.dependencies.tree(), xid)
+  beginReply(context, context.dependencies.tree(), xid)
   send(context, connection)
   closeConnection(context, connection, "client_closed_session")
 }
 
 const answerPing = (context: ServiceContext, connection: Connection, xid: number): void => {
-  beginReply(context.dependencies.tree(), xid)
+  beginReply(context, context.dependencies.tree(), xid)
   send(context, connection)
   connection.stats.lastResponseAtMs = context.dependencies.wallClockMs()
 }
@@ -218,13 +187,13 @@ const answerRequest = (
     const { at, end } = reader
     const request = readRequest(reader, type)
     const isValid = request !== undefined && !Jute.isMalformed(request)
-    const writer = beginReply(tree, xid, isValid ? errorCode.ok : errorCode.marshallingError)
+    const writer = beginReply(context, tree, xid, isValid ? errorCode.ok : errorCode.marshallingError)
     // The response repeats the path of the request. The node need not exist.
     if (isValid) writeBytes(writer, reader.bytes, at, end)
     send(context, connection)
   } else if (reads.has(type)) answerRead(context, connection, tree, xid, type, reader)
   else {
-    beginReply(tree, xid, context.mode === "read-only" ? errorCode.notReadOnly : errorCode.ephemeralOnLocalSession)
+    beginReply(context, tree, xid, context.mode === "read-only" ? errorCode.notReadOnly : errorCode.ephemeralOnLocalSession)
     send(context, connection)
   }
   countAnswer(context, connection, tree, xid, receivedAtMs, false)
@@ -257,7 +226,7 @@ export const receiveRequest = (
   const waitsFor = waitConditionOf(context, connection, type)
   if (waitsFor === undefined) {
     // The zxid -1 means that nothing was done. (Apache: UnimplementedRequestProcessor.)
-    writeReplyHeader(beginFrame(), xid, -1, -1, errorCode.unimplemented)
+    writeReplyHeader(beginFrame(context), xid, -1, -1, errorCode.unimplemented)
     send(context, connection)
     return closeConnection(context, connection, "unknown_operation")
   }

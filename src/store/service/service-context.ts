@@ -1,4 +1,5 @@
 /** State and functions that all parts of the service share. */
+import type { Sizes } from "../../base/sizes.ts"
 import type { Zxid } from "../../base/zxid.ts"
 import type { Preparation } from "../prepare/prepare.ts"
 import type { Tree } from "../tree/tree.ts"
@@ -6,20 +7,21 @@ import type { Gate } from "./gate.ts"
 import type { Hold } from "./holding.ts"
 import type { Leases } from "./leases.ts"
 import type { MemberChange } from "./ordering.ts"
-import type { CopyRequest } from "./requests.ts"
+import type { CopyRequest } from "./request-copies.ts"
 import type { Watches } from "./watch/watches.ts"
-import { beginFrame, type Connection, endFrame, type Pending } from "./connection.ts"
+import type { Connection, Pending } from "./connection.ts"
 import { type Counters, countLatency, countResponse, type Mode } from "./statistics.ts"
 import type { SessionRegistry } from "./session-registry.ts"
 import type { ServiceDependencies, Settings } from "./dependencies.ts"
 import type { Throttle } from "./throttle.ts"
 import { writeReplyHeader } from "../request/reply.ts"
-import type { Writer } from "../wire/jute-writer.ts"
+import { clear, writeInt, type Writer, writerOf, writtenView } from "../wire/jute-writer.ts"
 
 /** The state of the service. */
 export type ServiceContext = {
   readonly throttle: Throttle
   readonly settings: Settings
+  readonly sizes: Sizes["service"]
   readonly dependencies: ServiceDependencies
   /** Undefined while no clients are served. */
   mode: Mode | undefined
@@ -41,6 +43,8 @@ export type ServiceContext = {
   readonly sessions: SessionRegistry
   readonly preparation: Preparation
   readonly copyRequest: CopyRequest
+  /** The buffer for all frames to clients, which are written one after the other. */
+  frame: Writer
   /** The number of unanswered requests on all connections. */
   outstanding: number
   /** The total size of the unanswered requests on all connections, in bytes. */
@@ -98,16 +102,13 @@ export const removeOutstanding = (context: ServiceContext, { bytes }: Pending): 
   context.outstandingBytes -= bytes
 }
 
-/** The server stops reading a connection while this many bytes of its output are withheld. */
-export const withheldBytesPaused = 65_536
-
 /** Reads a connection again, unless another reason against it remains. */
 export const continueReading = (
-  { hold, isStopping }: ServiceContext,
+  { hold, isStopping, sizes }: ServiceContext,
   { phase, paused, awaitsLogin, withheld, transport }: Connection,
 ): void => {
   if (awaitsLogin || isStopping) return
-  if (phase === "open" && hold === undefined && !paused && (withheld?.bytes ?? 0) < withheldBytesPaused) transport.resume()
+  if (phase === "open" && hold === undefined && !paused && (withheld?.bytes ?? 0) < sizes.withheldBytesPaused) transport.resume()
 }
 
 /** Resumes the paused connections once the unanswered requests are below half of the limits. */
@@ -185,16 +186,25 @@ export const closeConnection = (context: ServiceContext, connection: Connection,
   connection.transport.close(reason, why)
 }
 
+/** Starts a frame. Write its fields into the returned writer. */
+export const beginFrame = (context: ServiceContext): Writer => {
+  if (context.frame.bytes.length > context.sizes.keptFrameBytes) context.frame = writerOf(context.sizes.firstFrameBytes)
+  const { frame } = context
+  clear(frame)
+  writeInt(frame, 0)
+  return frame
+}
+
 /** Starts a response with the tree's last zxid in its header. Write the body into the returned writer. */
-export const beginReply = (tree: Tree, xid: number, err = 0): Writer => {
-  const writer = beginFrame()
+export const beginReply = (context: ServiceContext, tree: Tree, xid: number, err = 0): Writer => {
+  const writer = beginFrame(context)
   writeReplyHeader(writer, xid, tree.zxidHigh, tree.zxidLow, err)
   return writer
 }
 
 /** Starts a response to auth or sasl, which has zxid 0. */
-export const beginBareReply = (xid: number, err: number): Writer => {
-  const writer = beginFrame()
+export const beginBareReply = (context: ServiceContext, xid: number, err: number): Writer => {
+  const writer = beginFrame(context)
   writeReplyHeader(writer, xid, 0, 0, err)
   return writer
 }
@@ -204,8 +214,9 @@ const lengthBytes = 4
 
 /** Sends the frame that was started last. `isAnswer` is false for a watch event. */
 export const send = (context: ServiceContext, connection: Connection, isAnswer = true): void => {
-  const frame = endFrame()
+  const frame = writtenView(context.frame)
   const bytes = frame.length
+  context.frame.view.setInt32(0, bytes - lengthBytes)
   connection.stats.sent += 1
   context.gate.send(connection, frame, isAnswer)
   context.counters.sent += 1

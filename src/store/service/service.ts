@@ -6,12 +6,15 @@
  *     frame ──► read ────────────────────────────► response
  *           └─► write ──► propose or forward … applied ──► watch events, response, reads queued behind the write
  */
+import { usualSizes } from "../../base/sizes.ts"
 import * as Zxid from "../../base/zxid.ts"
 import { preparationOf } from "../prepare/prepare.ts"
 import { opCode, restoreOp } from "../request/request.ts"
 import { adoptTtlNodesOf353 } from "../tree/owner.ts"
+import { writerOf } from "../wire/jute-writer.ts"
 import { containerRemoval, ownerlessRemoval } from "./node-removal.ts"
-import { answerReady, dequeue, receivePing, receiveRequest, requestCopies } from "./requests.ts"
+import { answerReady, dequeue, receivePing, receiveRequest } from "./requests.ts"
+import { requestCopies } from "./request-copies.ts"
 import { countChanges, type Mode, noCounters, type ServiceStatus, serviceStatusOf, shortNames } from "./statistics.ts"
 import { errorCode } from "../request/error-code.ts"
 import type { RestoringRequest } from "../request/restoring.ts"
@@ -51,7 +54,6 @@ import {
   ordersTransactions,
   type ServiceContext,
   send,
-  withheldBytesPaused,
 } from "./service-context.ts"
 import { sessionRegistryOf } from "./session-registry.ts"
 import type { ClientTransport, ServiceDependencies, Settings } from "./dependencies.ts"
@@ -149,11 +151,16 @@ const endRole = (context: ServiceContext): void => {
 }
 
 /** Creates a service that does not serve clients yet. */
-export const serviceOf = (settings: Settings, dependencies: ServiceDependencies): Service => {
-  const counters = noCounters()
+export const serviceOf = (
+  settings: Settings,
+  dependencies: ServiceDependencies,
+  { service: sizes, prepare: prepareSizes } = usualSizes,
+): Service => {
+  const counters = noCounters(sizes)
   const context: ServiceContext = {
     throttle: throttleOf(settings.throttle, settings.serverId),
     settings,
+    sizes,
     dependencies,
     mode: undefined,
     epoch: 0,
@@ -166,7 +173,7 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
       confirm: (done) => confirmRenewals(context, done),
       changed: (connection, totalBytes) => {
         if (connection.withheld === undefined) return continueReading(context, connection)
-        if (connection.withheld.bytes < withheldBytesPaused) return
+        if (connection.withheld.bytes < sizes.withheldBytesPaused) return
         if (totalBytes > withheldBytesMax) closeConnection(context, connection, "too_much_withheld")
         else connection.transport.pause()
       },
@@ -176,9 +183,10 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
     bySession: new Map(),
     watches: watchesOf<Connection>(),
     counters,
-    sessions: sessionRegistryOf(settings, dependencies.wallClockMs),
-    preparation: preparationOf(dependencies.tree, settings.prepare, counters.quotaErrors),
-    copyRequest: requestCopies(settings.lengthMax),
+    sessions: sessionRegistryOf(settings, dependencies.wallClockMs, sizes),
+    preparation: preparationOf(dependencies.tree, settings.prepare, counters.quotaErrors, prepareSizes),
+    copyRequest: requestCopies(settings.lengthMax, sizes),
+    frame: writerOf(sizes.firstFrameBytes),
     outstanding: 0,
     outstandingBytes: 0,
     abandoned: new Map(),
@@ -214,7 +222,7 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies)
     if (type === opCode.auth) return authenticate(context, connection, xid, reader)
     if (type === opCode.sasl) return authenticateSasl(context, connection, xid, reader)
     if (!isAdmitted(context, connection)) {
-      beginReply(dependencies.tree(), xid, errorCode.sessionClosedRequireSaslAuth)
+      beginReply(context, dependencies.tree(), xid, errorCode.sessionClosedRequireSaslAuth)
       send(context, connection)
       return closeConnection(context, connection, "authentication_required")
     }

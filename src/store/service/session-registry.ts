@@ -3,6 +3,7 @@
  * leader. Every server expires its own local sessions. (Apache: SessionTrackerImpl, LeaderSessionTracker, LearnerSessionTracker,
  * UpgradeableSessionTracker.)
  */
+import { usualSizes } from "../../base/sizes.ts"
 import { errorCode } from "../request/error-code.ts"
 import type { SessionTimeout } from "../wire/quorum-packet-data.ts"
 import type { Settings } from "./dependencies.ts"
@@ -222,13 +223,11 @@ export type SessionRegistry = {
   readonly localTracker: () => Tracker
 }
 
-/** The least time for which ended sessions are remembered. A learner that hangs for longer has lost its leader, with all its requests. */
-const rememberedMinMs = 60_000
-
 /** Creates an empty registry. */
 export const sessionRegistryOf = (
   { serverId, tickTimeMs, localSessions, maxSessionTimeoutMs }: Settings,
   wallClockMs: () => number,
+  { endedSessionsMsMin } = usualSizes.service,
 ): SessionRegistry => {
   let global = trackerOf(tickTimeMs)
   let local = trackerOf(tickTimeMs)
@@ -237,7 +236,7 @@ export const sessionRegistryOf = (
   /** The sessions in the tree. The map changes as transactions are applied. */
   let applied: ReadonlyMap<bigint, number> = new Map()
   let touched = new Map<bigint, number>()
-  const rememberedMs = Math.max(maxSessionTimeoutMs, rememberedMinMs)
+  const rememberedMs = Math.max(maxSessionTimeoutMs, endedSessionsMsMin)
   /**
    * The global sessions that have ended recently. A request that a learner has delayed can arrive after the end of its session. With local
    * sessions, the leader would take it for the request of a local one. (Apache's leaders do.)

@@ -2,6 +2,7 @@
  * Counters of the service and its connections, shown by srvr, stat, cons and mntr. (Apache: ServerStats, ServerCnxn.)
  * Times are in milliseconds; wall-clock times count from 1970.
  */
+import { type Sizes, usualSizes } from "../../base/sizes.ts"
 import { opCode } from "../request/request.ts"
 import { txnType } from "../tree/txn.ts"
 import { type Body, emptyBody, locateSub } from "../tree/txn-layout.ts"
@@ -29,7 +30,7 @@ export type Latency = {
 type ChildTraffic = { readonly name: Uint8Array; readonly sizes: Latency }
 
 /** The sizes of reads or changes by child of the root. `byHash` has the last used child for each hash of a name. */
-type Traffic = { readonly byName: Map<string, ChildTraffic>; readonly byHash: (ChildTraffic | undefined)[] }
+type Traffic = { readonly childrenMax: number; readonly byName: Map<string, ChildTraffic>; readonly byHash: (ChildTraffic | undefined)[] }
 
 /** The statistics of one client connection. */
 export type ConnectionStats = {
@@ -120,25 +121,26 @@ export const countResponse = (counters: Counters, bytes: number): void => {
   if (bytes > counters.maxResponseBytes) counters.maxResponseBytes = bytes
 }
 
-/** The number of response times kept for percentiles. */
-const recentMax = 1024
-
 /** The number of different hashes of names; a power of two. */
 const hashes = 256
 
-const noTraffic = (): Traffic => ({ byName: new Map(), byHash: Array.from({ length: hashes }, () => undefined) })
+const noTraffic = (childrenMax: number): Traffic => ({
+  childrenMax,
+  byName: new Map(),
+  byHash: Array.from({ length: hashes }, () => undefined),
+})
 
 /** Creates the counters of a server that has not received anything yet. */
-export const noCounters = (): Counters => ({
+export const noCounters = ({ latenciesMax, countedChildrenMax } = usualSizes.service): Counters => ({
   received: 0,
   sent: 0,
   latency: noLatency(),
-  readLatency: noLatency(recentMax),
-  updateLatency: noLatency(recentMax),
+  readLatency: noLatency(latenciesMax),
+  updateLatency: noLatency(latenciesMax),
   closed: new Map(),
   quotaErrors: new Map(),
-  readTraffic: noTraffic(),
-  writeTraffic: noTraffic(),
+  readTraffic: noTraffic(countedChildrenMax),
+  writeTraffic: noTraffic(countedChildrenMax),
   requests: 0,
   connectRequests: 0,
   resumeRequests: 0,
@@ -156,11 +158,11 @@ export const noCounters = (): Counters => ({
 })
 
 /** Resets all counters except the numbers of closed connections, and the sizes by child of the root. */
-const resetCounters = (counters: Counters): void => {
+const resetCounters = (counters: Counters, sizes: Sizes["service"]): void => {
   const { closed, quotaErrors, latency, readLatency, updateLatency, readTraffic, writeTraffic } = counters
   for (const name of quotaErrors.keys()) quotaErrors.set(name, 0)
   for (const one of [latency, readLatency, updateLatency]) resetLatency(one)
-  Object.assign(counters, noCounters(), { closed, quotaErrors, latency, readLatency, updateLatency, readTraffic, writeTraffic })
+  Object.assign(counters, noCounters(sizes), { closed, quotaErrors, latency, readLatency, updateLatency, readTraffic, writeTraffic })
 }
 
 /** The status of a running service. Functions that return an array create a new one at each call. */
@@ -199,9 +201,6 @@ export type ServiceStatus = {
 
 // The sizes of reads and changes by child of the root. (Apache: DataTree.updateReadStat, updateWriteStat.)
 
-/** Later children are not counted, because an application can create any number of them. */
-const childrenMax = 1000
-
 /** Children with longer names are not counted. A name stays in memory after its node is deleted, and `mntr` repeats it in ten lines. */
 const nameBytesMax = 255
 
@@ -226,7 +225,7 @@ export const countTraffic = (traffic: Traffic, bytes: Uint8Array, from: number, 
     if (typeof name !== "string") return
     child = traffic.byName.get(name)
     if (child === undefined) {
-      if (traffic.byName.size >= childrenMax) return
+      if (traffic.byName.size >= traffic.childrenMax) return
       child = { name: bytes.slice(from + 1, end), sizes: noLatency() }
       traffic.byName.set(name, child)
     }
@@ -315,7 +314,7 @@ export const serviceStatusOf = (context: ServiceContext): ServiceStatus => ({
   *watchesByPath() {
     for (const [path, watchers] of context.watches.byPath()) yield [path, watchers.map(({ session }) => session)]
   },
-  resetCounters: () => resetCounters(context.counters),
+  resetCounters: () => resetCounters(context.counters, context.sizes),
   resetConnections: () => {
     for (const { stats } of context.connections) {
       stats.received = 0

@@ -12,8 +12,8 @@ import { findText } from "../tree/reading.ts"
 import * as Row from "../tree/row.ts"
 import type { Tree } from "../tree/tree.ts"
 import type { Layout } from "../tree/txn-layout.ts"
-import { beginFrame, type Connection } from "./connection.ts"
-import { closeConnection, type ServiceContext, send } from "./service-context.ts"
+import type { Connection } from "./connection.ts"
+import { beginFrame, closeConnection, type ServiceContext, send } from "./service-context.ts"
 
 /** KeeperState.SyncConnected, the only state in events from a server. */
 const connected = 3
@@ -23,7 +23,7 @@ const eventXid = -1
 
 /** Sends an event. The zxid is that of the transaction that caused it, or -1 (both halves) if it is unknown. */
 const sendEvent = (context: ServiceContext, connection: Connection, type: number, path: string, zxidHigh = -1, zxidLow = -1): void => {
-  const writer = beginFrame()
+  const writer = beginFrame(context)
   writeReplyHeader(writer, eventXid, zxidHigh, zxidLow, 0)
   writeWatchEvent(writer, { type, state: connected, path })
   send(context, connection, false)

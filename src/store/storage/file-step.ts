@@ -5,6 +5,7 @@
  * The order of the steps relies on these assumptions: a sector of 512 bytes is written completely or not at all; a rename is atomic; fdatasync makes the
  * content and the size of a file durable, and the sync of a folder the names in it; and killing the process does not interrupt a write of eight bytes.
  */
+import type { Sizes } from "../../base/sizes.ts"
 
 /** The two data folders of a server: version-2 of dataDir and of dataLogDir. They can be the same folder. */
 export type Folder = "data" | "log"
@@ -48,14 +49,16 @@ export const rename = (file: FileName, to: string): FileStep => ({ _tag: "Rename
 export const unlink = (file: FileName): FileStep => ({ _tag: "Unlink", file })
 export const syncDirectory = (folder: Folder): FileStep => ({ _tag: "SyncDirectory", folder })
 
-/** A large file is synced each time that it has grown by this number of bytes. */
-const syncedPartBytes = 4 * 1024 * 1024
-
 /**
  * Writes the next part of a large file, and syncs the file regularly. While the disk flushes a whole snapshot at once, clients would wait for
  * the logs of all servers on this disk.
  */
-export const writePart = (file: FileName, offset: number, bytes: Uint8Array): readonly FileStep[] => {
+export const writePart = (
+  file: FileName,
+  offset: number,
+  bytes: Uint8Array,
+  { syncedPartBytes }: Sizes["storage"],
+): readonly FileStep[] => {
   const isDue = Math.floor(offset / syncedPartBytes) < Math.floor((offset + bytes.length) / syncedPartBytes)
   return isDue ? [writeAt(file, offset, bytes), datasync(file)] : [writeAt(file, offset, bytes)]
 }

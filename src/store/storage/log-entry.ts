@@ -131,14 +131,13 @@ export const zxidOf = (txn: Uint8Array): Zxid => {
 export const zxidHighAt = (view: DataView, txn: number): number => view.getInt32(txn + zxidAt)
 export const zxidLowAt = (view: DataView, txn: number): number => view.getUint32(txn + zxidAt + 4)
 
-// The order of transactions in a log: counters are consecutive within an epoch, and each epoch begins with `firstCounter`. (Property: NoGaps.)
-
 /**
  * True if `after` can directly follow `before` in a log. Epochs can be skipped, because an epoch without transactions is
- * not in the log. `before` can also be the zxid of a snapshot, whose counter is 0 if its epoch had no transaction yet.
+ * not in the log. `before` can also be the zxid of a snapshot, whose counter is 0 if its epoch had no transaction yet. Each epoch begins
+ * with the counter `first`. (Property: NoGaps.)
  */
-export const adjacent = (before: Zxid, after: Zxid): boolean =>
-  after.epoch === before.epoch ? after.counter === before.counter + 1 : after.epoch > before.epoch && after.counter === firstCounter
+export const adjacent = (before: Zxid, after: Zxid, first = firstCounter): boolean =>
+  after.epoch === before.epoch ? after.counter === before.counter + 1 : after.epoch > before.epoch && after.counter === first
 
 /** True if `after` has the next counter of the same epoch. Then no transaction can be missing between them. */
 export const isNextInEpoch = (before: Zxid, after: Zxid): boolean => after.epoch === before.epoch && after.counter === before.counter + 1

@@ -318,9 +318,11 @@ class Search {
   skipped: Zxid.Zxid | undefined
   readonly #links = new Map<LogName, number>()
   readonly #label: Zxid.Zxid
+  readonly #firstCounter: number
   readonly #hash = txnHasher()
 
-  constructor(label: Zxid.Zxid) {
+  constructor(label: Zxid.Zxid, firstCounter: number) {
+    this.#firstCounter = firstCounter
     this.#label = label
   }
 
@@ -368,7 +370,7 @@ class Search {
   /** True if a run can directly follow the transaction `last`. */
   #follows(last: Zxid.Zxid, run: Run): boolean {
     const link = Zxid.equal(firstOf(run), run.log.zxid) ? (this.#links.get(run.log) ?? 0) : 0
-    return adjacent(last, firstOf(run)) && (link === 0 || Zxid.isMarker(last) || link === linkOf(last))
+    return adjacent(last, firstOf(run), this.#firstCounter) && (link === 0 || Zxid.isMarker(last) || link === linkOf(last))
   }
 
   /**
@@ -437,7 +439,11 @@ const visitsOf = (needed: readonly LogName[], runs: readonly Run[]): readonly Lo
 type Obstacle = { readonly log: LogName; readonly what: string; readonly remedy: string }
 
 /** Finds the order of the transactions after `label`, the zxid of a snapshot. */
-export function* orderOf({ logs, until, appliesSkipped = false }: Logs, label: Zxid.Zxid): FileReading<LogOrder | Obstacle> {
+export function* orderOf(
+  { logs, until, appliesSkipped = false }: Logs,
+  label: Zxid.Zxid,
+  firstCounter = Zxid.firstCounter,
+): FileReading<LogOrder | Obstacle> {
   const candidates = logsAfter(label, logs)
   const isNeeded = ({ zxid }: LogName): boolean => until === undefined || Zxid.compare(zxid, until) <= 0
   const needed = candidates.filter(isNeeded)
@@ -460,7 +466,7 @@ export function* orderOf({ logs, until, appliesSkipped = false }: Logs, label: Z
   }
   if (areOrdered && renamed.length === 0) return ordered
 
-  const search = new Search(label)
+  const search = new Search(label, firstCounter)
   // An unreadable log can contain the newest transactions, also if its name is low. Without this error, the server would start without them.
   const obstacle = (log: LogName, what: string): Obstacle => ({ log, what, remedy: "repair the disk" })
   for (const log of needed) {

@@ -3,6 +3,7 @@
  * writes all of them with one write and one fdatasync.
  */
 import { assert } from "../../base/assert.ts"
+import { type Sizes, usualSizes } from "../../base/sizes.ts"
 import * as Zxid from "../../base/zxid.ts"
 import { logName } from "./directory.ts"
 import { create, datasync, type FileName, type FileStep, inLog, syncDirectory, writeAt } from "./file-step.ts"
@@ -28,17 +29,8 @@ export const paddedSize = (position: number, size: number, preallocBytes: number
   return grown - (grown % preallocBytes)
 }
 
-/**
- * Preallocation only sets the size of the file. The file system allocates a block when it is first written, which slows down that
- * sync. So a small flush that reaches the next range of this many bytes fills the rest of it with zeros, and later flushes only overwrite.
- */
-const filledRangeBytes = 65_536
-
-/** Larger flushes need new blocks all the time, and the zeros would only double their bytes. */
-const fillingFlushBytes = 2048
-
 /** The end of a write of the entries from `from` up to `to`, with the zeros after them. `size` is the preallocated size of the file. */
-const filledEnd = (from: number, to: number, size: number): number => {
+const filledEnd = (from: number, to: number, size: number, { filledRangeBytes, fillingFlushBytes }: Sizes["storage"]): number => {
   const rangeEnd = Math.ceil(to / filledRangeBytes) * filledRangeBytes
   return to - from <= fillingFlushBytes && from <= rangeEnd - filledRangeBytes ? Math.max(to, Math.min(size, rangeEnd)) : to
 }
@@ -69,6 +61,7 @@ type OpenLog = {
 /** The state of the writer. */
 export type LogWriter = {
   readonly settings: LogSettings
+  readonly sizes: Sizes
   /** The file of the last flush. Undefined after a start, a roll or a truncation: the next flush then creates a new file. */
   readonly open: OpenLog | undefined
   /** The zxid of the last durable transaction, or of the snapshot if no transaction follows it. */
@@ -80,8 +73,9 @@ export type LogWriter = {
 }
 
 /** Creates a writer. `last` is the zxid of the last transaction in the log, or of the snapshot if no transaction follows it. */
-export const logWriter = (last: Zxid.Zxid, settings: LogSettings = defaultLogSettings): LogWriter => ({
+export const logWriter = (last: Zxid.Zxid, settings: LogSettings = defaultLogSettings, sizes = usualSizes): LogWriter => ({
   settings,
+  sizes,
   open: undefined,
   flushed: last,
   last,
@@ -97,11 +91,13 @@ export const append = (writer: LogWriter, txn: Uint8Array): LogWriter => appendA
 
 /** Appends several transactions. */
 export const appendAll = (writer: LogWriter, txns: readonly Uint8Array[]): LogWriter => {
+  const { firstCounter } = writer.sizes.protocol
   let { last } = writer
   for (const txn of txns) {
     const zxid = zxidOf(txn)
     // The message is created only if the assertion fails, because formatting takes longer than the check.
-    if (!adjacent(last, zxid)) assert(false, `a log has no gap, but ${Zxid.format(zxid)} does not follow ${Zxid.format(last)}`)
+    if (!adjacent(last, zxid, firstCounter))
+      assert(false, `a log has no gap, but ${Zxid.format(zxid)} does not follow ${Zxid.format(last)}`)
     last = zxid
   }
   return { ...writer, last, waiting: [...writer.waiting, ...txns] }
@@ -134,7 +130,7 @@ export const flush = (writer: LogWriter): LogPlan => {
     size = paddedSize(end, size, settings.preallocBytes)
     end += txn.length + entryFrameBytes
   }
-  const bytes = new Uint8Array(filledEnd(open.end, end, size) - open.end)
+  const bytes = new Uint8Array(filledEnd(open.end, end, size, writer.sizes.storage) - open.end)
   let at = 0
   for (const txn of waiting) at = writeEntry(bytes, at, txn)
   // The durable mark covers only earlier flushes. So it does not matter if the mark or the new entries become durable first.

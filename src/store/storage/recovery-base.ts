@@ -75,7 +75,7 @@ const beginnings = ({ read }: Replayed): readonly Beginning[] =>
 const lostBefore = <S>({ replica, rules }: Sources<S>, state: S, replayed: Replayed, isEmpty: boolean): Refusal | undefined => {
   const differing = replica.differing(state)
   const logs = beginnings(replayed)
-  const log = differing?.counter === Zxid.firstCounter ? logs.find(({ zxid }) => Zxid.equal(zxid, differing)) : undefined
+  const log = differing?.counter === rules.firstCounter ? logs.find(({ zxid }) => Zxid.equal(zxid, differing)) : undefined
   const isFirst = isEmpty && log === logs[0]
   if (log === undefined || !(isFirst || (rules.usesDigests && replica.hasMatched(state)))) return undefined
   const what = `the digest of its first transaction, ${Zxid.format(log.zxid)}, shows that the transactions before it are missing`

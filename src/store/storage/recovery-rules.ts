@@ -2,7 +2,7 @@
  * The decisions of recovery, each in its own field, so that a test can replace a single decision with a known bug
  * (properties/mutants/storage.ts).
  */
-import { firstCounter, isMarker, type Zxid } from "../../base/zxid.ts"
+import { firstCounter as usualFirstCounter, isMarker, type Zxid } from "../../base/zxid.ts"
 import { adjacent, linkOf } from "./log-entry.ts"
 
 /** The epochs in the epoch files; undefined for a file that is missing or invalid. */
@@ -26,6 +26,8 @@ export type EpochsRead =
   | { readonly _tag: "Wrong"; readonly what: string; readonly remedy: string }
 
 export type RecoveryRules = {
+  /** The counter of the first transaction in each epoch. */
+  readonly firstCounter: number
   /** True if `after` can directly follow `before` in a log. */
   readonly follows: (before: Zxid, after: Zxid) => boolean
   /**
@@ -80,18 +82,15 @@ const epochsOf = ({ accepted, current, temporary }: EpochsOnDisk, lastEpoch: num
   return { _tag: "Epochs", epochs: { accepted, current } }
 }
 
-/**
- * True for 0x1, which is certainly the first transaction of all. Transactions can precede the first transaction of epoch 1: a server can
- * have run standalone, in epoch 0, before it became part of an ensemble.
- */
-const isFirst = ({ epoch, counter }: Zxid): boolean => epoch === 0 && counter === firstCounter
-
-/** The rules with `snapshot.trust.empty=false`, the default. */
-export const recoveryRules: RecoveryRules = {
-  follows: adjacent,
+/** Creates the rules. With `trustsEmpty` (`snapshot.trust.empty`), logs without a snapshot can begin with the first transaction of any epoch. */
+export const recoveryRulesOf = ({ trustsEmpty = false, firstCounter = usualFirstCounter } = {}): RecoveryRules => ({
+  firstCounter,
+  follows: (before, after) => adjacent(before, after, firstCounter),
   isLinked: (link, last) => link === linkOf(last),
-  beginsHistory: isFirst,
-  usesDigests: true,
+  // Only 0x1 is certainly the first transaction of all. Transactions can precede the first transaction of epoch 1: a server can have run
+  // standalone, in epoch 0, before it became part of an ensemble.
+  beginsHistory: ({ epoch, counter }) => counter === firstCounter && (trustsEmpty || epoch === 0),
+  usesDigests: !trustsEmpty,
   // A label with counter 0 stands for all transactions of earlier epochs. Their number is unknown, so the logs are complete only if they
   // contain transactions of the label's epoch or of a later one. Otherwise the last transactions can be in the snapshot alone, because a
   // follower of Apache ZooKeeper can receive them in a snapshot from its leader.
@@ -101,11 +100,7 @@ export const recoveryRules: RecoveryRules = {
   // A server writes its first snapshot before its epoch files, and always has a snapshot from then on.
   isNew: (epoch) => epoch === undefined || epoch === 0,
   epochs: epochsOf,
-}
+})
 
-/** The rules with `snapshot.trust.empty=true`: without a snapshot, the logs can begin with the first transaction of any epoch. */
-export const trustingRules: RecoveryRules = {
-  ...recoveryRules,
-  beginsHistory: ({ counter }) => counter === firstCounter,
-  usesDigests: false,
-}
+/** The rules of a server with default settings. */
+export const recoveryRules = recoveryRulesOf()

@@ -25,6 +25,7 @@
  * - in files of ZooKeeper 3.4 and 3.5, a missing log before the first transaction of an epoch;
  * - without digests, a first log that a misdirected write has overwritten with the next epoch's log, if that log is missing as well.
  */
+import { usualSizes } from "../../base/sizes.ts"
 import * as Zxid from "../../base/zxid.ts"
 import {
   type Directories,
@@ -55,7 +56,7 @@ import { type Epochs, type EpochsOnDisk, type RecoveryRules, recoveryRules } fro
 import { recoverySteps } from "./recovery-steps.ts"
 import type { Note } from "./replay.ts"
 import type { Replica } from "./replica.ts"
-import { defaultWindow, type LoggedTxn } from "./window.ts"
+import type { LoggedTxn } from "./window.ts"
 
 // Reads transactions that a snapshot already contains, to recover facts about its nodes that the snapshot does not store. For example, a
 // snapshot stores the ephemeral nodes of session 0 like persistent nodes.
@@ -100,7 +101,12 @@ export type RecoverySettings = {
 }
 
 /** The default settings. They contain no function that decompresses .gz snapshots. */
-export const defaultRecovery: RecoverySettings = { gunzip: () => undefined, window: defaultWindow, alone: false, rules: recoveryRules }
+export const defaultRecovery: RecoverySettings = {
+  gunzip: () => undefined,
+  window: usualSizes.protocol.windowSize,
+  alone: false,
+  rules: recoveryRules,
+}
 
 /** The signs that a member may lack data or promises, although it can use its files. */
 export type LossSigns = {

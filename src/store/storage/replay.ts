@@ -96,7 +96,7 @@ function* replayLog<S>(
     if (selection === undefined) return last
     if (Zxid.compare(begin, last) > 0) return selection.next === log ? last : undefined
     // Another log has a copy of this transaction, which may have overwritten earlier ones. Within an epoch, the counters would show that.
-    return begin.counter === Zxid.firstCounter ? progress.ends.findLast(({ epoch }) => epoch < begin.epoch) : undefined
+    return begin.counter === rules.firstCounter ? progress.ends.findLast(({ epoch }) => epoch < begin.epoch) : undefined
   }
   let wrong: Wrong | undefined
   let record = 0
@@ -172,7 +172,7 @@ const conflictIn = ({ zxid, log, other, offset, record }: Conflict): Refusal => 
 
 /** Applies every transaction after `label`, the zxid of the snapshot, to the snapshot's state. */
 export function* replay<S>(replaying: Replaying<S>, state: S, label: Zxid.Zxid): FileReading<Replayed | Refusal> {
-  const order = yield* orderOf(replaying, label)
+  const order = yield* orderOf(replaying, label, replaying.rules.firstCounter)
   if ("what" in order) return refusedLog(order.log, { offset: undefined, record: undefined, what: order.what, remedy: order.remedy })
   const conflict =
     replaying.until !== undefined && order.conflict !== undefined && Zxid.compare(order.conflict.zxid, replaying.until) > 0

@@ -1,6 +1,7 @@
 /**
  * The replicated state machine as storage uses it, which applies transactions and writes snapshots, and the tree of znodes in this role.
  */
+import { usualSizes } from "../../base/sizes.ts"
 import { compare, equal, format, zero, type Zxid } from "../../base/zxid.ts"
 import {
   type Applied,
@@ -13,7 +14,7 @@ import {
   lastZxid,
   missesAwaitedDigest,
 } from "../tree/apply.ts"
-import { beginSnapshot, readTree } from "../tree/snapshot.ts"
+import { beginSnapshot, readTree, type TreeOptions } from "../tree/snapshot.ts"
 import { emptyTree, type Tree } from "../tree/tree.ts"
 import { digestVersion } from "../tree/txn.ts"
 import { encodeTxn } from "../tree/txn-codec.ts"
@@ -54,9 +55,6 @@ export type Replica<S> = {
 }
 
 // The tree of znodes as the state machine that storage recovers.
-
-/** The size of the parts in which a snapshot is written. Large parts make it worthwhile to write them on another thread. */
-export const snapshotPartBytes = 512 * 1024
 
 /** A tree during recovery, and the results of its digest checks. */
 export type ReplayedTree = {
@@ -108,14 +106,15 @@ const killSession = (tree: Tree, session: bigint): void => {
   applyBytes(tree, encodeTxn({ header, txn: { _tag: "closeSession", paths: null }, digest: null, rest: new Uint8Array() }))
 }
 
-/**
- * The state machine of a server. Strings and buffers in transactions and snapshots can have at most `lengthMax` bytes. `inspect` gets the
- * tree of each snapshot, with the quota usage that the snapshot contains.
- */
-export const treeReplica = (lengthMax = Jute.lengthMaxDefault, inspect?: (tree: Tree) => void): Replica<ReplayedTree> => ({
-  empty: () => replaying(emptyTree()),
+/** The state machine of a server. */
+export const treeReplica = ({
+  lengthMax = Jute.lengthMaxDefault,
+  inspect,
+  sizes = usualSizes,
+}: TreeOptions = {}): Replica<ReplayedTree> => ({
+  empty: () => replaying(emptyTree(sizes.tree)),
   *load(input, at, label) {
-    const read = yield* readTree(input, at, label, lengthMax, inspect)
+    const read = yield* readTree(input, at, label, { lengthMax, inspect, sizes })
     if (read._tag === "Malformed")
       return { _tag: "Defect", offset: read.offset, what: `the field ${read.field} cannot be read: ${read.what}` }
     return { _tag: "Body", state: replaying(read.tree), end: read.end }
@@ -127,7 +126,7 @@ export const treeReplica = (lengthMax = Jute.lengthMaxDefault, inspect?: (tree: 
     return tree.awaited !== null
   },
   save: ({ tree }) => ({
-    body: beginSnapshot(tree, snapshotPartBytes).chunks,
+    body: beginSnapshot(tree, sizes.storage.snapshotPartBytes).chunks,
     digest: { zxid: lastZxid(tree), version: digestVersion, value: digestOf(tree) },
   }),
   apply: (state, bytes, from, to) =>

@@ -1,5 +1,6 @@
 /** The disk steps that add a snapshot: a periodic one of the server's own tree, or one from the leader. */
 import { assert } from "../../base/assert.ts"
+import { type Sizes, usualSizes } from "../../base/sizes.ts"
 import * as Zxid from "../../base/zxid.ts"
 import { type FileNames, replacementMarkerName, snapshotName, temporaryName } from "./directory.ts"
 import { create, datasync, type FileName, type FileStep, inData, rename, syncDirectory, unlink, writeAt, writePart } from "./file-step.ts"
@@ -26,9 +27,9 @@ export const beginSnapshot = (label: Zxid.Zxid): SnapshotPlan => {
 }
 
 /** Writes the next part of the body, which consists of sessions, ACLs and nodes. */
-export const continueSnapshot = ({ label, written }: SnapshotWriter, part: Uint8Array): SnapshotPlan => ({
+export const continueSnapshot = ({ label, written }: SnapshotWriter, part: Uint8Array, sizes = usualSizes.storage): SnapshotPlan => ({
   writer: { label, written: summed(written, part) },
-  steps: writePart(temporaryOf(label), written.length, part),
+  steps: writePart(temporaryOf(label), written.length, part, sizes),
 })
 
 /** True if every transaction up to `through` is flushed. A zxid with counter 0 stands for all transactions of earlier epochs. */
@@ -59,20 +60,30 @@ export const endSnapshot = (
 }
 
 /** The steps that write a complete snapshot file durably. Reads the body part by part, so that only one part is in memory. */
-function* writeWhole(file: FileName, body: Iterable<Uint8Array>, digest: SnapshotDigest | undefined): Generator<FileStep, void, undefined> {
+function* writeWhole(
+  file: FileName,
+  body: Iterable<Uint8Array>,
+  digest: SnapshotDigest | undefined,
+  sizes: Sizes["storage"],
+): Generator<FileStep, void, undefined> {
   yield create(file)
   let offset = 0
   for (const part of snapshotParts(body, digest)) {
-    yield* writePart(file, offset, part)
+    yield* writePart(file, offset, part, sizes)
     offset += part.length
   }
   yield datasync(file)
 }
 
 /** The steps that save a snapshot in dataDir under a name that recovery ignores. */
-export function* saveAs(name: string, body: Iterable<Uint8Array>, digest: SnapshotDigest): Generator<FileStep, void, undefined> {
+export function* saveAs(
+  name: string,
+  body: Iterable<Uint8Array>,
+  digest: SnapshotDigest,
+  sizes = usualSizes.storage,
+): Generator<FileStep, void, undefined> {
   const temporary = inData(temporaryName(name))
-  yield* writeWhole(temporary, body, digest)
+  yield* writeWhole(temporary, body, digest, sizes)
   yield* [rename(temporary, name), syncDirectory("data")]
 }
 
@@ -86,10 +97,15 @@ export function* saveAs(name: string, body: Iterable<Uint8Array>, digest: Snapsh
 // can have the same name.
 
 /** The steps that install a snapshot with the zxid `label`. (Spec: Snap in module Recovery.) */
-export function* install(directories: FileNames, label: Zxid.Zxid, body: Iterable<Uint8Array>): Generator<FileStep, void, undefined> {
+export function* install(
+  directories: FileNames,
+  label: Zxid.Zxid,
+  body: Iterable<Uint8Array>,
+  sizes = usualSizes.storage,
+): Generator<FileStep, void, undefined> {
   const name = snapshotName(label)
   const [temporary, marker] = [inData(temporaryName(name)), inData(replacementMarkerName(label))]
-  yield* writeWhole(temporary, body, undefined)
+  yield* writeWhole(temporary, body, undefined, sizes)
   yield* [
     syncDirectory("data"),
     create(marker),

@@ -11,9 +11,6 @@ import { scanEntries } from "./log-scan.ts"
 /** A transaction as the log contains it. */
 export type LoggedTxn = { readonly zxid: Zxid.Zxid; readonly bytes: Uint8Array }
 
-/** ZooKeeper's default of zookeeper.commitLogCount. */
-export const defaultWindow = 500
-
 /**
  * A ring buffer of the most recent transactions. `add` keeps only references to the bytes that were read from the logs. `taken` copies the
  * bytes of the transactions that are still in the buffer.
@@ -69,6 +66,7 @@ export function* missingTxns(
   { data, log }: FileNames,
   learner: Zxid.Zxid,
   bytesMax: number,
+  firstCounter = Zxid.firstCounter,
 ): FileReading<readonly LoggedTxn[] | undefined> {
   const snapshots = snapshotsIn(data.names)
   /**
@@ -77,7 +75,7 @@ export function* missingTxns(
    * two entries. (ZOOKEEPER-2846.)
    */
   const isNext = (last: Zxid.Zxid, zxid: Zxid.Zxid): boolean =>
-    adjacent(last, zxid) &&
+    adjacent(last, zxid, firstCounter) &&
     (last.epoch === zxid.epoch || !snapshots.some((one) => Zxid.compare(one.zxid, last) > 0 && Zxid.compare(one.zxid, zxid) < 0))
 
   let txns: LoggedTxn[] = []

@@ -4,6 +4,7 @@
  *
  * A list that no node uses is removed. Its id is not used again in this cache.
  */
+import { usualSizes } from "../../base/sizes.ts"
 import * as Jute from "../wire/jute.ts"
 import { type Acl, openAcl, readAcl } from "./acl.ts"
 import { type Address, allocate, type ByteHeap, chunkAt, emptyHeap, fill, none, offsetOf, release } from "./byte-heap.ts"
@@ -78,11 +79,11 @@ const entryWithoutBytes = (id: number, parsed: ParsedAcl): Entry => ({
 })
 
 /** A cache that contains only the open list. */
-export const emptyAclCache = (): AclCache => ({
+export const emptyAclCache = (sizes = usualSizes.tree): AclCache => ({
   entries: [entryWithoutBytes(openId, { list: openAcl, worldPerms: -1 })],
   free: [],
   // The blocks of this heap cannot be moved, because `compactChunks` moves only the blocks of nodes.
-  heap: emptyHeap(false),
+  heap: emptyHeap(sizes, false),
   bytes: 0,
   byHash: new Map(),
   byId: new Map([[openId, openIndex]]),
@@ -229,9 +230,6 @@ export const bytesAt = ({ entries, heap }: AclCache, index: number): Uint8Array 
   return chunkAt(heap, block).subarray(offsetOf(block), offsetOf(block) + length)
 }
 
-/** The memory limit for parsed lists, in bytes. Above it, all parsed lists are discarded, and parsed again on demand. */
-const parsedBytesMax = 64 * 1024 * 1024
-
 /** Estimates the memory of a parsed list, in bytes. */
 const parsedBytesOf = ({ length }: Entry): number => 300 + 10 * length
 
@@ -242,7 +240,7 @@ const parse = (bytes: Uint8Array): ParsedAcl => {
 }
 
 const parseAt = (cache: AclCache, index: number, entry: Entry): ParsedAcl => {
-  if (cache.parsedBytes > parsedBytesMax) {
+  if (cache.parsedBytes > cache.heap.sizes.parsedAclBytesMax) {
     for (const old of cache.parsed) old.parsed = undefined
     cache.parsed = []
     cache.parsedBytes = 0

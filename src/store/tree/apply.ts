@@ -87,10 +87,7 @@ export const emptyApplied = ({ listsChanges } = { listsChanges: true }): Applied
   partStats: writerOf(0),
 })
 
-/** The number of changes that are kept for reuse. Each one keeps the bytes of an old transaction in memory. */
-const reusedChangesMax = 16
-
-const forgetChanges = (applied: Applied): void => {
+const forgetChanges = (applied: Applied, reusedChangesMax: number): void => {
   if (applied.changeCount > reusedChangesMax) applied.changes.length = reusedChangesMax
   applied.changeCount = 0
   applied.row = Row.none
@@ -331,16 +328,12 @@ export const findOwnerless = (tree: Tree, reader: Jute.Reader): void => {
 
 // Compacts the byte heap step by step. Each transaction moves the blocks of a few nodes, so that no transaction takes long.
 
-/** The limits for each transaction: the number of rows to check, and of bytes to move. */
-const rowsMax = 64
-const bytesMax = 65_536
-
 /** Moves the blocks of some nodes out of chunks that are being compacted. */
 const compactChunks = (tree: Tree): void => {
-  const { heap, table } = tree
+  const { heap, table, sizes } = tree
   const { rows } = table
   let bytes = 0
-  for (let looked = 0; looked < rowsMax && bytes < bytesMax && heap.compacting > 0; looked += 1) {
+  for (let looked = 0; looked < sizes.compactedRowsMax && bytes < sizes.compactedBytesMax && heap.compacting > 0; looked += 1) {
     const row = tree.compactionRow < table.used ? tree.compactionRow : 0
     tree.compactionRow = row + Row.width
     const block = rows[row + Row.block] as number
@@ -478,7 +471,7 @@ export const missesAwaitedDigest = (tree: Tree): boolean => {
  */
 export const apply = (tree: Tree, reader: Jute.Reader, applied = emptyApplied()): Applied | Jute.Malformed => {
   const { txn } = applied
-  forgetChanges(applied)
+  forgetChanges(applied, tree.sizes.reusedChangesMax)
   if (!locate(reader, txn)) return reader.failure as Jute.Malformed
   applied.bytes = reader.bytes
   if (tree.frozen.size > 0) for (const { begins } of tree.frozen) begins?.(zxidOf(txn))

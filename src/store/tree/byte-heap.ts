@@ -5,6 +5,7 @@
  * memory is freed.
  */
 import { assert } from "../../base/assert.ts"
+import { type Sizes, usualSizes } from "../../base/sizes.ts"
 
 /**
  * The address of a block as a signed 32-bit number: the index of its chunk, and its offset in the chunk in units of 16 bytes.
@@ -34,6 +35,7 @@ type Slab = {
 
 /** The chunks of a tree, and their allocation state. */
 export type ByteHeap = {
+  readonly sizes: Sizes["tree"]
   /** True if blocks can be moved to other chunks. */
   readonly isMovable: boolean
   /** A freed chunk is an empty array. */
@@ -48,20 +50,14 @@ export type ByteHeap = {
   readonly freeLarge: number[]
 }
 
-const chunkBytes = 1 << 22
+/** An address has this many bits for the offset in a chunk, which is enough for 4 MiB. */
+const chunkUnitBits = 18
 const unitBits = 4
-const chunkUnitBits = 31 - Math.clz32(chunkBytes) - unitBits
 const chunkUnitMask = (1 << chunkUnitBits) - 1
 
 /** The number of addresses for large blocks. The memory of a machine is full before all of them are used. */
 const largeMax = 1 << 25
 const chunksMax = (2 ** 32 - largeMax) / (1 << chunkUnitBits)
-
-/** The maximum size of a block in a shared chunk, in bytes. Longer blocks have their own arrays. */
-const sharedBytesMax = 65_536
-
-/** Empty chunks up to this size in bytes are kept, because small trees soon need them again. */
-const keptBytes = 65_536
 
 /** The offset or address if there is no block. */
 export const none = -1
@@ -69,7 +65,8 @@ export const none = -1
 const nothing = new Uint8Array(0)
 
 /** A heap without blocks. */
-export const emptyHeap = (isMovable = true): ByteHeap => ({
+export const emptyHeap = (sizes = usualSizes.tree, isMovable = true): ByteHeap => ({
+  sizes,
   isMovable,
   chunks: [],
   slabs: [],
@@ -97,9 +94,9 @@ const classOf = (length: number): number => {
 }
 
 /** The size of the block for a length, in bytes. */
-const sizeFor = (length: number): number => {
+const sizeFor = ({ sizes }: ByteHeap, length: number): number => {
   if (length <= 128) return length <= 16 ? 16 : (length + 15) & ~15
-  const step = length > sharedBytesMax ? 4096 : 1 << (31 - Math.clz32(length - 1) - 3)
+  const step = length > sizes.sharedBlockBytesMax ? 4096 : 1 << (31 - Math.clz32(length - 1) - 3)
   return (length + step - 1) & -step
 }
 
@@ -107,16 +104,14 @@ const sizeFor = (length: number): number => {
 export const sizeAt = (heap: ByteHeap, address: Address): number =>
   isLarge(address) ? chunkAt(heap, address).length : (heap.slabs[address >>> chunkUnitBits] as Slab).size
 
-const isFull = ({ free, filled, size }: Slab): boolean => free === none && filled + size > chunkBytes
-
-const smallBlocksInitial = 8
+const isFull = ({ sizes }: ByteHeap, { free, filled, size }: Slab): boolean => free === none && filled + size > sizes.chunkBytes
 
 /** Creates a chunk. It is small at first and grows on demand, because most trees are small. */
 const addSlab = (heap: ByteHeap, sizeClass: number, size: number): Slab => {
   const index = heap.freeChunks.pop() ?? heap.chunks.length
   assert(index < chunksMax, "the paths and data of a tree take 63 GiB at most")
   const slab: Slab = { index, sizeClass, size, filled: 0, used: 0, free: none, isCompacting: false }
-  heap.chunks[index] = new Uint8Array(size < 1024 ? smallBlocksInitial * size : size)
+  heap.chunks[index] = new Uint8Array(size < 1024 ? heap.sizes.smallBlocksInitial * size : size)
   heap.slabs[index] = slab
   while (heap.open.length <= sizeClass) heap.open.push([])
   heap.open[sizeClass]?.push(slab)
@@ -129,14 +124,10 @@ const closeSlab = (heap: ByteHeap, slab: Slab): void => {
   if (at !== -1) open.splice(at, 1)
 }
 
-/** The minimum of free memory for a compaction, in bytes and as a share. */
-const sparseBytesMin = 16 * 1024 * 1024
-const sparsePercentMin = 33
-
-const isSparse = (used: number, filled: number): boolean => 100 * (filled - used) >= sparsePercentMin * filled
-
 /** If the whole heap is sparse, selects its sparse chunks for compaction. */
 const beginCompaction = (heap: ByteHeap): void => {
+  const { sparseBytesMin, sparsePercentMin, keptChunkBytes } = heap.sizes
+  const isSparse = (inUse: number, all: number): boolean => 100 * (all - inUse) >= sparsePercentMin * all
   let filled = 0
   let used = 0
   for (const slab of heap.slabs) {
@@ -145,7 +136,7 @@ const beginCompaction = (heap: ByteHeap): void => {
   }
   if (heap.compacting > 0 || filled - used < sparseBytesMin || !isSparse(used, filled)) return
   for (const slab of heap.slabs) {
-    if (slab.filled <= keptBytes || !isSparse(slab.used * slab.size, slab.filled)) continue
+    if (slab.filled <= keptChunkBytes || !isSparse(slab.used * slab.size, slab.filled)) continue
     slab.isCompacting = true
     closeSlab(heap, slab)
     heap.compacting += 1
@@ -157,6 +148,7 @@ export const isCompacting = (heap: ByteHeap, address: Address): boolean =>
   !isLarge(address) && (heap.slabs[address >>> chunkUnitBits] as Slab).isCompacting
 
 const growChunk = (heap: ByteHeap, { index, size }: Slab): void => {
+  const { chunkBytes } = heap.sizes
   const chunk = heap.chunks[index] as Uint8Array
   const larger = new Uint8Array(Math.min(2 * chunk.length, chunkBytes - (chunkBytes % size)))
   larger.set(chunk)
@@ -165,7 +157,7 @@ const growChunk = (heap: ByteHeap, { index, size }: Slab): void => {
 }
 
 const allocateLarge = (heap: ByteHeap, length: number): Address => {
-  const block = new Uint8Array(sizeFor(length))
+  const block = new Uint8Array(sizeFor(heap, length))
   const index = heap.freeLarge.pop() ?? heap.large.length
   assert(index < largeMax - 1, "a tree has 33,554,431 large values at most")
   heap.large[index] = block
@@ -184,10 +176,10 @@ const writeOffset = (chunk: Uint8Array, at: number, offset: number): void => {
 
 /** Allocates a block of at least this length in bytes. Its initial content is undefined. */
 export const allocate = (heap: ByteHeap, length: number): Address => {
-  if (length > sharedBytesMax) return allocateLarge(heap, length)
+  if (length > heap.sizes.sharedBlockBytesMax) return allocateLarge(heap, length)
   const sizeClass = classOf(length)
   const open = heap.open[sizeClass]
-  const slab = open?.[open.length - 1] ?? addSlab(heap, sizeClass, sizeFor(length))
+  const slab = open?.[open.length - 1] ?? addSlab(heap, sizeClass, sizeFor(heap, length))
   const { index, size, free } = slab
   slab.used += 1
   let place = free
@@ -196,7 +188,7 @@ export const allocate = (heap: ByteHeap, length: number): Address => {
     slab.filled += size
     if (slab.filled > (heap.chunks[index] as Uint8Array).length) growChunk(heap, slab)
   } else slab.free = readOffset(heap.chunks[index] as Uint8Array, free)
-  if (isFull(slab)) heap.open[sizeClass]?.pop()
+  if (isFull(heap, slab)) heap.open[sizeClass]?.pop()
   return (index << chunkUnitBits) | (place >>> unitBits)
 }
 
@@ -218,20 +210,17 @@ export const release = (heap: ByteHeap, address: Address): void => {
   const slab = heap.slabs[address >>> chunkUnitBits] as Slab
   const chunk = heap.chunks[slab.index] as Uint8Array
   slab.used -= 1
-  if (slab.used === 0 && (slab.isCompacting || chunk.length > keptBytes)) return dropSlab(heap, slab)
-  if (isFull(slab) && !slab.isCompacting) heap.open[slab.sizeClass]?.push(slab)
+  if (slab.used === 0 && (slab.isCompacting || chunk.length > heap.sizes.keptChunkBytes)) return dropSlab(heap, slab)
+  if (isFull(heap, slab) && !slab.isCompacting) heap.open[slab.sizeClass]?.push(slab)
   const place = offsetOf(address)
   writeOffset(chunk, place, slab.free)
   slab.free = place
 }
 
-/** Up to this length in bytes, a loop copies faster than `set` with a subarray. */
-const loopBytesMax = 48
-
 /** Copies `bytes.subarray(from, to)` to an offset in a block, which must be long enough. */
 export const fill = (heap: ByteHeap, address: Address, offset: number, bytes: Uint8Array, from: number, to: number): void => {
   const chunk = chunkAt(heap, address)
   const place = offsetOf(address) + offset
-  if (to - from > loopBytesMax) chunk.set(bytes.subarray(from, to), place)
+  if (to - from > heap.sizes.loopBytesMax) chunk.set(bytes.subarray(from, to), place)
   else for (let index = from, at = place; index < to; index += 1, at += 1) chunk[at] = bytes[index] as number
 }

@@ -1,5 +1,6 @@
 /** The rows of all nodes, and a hash table that finds a row by the bytes of its path. */
 import { assert } from "../../base/assert.ts"
+import { type Sizes, usualSizes } from "../../base/sizes.ts"
 import { type ByteHeap, chunkAt, offsetOf } from "./byte-heap.ts"
 import * as Row from "./row.ts"
 
@@ -23,12 +24,6 @@ const numbersPerPage = 65_536 / 4
 
 /** The maximum size of WebAssembly memory, 4 GiB, in pages. If the rows need more, they are copied into an ordinary array once. */
 const pagesMax = 65_536
-
-/**
- * The rows of a small tree are in an ordinary array of at most this many 32-bit numbers. It is copied when the rows need more memory. This
- * takes less than a millisecond.
- */
-const copiedMax = 2 ** 20
 
 const newMemory = (pages: number): Memory | undefined => {
   if (typeof WebAssembly === "undefined") return undefined
@@ -54,11 +49,11 @@ const growInPlace = (held: RowMemory, memory: Memory): boolean => {
 }
 
 /** Allocates memory for more rows. Replaces the `rows` array; existing rows keep their indexes. */
-const growRows = (held: RowMemory): void => {
+const growRows = (held: RowMemory, copiedNumbersMax: number): void => {
   const { rows, memory } = held
   if (memory !== undefined && growInPlace(held, memory)) return
   const length = 2 * rows.length
-  held.memory = length > copiedMax && memory === undefined ? newMemory(Math.ceil(length / numbersPerPage)) : undefined
+  held.memory = length > copiedNumbersMax && memory === undefined ? newMemory(Math.ceil(length / numbersPerPage)) : undefined
   const larger = held.memory === undefined ? new Int32Array(length) : new Int32Array(held.memory.buffer)
   larger.set(rows)
   held.rows = larger
@@ -73,6 +68,7 @@ const growRows = (held: RowMemory): void => {
 type Part = Int32Array
 
 export type NodeTable = RowMemory & {
+  readonly sizes: Sizes["tree"]
   /** The number of elements of `rows` that were ever in use. */
   used: number
   /** The first free row. Each free row refers to the next one as its sibling. */
@@ -88,9 +84,6 @@ export type NodeTable = RowMemory & {
 const rowsInitial = 8
 const slotsInitial = 16
 
-/** The maximum number of slots of a part. A full part of this size is split instead of enlarged. */
-const slotsMax = 2 ** 16
-
 /** The maximum number of hash bits that select a part. A part that is selected by so many bits is enlarged instead of split. */
 const bitsMax = 13
 
@@ -104,7 +97,8 @@ const emptyPart = (slots: number, bits: number): Part => {
 const maskOf = (part: Part): number => (part.length >>> 1) - 2
 
 /** A table without nodes. */
-export const emptyTable = (): NodeTable => ({
+export const emptyTable = (sizes = usualSizes.tree): NodeTable => ({
+  sizes,
   rows: new Int32Array(rowsInitial * Row.width),
   memory: undefined,
   used: 0,
@@ -129,7 +123,7 @@ export const allocateRow = (table: NodeTable): number => {
   }
   const row = table.used
   assert(row < rowsMax * Row.width, `a tree has ${rowsMax} nodes at most`)
-  if (row === table.rows.length) growRows(table)
+  if (row === table.rows.length) growRows(table, table.sizes.copiedNumbersMax)
   table.used = row + Row.width
   return row
 }
@@ -211,7 +205,7 @@ export const enter = (table: NodeTable, row: number): void => {
   const part = partOf(table, hash)
   const slots = maskOf(part) + 1
   if (2 * ((part[part.length - 2] as number) + 1) > slots) {
-    if (slots < slotsMax || part[part.length - 1] === bitsMax) enlarge(table, part, hash)
+    if (slots < table.sizes.slotsMax || part[part.length - 1] === bitsMax) enlarge(table, part, hash)
     else split(table, part, hash)
   }
   table.count += 1

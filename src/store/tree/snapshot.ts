@@ -1,4 +1,5 @@
 /** Writes a tree as a snapshot, and reads a tree from one. */
+import { type Sizes, usualSizes } from "../../base/sizes.ts"
 import type { Zxid } from "../../base/zxid.ts"
 import type { Input, Reading } from "../wire/input.ts"
 import * as Jute from "../wire/jute.ts"
@@ -330,20 +331,26 @@ const recordReader =
     return at
   }
 
+export type TreeOptions = {
+  /** The limit of strings and buffers, in bytes. */
+  readonly lengthMax?: number
+  /** Gets the tree of a snapshot before quotas are counted, because counting overwrites the usage that the snapshot contains. */
+  readonly inspect?: ((tree: Tree) => void) | undefined
+  readonly sizes?: Sizes
+}
+
 /**
  * Reads the tree of a snapshot. `at` is the position of the tree in `input.bytes`, and `zxid` is the zxid in the snapshot's name.
  * The result `end` is the position after the final "/", in the bytes that are loaded when the function returns. Nodes can be
- * newer than `zxid`. A replay of the later transactions makes the tree consistent. `inspect` gets the tree before quotas are counted,
- * because counting overwrites the usage that the snapshot contains.
+ * newer than `zxid`. A replay of the later transactions makes the tree consistent.
  */
 export function* readTree<R>(
   input: Input<R>,
   at: number,
   zxid: Zxid,
-  lengthMax = Jute.lengthMaxDefault,
-  inspect: (tree: Tree) => void = () => undefined,
+  { lengthMax = Jute.lengthMaxDefault, inspect, sizes = usualSizes }: TreeOptions = {},
 ): Reading<{ readonly _tag: "Tree"; readonly tree: Tree; readonly end: number } | Jute.Malformed, R> {
-  const tree = bareTree()
+  const tree = bareTree(sizes.tree)
   tree.zxidHigh = zxid.epoch
   tree.zxidLow = zxid.counter | 0
   const records: Records<R> = { input, lengthMax, reader: Jute.readerOf(input.bytes, at, input.bytes.length, lengthMax) }
@@ -358,7 +365,7 @@ export function* readTree<R>(
   const { failure, at: end } = records.reader
   if (failure !== null) return { ...failure, offset: input.offset + failure.offset }
   purge(tree.acls)
-  inspect(tree)
+  inspect?.(tree)
   countQuotas(tree)
   return { _tag: "Tree", tree, end }
 }

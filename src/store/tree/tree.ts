@@ -8,6 +8,7 @@
  * Unlike ZooKeeper's, it recognizes nodes with a time to live, and ephemeral nodes whose session ids look like one, whatever extendedTypesEnabled is. It
  * keeps the bytes of paths that are not valid UTF-8, and the unknown bytes at the end of a transaction.
  */
+import { type Sizes, usualSizes } from "../../base/sizes.ts"
 import type { Zxid } from "../../base/zxid.ts"
 import { writerOf, written } from "../wire/jute-writer.ts"
 import { readOnlyAcl, writeAcl } from "./acl.ts"
@@ -46,6 +47,7 @@ type Keeper = {
 
 /** The replicated state of one server. Only this folder changes it, except that recovery can set the last zxid. */
 export type Tree = OwnedRows & {
+  readonly sizes: Sizes["tree"]
   readonly table: NodeTable
   readonly heap: ByteHeap
   readonly acls: Acl.AclCache
@@ -276,10 +278,11 @@ export const dataView = (tree: Tree, row: number): Uint8Array | null => {
 }
 
 /** A tree without any nodes, as the starting point for reading a snapshot. Transactions cannot be applied to it. */
-export const bareTree = (): Tree => ({
-  table: emptyTable(),
-  heap: emptyHeap(),
-  acls: Acl.emptyAclCache(),
+export const bareTree = (sizes = usualSizes.tree): Tree => ({
+  sizes,
+  table: emptyTable(sizes),
+  heap: emptyHeap(sizes),
+  acls: Acl.emptyAclCache(sizes),
   root: Row.none,
   sessions: new Map(),
   shared: new Set(),
@@ -315,8 +318,8 @@ const addEmpty = (tree: Tree, path: Uint8Array, acl: number): number => {
 }
 
 /** Creates a tree at zxid 0. */
-export const emptyTree = (): Tree => {
-  const tree = bareTree()
+export const emptyTree = (sizes = usualSizes.tree): Tree => {
+  const tree = bareTree(sizes)
   tree.root = addEmpty(tree, nothing, Acl.openIndex)
   const system = addEmpty(tree, bytesOf("/zookeeper"), Acl.openIndex)
   addEmpty(tree, bytesOf("/zookeeper/quota"), Acl.openIndex)

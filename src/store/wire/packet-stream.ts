@@ -4,6 +4,7 @@
  * small the pieces are. (Apache: LearnerHandler.run, Learner.syncWithLeader.)
  */
 import { assert } from "../../base/assert.ts"
+import { usualSizes } from "../../base/sizes.ts"
 import { frequentPacketAt, readContents, type WirePacket } from "./quorum-packet-contents.ts"
 import { snapshotScanner, type Scanned } from "./packet-stream-snapshot.ts"
 import { type PacketLimits, type Violated, violated } from "./quorum-packet.ts"
@@ -37,13 +38,10 @@ export type PacketStream = {
   readonly bufferBytes: () => number
 }
 
-/** Buffers up to this size in bytes are kept for the next incomplete packet. */
-const keptBufferBytes = 4096
-
 const empty = new Uint8Array(0)
 
 /** Creates a stream that has not received anything yet. */
-export const packetStream = (given: PacketSource): PacketStream => {
+export const packetStream = (given: PacketSource, { keptBufferBytes } = usualSizes.wire): PacketStream => {
   let source = given
   /** The last pushed bytes. */
   let bytes: Uint8Array = empty

@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from "node:fs"
 import { sep } from "node:path"
 import { describe, expect, it } from "vitest"
 import { constantsIn, lowValues, notLowered, withVariables } from "../../../properties/server/system/constants.ts"
+import { usualClientSizes, usualSizes } from "../../../src/base/sizes.ts"
 
 const sources = new URL("../../../src/", import.meta.url)
 
@@ -19,17 +20,25 @@ const constants = readdirSync(sources, { recursive: true, encoding: "utf8" })
   .flatMap((file) => constantsIn(file, readFileSync(new URL(file, sources), "utf8")))
   .map(({ key, value }) => ({ key, value: numberOf(value) }))
 
+const sizes = Object.entries({ ...usualSizes, client: usualClientSizes }).flatMap(([part, table]) =>
+  Object.entries(table).map(([name, value]) => ({ key: `${part}/${name}`, value })),
+)
+
 describe("the constants of simulated runs", () => {
   it("exist in the code, with higher values", () => {
     const isLowered = ([key, values]: readonly [string, readonly number[]]): boolean => {
-      const found = constants.filter((constant) => constant.key === key)
+      const found = [...sizes, ...constants.filter((one) => one.key.startsWith("server/"))].filter((one) => one.key === key)
       return found.length > 0 && found.every(({ value }) => value > Math.max(...values))
     }
     expect(
       Object.entries(lowValues)
-        .filter((entry) => !isLowered(entry))
+        .filter((entry) => !entry[0].startsWith("unused/") && !isLowered(entry))
         .map(([key]) => key),
     ).toEqual(["node/highWaterMark"])
+  })
+
+  it("include each size of the tables, except the counter that the condition `counters` raises", () => {
+    expect(sizes.map(({ key }) => key).filter((key) => !(key in lowValues))).toEqual(["protocol/firstCounter"])
   })
 
   it("include each large amount of the server and the client, or a reason to leave it out", () => {
@@ -46,8 +55,8 @@ describe("the constants of simulated runs", () => {
 
   it("become variables without moving a line, and only in their folder", () => {
     const source = "const blockBytes = 16 * 1024\nconst other = 5\n"
-    expect(withVariables("service/any.ts", source).split("\n")).toEqual([
-      expect.stringMatching(/^let blockBytes = 16 \* 1024; .*"service\/blockBytes"/),
+    expect(withVariables("server/any.ts", source).split("\n")).toEqual([
+      expect.stringMatching(/^let blockBytes = 16 \* 1024; .*"server\/blockBytes"/),
       "const other = 5",
       "",
     ])

@@ -5,7 +5,7 @@ import { directoryOf, oneDirectory, refusalText } from "../../../src/store/stora
 import { append, flush, logWriter } from "../../../src/store/storage/log-writer.ts"
 import { numberBytes } from "../../../src/store/storage/number-file.ts"
 import { defaultRecovery, recover, type Recovered, type RecoverySettings } from "../../../src/store/storage/recovery.ts"
-import { recoveryRules, trustingRules } from "../../../src/store/storage/recovery-rules.ts"
+import { recoveryRules, recoveryRulesOf } from "../../../src/store/storage/recovery-rules.ts"
 import { type ReplayedTree, treeReplica } from "../../../src/store/storage/replica.ts"
 import { openAcl } from "../../../src/store/tree/acl.ts"
 import { encodeTxn } from "../../../src/store/tree/txn-codec.ts"
@@ -103,7 +103,7 @@ describe("recovery from a log without a snapshot", () => {
   const log = only(files, "log.200000001")
 
   it("fails if the first digest shows that transactions before the log are missing, even with trusting rules", () => {
-    for (const rules of [recoveryRules, trustingRules]) {
+    for (const rules of [recoveryRules, recoveryRulesOf({ trustsEmpty: true })]) {
       const found = recover(oneDirectory(directoryOf(log)), treeReplica(), { ...defaultRecovery, rules })
       expect(found._tag === "Refused" ? refusalText(found) : "started").toBe(
         "log.200000001: the digest of its first transaction, 0x200000001, shows that the transactions before it are missing; copy the newest snapshot into version-2 of dataDir",
@@ -127,7 +127,7 @@ describe("recovery from a log without a snapshot", () => {
     expect(refusalOf(old)).toMatch(
       /^log\.200000001: there is no snapshot, and the log begins with 0x200000001, so earlier transactions may be missing; copy the newest snapshot/,
     )
-    expect(format(started(old, { rules: trustingRules }).last)).toBe("0x200000001")
+    expect(format(started(old, { rules: recoveryRulesOf({ trustsEmpty: true }) }).last)).toBe("0x200000001")
   })
 })
 

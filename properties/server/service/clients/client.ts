@@ -2,6 +2,7 @@
  * Clients with the state of Apache's client: session, last zxid, outstanding requests, and watches. Unlike `src/client`, they can send any
  * request at any time, and they record everything. They use the codecs of `src/store/request`. (Apache: ClientCnxn.)
  */
+import type { ClientSizes } from "../../../../src/base/sizes.ts"
 import * as Zxid from "../../../../src/base/zxid.ts"
 import { setWatchesOf } from "../../../../src/client/protocol/watches.ts"
 import { readConnectResponse } from "../../../../src/store/request/connect.ts"
@@ -27,6 +28,7 @@ const setWatchesXid = -8
 const silentShare = 2 / 3
 
 export type ClientOptions = {
+  readonly sizes?: ClientSizes
   readonly number: number
   readonly timeoutMs: number
   /** The users with which the client authenticates on each connection. */
@@ -64,6 +66,7 @@ export const clientOf = ({
   newest,
   tell,
   begin,
+  sizes,
 }: ClientOptions) => {
   let session: Identity | undefined
   /** The session timeout. Before the first session, the one that the client asks for. */
@@ -151,7 +154,7 @@ export const clientOf = ({
     const readOnly = isReadOnly ? ({ readOnly: acceptsReadOnly ? "accepted" : "refused" } as const) : {}
     tell({ _tag: "opened", session: sessionText(session.sessionId), timeoutMs, atMs: receivedAtMs, server, ...readOnly })
     restoringSince ??= lastZxid
-    const restores = setWatchesOf({ paths: (kind) => [...watched[kind]] }, restoringSince)
+    const restores = setWatchesOf({ paths: (kind) => [...watched[kind]] }, restoringSince, sizes)
     const { before, after } = logsInLate ? aroundLogin(restores) : { before: [], after: restores }
     for (const restore of before) send(setWatchesXid, restore)
     for (const user of users) connection?.send(requestFrame(authXid, { _tag: "auth", scheme: "digest", auth: encodeUtf8(user) }))
