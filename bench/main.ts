@@ -46,7 +46,7 @@ const rounds = roundsOf("measurements, of which the median is printed", 3)
 
 const mib = (help: string, usual: number) => integer(`${help} in MiB`, 1, usual)
 
-const write = flag("replaces the measured figures in docs/performance.md or bench/README.md")
+const write = flag("replaces the measured figures in docs/performance.md or docs/benchmarks.md")
 
 type Benchmark = {
   readonly about: string

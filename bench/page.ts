@@ -1,4 +1,4 @@
-/** Tables of measured figures, and their places in docs/performance.md, docs/failover.md and README.md of this folder. */
+/** Tables of measured figures, and their places in docs/performance.md, docs/failover.md and docs/benchmarks.md. */
 import { readFileSync, writeFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 
@@ -15,7 +15,7 @@ export const shown = (value: number): string =>
 
 /**
  * Replaces a table in the text of a page, between the comments `figures NAME` and `end`. Rows for which `isKept` returns true remain, unless
- * the new table has them. @throws an error if the page has no place for this table
+ * the new table has them. If the heads differ, no row remains, because a head can name another version. @throws an error if the page has no place for this table
  */
 export const withTable = (page: string, name: string, table: Table, caption: string, isKept: (row: string) => boolean): string => {
   const start = `<!-- figures ${name} -->\n`
@@ -23,26 +23,23 @@ export const withTable = (page: string, name: string, table: Table, caption: str
   const to = page.indexOf("<!-- end -->", from)
   if (from < start.length || to < 0) throw new Error(`the page has no "${start.trim()}" that is followed by "<!-- end -->"`)
   const cellsOf = (line: string): readonly string[] => line.slice(2, -2).split(" | ")
-  const old = page
+  const [head, ...old] = page
     .slice(from, to)
     .split("\n")
     .filter((line) => line.startsWith("| "))
-    .slice(1)
     .map(cellsOf)
   const names = new Set(table.rows.map(([row]) => row))
-  const kept = old.filter(([row = ""]) => isKept(row) && !names.has(row))
+  const hasSameHead = lineOf(head ?? []) === lineOf(table.head)
+  const kept = old.filter(([row = ""]) => hasSameHead && isKept(row) && !names.has(row))
   const lines = linesOf({ head: table.head, rows: [...kept, ...table.rows] })
   return `${page.slice(0, from)}${[...lines, "", caption, ""].join("\n")}${page.slice(to)}`
 }
 
-/** The tables that few users need. */
-const ofDevelopers: ReadonlySet<string> = new Set(["loads", "pauses", "limit", "release"])
+/** The tables that are not in docs/performance.md. */
+const otherPages: Readonly<Record<string, string>> = { failover: "failover", limit: "benchmarks", release: "benchmarks" }
 
 /** The page with a table. */
-export const pageWith = (name: string): string => {
-  const ofUsers = name === "failover" ? "../docs/failover.md" : "../docs/performance.md"
-  return fileURLToPath(new URL(ofDevelopers.has(name) ? "README.md" : ofUsers, import.meta.url))
-}
+export const pageWith = (name: string): string => fileURLToPath(new URL(`../docs/${otherPages[name] ?? "performance"}.md`, import.meta.url))
 
 /** Replaces a table on its page. */
 export const writeTable = (name: string, table: Table, caption: string, isKept: (row: string) => boolean = () => false): void => {

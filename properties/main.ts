@@ -6,7 +6,7 @@ import { known, runWithHelp, UsageError } from "./options.ts"
 const usage = `npm run campaign -- NAME [options]
 npm run campaign -- --subject FILE [options]
 
-Runs random tests with faults. --subject tests another implementation of the protocol (examples/README.md), in the campaign for the parts that it has.
+Runs random tests with faults. --subject tests another implementation of the protocol (docs/implementations.md), in the campaign for the parts that it has.
 The names are:
 
   simulated servers

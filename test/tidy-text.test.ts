@@ -18,6 +18,7 @@ const filesIn = (folders: readonly string[], ending: string): readonly string[] 
 const pages = [
   "README.md",
   "CHANGELOG.md",
+  "SECURITY.md",
   ...filesIn(["docs", "spec", "test", "examples", "packages", "bench"], ".md").filter((page) => !page.includes("node_modules")),
 ]
 
@@ -59,20 +60,25 @@ describe("documentation", () => {
     const linked = new Set(links.flatMap(({ page, target }) => (page === target ? [] : [target])))
     expect(pages.filter((page) => page !== "README.md" && !linked.has(page))).toEqual([])
   })
+
+  it("lists every page of the manual in the README", () => {
+    const listed = new Set(links.flatMap(({ page, target }) => (page === "README.md" ? [target] : [])))
+    expect(filesIn(["docs"], ".md").filter((page) => !listed.has(page))).toEqual([])
+  })
 })
 
-describe("docs/checking.md", () => {
+describe("docs/campaigns.md", () => {
   it("names every campaign", () => {
     const campaigns = Array.from(read("properties/main.ts").matchAll(/^ {2}\["([\w-]+)", /gm), ([, name = ""]) => name)
-    const named = new Set(Array.from(read("docs/checking.md").matchAll(/`(?:npm run campaign -- )?([\w-]+)`/g), ([, name = ""]) => name))
+    const named = new Set(Array.from(read("docs/campaigns.md").matchAll(/`(?:npm run campaign -- )?([\w-]+)`/g), ([, name = ""]) => name))
     expect(campaigns.length).toBeGreaterThan(10)
     expect(campaigns.filter((name) => !named.has(name))).toEqual([])
   })
 })
 
-describe("docs/running.md", () => {
+describe("docs/troubleshooting.md", () => {
   const code = ["bin/zoocheck", ...filesIn(["src"], ".ts")].map(read).join("\n")
-  const messages = Array.from(read("docs/running.md").matchAll(/^\| message.*\n.*\n((?:\|.*\n)+)/gm)).flatMap(([, rows = ""]) =>
+  const messages = Array.from(read("docs/troubleshooting.md").matchAll(/^\| message.*\n.*\n((?:\|.*\n)+)/gm)).flatMap(([, rows = ""]) =>
     rows
       .split("\n")
       .flatMap((row) =>

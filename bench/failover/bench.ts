@@ -1,7 +1,10 @@
 /** The benchmark `failover`: the effects of failures on clients, with zoocheck and with Apache ZooKeeper. */
 import { mkdirSync } from "node:fs"
 import { join } from "node:path"
-import { apacheServers } from "../../properties/processes/real/ensemble.ts"
+import { UsageError } from "../../properties/options.ts"
+import { apacheProgram } from "../../properties/processes/real/ensemble.ts"
+import type { OtherProgram } from "../../properties/rounds/ensemble.ts"
+import { findComparedApache } from "../apache.ts"
 import { machineText } from "../machine.ts"
 import { linesOf, writeTable } from "../page.ts"
 import { measure, type Result } from "./measurement.ts"
@@ -22,25 +25,33 @@ export type FailoverBench = {
   readonly json: boolean
 }
 
+/** The name of a program in the table, and the servers that do not run zoocheck. @throws UsageError if Apache ZooKeeper is missing */
+const serversOf = (
+  program: FailoverBench["servers"][number],
+): { readonly server: string; readonly others: ReadonlyMap<number, OtherProgram> } => {
+  if (program === "zoocheck") return { server: program, others: new Map() }
+  const found = findComparedApache()
+  if (typeof found === "string") throw new UsageError(found)
+  return { server: found.name, others: new Map([1, 2, 3, 4, 5].map((id) => [id, apacheProgram(found)])) }
+}
+
 /**
  * Runs the benchmark, and prints the table. The exit code is 1 if an acknowledged write is lost. If a run fails, the others are measured, and
  * the exit code is 2.
  */
 export const benchFailover = async ({ rows: names, servers, rounds, hold, logs, write, json }: FailoverBench): Promise<number> => {
-  const programs = servers.map((server) =>
-    server === "apache" ? { server: "Apache", others: apacheServers([1, 2, 3, 4, 5]) } : { server, others: apacheServers([]) },
-  )
+  const programs = servers.map((program) => ({ program, ...serversOf(program) }))
   if (logs !== undefined) mkdirSync(logs, { recursive: true })
   // The servers and their data are removed when the process ends.
   for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => process.exit(2))
   const measured: Measured[] = []
   let hasFailed = false
   for (const row of names)
-    for (const { server, others } of programs) {
+    for (const { program, server, others } of programs) {
       const results: Result[] = []
       for (let round = 1; round <= rounds; round += 1) {
         process.stderr.write(`${row}, round ${round} of ${rounds}: ${server}\n`)
-        const logFile = logs === undefined ? undefined : join(logs, `${row}-${server.toLowerCase()}-${round}.log`)
+        const logFile = logs === undefined ? undefined : join(logs, `${row}-${program}-${round}.log`)
         try {
           results.push(await measure(rows[row], { others, holdMs: 1000 * hold, logFile }))
         } catch (error) {

@@ -81,22 +81,18 @@ const measureBare = async (sockets: readonly Socket[], isSynced: boolean, count:
 /** A write on three servers needs a round trip to the client and one to a follower, while both servers sync. */
 export const tableOf = (costs: Costs): Table => {
   const { roundTrip, sync, twoSyncs, bareEnsemble, oneServer, threeServers, bareSession, session, bareEvents, events } = costs
-  const rowOf = (name: string, measured: number, bare: number, target?: number): readonly string[] => {
-    const percent = Math.round((1 - bare / measured) * 100)
-    return [
-      name,
-      shown(measured),
-      shown(bare),
-      `${percent} %`,
-      target === undefined ? "–" : `≤ ${target} %${percent <= target ? "" : ", missed"}`,
-    ]
-  }
-  const partOf = (name: string, bare: number): readonly string[] => [name, "–", shown(bare), "–", "–"]
+  const rowOf = (name: string, measured: number, bare: number): readonly string[] => [
+    name,
+    shown(measured),
+    shown(bare),
+    `${Math.round((1 - bare / measured) * 100)} %`,
+  ]
+  const partOf = (name: string, bare: number): readonly string[] => [name, "–", shown(bare), "–"]
   return {
-    head: ["", "zoocheck, ms", "bare server, ms", "share of zoocheck", "target"],
+    head: ["", "zoocheck, ms", "bare server, ms", "share of zoocheck"],
     rows: [
-      rowOf("a write on one server", oneServer, sync, 20),
-      rowOf("a write on three servers", threeServers, roundTrip + twoSyncs, 30),
+      rowOf("a write on one server", oneServer, sync),
+      rowOf("a write on three servers", threeServers, roundTrip + twoSyncs),
       rowOf("the same, against three bare servers", threeServers, bareEnsemble),
       rowOf("a new session on three servers", session, bareSession),
       rowOf("1,000 watch events on one server", events, bareEvents),
@@ -107,7 +103,7 @@ export const tableOf = (costs: Costs): Table => {
   }
 }
 
-/** Runs the benchmark, and prints the shares. A missed target does not fail the benchmark, because the machine may be busy. */
+/** Runs the benchmark, and prints the shares. */
 export const benchLimit = async ({ requests, rounds, write, json }: LimitBench): Promise<number> => {
   for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => process.exit(2))
   const folder = mkdtempSync(join(tmpdir(), "zoocheck-limit-"))

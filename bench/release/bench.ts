@@ -9,8 +9,8 @@ import { isRepeated, measureInTurns } from "../service/turns.ts"
 import { median } from "../statistics.ts"
 import { buildRelease, release, root } from "./released.ts"
 
-/** No figure may be more than a tenth worse. */
-const target = 0.9
+/** The page lists only the figures that differ by more than this share. */
+const noise = 0.1
 
 /** A figure whose ratio is below this limit fails the benchmark. Smaller differences can come from other programs. */
 const slowest = 2 / 3
@@ -90,8 +90,8 @@ export const compared = (released: readonly Figures[], now: readonly Figures[]):
 }
 
 const tableOf = (comparisons: readonly Comparison[]): Table => ({
-  head: ["", "last release", "now", "ratio", "met"],
-  rows: comparisons.map((one) => [one.what, shown(one.released), shown(one.now), one.ratio.toFixed(2), one.ratio >= target ? "yes" : "no"]),
+  head: ["", "last release", "now", "ratio"],
+  rows: comparisons.map((one) => [one.what, shown(one.released), shown(one.now), one.ratio.toFixed(2)]),
 })
 
 export type ReleaseBench = {
@@ -128,9 +128,8 @@ export const benchRelease = async ({ parts, rounds, requests, write, json }: Rel
   if (json) process.stdout.write(`${JSON.stringify({ release, machine, comparisons }, undefined, 2)}\n`)
   else process.stdout.write([...linesOf(table), "", machine, ""].join("\n"))
   if (write) {
-    // The page lists the figures that have changed.
     const measured = new Set(comparisons.map(({ what }) => what))
-    const changed = comparisons.filter(({ ratio }) => ratio < target || ratio > 2 - target)
+    const changed = comparisons.filter(({ ratio }) => Math.abs(ratio - 1) > noise)
     writeTable("release", tableOf(changed), machine, (name) => !measured.has(name))
   }
   return comparisons.some(({ ratio }) => ratio < slowest) ? 1 : 0

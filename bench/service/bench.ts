@@ -6,7 +6,7 @@ import { type ComparedRow, figureTable, type PartPause, pauseTable } from "./com
 import { requireResources, withinMinutes } from "./limits.ts"
 import { measurePart, type Sizes } from "./measurements.ts"
 import type { Measured } from "./measured.ts"
-import { apache, type Product, zoocheck } from "./product.ts"
+import { comparedApache, type Product, zoocheck } from "./product.ts"
 import { type Figures, limitsOf, nameOf, pageTableOf, rowsOf, type ServicePart, serviceParts } from "./rows.ts"
 import { isRepeated, measureInTurns } from "./turns.ts"
 
@@ -21,12 +21,18 @@ export type ServiceBench = Sizes & {
 }
 
 /** Writes the tables to their pages. The rows of parts that were not measured remain. */
-const writeTables = (parts: readonly ServicePart[], table: readonly ComparedRow[], pauses: Table, machine: string): void => {
+const writeTables = (
+  parts: readonly ServicePart[],
+  table: readonly ComparedRow[],
+  pauses: Table,
+  apacheName: string,
+  machine: string,
+): void => {
   const others = serviceParts.filter((part) => !parts.includes(part))
   for (const page of new Set(parts.map(pageTableOf))) {
     const rows = table.filter(({ row }) => parts.some((part) => pageTableOf(part) === page && rowsOf[part].includes(row)))
     const kept = new Set(others.flatMap((part) => rowsOf[part].map(nameOf)))
-    writeTable(page, figureTable(rows), machine, (name) => kept.has(name))
+    writeTable(page, figureTable(rows, apacheName), machine, (name) => kept.has(name))
   }
   writeTable("pauses", pauses, machine, (name) => others.some((part) => name === part || name.startsWith(`${part}: `)))
 }
@@ -61,23 +67,22 @@ const comparePart = async (part: ServicePart, own: Product, other: Product, opti
   return { pauses, table: rowsOf[part].map((row) => ({ row, zoocheck: valuesOf(row.name, own), apache: valuesOf(row.name, other) })) }
 }
 
-/**
- * Runs the benchmark, and prints the figures. A missed target is marked "no" and does not fail the benchmark, because the machine may be
- * busy. If a part fails, the others are measured, and the exit code is 2.
- */
+/** Runs the benchmark, and prints the figures. If a part fails, the others are measured, and the exit code is 2. */
 export const benchService = async (options: ServiceBench): Promise<number> => {
   const { parts, rounds, percent, profile, write, json } = options
   const own: Product = { ...zoocheck, pauses: profile ? "profiled" : "observed" }
   const results = new Map<ServicePart, PartResult>()
+  let apacheName = ""
   // The servers and their data are removed when the process ends.
   for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => process.exit(2))
   for (const part of parts) {
     const limits = limitsOf(part)
-    const other = apache(limits?.apacheHeapMiB)
+    const other = comparedApache(limits?.apacheHeapMiB)
     if (typeof other === "string") {
       process.stderr.write(`Apache ZooKeeper is missing: ${other}\n`)
       return 2
     }
+    apacheName = other.name
     try {
       requireResources(part, limits, percent)
       results.set(part, await comparePart(part, own, other, options))
@@ -92,12 +97,12 @@ export const benchService = async (options: ServiceBench): Promise<number> => {
   const pauses = [...results.values()].flatMap((result) => result.pauses)
   const machine = `${machineText()}, ${rounds === 1 ? "1 round" : `${rounds} rounds`}${percent === 100 ? "" : `, large loads with ${percent} % of their size`}`
   if (json) {
-    const figures = table.map(({ row: { target, ...row }, ...values }) => ({ ...row, wanted: target, ...values }))
-    process.stdout.write(`${JSON.stringify({ machine, figures, pauses })}\n`)
+    const figures = table.map(({ row, ...values }) => ({ ...row, ...values }))
+    process.stdout.write(`${JSON.stringify({ machine, apache: apacheName, figures, pauses })}\n`)
   } else {
     const pausesFound = pauseTable(measured, pauses)
-    process.stdout.write([...linesOf(figureTable(table)), "", ...linesOf(pausesFound), "", machine, ""].join("\n"))
-    if (write) writeTables(measured, table, pausesFound, machine)
+    process.stdout.write([...linesOf(figureTable(table, apacheName)), "", ...linesOf(pausesFound), "", machine, ""].join("\n"))
+    if (write) writeTables(measured, table, pausesFound, apacheName, machine)
   }
   return results.size === parts.length ? 0 : 2
 }

@@ -12,30 +12,17 @@ export type ComparedRow = { readonly row: Row; readonly zoocheck: readonly numbe
 const ratiosOf = (compared: ComparedRow): readonly number[] =>
   compared.zoocheck.map((value, round) => value / (compared.apache[round] ?? Number.NaN))
 
-const cellsOf = (compared: ComparedRow, hasTargets: boolean): readonly string[] => {
-  const { row } = compared
+const cellsOf = (compared: ComparedRow): readonly string[] => {
   const ratios = ratiosOf(compared)
-  const ratio = median(ratios)
-  const { target, isRate } = row
-  const isMet = target !== null && (isRate === true ? ratio >= target : ratio <= target)
   const spread = ratios.length < 2 ? "" : ` (${shown(Math.min(...ratios))}–${shown(Math.max(...ratios))})`
-  return [
-    nameOf(row),
-    shown(median(compared.zoocheck)),
-    shown(median(compared.apache)),
-    `${shown(ratio)}${spread}`,
-    ...(hasTargets ? [target === null ? "–" : `${isRate === true ? "≥" : "≤"} ${target}${isMet ? "" : ", missed"}`] : []),
-  ]
+  return [nameOf(compared.row), shown(median(compared.zoocheck)), shown(median(compared.apache)), `${shown(median(ratios))}${spread}`]
 }
 
-/** The figures of both products. The column of targets is missing if no row has one. */
-export const figureTable = (compared: readonly ComparedRow[]): Table => {
-  const hasTargets = compared.some(({ row }) => row.target !== null)
-  return {
-    head: ["", "zoocheck", "Apache", "ratio (range)", ...(hasTargets ? ["target"] : [])],
-    rows: compared.map((one) => cellsOf(one, hasTargets)),
-  }
-}
+/** The figures of both products. `apacheName` includes the measured version. */
+export const figureTable = (compared: readonly ComparedRow[], apacheName: string): Table => ({
+  head: ["", "zoocheck", apacheName, "ratio (range)"],
+  rows: compared.map(cellsOf),
+})
 
 /** A pause with the part of the benchmark in which it happened. */
 export type PartPause = LoadPause & { readonly part: ServicePart }

@@ -3,9 +3,9 @@ import { spawn } from "node:child_process"
 import type { Socket } from "node:net"
 import { createInterface } from "node:readline"
 import { fileURLToPath } from "node:url"
-import { findApache } from "../../test/apache/installation.ts"
 import { openAcl } from "../../src/store/tree/acl.ts"
 import type { Request } from "../../src/store/request/request.ts"
+import { findComparedApache } from "../apache.ts"
 import type { Cluster } from "./cluster.ts"
 import { closeSession, frameOf, openSession, openSessions, type Session, tryToOpenSession } from "./connection.ts"
 
@@ -102,7 +102,7 @@ export const latencies = async ({ ports }: Cluster, count: number, load: Load = 
 
 /** Starts Apache's Java client. It does not keep this process alive, and ends with it. @throws an error if Java or the client is missing */
 const startJavaClient = (): ((port: number, count: number) => Promise<readonly number[]>) => {
-  const found = findApache()
+  const found = findComparedApache()
   if (typeof found === "string") throw new Error(found)
   const source = fileURLToPath(new URL("SingleWrites.java", import.meta.url))
   const flags = ["-Dorg.slf4j.simpleLogger.defaultLogLevel=off", "-cp", found.classPath]

@@ -1,7 +1,8 @@
 /** The command lines of zoocheck and Apache ZooKeeper for a server with a given configuration. */
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
-import { findApache } from "../../test/apache/installation.ts"
+import { findApache, type Installation } from "../../test/apache/installation.ts"
+import { findComparedApache } from "../apache.ts"
 
 /** A program that runs a server with a `zoo.cfg`. */
 export type Product = {
@@ -21,21 +22,30 @@ export const zoocheckIn = (root: string): Product => ({
 
 export const zoocheck = zoocheckIn(fileURLToPath(new URL("../../", import.meta.url)))
 
-/** Apache ZooKeeper, by default with the heap size of its own script, or the reason why it is missing. */
-export const apache = (heapMiB = 1000): Product | string => {
+/** The heap size of Apache's own script. */
+const usualHeapMiB = 1000
+
+const apacheOf = (name: string, { java, classPath }: Installation, heapMiB: number): Product => ({
+  name,
+  program: java,
+  arguments: (config) => [
+    `-Xmx${heapMiB}m`,
+    "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
+    "-cp",
+    classPath,
+    "org.apache.zookeeper.server.quorum.QuorumPeerMain",
+    config,
+  ],
+})
+
+/** The Apache ZooKeeper of tests and campaigns, or the reason why it is missing. */
+export const apache = (): Product | string => {
   const found = findApache()
-  if (typeof found === "string") return found
-  const { java, classPath } = found
-  return {
-    name: "Apache",
-    program: java,
-    arguments: (config) => [
-      `-Xmx${heapMiB}m`,
-      "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
-      "-cp",
-      classPath,
-      "org.apache.zookeeper.server.quorum.QuorumPeerMain",
-      config,
-    ],
-  }
+  return typeof found === "string" ? found : apacheOf("Apache", found, usualHeapMiB)
+}
+
+/** The Apache ZooKeeper of benchmarks, with its version in its name, or the reason why it is missing. */
+export const comparedApache = (heapMiB = usualHeapMiB): Product | string => {
+  const found = findComparedApache()
+  return typeof found === "string" ? found : apacheOf(found.name, found, heapMiB)
 }

@@ -8,7 +8,7 @@ import { createInterface } from "node:readline"
 import { freePortsInRow } from "../../properties/processes/real/ports.ts"
 import { cpuOf, type Reconfigure, startMixed } from "../service/cluster.ts"
 import { measure, prepare } from "../service/load.ts"
-import { apache, type Product, zoocheck } from "../service/product.ts"
+import { comparedApache, type Product, zoocheck } from "../service/product.ts"
 import { median } from "../statistics.ts"
 
 export type WireBench = { readonly rounds: number; readonly requests: number; readonly json: boolean }
@@ -65,7 +65,7 @@ const figuresOf = async (product: Product, isAudited: boolean, requests: number)
 
 /** Runs the benchmark. A missed target is marked "no" and does not fail the benchmark, because the machine may be busy. */
 export const benchWire = async ({ rounds, requests, json }: WireBench): Promise<number> => {
-  const other = apache()
+  const other = comparedApache()
   const products = typeof other === "string" ? [zoocheck] : [zoocheck, other]
   const rows: {
     readonly name: string

@@ -57,7 +57,7 @@ export const commonOptions = (threads: number, properties: readonly string[]) =>
 /** The option for another implementation. */
 export const subjectOption = text(
   "FILE",
-  "tests another implementation instead of the protocol: a JavaScript module or a program (examples/README.md)",
+  "tests another implementation instead of the protocol: a JavaScript module or a program (docs/implementations.md)",
 )
 
 export const campaignOptionsIn = (

@@ -173,7 +173,9 @@ const run = async <B extends string, M extends string>(
 ): Promise<number> => {
   const { task, threads, limits, json, html, trace } = options
   if (task.subject !== undefined && !subjectIn(task.subject).returnsStates)
-    throw new UsageError(`${task.subject} keeps its states itself, so it can only be tested with npm run campaign; see examples/README.md`)
+    throw new UsageError(
+      `${task.subject} keeps its states itself, so it can only be tested with npm run campaign; see docs/implementations.md`,
+    )
   // A search can take an hour, so the path is checked before the search begins.
   if (trace !== undefined) withTrace(() => accessSync(existsSync(trace) ? trace : dirname(trace), constants.W_OK))
   let interrupted = false

@@ -32,7 +32,7 @@ Visits every state that simulated servers can reach within a bound, and checks t
   zab        discovery, synchronization and broadcast
   machine    the state machine of complete servers: elections, Zab and disks together (alias: server)
 
---subject FILE explores another implementation of the protocol (examples/README.md).
+--subject FILE explores another implementation of the protocol (docs/implementations.md).
 npm run explore -- NAME --help lists the options.
 `
 

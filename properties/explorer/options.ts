@@ -79,7 +79,10 @@ const optionsOf = ({ bounds, defaultBound, aboutBounds, mutants, properties, thr
       ...withFormerNames(property),
       help: "checks only these properties, separated by commas; spec/properties.md describes them",
     },
-    subject: text("FILE", "tests another implementation instead of the protocol: a JavaScript module or a program (examples/README.md)"),
+    subject: text(
+      "FILE",
+      "tests another implementation instead of the protocol: a JavaScript module or a program (docs/implementations.md)",
+    ),
     threads: integer("number of threads", 1, 1, threadsMax),
     "max-states": integer("limit of distinct states", 1, 20_000_000, most),
     timeout: integer("time limit in seconds", 1, 3600, most),

@@ -42,7 +42,7 @@ export const openModule = async (file: string): Promise<OpenSubject> => {
   // A CommonJS module has its exports in `default`, unless Node.js recognises their names.
   const all = isRecord(exported["default"]) ? { ...exported["default"], ...exported } : exported
   const found = partNames.filter((name) => all[name] !== undefined)
-  if (found.length === 0) throw new UsageError(`${file} exports none of the parts ${partNames.join(", ")}; see examples/README.md`)
+  if (found.length === 0) throw new UsageError(`${file} exports none of the parts ${partNames.join(", ")}; see docs/implementations.md`)
   const running = new RunningCalls(file)
   try {
     return {

@@ -1,5 +1,5 @@
 /**
- * Opens subjects: implementations that campaigns and explorations test instead of the protocol. Each thread opens its own. examples/README.md
+ * Opens subjects: implementations that campaigns and explorations test instead of the protocol. Each thread opens its own. docs/implementations.md
  * describes the interface.
  */
 import { statSync } from "node:fs"

@@ -52,7 +52,7 @@ ${about[campaign]}`,
     mutant: oneOf("adds a seeded fault to the server; npm run campaign -- faults describes them", mutantNamesOf(campaign)),
     property: option(
       "NAME",
-      `reports only violations of this property, which docs/checking.md describes: ${propertyNamesOf(campaign).join(", ")}`,
+      `reports only violations of this property, which docs/campaigns.md describes: ${propertyNamesOf(campaign).join(", ")}`,
       (name) => (name === undefined ? undefined : propertyNamed(campaign, name)),
     ),
     "lying-disks": flag("disks report a sync without doing it; the campaign must find the lost data"),

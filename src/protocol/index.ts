@@ -1,6 +1,6 @@
 /**
  * The entry point `zoocheck/protocol`: the state machines that the servers run, and the types of other implementations that campaigns and
- * explorations can test. All functions are pure. examples/README.md explains how to run them.
+ * explorations can test. All functions are pure. docs/protocol.md explains how to run them.
  */
 import type { ConfigurationReader } from "./machine/membership.ts"
 import type { Server } from "./adapter.ts"

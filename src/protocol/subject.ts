@@ -1,6 +1,6 @@
 /**
  * The interface of subjects: other implementations of parts of the protocol, which campaigns and explorations run in a simulated ensemble. A
- * JavaScript module exports an object for each part that it implements. examples/README.md describes the interface.
+ * JavaScript module exports an object for each part that it implements. docs/implementations.md describes the interface.
  */
 import type {
   Input as ElectionInput,

@@ -1,12 +1,15 @@
-/** Tables of figures in docs/performance.md and bench/README.md. */
-import { readFileSync } from "node:fs"
+/** The tables of figures in the manual. */
+import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
 import { expect, it } from "vitest"
+import { versionIn } from "../../bench/apache.ts"
 import { pageWith, withTable } from "../../bench/page.ts"
 import { pageTableOf, serviceParts } from "../../bench/service/rows.ts"
 
 const page = `# Page
 <!-- figures one -->
-| | a |
+|  | a |
 |---|---|
 | old, ms | 1 |
 | kept, ms | 2 |
@@ -17,13 +20,13 @@ text
 `
 
 it("replaces the rows of a table, and keeps those that were not measured", () => {
-  const table = { head: ["", "a", "b"], rows: [["new, ms", "3", "4"]] }
+  const table = { head: ["", "a"], rows: [["new, ms", "3"]] }
   expect(withTable(page, "one", table, "another machine", (row) => row.startsWith("kept"))).toBe(`# Page
 <!-- figures one -->
-|  | a | b |
-|---|---|---|
+|  | a |
+|---|---|
 | kept, ms | 2 |
-| new, ms | 3 | 4 |
+| new, ms | 3 |
 
 another machine
 <!-- end -->
@@ -31,11 +34,28 @@ text
 `)
 })
 
+it("keeps no row under another head, such as that of another version", () => {
+  const table = { head: ["", "b"], rows: [["new, ms", "3"]] }
+  expect(withTable(page, "one", table, "machine", () => true)).not.toContain("kept")
+})
+
+it("finds the version of Apache ZooKeeper in a folder of jars, and behind a link", ({ onTestFinished }) => {
+  const folder = mkdtempSync(join(tmpdir(), "zoocheck-jars-"))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  for (const jar of ["zookeeper-jute-1.0.jar", "zookeeper-3.9.4.jar"]) writeFileSync(join(folder, jar), "")
+  symlinkSync("zookeeper-3.9.4.jar", join(folder, "zookeeper.jar"))
+  expect(["*", "zookeeper.jar", "zookeeper-jute-1.0.jar"].map((name) => versionIn(join(folder, name)))).toEqual([
+    "3.9.4",
+    "3.9.4",
+    undefined,
+  ])
+})
+
 it("refuses a page without a place for the table", () => {
   expect(() => withTable(page, "two", { head: [], rows: [] }, "", () => false)).toThrow('no "<!-- figures two -->"')
 })
 
 it("finds a place for each part on its page", () => {
-  for (const name of ["pauses", "limit", "release", ...serviceParts.map(pageTableOf)])
+  for (const name of ["failover", "pauses", "limit", "release", ...serviceParts.map(pageTableOf)])
     expect(readFileSync(pageWith(name), "utf8")).toContain(`<!-- figures ${name} -->\n`)
 })

@@ -1,4 +1,4 @@
-// Compares examples/README.md with the code: the output of its program, and the limits and rules for other implementations.
+// Compares docs/protocol.md and docs/implementations.md with the code: the output of the program, and the limits and rules for other implementations.
 import { spawnSync } from "node:child_process"
 import { readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
@@ -6,10 +6,11 @@ import { expect, it } from "vitest"
 import { zabMutantNamed } from "../../properties/mutants/zab.ts"
 import { counterLimit } from "../../properties/traces/counters.ts"
 
-const page = readFileSync(new URL("../../examples/README.md", import.meta.url), "utf8")
+const library = readFileSync(new URL("../../docs/protocol.md", import.meta.url), "utf8")
+const page = readFileSync(new URL("../../docs/implementations.md", import.meta.url), "utf8")
 
-it("the program in examples/README.md elects a leader", () => {
-  const [, program = "", output] = /```js\n([^`]*(?:`[^`]+`[^`]*)*)```\n\n```text\n([^`]*)```/.exec(page) ?? []
+it("the program in docs/protocol.md elects a leader", () => {
+  const [, program = "", output] = /```js\n([^`]*(?:`[^`]+`[^`]*)*)```\n\n```text\n([^`]*)```/.exec(library) ?? []
   const source = program.replace(
     '"zoocheck/protocol"',
     JSON.stringify(fileURLToPath(new URL("../../src/protocol/index.ts", import.meta.url))),

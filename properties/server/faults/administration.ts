@@ -1,6 +1,6 @@
 /**
  * The operator of a run with the condition `administration`. While faults occur, it reads reports and backups from the AdminServer. At the end, it
- * restores one of these backups during further faults, and repeats the command until it succeeds, as docs/running.md describes it.
+ * restores one of these backups during further faults, and repeats the command until it succeeds, as docs/backup.md describes it.
  */
 import { request } from "node:http"
 import { connect } from "node:net"

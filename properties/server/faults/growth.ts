@@ -1,6 +1,6 @@
 /**
  * The beginning of a run with the condition `standalone`: one server serves the clients alone, and then becomes an ensemble with the others,
- * as docs/running.md describes it. In some runs, an ensemble first shrinks to this server. The clients keep their sessions and watches, so
+ * as docs/members.md describes it. In some runs, an ensemble first shrinks to this server. The clients keep their sessions and watches, so
  * all their checks also cover the answers of the standalone server.
  */
 import { setTimeout as sleep } from "node:timers/promises"

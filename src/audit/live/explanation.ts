@@ -117,7 +117,7 @@ const shownOf = ({ entries }: History, { client, index }: Place, what: string): 
 /** Known bugs of Apache ZooKeeper that can cause a violation. */
 const exceptions: Partial<Record<Guarantee, string>> = {
   ReadsAfterSync:
-    "Exception: a leader of Apache ZooKeeper can answer sync before it has executed the newest transaction itself. See docs/audit.md.",
+    "Exception: a leader of Apache ZooKeeper can answer sync before it has executed the newest transaction itself. See docs/audit-live.md.",
 }
 
 type ExplanationOptions = {

@@ -1,6 +1,6 @@
 /**
  * Saves the histories of clients to a file, and reads them again. Each line is a JSON object. The first one names the format, and the last one
- * has the number of lines, so that a truncated file is detected. docs/audit.md describes the format.
+ * has the number of lines, so that a truncated file is detected. docs/audit-live.md describes the format.
  */
 import { createReadStream, createWriteStream } from "node:fs"
 import { Readable } from "node:stream"
@@ -149,7 +149,7 @@ export const readHistory = async (path: string, lines: AsyncIterable<string>): P
   }
 }
 
-// Validates the lines of a history file. docs/audit.md describes the format.
+// Validates the lines of a history file. docs/audit-live.md describes the format.
 
 /** Returns undefined for a valid value, or else what is wrong, as in "must be a number". */
 type Check = (value: unknown) => string | undefined

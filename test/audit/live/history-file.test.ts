@@ -59,7 +59,7 @@ describe("a history file", () => {
   })
 
   it("has the documented format", async () => {
-    const [, example = ""] = /```json\n(\{"format"[^]*?)```/.exec(readFileSync("docs/audit.md", "utf8")) ?? []
+    const [, example = ""] = /```json\n(\{"format"[^]*?)```/.exec(readFileSync("docs/audit-live.md", "utf8")) ?? []
     writeFileSync(inFolder("documented"), example)
     expect(await judgeFile(inFolder("documented"))).toMatchObject({ entries: 2, violations: [], undecided: [] })
   })

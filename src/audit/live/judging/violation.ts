@@ -2,7 +2,7 @@
 import type { Recorded } from "./evidence.ts"
 
 /**
- * All guarantees by name. docs/audit.md gives their exact meaning. One mistake of a server can violate several guarantees. Reports begin
+ * All guarantees by name. docs/audit-live.md gives their exact meaning. One mistake of a server can violate several guarantees. Reports begin
  * with the first one in this list, which describes the mistake best.
  */
 export const guarantees = {
