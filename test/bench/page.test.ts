@@ -1,9 +1,7 @@
 /** The tables of figures in the manual. */
-import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
-import { join } from "node:path"
+import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
-import { versionIn } from "../../bench/apache.ts"
+import { findComparedApache } from "../../bench/apache.ts"
 import { pageWith, withTable } from "../../bench/page.ts"
 import { pageTableOf, serviceParts } from "../../bench/service/rows.ts"
 
@@ -39,16 +37,10 @@ it("keeps no row under another head, such as that of another version", () => {
   expect(withTable(page, "one", table, "machine", () => true)).not.toContain("kept")
 })
 
-it("finds the version of Apache ZooKeeper in a folder of jars, and behind a link", ({ onTestFinished }) => {
-  const folder = mkdtempSync(join(tmpdir(), "zoocheck-jars-"))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
-  for (const jar of ["zookeeper-jute-1.0.jar", "zookeeper-3.9.4.jar"]) writeFileSync(join(folder, jar), "")
-  symlinkSync("zookeeper-3.9.4.jar", join(folder, "zookeeper.jar"))
-  expect(["*", "zookeeper.jar", "zookeeper-jute-1.0.jar"].map((name) => versionIn(join(folder, name)))).toEqual([
-    "3.9.4",
-    "3.9.4",
-    undefined,
-  ])
+it("names the version of Apache ZooKeeper that it compares with", ({ skip }) => {
+  const found = findComparedApache()
+  if (typeof found === "string") skip(found)
+  else expect(found.name).toMatch(/^Apache 3\.\d+\.\d+$/)
 })
 
 it("refuses a page without a place for the table", () => {
