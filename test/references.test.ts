@@ -15,7 +15,7 @@ import { variables as zabVariables } from "../properties/protocol/zab/world/abst
 import type { Action as ZabWorldAction } from "../properties/protocol/zab/world/step.ts"
 import { protocol } from "../properties/protocol/zab/world/world.ts"
 import { loadFiles } from "../packages/tla/src/index.ts"
-import { effects } from "../src/page/manual.ts"
+import { effects } from "../src/page/effects.ts"
 import { actions as zabActions } from "../src/protocol/zab/state.ts"
 
 const root = fileURLToPath(new URL("..", import.meta.url))

@@ -21,9 +21,7 @@ export type MutantWithRun<R extends Run = Run> = SourceMutant & {
   readonly refused?: string
 }
 
-// In these parts of runs, the first server of a quorum is its leader.
-
-/** The leader gets the promises of the quorum, and adopts the epoch. */
+/** The leader gets the promises of the quorum, and adopts the epoch. Here and below, the first server of a quorum is its leader. */
 export const adopts = (epoch: number, quorum: Servers): readonly Step[] => [
   ["DoChooseEpoch", quorum[0]!, epoch],
   ...quorum.slice(1).map((server): Step => ["DoAcceptEpoch", server, quorum[0]!, epoch]),

@@ -2,7 +2,7 @@
 import { type Ensemble, majority } from "../base/ensemble.ts"
 import * as Zxid from "../base/zxid.ts"
 import { compareStates } from "./common-state.ts"
-import { type Server, type Source, threadCount } from "./data-folders.ts"
+import type { Server, Source } from "./data-folders.ts"
 import { predict } from "./election.ts"
 import { compareHistories, historyOf } from "./history-comparison.ts"
 import { predictRepairs } from "./repair.ts"
@@ -10,6 +10,7 @@ import { judge } from "./rule.ts"
 import { rules } from "./rules/index.ts"
 import { readServer } from "./server-facts.ts"
 import type { Facts, Pair } from "./facts.ts"
+import { threadCount } from "./server-thread.ts"
 
 export type CollectOptions = {
   /** The members of the ensemble, if a configuration names them. By default, the ensemble consists of the given servers. */

@@ -160,9 +160,6 @@ const outcomeOf = (given: ElectionFacts, release: Release): Outcome => {
 export const predict = (facts: ElectionFacts): Readonly<Record<Release, Outcome>> =>
   Object.fromEntries(releases.map((release) => [release, outcomeOf(facts, release)])) as Record<Release, Outcome>
 
-// Finds the servers that have every transaction that clients can have been told about. An election without these servers can remove such
-// transactions.
-
 /**
  * The ids of the intact servers that have every transaction that a quorum may have. Only such transactions can have been acknowledged to a
  * client. `damaged` has the positions of the other servers. They count as if they had every transaction, because the damaged or missing part

@@ -6,29 +6,24 @@ import { join } from "node:path"
 import * as Zxid from "../base/zxid.ts"
 import { type Disk, diskOver } from "../server/disk/file-steps.ts"
 import { foldersOf, makeFolder } from "../server/disk/folders.ts"
-import { fileInput, type FileReading, type LogName, logsIn, Unreadable } from "../store/storage/directory.ts"
-import { inData, inLog, replaceFile } from "../store/storage/file-step.ts"
-import { adjacent, entryFrameBytes, isNextInEpoch, zxidOf } from "../store/storage/log-entry.ts"
-import { entriesAfter } from "../store/storage/log-scan.ts"
+import { inData, replaceFile } from "../store/storage/file-step.ts"
+import { zxidOf } from "../store/storage/log-entry.ts"
 import { appendAll, flush, type LogWriter, logWriter, roll } from "../store/storage/log-writer.ts"
 import { createEpochFiles } from "../store/storage/number-file.ts"
 import { recoveryRules } from "../store/storage/recovery-rules.ts"
-import { replay } from "../store/storage/replay.ts"
-import { type Replica, treeReplica } from "../store/storage/replica.ts"
+import { treeReplica } from "../store/storage/replica.ts"
 import { snapshotBytes } from "../store/storage/snapshot-frame.ts"
-import { RecentTxns } from "../store/storage/window.ts"
 import { collect } from "./collect.ts"
 import { auditData } from "./data.ts"
-import { attempt, findServers, type Server } from "./data-folders.ts"
+import type { Server } from "./data-folders.ts"
 import type { Facts } from "./facts.ts"
-import { areReadableAfter, endsBefore, historyOf } from "./history-comparison.ts"
-import type { LogFacts } from "./log-facts.ts"
+import { attempt, findServers } from "./find-servers.ts"
+import { historyOf } from "./history-comparison.ts"
 import { NotAudited } from "./not-audited.ts"
 import type { Report } from "./report.ts"
-import { counted } from "./rule.ts"
+import { type Copy, copyHistory } from "./rescue-history.ts"
+import { lostAfter } from "./rescue-losses.ts"
 import { diverging } from "./rules/ensemble.ts"
-import { isCut } from "./rules/logs.ts"
-import type { ServerFacts } from "./server-facts.ts"
 
 /** The beginning of the new history: a snapshot, or the empty tree before the first transaction. */
 type Base = {
@@ -179,185 +174,4 @@ export const rescue = async (
   } finally {
     await disk.close()
   }
-}
-
-// Assembles one history from the logs of several servers: copies each transaction from a server that has it.
-
-/** The last copied transaction, and a function that receives each transaction in order. */
-type Copy = { last: Zxid.Zxid; readonly add: (txn: Uint8Array) => void }
-
-/** A state machine that copies transactions instead of applying them. */
-const copying: Pick<Replica<Copy>, "apply"> = {
-  apply: (copy, bytes, from, to) => {
-    const txn = bytes.subarray(from, to)
-    copy.last = zxidOf(txn)
-    copy.add(txn)
-    return undefined
-  },
-}
-
-/** The highest zxid that is lower than another one. */
-const highestBefore = ({ epoch, counter }: Zxid.Zxid): Zxid.Zxid =>
-  counter > Zxid.firstCounter ? { epoch, counter: counter - 1 } : { epoch: epoch - 1, counter: 0xffff_ffff }
-
-/** Logs of a server that can contain the next transactions. They are read up to `until`. */
-type LogSource = { readonly server: Server; readonly logs: readonly LogName[]; readonly until: Zxid.Zxid | undefined }
-
-/**
- * Lists the logs that can contain the transactions after `last`, in this order:
- *
- * 1. All logs of the first server. If some are unreadable, the readable ones alone are the next source, up to the first gap.
- * 2. If transactions are missing there, the logs of the other servers, but only up to the next transaction that the first server has. So if
- *    servers have different transactions, those of the first server are used.
- * 3. The logs of the first server, starting with the one that begins directly after `last`. So damage in earlier logs does not stop the copying,
- *    unless they can contain more transactions of the same epoch.
- * 4. The logs of the other servers, without a limit.
- */
-const sourcesAfter = (servers: readonly Server[], last: Zxid.Zxid): readonly LogSource[] => {
-  const [first, ...others] = servers
-  if (first === undefined) return []
-  const namesOf = ({ facts }: Server): readonly LogName[] => logsIn(facts.names.log.names)
-  /** The readable logs before the first unreadable one that can contain transactions after `last`. Empty if all logs are readable. */
-  const withoutUnreadable = (server: Server): readonly LogName[] => {
-    const { logs } = server.facts.logs
-    const unreadable = new Set(logs.flatMap((log) => (log.unreadable === undefined ? [] : [log.name])))
-    const end = logs.findIndex(({ name }, index) => unreadable.has(name) && !endsBefore(last, logs[index + 1]))
-    const before = namesOf(server).slice(0, end < 0 ? undefined : end)
-    return unreadable.size === 0 ? [] : before.filter(({ name }) => !unreadable.has(name))
-  }
-  /** The logs, starting with the one that begins directly after `last`. */
-  const withoutEarlier = (server: Server): readonly LogName[] => {
-    const { logs } = server.facts.logs
-    const begin = logs.findIndex(({ label }) => adjacent(last, label))
-    const isWhole = begin >= 0 && areReadableAfter(last, logs.slice(0, begin), logs[begin])
-    return isWhole ? namesOf(server).slice(begin) : []
-  }
-  const next = first.facts.logs.segments.find((segment) => Zxid.compare(segment.first, last) > 0)?.first
-  return [
-    { server: first, logs: namesOf(first), until: undefined },
-    { server: first, logs: withoutUnreadable(first), until: undefined },
-    ...(next === undefined ? [] : others).flatMap((server) =>
-      [namesOf(server), withoutUnreadable(server)].map((logs) => ({ server, logs, until: next && highestBefore(next) })),
-    ),
-    { server: first, logs: withoutEarlier(first), until: undefined },
-    ...others.flatMap((server) =>
-      [namesOf(server), withoutUnreadable(server), withoutEarlier(server)].map((logs) => ({ server, logs, until: undefined })),
-    ),
-  ]
-}
-
-/**
- * Continues the copy with the valid transactions after damage in a log. The first transaction after a damaged part must have the next
- * counter of the same epoch. Otherwise, transactions from the damaged part can be missing.
- */
-function* copyAfterDamage({ name, end }: LogFacts, copy: Copy): FileReading<void> {
-  const input = fileInput(inLog(name))
-  /** The offset at which the transaction directly after `copy.last` begins. */
-  let next = 0
-  try {
-    yield* entriesAfter(input, end.offset + 1, (epoch, counter, from, to, bytes) => {
-      const zxid = { epoch, counter }
-      const order = Zxid.compare(zxid, copy.last)
-      if (order < 0) return true
-      if (order > 0) {
-        if (!(input.offset + from === next ? adjacent : isNextInEpoch)(copy.last, zxid)) return false
-        copying.apply(copy, bytes, from, to)
-      }
-      next = input.offset + to + entryFrameBytes
-      return true
-    })
-  } catch (error) {
-    if (!(error instanceof Unreadable)) throw error
-  }
-}
-
-/** Copies the transactions after `copy.last` from one of the servers. */
-const copyNext = async (servers: readonly Server[], copy: Copy, pause: () => Promise<void>): Promise<void> => {
-  const from = copy.last
-  const isCopied = (): boolean => !Zxid.equal(copy.last, from)
-  for (const { server, logs, until } of sourcesAfter(servers, from)) {
-    const settings = { logs, replica: copying, rules: recoveryRules, recent: new RecentTxns(0) }
-    await server.source.read(replay({ ...settings, ...(until === undefined ? {} : { until }) }, copy, from), pause)
-    await pause()
-    if (isCopied()) return
-  }
-  for (const { source, facts } of servers)
-    for (const log of facts.logs.logs) {
-      if (!log.afterDamage.some(({ last }) => Zxid.compare(last, from) > 0)) continue
-      await source.read(copyAfterDamage(log, copy), pause)
-      await pause()
-      if (isCopied()) return
-    }
-}
-
-/** Copies the transactions after `copy.last`, until no server has the next one. `pause` is called after each part. */
-const copyHistory = async (servers: readonly Server[], copy: Copy, pause: () => Promise<void>): Promise<void> => {
-  let from: Zxid.Zxid
-  do {
-    from = copy.last
-    await copyNext(servers, copy, pause)
-  } while (!Zxid.equal(from, copy.last))
-}
-
-// Lists the transactions that a rescue could not save.
-
-/**
- * Clauses for the report: `lost` describes transactions that existed and are lost, `possible` names files that may have contained more
- * transactions.
- */
-type Lost = { readonly lost: readonly string[]; readonly possible: readonly string[] }
-
-/** Describes the transactions after `last` in a log with damage; undefined if there are none. */
-const afterDamage = ({ name, end, last: lastInLog, label, afterDamage: runs }: LogFacts, last: Zxid.Zxid): string | undefined => {
-  if (end.why._tag !== "Damaged") return undefined
-  const records = runs.filter((run) => Zxid.compare(run.last, last) > 0).reduce((sum, run) => sum + run.records, 0)
-  if (records > 0) return `${counted(records, "transaction")} after the damage in ${name}`
-  // The damaged transaction itself comes after the last readable one. If the log has none, the damaged one is the first.
-  const isLost = lastInLog === undefined ? Zxid.compare(label, last) > 0 : Zxid.compare(lastInLog.zxid, last) >= 0
-  return isLost ? `a damaged transaction after ${Zxid.format(last)} in ${name}` : undefined
-}
-
-/** The snapshots after `last`. They are unusable: otherwise, the history would begin with one of them. */
-const laterSnapshots = (snapshots: ServerFacts["snapshots"], last: Zxid.Zxid) =>
-  snapshots
-    .filter(({ label }) => Zxid.compare(label, last) > 0)
-    .map(({ name, label }) => ({ label, text: `${name}, a later snapshot that cannot be used` }))
-
-const missingText = ({ refusal }: NonNullable<ServerFacts["missingLog"]>): string => `lost its newest log, ${refusal.file.name}`
-
-/** Describes the transactions after `last` in the files of one server. */
-const lostIn = ({ logs, snapshots, missingLog }: ServerFacts, last: Zxid.Zxid): readonly string[] => {
-  const isLater = (zxid: Zxid.Zxid): boolean => Zxid.compare(zxid, last) > 0
-  return [
-    ...logs.segments
-      .filter((segment) => isLater(segment.last))
-      .map((segment) =>
-        isLater(segment.first)
-          ? `the transactions from ${Zxid.format(segment.first)} to ${Zxid.format(segment.last)}, but no server has the transactions directly before them`
-          : `the transactions after ${Zxid.format(last)} up to ${Zxid.format(segment.last)}, but its logs contradict each other there`,
-      ),
-    ...logs.logs.flatMap((log) => afterDamage(log, last) ?? []),
-    ...laterSnapshots(snapshots, last).flatMap(({ label, text }) => (Zxid.isMarker(label) ? [] : [text])),
-    ...(missingLog !== undefined && isLater(missingLog.first) ? [missingText(missingLog)] : []),
-  ]
-}
-
-/** Lists the files of one server that may have contained transactions after `last`, and the reasons why this is unknown. */
-const unknownIn = ({ logs, snapshots, missingLog }: ServerFacts, last: Zxid.Zxid): readonly string[] => [
-  ...logs.logs.flatMap((log, index) => {
-    if (endsBefore(last, logs.logs[index + 1])) return []
-    if (log.unreadable !== undefined) return [`${log.name}, but ${log.unreadable}`]
-    const isAtEnd = log.last === undefined || Zxid.compare(log.last.zxid, last) >= 0
-    return isCut(log, logs) && isAtEnd ? [`${log.name}, but the file ends in the middle of a transaction`] : []
-  }),
-  // A server takes such a snapshot at the beginning of an epoch, before the first transaction.
-  ...laterSnapshots(snapshots, last).flatMap(({ label, text }) => (Zxid.isMarker(label) ? [text] : [])),
-  ...(missingLog !== undefined && Zxid.compare(missingLog.first, last) <= 0 ? [missingText(missingLog)] : []),
-]
-
-/** Describes the transactions after `last` that exist in the files, but could not be saved. */
-const lostAfter = ({ servers, ids }: Facts, last: Zxid.Zxid): Lost => {
-  const forAll = (find: (facts: ServerFacts, last: Zxid.Zxid) => readonly string[]): readonly string[] =>
-    servers.flatMap(({ facts }, position) => find(facts, last).map((text) => `server ${ids[position] ?? position + 1} has ${text}`))
-  return { lost: forAll(lostIn), possible: forAll(unknownIn) }
 }

@@ -2,8 +2,9 @@
 import { parentPort, workerData } from "node:worker_threads"
 import { crc32 } from "node:zlib"
 import { useNativeCrc } from "../store/tree/crc32.ts"
-import { findServer, type WorkerInput, type WorkerMessage } from "./data-folders.ts"
+import { findServer } from "./find-servers.ts"
 import { readServer } from "./server-facts.ts"
+import type { WorkerInput, WorkerMessage } from "./server-thread.ts"
 
 const send = (message: WorkerMessage): void => parentPort?.postMessage(message)
 

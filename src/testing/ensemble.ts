@@ -2,10 +2,11 @@
 import { deferred } from "../base/deferred.ts"
 import { askWord } from "../server/administration/word-client.ts"
 import { processClock } from "../client/clock.ts"
+import { checkIsolation, checkKeys } from "./configuration-check.ts"
 import { type Links, openLinks } from "./proxy/links.ts"
 import { formatAddress } from "../store/wire/address.ts"
 import { temporaryFolder } from "./cleanup.ts"
-import { checkIsolation, checkKeys, choosePorts, type Configuration, type TestServerLayout, writeConfigurations } from "./layout.ts"
+import { choosePorts, type Configuration, type TestServerLayout, writeConfigurations } from "./layout.ts"
 import { type ServerProcess, serverProcess } from "./server-process.ts"
 
 export type EnsembleOptions = {

@@ -37,8 +37,6 @@ export const spawnServer = (file: string, { env = process.env, trace, traceZab, 
   return existsSync("/bin/sh") ? spawn(program, args, options) : spawn(process.execPath, [program, ...args], options)
 }
 
-// Reads the output file of a server that has ended, and finds the reason in it.
-
 /** Log lines begin with a date and a time. Messages that say why a server cannot run do not begin with a date. */
 const logLine = /^\d{4}-\d\d-\d\d \d\d:/
 
@@ -65,7 +63,10 @@ const tailOf = (file: string, from: number): Buffer => {
   }
 }
 
-/** The lines after the byte offset `from` that are not log lines. If there are none, the last lines of the log. */
+/**
+ * The reason why a server has ended: the lines of its output file after the byte offset `from` that are not log lines. If there are none,
+ * the last lines of the log.
+ */
 export const exitReasonIn = (file: string, from: number): string => {
   const lines = tailOf(file, from)
     .toString("utf8")

@@ -5,9 +5,11 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { collect } from "../../src/audit/collect.ts"
-import { findServer, isForThread, readInThread, type Source, threadCount } from "../../src/audit/data-folders.ts"
+import type { Source } from "../../src/audit/data-folders.ts"
+import { findServer } from "../../src/audit/find-servers.ts"
 import { reportOf } from "../../src/audit/report.ts"
 import { readServer, type ServerFacts } from "../../src/audit/server-facts.ts"
+import { isForThread, readInThread, threadCount } from "../../src/audit/server-thread.ts"
 
 const paths = [1, 2, 3].map((id) => fileURLToPath(new URL(`../golden/ensemble-data/stage-B/node${id}`, import.meta.url)))
 

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest"
 import type { Message } from "../../packages/viewer/run.ts"
-import { labelsOf } from "../../packages/viewer/view/layout.ts"
+import { labelsOf } from "../../packages/viewer/view/labels.ts"
 
 const layout = { actionWidth: 210, edges: [0, 200, 400], lineOf: (lane: number) => lane * 200 + 16 }
 const message = (sent: number, ended: number, from = 0): Message => ({ from, to: 1 - from, sent, ended, isLost: false, text: "ACK 1.1" })

@@ -1,8 +1,8 @@
 /** The keys of `config`: misspelt ones are refused, and all those that servers accept are allowed. */
 import { afterEach, describe, expect, it, vi } from "vitest"
 import { knownKeys } from "../../src/server/config/keys.ts"
+import { checkKeys } from "../../src/testing/configuration-check.ts"
 import { ensemble, standalone } from "../../src/testing/index.ts"
-import { checkKeys } from "../../src/testing/layout.ts"
 
 afterEach(() => void vi.restoreAllMocks())
 

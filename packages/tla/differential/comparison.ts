@@ -1,5 +1,6 @@
 /** Compares the answers of TLC and of the project's TLA+ evaluator to the same question, and describes differences. */
-import { messageCodes, tlcResult } from "../tlc/output.ts"
+import { messageCodes } from "../tlc/output.ts"
+import { tlcResult } from "../tlc/result.ts"
 import type { ExpressionAnswer, SpecificationAnswer } from "./tlc-oracle.ts"
 import type { PlainData } from "../src/index.ts"
 import { canonical, parseValue } from "./value.ts"

@@ -37,8 +37,6 @@ export const statesOf = ({ initial, steps }: Run): ((step: number) => Values) =>
   }
 }
 
-// The selected step: its messages, and the values of all variables, with the changed ones marked.
-
 type DetailsProps = { readonly run: Run; readonly selected: number; readonly values: Values; readonly before: Values }
 
 /** The name of a lane with its group, such as `server 1, disk`. */

@@ -3,7 +3,8 @@ import { html } from "htm/preact"
 import type { VNode } from "preact"
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks"
 import { type Message, type Run, standing } from "../run.ts"
-import { endsOf, type Label, labelsOf, type Layout, layoutOf, rowHeight, rowY, shortened, standingMax } from "./layout.ts"
+import { endsOf, type Label, labelsOf } from "./labels.ts"
+import { type Layout, layoutOf, rowHeight, rowY, shortened, standingMax } from "./layout.ts"
 
 const headerHeight = 44
 /** Space for the description beside a lane. */

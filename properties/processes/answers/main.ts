@@ -1,7 +1,7 @@
 /** `npm run campaign -- answers`: runs the suite of `zoocheck audit answers` against Apache ZooKeeper, zoocheck, and ensembles of both. */
 import { apache } from "../../../bench/service/product.ts"
 import { allAreas } from "../../../src/audit/answers/cases.ts"
-import { decoded } from "../../../src/audit/answers/conversation.ts"
+import { decoded } from "../../../src/audit/answers/encoding.ts"
 import { generated } from "../../../src/audit/answers/generator.ts"
 import { withoutExcluded } from "../../../src/audit/answers/features.ts"
 import { networkTarget } from "../../../src/audit/answers/network.ts"

@@ -8,7 +8,7 @@ import { errorCode } from "../../store/request/error-code.ts"
 import { type ClientStat, eventType, type OperationResult, type Reply } from "../../store/request/reply.ts"
 import type { Request } from "../../store/request/request.ts"
 import type { Connection, Received } from "./connection.ts"
-import { dataText, entryText, jsonText } from "./conversation.ts"
+import { dataText, entryText, jsonText } from "./descriptions.ts"
 
 /** The fields of a reply by their names, such as `result`, `stat.version`, or `part 2 result` in a multi. */
 export type Fields = Readonly<Record<string, string>>

@@ -4,8 +4,8 @@ import type { Answer } from "./answers.ts"
 import { type Difference, firstDifference } from "./comparison.ts"
 import { type Conversation, isInPipeline } from "./conversation.ts"
 import { type Exclusion, firstExcluded } from "./features.ts"
-import { shrink } from "./generator.ts"
 import { expectedAnswers } from "./player.ts"
+import { shrink } from "./shrinking.ts"
 
 /** A difference with its conversation, the answers of both servers, and the ignored fields that would hide or change it. */
 export type Finding = {

@@ -1,21 +1,17 @@
-/** Formats the result of an audit or of a saved history. */
-import { pageOf, pageParts } from "../../../packages/viewer/page.ts"
-import { type Change, type Run, standing, type Step } from "../../../packages/viewer/run.ts"
+/** The reports of an audit and of a saved history, as text and as JSON. */
 import { formatAddress } from "../../store/wire/address.ts"
 import { type Exercise, extentOf } from "./exercise.ts"
-import { evidenceOf, explain, type Shown } from "./explanation.ts"
+import { explain } from "./explanation.ts"
 import type { Guarantee, Judgement, Violation } from "./judging/verdict.ts"
-import { firstOfEach, guarantees, promises } from "./judging/violation.ts"
+import { firstOfEach, guarantees } from "./judging/violation.ts"
 import type { LiveReport } from "./run.ts"
 import type { JudgedFile } from "./saved-history.ts"
-
-// The reports of an audit and of a saved history, as text and as JSON.
 
 const count = (value: number): string => value.toLocaleString("en-US")
 const plural = (value: number, one: string): string => `${count(value)} ${one}${value === 1 ? "" : "s"}`
 
 /** A judgement with the extent of its run, and the user's options. */
-type Result = Judgement & {
+export type Result = Judgement & {
   readonly exercised: Exercise
   /** The violations of accepted guarantees, which are not in `violations`. */
   readonly accepted?: readonly Violation[]
@@ -49,7 +45,7 @@ export const exitCodeOf = (result: Result): number => {
 }
 
 /** The verdict in one sentence. */
-const summaryOf = (result: Result): string => {
+export const summaryOf = (result: Result): string => {
   const { violations, undecided } = result
   const names = new Set(violations.map(({ guarantee }) => guarantee))
   if (names.size > 0) return `${plural(violations.length, "violation")} of ${[...names].join(", ")}.`
@@ -61,7 +57,7 @@ const summaryOf = (result: Result): string => {
 }
 
 /** The accepted violations, and the reasons for missing results. Hardly exercised guarantees only matter in a run that would pass otherwise. */
-const remarksOf = (result: Result): readonly (readonly [name: string, text: string])[] => {
+export const remarksOf = (result: Result): readonly (readonly [name: string, text: string])[] => {
   const { violations, accepted = [], undecided } = result
   const thin = violations.length + undecided.length === 0 ? hardlyExercised(result) : []
   const reasons = thin.map(({ count: found, needed, of }) => `the run has ${found} of ${needed} necessary ${of}`)
@@ -88,7 +84,7 @@ const judgementLines = (result: Result, explanationOf: (violation: Violation) =>
 }
 
 /** The facts about an audit, as names with values. */
-const factsOf = ({ servers, totals, faults, nodes, unchecked }: LiveReport): readonly (readonly [name: string, value: string])[] => {
+export const factsOf = ({ servers, totals, faults, nodes, unchecked }: LiveReport): readonly (readonly [name: string, value: string])[] => {
   const { answers, events, acknowledged, refused, unknown, sessions, expired } = totals
   const causes = Object.entries(faults).map(([name, times]) => `${name} ${count(times)}`)
   return [
@@ -142,71 +138,3 @@ export const liveJson = (report: LiveReport): string => {
 
 /** The result for a saved history as JSON. */
 export const checkedJson = (file: JudgedFile): string => jsonOf(file, { format: file.format, entries: file.entries })
-
-// The report of an audit or of a saved history as an HTML page, with one lane for each client.
-
-/** Each request is two steps: its sending, and its reply. */
-const pictureOf = (shown: readonly Shown[]): Pick<Run, "lanes" | "initial" | "steps" | "messages"> => {
-  const clients = [...new Set(shown.map(({ client }) => client))].toSorted()
-  const begin = Math.min(...shown.map(({ from }) => from))
-  const points = shown.flatMap(({ client, from, to, request, reply }) => {
-    const lane = clients.indexOf(client)
-    const sent = { at: from, lane, action: to === undefined ? "event" : "request", text: request }
-    return to === undefined ? [sent] : [sent, { at: to, lane, action: "reply", text: reply }]
-  })
-  const steps = points
-    .toSorted((a, b) => a.at - b.at || 0)
-    .map(({ at, lane, action, text }, index, { length }): Step => {
-      const changes: readonly Change[] = [
-        [lane, standing, text],
-        [lane, action, text],
-      ]
-      const time = Number.isFinite(at) ? { time: `${(at - begin).toFixed(1)} ms` } : {}
-      return { action, detail: text, lanes: [lane], changes, ...time, ...(index === length - 1 ? { kind: "violation" } : {}) }
-    })
-  return { lanes: clients.map((name) => ({ name })), initial: [], steps, messages: [] }
-}
-
-const page = (
-  title: string,
-  judgement: Result,
-  facts: readonly (readonly string[])[],
-  evidence: (violation: Violation) => readonly Shown[],
-): string => {
-  const { violations, undecided } = judgement
-  const [first] = violations
-  const others = violations.slice(1).map(({ guarantee, what }) => [guarantee, what])
-  const picture = first === undefined ? { lanes: [], initial: [], steps: [], messages: [] } : pictureOf(evidence(first))
-  const tables = [
-    ...(others.length === 0 ? [] : [{ title: "Other violations", rows: [["guarantee", "contradiction"], ...others] }]),
-    { title: "The audit", rows: [["", ""], ...facts, ...remarksOf(judgement)] },
-  ]
-  return pageOf(
-    {
-      title,
-      summary: [...(first === undefined ? [] : [first.what]), summaryOf(judgement)],
-      violations:
-        first === undefined ? [] : [{ property: first.guarantee, promise: guarantees[first.guarantee], source: promises[first.guarantee] }],
-      isUndecided: undecided.length > 0,
-      ...picture,
-      tables,
-    },
-    pageParts(),
-  )
-}
-
-/** The page of an audit. */
-export const livePage = (report: LiveReport): string =>
-  page("Audit of a running ensemble", report, factsOf(report), (violation) => evidenceOf(violation, report.recorded.histories))
-
-/** The page of a saved history. */
-export const checkedPage = (file: JudgedFile): string =>
-  page(
-    "Audit of a history",
-    file,
-    [
-      ["entries", file.entries.toLocaleString("en-US")],
-      ["format", file.format],
-    ],
-    file.evidenceOf,
-  )

@@ -3,18 +3,18 @@ import { setTimeout as sleep } from "node:timers/promises"
 import { Random } from "../../base/random.ts"
 import { unlessAborted } from "../../client/clock.ts"
 import { NoAuth } from "../../client/error.ts"
-import { askWord } from "../../server/administration/word-client.ts"
-import { type Address, parseAddress } from "../../store/wire/address.ts"
 import { NotAudited } from "../not-audited.ts"
 import { type Access, authenticate, replyTo, type Server, transportOf } from "./access.ts"
 import type { History } from "./clients/history.ts"
 import { populate, type RecordedPopulation, type Totals } from "./clients/population.ts"
 import type { Feature } from "./clients/workload.ts"
-import { disturb, type Disturbance, type Fault, type Target } from "./faults.ts"
+import type { Fault, Target } from "./fault-commands.ts"
+import { disturb, type Disturbance } from "./faults.ts"
 import { type FinalTree, readFinalTree } from "./final-tree.ts"
 import type { LastTree } from "./judging/evidence.ts"
 import { judgeAside, judgeInThread } from "./judging/thread.ts"
 import type { Judgement, Violation } from "./judging/verdict.ts"
+import { roleOf } from "./roles.ts"
 
 export type RoundOptions = {
   readonly servers: readonly Server[]
@@ -256,49 +256,4 @@ export const playRound = async (options: RoundOptions): Promise<Round> => {
   } finally {
     await population.stop(closingMaxMs)
   }
-}
-
-// The ids and roles of the audited servers.
-
-const statusTimeoutMs = 2000
-
-/** A line `server.ID=…` of the dynamic configuration. `client` is undefined if the line lacks the client port. */
-type Member = {
-  readonly id: number
-  readonly host: string
-  /** The ports for the quorum and for elections. */
-  readonly peerPorts: readonly string[]
-  readonly client: Address | undefined
-}
-
-/** The servers in the content of /zookeeper/config. */
-export const membersIn = (configuration: string): readonly Member[] =>
-  [...configuration.matchAll(/^server\.(\d+)=(\[[^\]]+\]|[^:]+):([^;\n]*)(?:;(.*))?$/gm)].map(([, id, host = "", rest = "", client]) => ({
-    id: Number(id),
-    host: host.replace(/^\[|\]$/g, ""),
-    peerPorts: rest.split("|").flatMap((one) => /(\d+):(\d+)(?::[a-z]+)?$/i.exec(one)?.slice(1) ?? []),
-    // The line may contain only the port.
-    client: client === undefined ? undefined : parseAddress(client.includes(":") ? client : `${host}:${client}`),
-  }))
-
-/**
- * Finds the ids of servers in the content of /zookeeper/config. A server that is not found there, for example because clients use another
- * host name, gets its position as its id, beginning with 1.
- */
-export const targetsFrom = (configuration: string, addresses: readonly Address[]): readonly Target[] => {
-  const members = membersIn(configuration)
-  const ports = new Set(members.flatMap(({ peerPorts }) => peerPorts))
-  const peerPorts = ports.size === 0 ? undefined : [...ports].join(",")
-  return addresses.map(({ host, port }, index) => {
-    const found = members.filter(
-      ({ host: own, client }) => (own === host || client?.host === host) && (client === undefined || client.port === port),
-    )
-    return { host, port, id: found.length === 1 && found[0] !== undefined ? found[0].id : index + 1, peerPorts }
-  })
-}
-
-/** The role of a server, such as "leader"; undefined if it is unknown, for example because the server does not allow `srvr`. */
-export const roleOf = async (address: Address, { tls }: Access): Promise<string | undefined> => {
-  const answer = await askWord("srvr", address, statusTimeoutMs, tls ?? null).catch(() => "")
-  return /^Mode: (.+)$/m.exec(answer)?.[1]
 }

@@ -1,30 +1,23 @@
 /** Checks a running ensemble: runs clients, records all replies, and judges them. */
 import type { Client } from "../../client/client.ts"
 import { NoNode } from "../../client/error.ts"
-import { isClientError, refusalOf } from "../../client/failure.ts"
+import { isClientError } from "../../client/failure.ts"
 import { pathProblem } from "../../client/protocol/path.ts"
-import { errorCode } from "../../store/request/error-code.ts"
 import { formatAddress } from "../../store/wire/address.ts"
 import { namedServers } from "../named-servers.ts"
 import { NotAudited } from "../not-audited.ts"
 import { type Access, closeSessions, connectToAll, describeReply, openSession, replyTo, type Server } from "./access.ts"
-import type { Answered, Asked, Entry, History } from "./clients/history.ts"
+import { auditPath, checkParent, createAuditNode, otherAudits, removeAuditNode } from "./audit-node.ts"
 import type { Totals } from "./clients/population.ts"
 import type { Feature } from "./clients/workload.ts"
 import { type Exercise, exerciseOf } from "./exercise.ts"
-import type { Fault, Target } from "./faults.ts"
+import type { Fault, Target } from "./fault-commands.ts"
+import { missingFeatures, type OptionalFeature } from "./features.ts"
 import type { Recorded } from "./judging/evidence.ts"
 import type { Violation } from "./judging/verdict.ts"
-import {
-  auditPath,
-  checkParent,
-  createAuditNode,
-  missingFeatures,
-  type OptionalFeature,
-  otherAudits,
-  removeAuditNode,
-} from "./preparation.ts"
-import { membersIn, playRound, type Round, type RoundOptions, targetsFrom } from "./round.ts"
+import { membersIn, targetsFrom } from "./roles.ts"
+import { playRound, type Round, type RoundOptions } from "./round.ts"
+import { unfinishedWork } from "./unfinished-work.ts"
 
 type LiveOptions = {
   /** The connect string with all servers. */
@@ -334,73 +327,4 @@ export const auditLive = async (options: LiveOptions): Promise<LiveReport> => {
       )
     await closeSessions(opened)
   }
-}
-
-// Finds requests of the workload that servers never execute. Without them, a history says little about the guarantees.
-
-/** The errors that the workload causes, and those of servers that are busy. */
-const usualErrors: ReadonlySet<number> = new Set([
-  errorCode.ok,
-  errorCode.noNode,
-  errorCode.badVersion,
-  errorCode.nodeExists,
-  errorCode.notEmpty,
-  errorCode.sessionExpired,
-  errorCode.sessionMoved,
-  errorCode.requestTimeout,
-  errorCode.throttledOp,
-])
-
-/** The minimum number of lost requests of a kind. Clients can lose fewer by chance. */
-const lostMin = 10
-
-const pathOf = (asked: Asked): string | undefined =>
-  "path" in asked ? asked.path : asked._tag === "change" ? asked.changes[0]?.path : undefined
-
-const kindOf = (asked: Asked): string =>
-  asked._tag !== "change" ? asked._tag : asked.changes.length > 1 ? "multi" : (asked.changes[0]?._tag ?? "")
-
-/** The reason if no client could create its ephemeral node, which each of them does first. */
-const idleness = (answers: readonly Answered[]): string | undefined => {
-  let refusal: string | undefined
-  for (const { asked, err } of answers) {
-    if (asked._tag !== "change" || !asked.changes.some((change) => change._tag === "create" && change.isEphemeral && change.isSequential))
-      continue
-    if (err === 0) return undefined
-    refusal = refusalOf(err, "create", pathOf(asked)).message
-  }
-  return `no client could begin its work${refusal === undefined ? "" : `: ${refusal}`}`
-}
-
-/** The requests of an entry that have no result. Pings do not count: busy clients only send them to silent servers. */
-const unansweredIn = (entry: Entry): readonly Asked[] =>
-  entry._tag === "lost" ? entry.unanswered.filter(({ _tag }) => _tag !== "ping") : entry._tag === "unclear" ? [entry.asked] : []
-
-/** Returns the reasons why not all guarantees were checked. */
-export const unfinishedWork = (histories: readonly History[]): readonly string[] => {
-  const answers: Answered[] = []
-  const lost = new Map<string, number>()
-  for (const { entries } of histories)
-    for (const entry of entries)
-      if (entry._tag === "answered") answers.push(entry)
-      else for (const asked of unansweredIn(entry)) lost.set(kindOf(asked), (lost.get(kindOf(asked)) ?? 0) + 1)
-  const idle = idleness(answers)
-  if (idle !== undefined) return [idle]
-  for (const { asked } of answers) lost.delete(kindOf(asked))
-  /** The number of refusals by their error, and the first request. */
-  const refused = new Map<number, { readonly first: Asked; readonly count: number }>()
-  for (const { asked, err } of answers) {
-    const { first, count } = refused.get(err) ?? { first: asked, count: 0 }
-    if (!usualErrors.has(err)) refused.set(err, { first, count: count + 1 })
-  }
-  return [
-    ...Array.from(
-      refused,
-      ([err, { first, count }]) =>
-        `servers have refused ${count} valid request${count === 1 ? "" : "s"}: ${refusalOf(err, kindOf(first), pathOf(first)).message}`,
-    ),
-    ...Array.from(lost).flatMap(([kind, count]) =>
-      count < lostMin ? [] : [`none of the ${count} requests of the kind ${kind} had a reply`],
-    ),
-  ]
 }

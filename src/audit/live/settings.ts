@@ -1,7 +1,8 @@
 /** The settings of an audit. They have the same names on the command line and in a file. */
 import { readFileSync } from "node:fs"
 import { NotAudited } from "../not-audited.ts"
-import { type Fault, type FaultCommand, faultCommands, faultsOf, presetFor, type PresetName, presetNames } from "./faults.ts"
+import { type Fault, type FaultCommand, faultCommands, faultsOf } from "./fault-commands.ts"
+import { presetFor, type PresetName, presetNames } from "./fault-presets.ts"
 
 /** All settings. Times are in seconds. */
 export type Settings = {

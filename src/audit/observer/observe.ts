@@ -10,13 +10,15 @@ import { isClientError } from "../../client/failure.ts"
 import { askWord } from "../../server/administration/word-client.ts"
 import { type Address, formatAddress, isWildcard } from "../../store/wire/address.ts"
 import { type DiffReport, diffReportOf } from "../diff.ts"
-import { columns, diffLines } from "../format.ts"
 import { namedServers } from "../named-servers.ts"
 import { NotAudited } from "../not-audited.ts"
+import { diffLines } from "../output/diff-text.ts"
+import { columns } from "../output/report-text.ts"
 import { counted } from "../rule.ts"
 import { compareServer, liveCauses } from "./comparison.ts"
 import type { Following } from "./following.ts"
-import { clientAddressOf, comparedAddresses, followLeader, type LeaderConnection, readMembers } from "./leader-search.ts"
+import { followLeader, type LeaderConnection } from "./leader-search.ts"
+import { clientAddressOf, comparedAddresses, readMembers } from "./members.ts"
 
 /** The result for one server. */
 export type ObservedServer = {

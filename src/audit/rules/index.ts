@@ -1,6 +1,7 @@
 /** All rules of the audit. */
 import type { Rule } from "../rule.ts"
-import { configurationRules, serverRules } from "./servers.ts"
+import { configurationRules } from "./configuration.ts"
+import { serverRules } from "./servers.ts"
 import { ensembleRules } from "./ensemble.ts"
 import { logRules } from "./logs.ts"
 import { snapshotRules } from "./snapshots.ts"

@@ -63,11 +63,12 @@ export const wireChecker = (options: CheckerOptions): Checker => {
   }
 }
 
-// Reads a connection to an election port. Checks only the format of the notifications, because servers repeat old votes. A vote can announce a loss.
-
 type Options = Pick<CheckerOptions, "onViolation" | "onUnreadable" | "onNotification" | "accepts"> & Pick<Shared, "counts" | "terms">
 
-/** Creates the observer of a new connection to the election port of `called`. */
+/**
+ * Creates the observer of a new connection to the election port of `called`. It checks only the format of the notifications, because
+ * servers repeat old votes. A vote can announce a loss.
+ */
 const observedElection = (
   called: ServerId,
   { counts, terms, accepts, onViolation, onUnreadable, onNotification }: Options,
@@ -120,8 +121,6 @@ const observedElection = (
     closed: () => undefined,
   }
 }
-
-// Reads and checks a connection to a quorum port.
 
 /** The facts that the connections of an ensemble share. */
 type Shared = Pick<CheckerOptions, "onViolation" | "onUnreadable" | "accepts" | "recorder" | "firstCounter"> & {

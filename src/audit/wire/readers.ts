@@ -10,8 +10,6 @@ import { frequentPacketAt, readContents, type WirePacket } from "../../store/wir
 import { takeRawPacket } from "../../store/wire/quorum-packet-reading.ts"
 import { packetLimits } from "../packet-limits.ts"
 
-// Reads one direction of a connection to a quorum port, including the authentication before the first packet.
-
 /** The result of reading a piece: undefined, or the reason why the stream cannot be read from here on. */
 type Unreadable = { readonly what: string; readonly isEncrypted: boolean }
 
@@ -55,7 +53,10 @@ export const authenticationIn = (bytes: Uint8Array): { readonly length: number; 
 
 const noBytes = new Uint8Array(0)
 
-/** Creates the reader for the packets of one side. The snapshot after a SNAP packet is skipped. */
+/**
+ * Creates the reader for one direction of a connection to a quorum port, including the authentication before the first packet. The
+ * snapshot after a SNAP packet is skipped.
+ */
 export const quorumReader = (from: PacketSender): StreamReader<WirePacket> => {
   const source = { from, ...packetLimits }
   /** The pieces of an incomplete packet, and the number of bytes that it needs at least. */
@@ -116,15 +117,13 @@ export const quorumReader = (from: PacketSender): StreamReader<WirePacket> => {
   }
 }
 
-// Reads one direction of a connection to an election port: the handshake of the caller, then notifications.
-
 type ElectionItem =
   | { readonly _tag: "Handshake"; readonly handshake: Handshake }
   /** The notification can be invalid, because only the frame is needed to find the next one. */
   | { readonly _tag: "Notification"; readonly notification: Decoding<Notification> }
   | { readonly _tag: "Heartbeat" }
 
-/** Creates the reader for one direction. */
+/** Creates the reader for one direction of a connection to an election port: the handshake of the caller, then notifications. */
 export const electionReader = (isCaller: boolean): StreamReader<ElectionItem> => {
   let rest: Uint8Array = new Uint8Array(0)
   let before = 0

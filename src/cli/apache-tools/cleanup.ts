@@ -10,7 +10,8 @@ import { retainedMin } from "../../store/storage/purge.ts"
 import { misplacedFile } from "../../store/storage/recovery.ts"
 import { dateFormat, localeOf } from "../java-date.ts"
 import { configFileOf } from "../zk-server/script-paths.ts"
-import { type Console, ToolFailure, unexpectedError } from "./tool.ts"
+import type { Console } from "./console.ts"
+import { ToolFailure, unexpectedError } from "./tool.ts"
 
 const usage = `usage: zkCleanup.sh [DIR] -n COUNT
 Removes old snapshots, and the logs that only they need. The server may be running.

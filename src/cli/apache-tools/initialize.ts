@@ -1,14 +1,14 @@
 /** Creates the data directories of a new server. With `--force`, removes existing data. (Apache: zkServer-initialize.sh.) */
-import { existsSync, readdirSync, readFileSync, readlinkSync, realpathSync, renameSync, rmSync, writeFileSync } from "node:fs"
-import { dirname, join, resolve } from "node:path"
-import { type DataFolders, initialize, readDataFolders } from "../../server/config/data-folders.ts"
-import type { Environment } from "../../server/config/java-properties.ts"
+import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs"
+import { dirname, join } from "node:path"
+import { initialize, readDataFolders } from "../../server/config/data-folders.ts"
 import { ownerText, takeFolders } from "../../server/disk/folder-owner.ts"
 import { foldersOf, makeFolder } from "../../server/disk/folders.ts"
 import { readMyId } from "../../store/storage/number-file.ts"
-import { isServer, pidIn } from "../zk-server/running-process.ts"
-import { configFileOf, pidFileOf } from "../zk-server/script-paths.ts"
-import { type Console, ToolFailure, unexpectedError } from "./tool.ts"
+import { configFileOf } from "../zk-server/script-paths.ts"
+import type { Console } from "./console.ts"
+import { processUsing } from "./directory-use.ts"
+import { ToolFailure, unexpectedError } from "./tool.ts"
 
 const usage = `usage: zkServer-initialize.sh [--configfile=FILE] [--myid=ID] [--force]
 Creates the folders of a new server, so that it starts with an empty database.
@@ -93,46 +93,4 @@ export const runInitialize = async (args: readonly string[], { out, environment 
   } finally {
     owned.release()
   }
-}
-
-// Finds a process that uses a data directory. Apache's servers do not lock their folders, so they are recognized by their process id file,
-// their configuration and their open files. Their configuration and open files can only be found where `/proc` exists.
-
-/** The result of a system call; undefined if the call fails, as for processes that have ended or belong to another user. */
-const attempt = <A>(call: () => A): A | undefined => {
-  try {
-    return call()
-  } catch {
-    return undefined
-  }
-}
-
-/** The absolute path without symbolic links; the path itself if it does not exist. */
-const realPath = (path: string): string => attempt(() => realpathSync(path)) ?? path
-
-/** True if a process has a file in this folder open. */
-const hasOpenFile = (pid: string, folder: string): boolean =>
-  (attempt(() => readdirSync(`/proc/${pid}/fd`)) ?? []).some((file) =>
-    attempt(() => readlinkSync(`/proc/${pid}/fd/${file}`))?.startsWith(`${folder}/`),
-  )
-
-/** True if a process is a server of Apache with this `dataDir` in its configuration. */
-const isServerOf = (pid: string, dataDir: string): boolean => {
-  const words = attempt(() => readFileSync(`/proc/${pid}/cmdline`, "utf8"))?.split("\0") ?? []
-  const main = words.findIndex((word) => /\.(?:QuorumPeerMain|ZooKeeperServerMain)$/.test(word))
-  const file = main === -1 ? undefined : words[main + 1]
-  const folder = attempt(() => readlinkSync(`/proc/${pid}/cwd`))
-  if (file === undefined || folder === undefined) return false
-  const configured = readDataFolders(resolve(folder, file))
-  return !("wrong" in configured) && realPath(resolve(folder, configured.dataDir)) === dataDir
-}
-
-/** The id of a process that uses one of the folders; undefined if none was found. */
-const processUsing = ({ dataDir, dataLogDir }: DataFolders, environment: Environment): number | undefined => {
-  const stored = pidIn(pidFileOf(dataDir, environment))
-  if (stored !== undefined && isServer(stored)) return stored
-  const [data, log] = [realPath(dataDir), realPath(dataLogDir)]
-  const others = (attempt(() => readdirSync("/proc")) ?? []).filter((pid) => /^\d+$/.test(pid) && Number(pid) !== process.pid)
-  const user = others.find((pid) => hasOpenFile(pid, `${data}/version-2`) || hasOpenFile(pid, `${log}/version-2`) || isServerOf(pid, data))
-  return user === undefined ? undefined : Number(user)
 }

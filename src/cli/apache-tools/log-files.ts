@@ -1,28 +1,17 @@
-/** Reads logs for the tools, also damaged ones, and writes repaired or shortened copies. */
-import { closeSync, fsyncSync, ftruncateSync, openSync, renameSync, rmSync, writeSync } from "node:fs"
-import { basename, dirname, join } from "node:path"
-import * as Zxid from "../../base/zxid.ts"
+/**
+ * Reads logs for the tools, also damaged ones. Servers read logs with `scanEntries`, which ends at the first invalid entry. (Apache:
+ * FileHeader, TxnLogToolkit.dump.)
+ */
+import { basename, dirname } from "node:path"
 import { readInParts } from "../../server/disk/file-reading.ts"
 import { adler32 } from "../../store/storage/adler32.ts"
 import { fileInput, type FileReading, type FileRequest, Unreadable } from "../../store/storage/directory.ts"
 import { inLog } from "../../store/storage/file-step.ts"
-import {
-  durableMark,
-  durableMarkAt,
-  endMark,
-  entryHeadBytes,
-  headerBytes,
-  logMagic,
-  readMark,
-  writeEntry,
-  zxidOf,
-} from "../../store/storage/log-entry.ts"
+import { endMark, entryHeadBytes, headerBytes, logMagic } from "../../store/storage/log-entry.ts"
 import { isZero, txnBytesMax } from "../../store/storage/log-scan.ts"
-import { defaultPreallocBytes, paddedSize } from "../../store/storage/log-writer.ts"
 import type { Input, Reading } from "../../store/wire/input.ts"
-import { type Console, invalidInvocation, ToolFailure, unexpectedError } from "./tool.ts"
-
-// Opens a log for the tools, and reads its header. (Apache: FileHeader.)
+import type { Console } from "./console.ts"
+import { invalidInvocation, ToolFailure, unexpectedError } from "./tool.ts"
 
 /** Opens a log, prints its header, and then calls `read`, which reads the entries in parts. */
 export const readLogFile = async <A>(path: string, { out }: Console, read: (input: Input<FileRequest>) => FileReading<A>): Promise<A> => {
@@ -44,9 +33,6 @@ export const readLogFile = async <A>(path: string, { out }: Console, read: (inpu
     throw error instanceof Unreadable ? new ToolFailure(unexpectedError, `${path}: ${error.message}`) : error
   }
 }
-
-// Reads the entries of a log, and continues after an entry with a wrong checksum. (Apache: TxnLogToolkit.dump.) Servers read logs with
-// `scanEntries`, which ends at the first invalid entry.
 
 /** An entry whose length is plausible. */
 export type LogRecord = {
@@ -92,7 +78,10 @@ function* restAfter<R>(input: Input<R>, at: number): Reading<RecordsEnd["rest"],
   }
 }
 
-/** Visits the entries after the header. The header must be in memory. The visitor returns false to end the reading. */
+/**
+ * Visits the entries after the header, and continues after an entry with a wrong checksum. The header must be in memory. The visitor
+ * returns false to end the reading.
+ */
 export function* readRecords<R>(input: Input<R>, visit: (record: LogRecord) => boolean): Reading<RecordsEnd, R> {
   let at = headerBytes
   const end = function* (why: RecordsEnd["why"]): Reading<RecordsEnd, R> {
@@ -129,191 +118,4 @@ export function* readRecords<R>(input: Input<R>, visit: (record: LogRecord) => b
     if (!hasEnd) return yield* end("partial")
     at = to + 1
   }
-}
-
-// Writes a file with a temporary name, and renames it when it is complete.
-
-type NewFile = {
-  /** The number of bytes that were written. */
-  readonly length: () => number
-  readonly write: (bytes: Uint8Array) => void
-  /** Writes bytes over earlier ones. */
-  readonly overwrite: (bytes: Uint8Array, offset: number) => void
-  /** Extends the file with zeros to this size, and renames it to its final name. */
-  readonly finish: (size?: number) => void
-  /** Removes the file unless it is finished. */
-  readonly close: () => void
-}
-
-/** The size of the buffer that collects short writes, in bytes. */
-const partBytes = 1024 * 1024
-
-/** Creates a file. @throws the system's error */
-const newFile = (path: string): NewFile => {
-  // The name does not begin with `log.`, because servers would treat the file as a log. The name ends with `.tmp`, so if a crash leaves the
-  // file in dataDir, a zoocheck server removes it at its next start.
-  const temporary = join(dirname(path), `.${basename(path)}.tmp`)
-  const file = openSync(temporary, "w")
-  let [isOpen, isFinished] = [true, false]
-  let written = 0
-  const part = new Uint8Array(partBytes)
-  let used = 0
-
-  const writeAll = (bytes: Uint8Array, offset: number): void => {
-    for (let at = 0; at < bytes.length;) at += writeSync(file, bytes, at, bytes.length - at, offset + at)
-  }
-  const flush = (): void => {
-    writeAll(part.subarray(0, used), written)
-    written += used
-    used = 0
-  }
-  const close = (): void => {
-    if (!isOpen) return
-    isOpen = false
-    closeSync(file)
-  }
-  return {
-    length: () => written + used,
-    write: (bytes) => {
-      if (used + bytes.length > partBytes) flush()
-      if (bytes.length > partBytes) {
-        writeAll(bytes, written)
-        written += bytes.length
-      } else {
-        part.set(bytes, used)
-        used += bytes.length
-      }
-    },
-    overwrite: (bytes, offset) => {
-      flush()
-      writeAll(bytes, offset)
-    },
-    finish: (size = 0) => {
-      flush()
-      if (size > written) ftruncateSync(file, size)
-      fsyncSync(file)
-      close()
-      renameSync(temporary, path)
-      isFinished = true
-    },
-    close: () => {
-      if (isFinished) return
-      close()
-      rmSync(temporary, { force: true })
-    },
-  }
-}
-
-// Writes the repaired copy of a log. For an undamaged log, this copy is identical to the copy that Apache's tool writes.
-
-type RepairedLog = {
-  /** Adds an entry. With `isFixed`, replaces its checksum by the correct one. */
-  readonly add: (record: LogRecord, isFixed: boolean) => void
-  /** Completes the file. `end` is the offset after the last entry. */
-  readonly finish: (end: number) => void
-  /** Removes the file unless it is complete. */
-  readonly close: () => void
-}
-
-/** Creates a file with this header. */
-export const repairedLog = (path: string, header: Uint8Array): RepairedLog => {
-  const file = newFile(path)
-  file.write(header)
-  let size = headerBytes
-  return {
-    add: ({ entry, txn }, isFixed) => {
-      size = paddedSize(file.length(), size, defaultPreallocBytes)
-      const written = isFixed ? new Uint8Array(entry.length) : entry
-      if (isFixed) writeEntry(written, 0, txn)
-      file.write(written)
-    },
-    finish: (end) => {
-      // The durable mark in the header is the offset up to which the log was flushed. A server refuses a log if its last valid entry ends
-      // before this offset and only zeros follow. So the mark in the copy is at most `end`.
-      const { durable } = readMark(new DataView(header.buffer, header.byteOffset))
-      file.overwrite(durableMark(Math.min(durable, end)), durableMarkAt)
-      file.finish(size)
-    },
-    close: file.close,
-  }
-}
-
-// Copies the beginning of a log, up to a transaction. (Apache: LogChopper.)
-
-/** Parses a number like `Long.decode`: decimal, hexadecimal with 0x or #, or octal with 0. */
-const decodedZxid = (text: string): bigint | undefined => {
-  const [, hexadecimal, octal, decimal] = /^\+?(?:(?:0x|#)([0-9a-f]+)|0([0-7]+)|(0|[1-9]\d*))$/i.exec(text) ?? []
-  const digits = hexadecimal === undefined ? (octal === undefined ? decimal : `0o${octal}`) : `0x${hexadecimal}`
-  const number = digits === undefined ? undefined : BigInt(digits)
-  return number === undefined || number >= 2n ** 63n ? undefined : number
-}
-
-/** A zxid in hexadecimal, without 0x. */
-const digitsOf = (zxid: Zxid.Zxid): string => Zxid.format(zxid).slice(2)
-
-/** The message about missing transactions between two entries; undefined if there are none. */
-const gapBetween = (before: Zxid.Zxid, after: Zxid.Zxid): string | undefined => {
-  const isInEpoch = before.epoch === after.epoch
-  if (after.counter === (isInEpoch ? before.counter + 1 : 1)) return undefined
-  return `There is ${isInEpoch ? "intra" : "inter"}-epoch gap between ${digitsOf(before)} and ${digitsOf(after)}\n`
-}
-
-/** The defect after the copied entries; undefined if there is none. */
-const defectAt = (why: RecordsEnd["why"], isExceeded: boolean): string | undefined => {
-  if (why === "length") return "an entry has an impossible length"
-  return why === "end" || isExceeded ? undefined : "Last transaction was partial."
-}
-
-/** Copies the entries up to a zxid. Creates the new file only if the log contains a transaction with this zxid. */
-function* chop(path: string, input: Input<FileRequest>, { out, err }: Console, last: Zxid.Zxid): FileReading<void> {
-  const target = `${path}.chopped${(BigInt(last.epoch) << 32n) | BigInt(last.counter)}`
-  const file = newFile(target)
-  const fail = (reason: string): void => out(`Got exception: ${reason}\n`)
-  let before: Zxid.Zxid | undefined
-  let count = 0
-  let hasLast = false
-  let isExceeded = false
-  let wrongSum: string | undefined
-  try {
-    file.write(input.bytes.slice(0, headerBytes))
-    const { why } = yield* readRecords(input, ({ txn, entry, stored, actual, hasEnd }) => {
-      if (stored !== actual) wrongSum = `CRC doesn't match ${stored} vs ${actual}`
-      if (wrongSum !== undefined || !hasEnd) return false
-      const zxid = zxidOf(txn)
-      out((before && gapBetween(before, zxid)) ?? "")
-      isExceeded = Zxid.compare(zxid, last) > 0
-      if (isExceeded) return false
-      hasLast ||= Zxid.equal(zxid, last)
-      file.write(entry)
-      before = zxid
-      count += 1
-      return true
-    })
-    const defect = wrongSum ?? defectAt(why, isExceeded)
-    if (defect !== undefined) {
-      fail(defect)
-      if (!hasLast) return
-      file.finish()
-      return err(`${path}: damage follows the transaction ${Zxid.format(last)}; ${target} is complete\n`)
-    }
-    if (isExceeded)
-      out(hasLast ? `Chopping at ${digitsOf(last)} new log has ${count} records\n` : `This log does not contain zxid ${digitsOf(last)}\n`)
-    else out(`EOF reached after ${count} txns.\n`)
-    // If the log ends with the requested zxid, nothing is cut off, but the new file is created anyway, with the whole log.
-    if (hasLast) file.finish()
-    if (!hasLast || !isExceeded) fail(`Failed to chop ${basename(path)}`)
-  } finally {
-    file.close()
-  }
-}
-
-/**
- * Writes the transactions of a log up to a zxid into a new file. Like Apache's tool, returns 0 even if the log does not contain the zxid.
- */
-export const chopLog = async (path: string, zxid: string, console: Console): Promise<number> => {
-  const number = decodedZxid(zxid)
-  if (number === undefined) throw new ToolFailure(unexpectedError, `-z ${zxid}: a zxid is a number like 4294967301 or 0x100000005`)
-  const last = { epoch: Number(number >> 32n), counter: Number(number & 0xffff_ffffn) }
-  await readLogFile(path, console, (input) => chop(path, input, console, last))
-  return 0
 }

@@ -1,10 +1,11 @@
 /** Runs the tools that the scripts in `bin` start. They accept the same command lines as Apache's tools. */
 import { runCleanup } from "./cleanup.ts"
+import { type Console, OutputClosed, processConsole } from "./console.ts"
 import { runInitialize } from "./initialize.ts"
 import { runLogToolkit } from "./log-toolkit.ts"
 import { runSnapshotComparer, runSnapshotSummary } from "./snapshot-sizes.ts"
 import { runSnapshotToolkit } from "./snapshot-toolkit.ts"
-import { type Console, invalidInvocation, OutputClosed, processConsole, ToolFailure, unexpectedError } from "./tool.ts"
+import { invalidInvocation, ToolFailure, unexpectedError } from "./tool.ts"
 
 /** The tools by the names of their scripts. */
 const tools: Readonly<Record<string, (args: readonly string[], console: Console) => Promise<number>>> = {

@@ -3,8 +3,10 @@ import { basename } from "node:path"
 import { findText, nextBelow, pathTextAt } from "../../store/tree/reading.ts"
 import * as Row from "../../store/tree/row.ts"
 import type { Tree } from "../../store/tree/tree.ts"
+import type { Console } from "./console.ts"
+import { type Option, parseOptions } from "./options.ts"
 import { childrenAt, fileProblem, loadSnapshot } from "./snapshot.ts"
-import { type Console, invalidInvocation, type Option, parseOptions, ToolFailure, unexpectedError } from "./tool.ts"
+import { invalidInvocation, ToolFailure, unexpectedError } from "./tool.ts"
 
 type SubtreeTotals = {
   /** The number of descendants of the node in a row. */
@@ -46,8 +48,6 @@ const subtreeTotals = (tree: Tree): SubtreeTotals => {
   }
 }
 
-// Prints the number of descendants of each node in a snapshot, and the size of the data in its subtree. (Apache: SnapshotRecursiveSummary.)
-
 const summaryUsage = `usage: zkSnapshotRecursiveSummaryToolkit.sh SNAPSHOT PATH DEPTH
 Prints the number of descendants of a node, and the size of the data in its subtree. Repeats this for each descendant with children.
   DEPTH  number of levels that are printed below PATH; 0 for all
@@ -69,7 +69,10 @@ const printSummary = (tree: Tree, { out }: Console, first: { readonly row: numbe
   out("\n")
 }
 
-/** Runs the command line of `zkSnapshotRecursiveSummaryToolkit.sh`. Returns the exit code. */
+/**
+ * Runs `zkSnapshotRecursiveSummaryToolkit.sh`: prints the number of descendants of each node, and the size of the data in its subtree.
+ * Returns the exit code. (Apache: SnapshotRecursiveSummary.)
+ */
 export const runSnapshotSummary = async (args: readonly string[], console: Console): Promise<number> => {
   const [file = "", path = "", depth = ""] = args
   if (args.length !== 3 || !/^[+-]?\d+$/.test(depth)) {
@@ -84,8 +87,6 @@ export const runSnapshotSummary = async (args: readonly string[], console: Conso
   printSummary(tree, console, { row, path }, Number(depth))
   return 0
 }
-
-// Compares the trees in two snapshots by the number of nodes and the size of their data. (Apache: SnapshotComparer.)
 
 const options: readonly Option[] = [
   { short: "l", long: "left", hasValue: true, isRequired: true },
@@ -236,7 +237,7 @@ const compareInteractively = (left: Side, right: Side, levels: number, settings:
   }
 }
 
-/** Runs the command line of `zkSnapshotComparer.sh`. Returns the exit code. */
+/** Runs `zkSnapshotComparer.sh`: compares the trees in two snapshots. Returns the exit code. (Apache: SnapshotComparer.) */
 export const runSnapshotComparer = async (args: readonly string[], console: Console): Promise<number> => {
   const { out, err } = console
   const given = parseOptions(options, args)

@@ -4,8 +4,10 @@ import { znodeOf, type Znode } from "../../store/tree/content.ts"
 import { countsOf } from "../../store/tree/reading.ts"
 import type { Tree } from "../../store/tree/tree.ts"
 import { dateText } from "../java-date.ts"
-import { childrenAt, fileProblem, inJavaOrder, loadSnapshot, longHash } from "./snapshot.ts"
-import { type Console, invalidInvocation, ToolFailure } from "./tool.ts"
+import type { Console } from "./console.ts"
+import { inJavaOrder, longHash } from "./java-order.ts"
+import { childrenAt, fileProblem, loadSnapshot } from "./snapshot.ts"
+import { invalidInvocation, ToolFailure } from "./tool.ts"
 
 const usage = `usage: zkSnapShotToolkit.sh [-d | -json] SNAPSHOT
 Prints the nodes and sessions in a snapshot.

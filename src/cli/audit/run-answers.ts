@@ -4,7 +4,7 @@ import { type Accepted, type AcceptedOptions, readAccepted, writeAccepted } from
 import { allAreas, cases } from "../../audit/answers/cases.ts"
 import { ignorableFields } from "../../audit/answers/comparison.ts"
 import { Broken, closeSession, openSession } from "../../audit/answers/connection.ts"
-import { decoded } from "../../audit/answers/conversation.ts"
+import { decoded } from "../../audit/answers/encoding.ts"
 import type { Exclusion } from "../../audit/answers/features.ts"
 import { networkTarget } from "../../audit/answers/network.ts"
 import { type ProfileName, profiles } from "../../audit/answers/profiles.ts"

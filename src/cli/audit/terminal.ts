@@ -2,8 +2,6 @@
 import { once } from "node:events"
 import * as Effect from "effect/Effect"
 
-// Outputs with backpressure: a command waits for a slow reader of its output.
-
 /** Writes text. The promise resolves when more text can be written. */
 export type Output = (text: string) => Promise<void>
 
@@ -16,8 +14,6 @@ export const toStandardOutput: Output = async (text) => {
   })
 }
 
-// Shows the current step of an audit in one line of a terminal, and replaces it at the next step. Writes nothing to a file or pipe.
-
 /** The required part of a Node.js stream. */
 export type Terminal = { readonly isTTY?: boolean; readonly columns?: number; readonly write: (text: string) => unknown }
 
@@ -26,7 +22,10 @@ export type StepDisplay = { readonly show: (step: string) => void; readonly end:
 /** The minimum time between two changes of the line, in ms. */
 const intervalMs = 100
 
-/** Creates a display for steps. */
+/**
+ * Creates a display that shows the current step in one line of a terminal, and replaces it at the next step. Writes nothing to a file or
+ * pipe.
+ */
 export const stepDisplay = (terminal: Terminal, now: () => number = () => performance.now()): StepDisplay => {
   let shownAtMs = Number.NEGATIVE_INFINITY
   const write = (text: string): void => void terminal.write(`\r\u001B[K${text}`)
@@ -47,8 +46,6 @@ export const processSteps = (): StepDisplay => stepDisplay(process.stderr)
 
 /** A display that shows nothing. */
 export const noSteps: StepDisplay = { show: () => undefined, end: () => undefined }
-
-// Notices a second Ctrl-C, after the first one has ended an audit.
 
 const signals = ["SIGINT", "SIGTERM"] as const
 

@@ -1,10 +1,10 @@
 /** Formats the outcomes as an HTML page, with one counterexample. */
 import { formulaOf } from "../../../packages/tla/report/formula.ts"
+import { traceRun } from "../../../packages/tla/report/trace-run.ts"
 import { pageOf, pageParts } from "../../../packages/viewer/page.ts"
 import { explanationsOf, violationsOf } from "../../page/manual.ts"
-import { traceRun } from "../../../packages/tla/report/diagram.ts"
 import { differencesFromManifest, type Judgement, type Outcome } from "./judge.ts"
-import { cellsOf, counted } from "./report.ts"
+import { cellsOf, counted } from "./table.ts"
 
 export type OutcomesPageOptions = {
   /** True if the command line names models. The page then also shows an expected counterexample. */

@@ -4,11 +4,10 @@ import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import * as Schedule from "effect/Schedule"
 import { type Progress, type RunResult, withoutSearch } from "../../../packages/tla/report/run-result.ts"
-import { nearest } from "../../base/typos.ts"
 import type { Engine, EngineName, Job } from "../engines/engine.ts"
 import type { Outcome } from "./judge.ts"
-import type { Model } from "./manifest.ts"
 import { makeProgressDisplay, type Screen } from "./progress.ts"
+import { isAssigned } from "./selection.ts"
 
 /**
  * Memory limit of each engine process or thread if `--max-memory` is not given: 60 % of the machine's memory divided by `workers`, but at
@@ -90,63 +89,3 @@ export const runPlan = (plan: Plan, screen: Screen): Effect.Effect<readonly Outc
       }))
     }),
   )
-
-// Selects models and engines by the flags of the command line.
-
-/** The flags that select models. An empty list does not restrict the selection. */
-type Selection = {
-  readonly modules: readonly string[]
-  readonly models: readonly string[]
-  readonly deep: boolean
-}
-
-/** The error message for the first unknown name, with a suggestion; null if all names are known. */
-export const unknownNames = (kind: string, requested: readonly string[], known: readonly string[]): string | null => {
-  const missing = requested.find((name) => !known.includes(name))
-  if (missing === undefined) return null
-  const guess = nearest(missing, known)
-  const hint = guess === null ? `there are: ${[...new Set(known)].join(", ") || "none"}` : `did you mean "${guess}"?`
-  return `no ${kind} is called "${missing}"; ${hint}`
-}
-
-/**
- * The selected models, in the order of the manifest. A deep model is selected by `--deep` or by its name. The error is set if a name is
- * unknown or no model is selected.
- */
-export const selectModels = (
-  models: readonly Model[],
-  selection: Selection,
-): { readonly chosen: readonly Model[]; readonly error: string | null } => {
-  const error =
-    unknownNames(
-      "module",
-      selection.modules,
-      models.map((model) => model.module),
-    ) ??
-    unknownNames(
-      "model",
-      selection.models,
-      models.filter((model) => selection.modules.length === 0 || selection.modules.includes(model.module)).map((model) => model.model),
-    )
-  if (error !== null) return { chosen: [], error }
-  if (models.length === 0) return { chosen: [], error: "the manifest lists no models" }
-  const chosen = models.filter((model) => {
-    if (selection.modules.length > 0 && !selection.modules.includes(model.module)) return false
-    if (selection.models.length > 0) return selection.models.includes(model.model)
-    return selection.deep || model.profile === "quick"
-  })
-  return {
-    chosen,
-    error: chosen.length > 0 ? null : "only deep models are selected; add --deep to check them",
-  }
-}
-
-/** True if the manifest assigns this model to this engine. The engine `docker` runs the models that are assigned to `tlc`. */
-export const isAssigned = (model: Model, engine: EngineName): boolean => model.engines.includes(engine === "docker" ? "tlc" : engine)
-
-/** The shortest command that repeats the check of this model on this engine. */
-export const reproduceCommand = (model: Model, engine: EngineName, all: readonly Model[]): string => {
-  const ambiguous = all.some((other) => other.model === model.model && other.module !== model.module)
-  const name = (text: string): string => (/^[\w.,:@%+-]+$/.test(text) ? text : `'${text}'`)
-  return `npm run check:model -- ${ambiguous ? `--module ${name(model.module)} ` : ""}--model ${name(model.model)} --engine ${engine}`
-}

@@ -4,8 +4,8 @@ import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
+import { ensembleDisplay } from "./display.ts"
 import { runEnsemble } from "./run.ts"
-import { ensembleDisplay } from "./status.ts"
 
 /**
  * The maximum number of servers. More are not useful on one machine, and the number of election messages grows with the square of the

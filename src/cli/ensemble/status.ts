@@ -1,8 +1,4 @@
-/** The status of a running ensemble, and its display. */
-import { duration, type Screen } from "../check-model/progress.ts"
-import { loopback, type ServerLayout } from "../../testing/local-layout.ts"
-
-// Derives the status of an ensemble from the answers of its servers: the leader, its epoch, and the fail-overs.
+/** Derives the status of an ensemble from the answers of its servers: the leader, its epoch, and the fail-overs. */
 
 /** The last known status of a server. */
 export type ServerStatus =
@@ -20,7 +16,7 @@ export type ServerStatus =
     }
 
 /** The status of all servers. Times are milliseconds of a monotonic clock. */
-type EnsembleStatus = {
+export type EnsembleStatus = {
   /** In the order of their ids, which begin with 1. */
   readonly servers: readonly ServerStatus[]
   /** The id of the leader; null for none. */
@@ -96,125 +92,5 @@ export const parseStatus = (srvr: string, epoch: number): ServerStatus => {
     // Does not count the connection that sent `srvr`.
     connections: Math.max(0, Number(srvrLine(srvr, "Connections") ?? 1) - 1),
     nodes: Number(srvrLine(srvr, "Node count") ?? 0),
-  }
-}
-
-// Shows the state of a running ensemble. Each event is printed as a line or as a JSON object. On a terminal, a block of lines with the
-// state of all servers is redrawn in place.
-
-/** A change of the leader, or a start or end of a server's process. */
-export type EnsembleEvent = LeaderEvent | { readonly event: "killed" | "ended" | "started"; readonly server: number }
-
-/** The connect string for clients. */
-export const connectString = (layouts: readonly ServerLayout[]): string =>
-  layouts.map(({ clientPort }) => `${loopback}:${clientPort}`).join(",")
-
-const seconds = (ms: number): string => `${(ms / 1000).toFixed(2)} s`
-
-const eventText = (event: EnsembleEvent): string => {
-  switch (event.event) {
-    case "leads": {
-      const { server, epoch, withoutLeaderMs } = event
-      return `server ${server} leads epoch ${epoch}${withoutLeaderMs === null ? "" : `, after ${seconds(withoutLeaderMs)} without a leader`}`
-    }
-    case "lost":
-      return `server ${event.server} no longer leads`
-    case "killed":
-      return `server ${event.server} was killed`
-    case "ended":
-      return `server ${event.server} has ended`
-    case "started":
-      return `server ${event.server} was restarted`
-  }
-}
-
-const plural = (count: number, one: string): string => `${count} ${one}${count === 1 ? "" : "s"}`
-
-const rowOf = ({ id, clientPort }: ServerLayout, status: ServerStatus): string => {
-  const name = `server ${id}  ${loopback}:${clientPort}`
-  if (status._tag === "Down") return `${name}  down`
-  if (status._tag === "Looking") return `${name}  looking for a leader`
-  const { mode, epoch, zxid, connections, nodes } = status
-  return `${name}  ${mode.padEnd(8)}  epoch ${epoch}  zxid ${zxid.padEnd(12)}  ${plural(connections, "connection")}  ${plural(nodes, "node")}`
-}
-
-/** The redrawn lines: one for each server, and one for the ensemble. */
-const linesOf = (layouts: readonly ServerLayout[], status: EnsembleStatus, elapsedMs: number): readonly string[] => {
-  const last = status.lastFailOverMs === null ? "" : `, the last one took ${seconds(status.lastFailOverMs)}`
-  return [
-    ...layouts.map((layout, index) => rowOf(layout, status.servers[index] ?? { _tag: "Looking" })),
-    `${plural(status.failOvers, "fail-over")}${last}  up ${duration(elapsedMs / 1000)}  Ctrl-C stops the ensemble`,
-  ]
-}
-
-export type EnsembleDisplay = {
-  /** Prints the connect string and the folder with the files of the ensemble. */
-  readonly begin: (layouts: readonly ServerLayout[], folder: string, isKept: boolean) => void
-  /** Prints an event. */
-  readonly report: (event: EnsembleEvent, status: EnsembleStatus, elapsedMs: number) => void
-  /** Redraws the lines on a terminal. */
-  readonly draw: (status: EnsembleStatus, elapsedMs: number) => void
-  /** Erases the redrawn lines. */
-  readonly close: () => void
-}
-
-/** Prints one JSON object per event. */
-const jsonDisplay = ({ write }: Screen): EnsembleDisplay => {
-  let layouts: readonly ServerLayout[] = []
-  const print = (object: object): void => write(`${JSON.stringify(object)}\n`)
-  return {
-    begin: (servers, folder, isKept) => {
-      layouts = servers
-      print({ event: "begins", connect: connectString(servers), folder, kept: isKept, servers })
-    },
-    report: (event, status, elapsedMs) => {
-      const servers = status.servers.map(({ _tag, ...facts }, index) => ({
-        server: layouts[index]?.id,
-        state: _tag === "Serves" ? "serves" : _tag === "Down" ? "down" : "looking",
-        ...facts,
-      }))
-      print({ elapsedMs: Math.round(elapsedMs), ...event, failOvers: status.failOvers, servers })
-    },
-    draw: () => undefined,
-    close: () => undefined,
-  }
-}
-
-/** Creates a display with lines of text, or with JSON. */
-export const ensembleDisplay = (screen: Screen, json: boolean): EnsembleDisplay => {
-  if (json) return jsonDisplay(screen)
-  let layouts: readonly ServerLayout[] = []
-  let drawn = 0
-  let shown = ""
-  const erase = (): void => {
-    // `\r` moves the cursor back to the first column, because the terminal may have echoed typed characters such as ^C.
-    if (drawn > 0) screen.write(`\r\u001b[${drawn}A\u001b[J`)
-    drawn = 0
-  }
-  const draw: EnsembleDisplay["draw"] = (status, elapsedMs) => {
-    if (!screen.live) return
-    // Some terminals report a width of 0.
-    const width = screen.columns > 1 ? screen.columns - 1 : undefined
-    const lines = linesOf(layouts, status, elapsedMs).map((line) => `${line.slice(0, width)}\n`)
-    const text = lines.join("")
-    if (drawn > 0 && text === shown) return
-    erase()
-    screen.write(text)
-    drawn = lines.length
-    shown = text
-  }
-  return {
-    begin: (servers, folder, isKept) => {
-      layouts = servers
-      screen.write(`connect string: ${connectString(servers)}\n`)
-      screen.write(`configurations, data and logs: ${folder}${isKept ? "" : " (removed at the end)"}\n`)
-    },
-    report: (event, status, elapsedMs) => {
-      erase()
-      screen.write(`${(elapsedMs / 1000).toFixed(1).padStart(6)} s  ${eventText(event)}\n`)
-      draw(status, elapsedMs)
-    },
-    draw,
-    close: erase,
   }
 }

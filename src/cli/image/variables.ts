@@ -104,8 +104,6 @@ const translator = (environment: Environment, readFile: ReadFile) => {
 
 type Translator = ReturnType<typeof translator>
 
-// Confluent's image. ZOOKEEPER_SSL_KEYSTORE_LOCATION, for example, stands for the key ssl.keyStore.location.
-
 const letters = (name: string): string => name.replaceAll(/[^a-z0-9]/gi, "").toLowerCase()
 
 /** Confluent's image has no variables for these keys. They would separate a server from its data, or mean something else. */
@@ -119,6 +117,7 @@ const keysByLetters = new Map<string, string>([
   ["log4jrootloglevel", "console.threshold"],
 ])
 
+/** Translates the variables of Confluent's image. ZOOKEEPER_SSL_KEYSTORE_LOCATION, for example, stands for the key ssl.keyStore.location. */
 const translateConfluent = ({ result, given, unread, take, set, replace }: Translator, environment: Environment): void => {
   const numbered = (name: string, key: string) =>
     take(name)
@@ -140,8 +139,6 @@ const translateConfluent = ({ result, given, unread, take, set, replace }: Trans
   const flags = ["KAFKA_OPTS", "EXTRA_ARGS"].flatMap((name) => (unread.delete(name) ? [given.get(name)] : []))
   if (flags.length > 0) result.variables.set("SERVER_JVMFLAGS", [...flags, environment["SERVER_JVMFLAGS"] ?? ""].join(" ").trim())
 }
-
-// Bitnami's image.
 
 const bitnamiValues: Readonly<Record<string, ReadKey>> = {
   ZOO_ADMIN_SERVER_ADDRESS: "admin.serverAddress",

@@ -1,11 +1,9 @@
 /** Downloads the TLC jar into the cache. Failures are results, not exceptions, so that the next source can be tried. */
-import { createHash } from "node:crypto"
-import { existsSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs"
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import * as Effect from "effect/Effect"
 import { runChild } from "../child.ts"
-import { mavenJar, officialJar, type PinnedJar } from "../../../packages/tla/tlc/installation.ts"
 
 /** The downloaded bytes, whose checksum the caller must verify, or the reason for a failure. */
 export type Fetched = { readonly _tag: "Bytes"; readonly bytes: Uint8Array } | { readonly _tag: "Unreachable"; readonly reason: string }
@@ -65,34 +63,3 @@ export const fromMaven = (coordinates: string): Effect.Effect<Fetched> =>
       ),
     (scratch) => Effect.sync(() => rmSync(scratch, { recursive: true, force: true })),
   )
-
-// The cache of TLC jars. `setup:tlc` stores only complete jars with the expected checksum.
-
-/** SHA-256 in lower-case hexadecimal. */
-export const checksumOf = (bytes: Uint8Array): string => createHash("sha256").update(bytes).digest("hex")
-
-/** The cached jar that `check:model` uses. Removes jars with a wrong checksum. */
-export const cachedJar = (
-  directory: string,
-  jars: readonly PinnedJar[] = [officialJar, mavenJar],
-): { readonly path: string; readonly pinned: PinnedJar } | null => {
-  for (const pinned of jars) {
-    const path = join(directory, pinned.file)
-    if (!existsSync(path)) continue
-    if (checksumOf(readFileSync(path)) === pinned.sha256) return { path, pinned }
-    rmSync(path)
-  }
-  return null
-}
-
-/**
- * Writes a jar and returns its path. The jar is written to a temporary file, which is then renamed, so that no other process sees an
- * incomplete jar.
- */
-export const storeJar = (directory: string, pinned: PinnedJar, bytes: Uint8Array): string => {
-  const path = join(directory, pinned.file)
-  const temporary = `${path}.${process.pid}.tmp`
-  writeFileSync(temporary, bytes)
-  renameSync(temporary, path)
-  return path
-}

@@ -9,7 +9,8 @@ import * as Effect from "effect/Effect"
 import { makeFolder } from "../../server/disk/folders.ts"
 import { cacheDirectory, findJava, mavenJar, officialJar } from "../../../packages/tla/tlc/installation.ts"
 import { runMain } from "../platform.ts"
-import { cachedJar, checksumOf, download, type Fetched, fromMaven, storeJar } from "./download.ts"
+import { cachedJar, checksumOf, storeJar } from "./cache.ts"
+import { download, type Fetched, fromMaven } from "./download.ts"
 
 const print = (line: string): Effect.Effect<void> => Effect.sync(() => void process.stdout.write(`${line}\n`))
 

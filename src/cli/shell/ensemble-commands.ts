@@ -3,7 +3,8 @@ import { readFile } from "node:fs/promises"
 import { statOf } from "../../client/client.ts"
 import { readOutsideChroot } from "../../client/read.ts"
 import { versionText } from "../../server/administration/version.ts"
-import { type Call, type ShellCommand, statLines, UsageError } from "./shell-command.ts"
+import { statLines } from "./formats.ts"
+import { type Call, type ShellCommand, UsageError } from "./shell-command.ts"
 
 const configPath = "/zookeeper/config"
 

@@ -1,4 +1,7 @@
-/** Reads the shell's options for TLS and SASL. */
+/**
+ * Reads the shell's options for TLS and SASL from zkCli's Java properties, in the file of `-client-configuration` or in CLIENT_JVMFLAGS.
+ * (Apache: client.ZooKeeperSaslClient.)
+ */
 import type { ConnectionOptions } from "node:tls"
 import * as Effect from "effect/Effect"
 import type { LoginOptions } from "../../client/connect.ts"
@@ -12,8 +15,6 @@ import { parseProperties } from "../../server/config/properties.ts"
 import { readTls } from "../../server/config/security-keys.ts"
 import { defaultServiceSettings } from "../../server/config/service-settings.ts"
 import { type Problem, problemLine, type Setting, settingsReader } from "../../server/config/settings-reader.ts"
-
-// Reads the TLS options of the shell from zkCli's properties, in the file of `-client-configuration` or in CLIENT_JVMFLAGS.
 
 /** An error whose message has one line for each wrong property. */
 class TlsConfigurationError extends Error {}
@@ -50,8 +51,6 @@ export const tlsOptionsFrom = async (file: string | undefined, environment: Envi
   const options = await Effect.runPromise(readClientTls(settings))
   return isTrue("ssl.hostnameVerification", true) ? options : { ...options, checkServerIdentity: () => undefined }
 }
-
-// Reads the login of the shell by SASL from zkCli's Java properties. (Apache: client.ZooKeeperSaslClient.)
 
 const defaultSection = "Client"
 

@@ -1,10 +1,13 @@
 /** A shell with the commands of zkCli. It runs single lines; `main.ts` gets them from the command line, a pipe or the terminal. */
-import { type Arguments, messageOf, parseArguments, type ShellCommand, splitWords, UsageError, watchPrinter } from "./shell-command.ts"
+import { type Arguments, parseArguments, splitWords } from "./arguments.ts"
+import { messageOf } from "./errors.ts"
+import { type ShellCommand, UsageError, watchPrinter } from "./shell-command.ts"
 import type { Client, SessionState } from "../../client/index.ts"
 import { parseConnectString } from "../../client/protocol/connect-string.ts"
 import { ensembleCommands } from "./ensemble-commands.ts"
-import { nodeCommands, watchCommands } from "./node-commands.ts"
+import { nodeCommands } from "./node-commands.ts"
 import { quotaCommands } from "./quota-commands.ts"
+import { watchCommands } from "./watch-commands.ts"
 
 export type ShellDependencies = {
   readonly out: (line: string) => void

@@ -113,14 +113,12 @@ export const runTerminal = async (
   if (!shell.hasQuit()) await shell.run("quit")
 }
 
-// Completes a line of the shell: names of commands, and paths of existing nodes.
-
 /** The possible completions, and the last word of the line, which they replace. */
 type Completions = readonly [readonly string[], string]
 
 const timeoutMs = 1000
 
-/** The completions of a line. Proposes no paths if the server does not answer in time. */
+/** The completions of a line: names of commands, and paths of existing nodes. Proposes no paths if the server does not answer in time. */
 export const completionsOf = async (line: string, client: Client): Promise<Completions> => {
   const last = /\S*$/.exec(line)?.[0] ?? ""
   if (last === line) return [commandNames.filter((name) => name.startsWith(last)).map((name) => `${name} `), last]

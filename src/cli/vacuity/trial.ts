@@ -155,8 +155,6 @@ const guarded = (base: Omit<Trial, "also" | "problem">, run: () => Trial): Trial
   }
 }
 
-// Finds invariants and step properties that are missing in `spec/vacuity.json`, and counts the steps of each action.
-
 type Model = ModelFiles & { readonly expected: { readonly property: string | null } }
 
 /** The number of steps of an action in a complete search of a model. */

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest"
 import { allAreas, cases } from "../../../src/audit/answers/cases.ts"
 import { Broken, silentText, type Target } from "../../../src/audit/answers/connection.ts"
-import { decoded, encoded } from "../../../src/audit/answers/conversation.ts"
+import { decoded, encoded } from "../../../src/audit/answers/encoding.ts"
 import { featuresOf } from "../../../src/audit/answers/features.ts"
 import { generated } from "../../../src/audit/answers/generator.ts"
 import { profiles } from "../../../src/audit/answers/profiles.ts"

@@ -1,6 +1,6 @@
 /** Removes the node of an audit when requests fail. */
 import { afterEach, describe, expect, it, vi } from "vitest"
-import { removeAuditNode } from "../../../src/audit/live/preparation.ts"
+import { removeAuditNode } from "../../../src/audit/live/audit-node.ts"
 import type { Client } from "../../../src/client/client.ts"
 import { ConnectionLoss, NoAuth, NoNode, NotEmpty, SessionExpired } from "../../../src/client/error.ts"
 

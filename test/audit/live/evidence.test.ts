@@ -1,8 +1,8 @@
 // The program that repeats a violation for a bug report.
 import { expect, it } from "vitest"
-import { programFor } from "../../../src/audit/live/bug-report.ts"
 import type { History, Node } from "../../../src/audit/live/clients/history.ts"
 import { judge } from "../../../src/audit/live/judging/verdict.ts"
+import { programFor } from "../../../src/audit/live/replay-program.ts"
 import { errorCode } from "../../../src/store/request/error-code.ts"
 
 it("reads the node whose final state is part of the contradiction", () => {

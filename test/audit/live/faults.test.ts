@@ -3,19 +3,11 @@ import { spawn } from "node:child_process"
 import { existsSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, it, vi } from "vitest"
-import {
-  type ChosenPreset,
-  commandFor,
-  disturb,
-  type FaultCommands,
-  faultsOf,
-  presetFor,
-  presetNames,
-  presets,
-  runShell,
-  type Target,
-} from "../../../src/audit/live/faults.ts"
-import { targetsFrom } from "../../../src/audit/live/round.ts"
+import { commandFor, type FaultCommands, faultsOf, type Target } from "../../../src/audit/live/fault-commands.ts"
+import { type ChosenPreset, presetFor, presetNames, presets } from "../../../src/audit/live/fault-presets.ts"
+import { disturb } from "../../../src/audit/live/faults.ts"
+import { targetsFrom } from "../../../src/audit/live/roles.ts"
+import { runShell } from "../../../src/audit/live/shell.ts"
 import { Random } from "../../../src/base/random.ts"
 import { newFolder } from "../../apache/servers.ts"
 

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
-import { readEdn } from "../../../src/audit/live/jepsen.ts"
+import { readEdn } from "../../../src/audit/live/edn.ts"
 import { runCheck } from "../../../src/cli/audit/live.ts"
 import { judgeFile, type JudgedFile } from "../../../src/audit/live/saved-history.ts"
 

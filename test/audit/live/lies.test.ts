@@ -2,8 +2,8 @@
 import { afterAll, describe, expect, it } from "vitest"
 import { lieNames, lies, lyingThreads, tell } from "../../../properties/audit/lies/lies.ts"
 import { silenceMs } from "../../../properties/audit/lies/run.ts"
-import { linesOf, reduce } from "../../../src/audit/live/bug-report.ts"
 import { judge } from "../../../src/audit/live/judging/verdict.ts"
+import { linesOf, reduce } from "../../../src/audit/live/short-history.ts"
 import { deep, sampled } from "../../deep.ts"
 
 describe("the live audit of a simulated ensemble", () => {

@@ -2,18 +2,10 @@
 import { spawnSync } from "node:child_process"
 import { join } from "node:path"
 import { afterEach, describe, expect, it, vi } from "vitest"
-import {
-  type ChosenPreset,
-  commandFor,
-  disturb,
-  type DisturbanceOptions,
-  type Fault,
-  type FaultCommand,
-  faultsOf,
-  presetFor,
-  type PresetName,
-  runShell,
-} from "../../../src/audit/live/faults.ts"
+import { commandFor, type Fault, type FaultCommand, faultsOf } from "../../../src/audit/live/fault-commands.ts"
+import { type ChosenPreset, presetFor, type PresetName } from "../../../src/audit/live/fault-presets.ts"
+import { disturb, type DisturbanceOptions } from "../../../src/audit/live/faults.ts"
+import { runShell } from "../../../src/audit/live/shell.ts"
 import { Random } from "../../../src/base/random.ts"
 import { newFolder } from "../../apache/servers.ts"
 import { type MockHost, mockCommands } from "./mock-commands.ts"

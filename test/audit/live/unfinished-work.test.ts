@@ -1,7 +1,7 @@
 // An audit is undecided if the servers do not execute a part of its requests.
 import { expect, it } from "vitest"
 import type { Entry } from "../../../src/audit/live/clients/history.ts"
-import { unfinishedWork } from "../../../src/audit/live/run.ts"
+import { unfinishedWork } from "../../../src/audit/live/unfinished-work.ts"
 import { answered, change, creation, histories, lost, opened, refused, set, setting, unclear } from "./judging/made.ts"
 
 const member = answered(change(creation("/members/m-", "1", { isSequential: true, isEphemeral: true })), 1)

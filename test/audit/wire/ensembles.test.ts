@@ -1,6 +1,6 @@
 /** Audits the traffic of real ensembles while leaders are killed. The proxy must not disturb them, and there must be no false alarms. */
 import { describe, expect, it } from "vitest"
-import { parseFaultRule } from "../../../src/audit/wire/faults.ts"
+import { parseFaultRule } from "../../../src/audit/wire/fault-rules.ts"
 import { judgeRun, loadWireTrace } from "../../../src/cli/audit/specification.ts"
 import { resultLines, wireExitCode } from "../../../src/audit/wire/text.ts"
 import { auditedEnsemble, type Kind } from "./audited-ensemble.ts"

@@ -1,6 +1,8 @@
 /** Fault rules: their syntax, and their effect on the bytes of a connection. */
 import { describe, expect, it } from "vitest"
-import { faultsOf, type Lane, laneOf, parseFaultRule, parseFaultRules, ringAfter } from "../../../src/audit/wire/faults.ts"
+import { parseFaultRule, parseFaultRules } from "../../../src/audit/wire/fault-rules.ts"
+import { faultsOf, ringAfter } from "../../../src/audit/wire/faults.ts"
+import { type Lane, laneOf } from "../../../src/audit/wire/lane.ts"
 import { majority } from "../../../src/base/ensemble.ts"
 import { wireChecker } from "../../../src/audit/wire/checker.ts"
 import { encodeNotification, frame } from "../../../src/store/wire/notification.ts"

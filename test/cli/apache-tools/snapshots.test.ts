@@ -4,7 +4,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest"
-import { inJavaOrder, longHash, textHash } from "../../../src/cli/apache-tools/snapshot.ts"
+import { inJavaOrder, longHash, textHash } from "../../../src/cli/apache-tools/java-order.ts"
 import { runWith } from "./running.ts"
 
 const golden = fileURLToPath(new URL("../../golden", import.meta.url))

@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest"
 import { withoutSearch } from "../../../packages/tla/report/run-result.ts"
 import { judge, type Outcome } from "../../../src/cli/check-model/judge.ts"
-import { jsonLine, report, table } from "../../../src/cli/check-model/report.ts"
+import { report } from "../../../src/cli/check-model/report.ts"
+import { jsonLine, table } from "../../../src/cli/check-model/table.ts"
 import { outcome, broken, held, model, mutant } from "../outcomes.ts"
 
 const text = (outcomes: readonly Outcome[], expectedTraces = false): string =>

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { reproduceCommand, isAssigned, selectModels } from "../../../src/cli/check-model/run.ts"
+import { isAssigned, reproduceCommand, selectModels } from "../../../src/cli/check-model/selection.ts"
 import { model } from "../outcomes.ts"
 
 const quick = model()

@@ -3,8 +3,10 @@ import { readFileSync } from "node:fs"
 import fc from "fast-check"
 import { describe, expect, it, onTestFinished, vi } from "vitest"
 import type { RunResult } from "../../../packages/tla/report/run-result.ts"
-import { dockerRunCommand, shellText, tlcCommand, tlcEngine } from "../../../src/cli/engines/tlc.ts"
-import { tlcReader, tlcResult } from "../../../packages/tla/tlc/output.ts"
+import { tlcResult } from "../../../packages/tla/tlc/result.ts"
+import { dockerRunCommand, shellText, tlcCommand } from "../../../src/cli/engines/tlc-command.ts"
+import { tlcEngine } from "../../../src/cli/engines/tlc.ts"
+import { tlcReader } from "../../../packages/tla/tlc/output.ts"
 import { job } from "../outcomes.ts"
 
 const recording = (name: string): string => readFileSync(new URL(`../fixtures/tlc/${name}.txt`, import.meta.url), "utf8")

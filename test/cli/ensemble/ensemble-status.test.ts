@@ -2,16 +2,9 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import type { Screen } from "../../../src/cli/check-model/progress.ts"
+import { connectString, ensembleDisplay } from "../../../src/cli/ensemble/display.ts"
 import type { ServerLayout } from "../../../src/testing/local-layout.ts"
-import {
-  connectString,
-  ensembleDisplay,
-  initialStatus,
-  type LeaderEvent,
-  parseStatus,
-  type ServerStatus,
-  updateStatus,
-} from "../../../src/cli/ensemble/status.ts"
+import { initialStatus, type LeaderEvent, parseStatus, type ServerStatus, updateStatus } from "../../../src/cli/ensemble/status.ts"
 
 const serves = (mode: string, epoch: number, connections = 0): ServerStatus => ({
   _tag: "Serves",

@@ -6,7 +6,8 @@ import { mkdtempSync, rmSync, writeFileSync, appendFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { createServer } from "node:net"
-import { recordingOf, serveView } from "../../../src/cli/ensemble/view.ts"
+import { recordingOf } from "../../../src/cli/ensemble/recording.ts"
+import { serveView } from "../../../src/cli/ensemble/view.ts"
 
 const freePort = (): Promise<number> =>
   new Promise((resolve) => {

@@ -2,7 +2,7 @@ import { existsSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
 import { cacheDirectory, findJar, mavenJar, officialJar } from "../../../packages/tla/tlc/installation.ts"
-import { cachedJar, checksumOf, storeJar } from "../../../src/cli/setup-tlc/download.ts"
+import { cachedJar, checksumOf, storeJar } from "../../../src/cli/setup-tlc/cache.ts"
 import { scratch } from "../fake-program.ts"
 
 const bytes = new TextEncoder().encode("a jar")

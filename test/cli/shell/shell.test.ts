@@ -1,9 +1,10 @@
 /** The commands of the shell, with a simulated server. Their output is that of zkCli. */
 import { describe, expect, it } from "vitest"
-import { shellOptions } from "../../../src/cli/shell/main.ts"
+import { parseArguments, splitWords } from "../../../src/cli/shell/arguments.ts"
+import { aclLines, hex, parseAcl } from "../../../src/cli/shell/formats.ts"
+import { shellOptions } from "../../../src/cli/shell/options.ts"
 import { type Shell, shellOf } from "../../../src/cli/shell/shell.ts"
 import { dateText } from "../../../src/cli/java-date.ts"
-import { aclLines, hex, parseAcl, parseArguments, splitWords } from "../../../src/cli/shell/shell-command.ts"
 import { completionsOf } from "../../../src/cli/shell/terminal.ts"
 import { worldOf } from "../../client/world.ts"
 

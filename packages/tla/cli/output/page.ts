@@ -1,8 +1,8 @@
 /** The result of a check as an HTML page. */
 import { basename } from "node:path"
-import { traceRun } from "../../report/diagram.ts"
 import { pageOf, pageParts } from "../../../viewer/page.ts"
 import { formulaOf } from "../../report/formula.ts"
+import { traceRun } from "../../report/trace-run.ts"
 import type { Cause } from "../../src/explanation/cause.ts"
 import type { CheckResult, TraceStep } from "../../src/explore/result.ts"
 import type { Step } from "../../report/steps.ts"

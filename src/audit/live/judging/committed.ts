@@ -8,30 +8,22 @@ import type { SubTxn, Txn, TxnRecord } from "../../../store/tree/txn.ts"
 import { type Answered, type History, numberOf, type Sent, zxidText } from "../clients/history.ts"
 import { sessionText } from "../clients/recorder.ts"
 import type { LastTree } from "./evidence.ts"
+import { aclText, type Identities } from "./model-acl.ts"
+import { type Draft, mustGo, removalProblem, remove, treeOf } from "./model-tree.ts"
 import {
-  aclText,
-  type Draft,
   hasFailed,
-  type Identities,
   isWithoutTransaction,
-  mustGo,
   type Outcome,
   outcomeText,
   type Plain,
   read,
   refusedWithoutQuorum,
-  removalProblem,
-  remove,
   textOf,
-  treeOf,
   write,
   writes,
 } from "./model.ts"
 import { type Guarantee, type Violation, violation } from "./violation.ts"
-import type { TreeChange } from "./watches.ts"
-
-// Compares the committed transactions with the requests of the clients, and with a simple model of the tree. The transactions determine the
-// order of the requests, the times, and the beginning and the end of sessions. The model computes everything else.
+import type { TreeChange } from "./watch-events.ts"
 
 /** A request. `err` is the error code of its reply, or 0. */
 type Asked = { readonly sent: Sent; readonly identities: Identities; readonly err: number }
@@ -81,7 +73,11 @@ const requestFor = (txn: Txn | SubTxn): Request | Operation => {
   return { ...txn, version: -1 } as Operation
 }
 
-/** Checks the transactions, and returns the tree with all its versions. */
+/**
+ * Compares the transactions with the requests of the clients and with the model, and returns the tree with all its versions. The
+ * transactions determine the order of the requests, the times, and the beginning and the end of sessions. The model computes everything
+ * else.
+ */
 export const committedTree = (histories: readonly History[], records: readonly TxnRecord[]) => {
   const tree = treeOf()
   const requests = requestsOf(histories)
@@ -144,8 +140,6 @@ export const committedTree = (histories: readonly History[], records: readonly T
 
 type CommittedTree = ReturnType<typeof committedTree>
 
-// Compares all replies with the committed transactions.
-
 /** Converts a reply to a comparable value. */
 const plain = (reply: Reply | OperationResult): Plain & { readonly err?: number } => ({
   ...("path" in reply ? { path: reply.path } : {}),
@@ -201,9 +195,7 @@ export const replyProblems = (
   })
 }
 
-// Compares the final tree of the servers with the committed transactions.
-
-/** The first difference. `time` is that of the last transaction. */
+/** The first difference between the final tree of the servers and the committed transactions. `time` is that of the last transaction. */
 export const lastTreeProblem = (
   { tree, indices, sessions }: CommittedTree,
   { nodes, ...last }: LastTree,

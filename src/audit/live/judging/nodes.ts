@@ -1,14 +1,14 @@
 /**
  * Checks if all replies about a node form one history. The zxid of a reply identifies the state that it describes, so the replies of all
- * clients about a path can be
- * sorted, with the final tree at the end. This finds lost and repeated writes, outdated reads, and deleted nodes that appear again.
+ * clients about a path can be sorted, with the final tree at the end. This finds lost and repeated writes, outdated reads, and deleted
+ * nodes that appear again.
  */
 import { parentOf } from "../../../client/protocol/path.ts"
 import { type Answered, type Details, type History, type Node, zxidText } from "../clients/history.ts"
 import { firstIndex, type Known, unsure, withoutNumber, type Write } from "./evidence.ts"
-import type { Expiry } from "./sessions.ts"
+import type { Expiry } from "./expiry.ts"
 import { type Guarantee, type Place, type Violation, violation } from "./violation.ts"
-import type { TreeChange, WatchEvents } from "./watches.ts"
+import type { TreeChange, WatchEvents } from "./watch-events.ts"
 
 /** The state of a path at a zxid, from a reply. */
 export type Sighting = {
@@ -278,8 +278,6 @@ export const storiesOf = (histories: readonly History[], known: Known): Stories 
   return { lives, changes, sightings: gathered, doubtful, wrong: withMultis(wrong, histories, lostParts) }
 }
 
-// Checks the fields of stats that describe the data, the times and the children of a node.
-
 type Detailed = Node & { readonly details: Details }
 const isDetailed = (node: Node | null): node is Detailed => node?.details !== undefined
 
@@ -309,7 +307,7 @@ const statSequelProblem = (was: Detailed, is: Detailed): string | undefined => {
   return undefined
 }
 
-/** Returns the errors in the stats of all nodes. */
+/** Returns the errors in the stats of all nodes: in the fields that describe the data, the times and the children. */
 export const statProblems = ({ sightings, doubtful }: Stories, events: WatchEvents): readonly Violation[] => {
   const wrong: Violation[] = []
   for (const [path, some] of sightings) {
@@ -341,8 +339,6 @@ export const statProblems = ({ sightings, doubtful }: Stories, events: WatchEven
   return wrong
 }
 
-// Checks lists of children against the known lifetimes of nodes.
-
 /** Extends the lifetime of an ephemeral node that no client deletes: it exists at least until the last acknowledged change of its session. */
 const whileActive = ({ sessions, deletions, causes }: Known, life: Life): Life => {
   const { path, owner, until, goneBy } = life
@@ -351,7 +347,7 @@ const whileActive = ({ sessions, deletions, causes }: Known, life: Life): Life =
   return isDeleted || lastDone <= until || lastDone >= goneBy ? life : { ...life, until: lastDone, latest: causes.get(lastDone) }
 }
 
-/** Returns the errors in the lists that clients have received. */
+/** Returns the lists of children that contradict the known lifetimes of nodes. */
 export const listingProblems = (
   histories: readonly History[],
   known: Known,

@@ -3,8 +3,6 @@ import { epochOf, type History, zxidText } from "../clients/history.ts"
 import type { LastTree } from "./evidence.ts"
 import { type Place, type Violation, violation } from "./violation.ts"
 
-// Checks that the zxids of a client's replies never decrease, also after a change of the server (C1 in spec/properties.md).
-
 /** Finds the first reply with a zxid, in the histories of all clients. */
 const repliesOf = (histories: readonly History[]): ((zxid: number) => Place | undefined) => {
   let replies: Map<number, Place & { readonly receivedMs: number }> | undefined
@@ -32,7 +30,7 @@ const endsEpoch = (histories: readonly History[], wanted: number): boolean => {
   return Number.isFinite(next) && epochOf(next) > epochOf(wanted)
 }
 
-/** Returns the errors in the order of the replies to each client. */
+/** Checks that the zxids of each client's replies never decrease, also after a change of the server (C1 in spec/properties.md). */
 export const orderProblems = (histories: readonly History[]): readonly Violation[] => {
   const firstWith = repliesOf(histories)
   const ends = new Map<number, boolean>()
@@ -65,11 +63,10 @@ export const orderProblems = (histories: readonly History[]): readonly Violation
   })
 }
 
-// Finds servers that have lost all transactions after some point, for example because they keep their data only in memory.
-
 /**
- * Returns a violation if a client has received the reply to a write that is newer than the final tree. All other checks then find contradictions
- * as well, which only hide the cause.
+ * Finds servers that have lost all transactions after some point, for example because they keep their data only in memory. Returns a
+ * violation if a client has received the reply to a write that is newer than the final tree. All other checks then find contradictions as
+ * well, which only hide the cause.
  */
 export const lostEndProblems = (histories: readonly History[], last: LastTree | undefined): readonly Violation[] => {
   if (last === undefined) return []

@@ -2,7 +2,7 @@
  * Restores the byte streams of TCP connections from captured segments, in spite of retransmissions and changed order. A connection is lost
  * if the capture lacks its beginning, or a segment that the receiver has acknowledged.
  */
-import type { Segment } from "./capture-file.ts"
+import type { Segment } from "./segments.ts"
 
 /** A connection in a capture. */
 export type TcpConnection = {

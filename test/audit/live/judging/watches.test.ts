@@ -1,7 +1,8 @@
 /** Watch events that a client may not receive, because the access control list of the node hides them. */
 import { expect, it } from "vitest"
 import type { Entry } from "../../../../src/audit/live/clients/history.ts"
-import { eventsOf, type TreeChange, watchProblems } from "../../../../src/audit/live/judging/watches.ts"
+import { eventsOf, type TreeChange } from "../../../../src/audit/live/judging/watch-events.ts"
+import { watchProblems } from "../../../../src/audit/live/judging/watches.ts"
 import { answered, lost, node, opened, read, synced, told } from "./made.ts"
 
 /** The client may not read the first node at /a, which exists from 2 to 3. */

@@ -1,8 +1,9 @@
 // The search finds an order exactly if one of all permutations explains the results.
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { findOrder, type Model, type Operation, register, type RegisterAction } from "../../../../src/audit/live/judging/linearizability.ts"
-import { type NodeAction, nodeModel, type NodeState } from "../../../../src/audit/live/judging/node-order.ts"
+import { findOrder, type Model, type Operation } from "../../../../src/audit/live/judging/linearizability.ts"
+import { type NodeAction, nodeModel, type NodeState } from "../../../../src/audit/live/judging/node-model.ts"
+import { register, type RegisterAction } from "../../../../src/audit/live/judging/register.ts"
 
 /** True if the operations explain their results in this order. */
 const explains = <State, Action>({ initial, apply }: Model<State, Action>, order: readonly Operation<Action>[]): boolean => {

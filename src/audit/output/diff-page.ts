@@ -1,0 +1,16 @@
+/** Formats the comparison of two trees as an HTML page. */
+import type { DiffReport } from "../diff.ts"
+import { rowsOf, sideText } from "./diff-text.ts"
+import { escaped, pageOf, tableOf } from "./html.ts"
+
+/** The HTML page of a comparison. */
+export const diffPage = (report: DiffReport): string =>
+  pageOf(
+    "zoocheck audit diff",
+    `<h1>Two trees</h1>
+<p class="summary${report.nodes + report.sessions.length === 0 ? "" : " findings"}">${escaped(report.summary)}</p>
+<p>First: <code>${escaped(sideText(report.first))}</code><br>Second: <code>${escaped(sideText(report.second))}</code></p>
+${tableOf([["node", "difference", "caused by"], ...rowsOf(report).map((row) => row.map(escaped))])}
+${report.sessions.map((session) => `<p>Session <code>${session}</code> differs</p>`).join("\n")}
+${report.hidden.map((path) => `<p>Not compared: <code>${escaped(path)}</code>, because the client has no permission to read it</p>`).join("\n")}`,
+  )

@@ -1,0 +1,77 @@
+/** Builds the command lines that run TLC with a local Java or in a container. */
+import * as localPath from "node:path"
+import { type CommandLine } from "../child.ts"
+import type { Job } from "./engine.ts"
+
+/**
+ * The arguments of TLC. TLC runs with a single worker, because with several workers, TLC's diameter and the length of its counterexamples
+ * are not exact. Other cores check other models meanwhile.
+ */
+const tlcArguments = (job: Job, specDirectory: string, scratch: string, path: Pick<localPath.PlatformPath, "join">): string[] => [
+  "tlc2.TLC",
+  "-tool",
+  "-workers",
+  "1",
+  "-metadir",
+  path.join(scratch, "states"),
+  "-config",
+  path.join(specDirectory, job.model.config),
+  path.join(specDirectory, job.model.spec),
+]
+
+/**
+ * The command that runs TLC with a local Java. `scratch` must be an empty folder that no other run uses, because TLC unpacks its standard
+ * modules into it. TLC also names its folder for states after the current second, so two runs could choose the same name.
+ */
+export const tlcCommand = (job: Job, java: string, jar: string, scratch: string): CommandLine => [
+  java,
+  "-XX:+UseParallelGC",
+  `-Xmx${job.limits.maxMemoryMiB}m`,
+  `-Djava.io.tmpdir=${scratch}`,
+  `-DTLA-Library=${job.specDirectory}`,
+  "-cp",
+  jar,
+  ...tlcArguments(job, job.specDirectory, scratch, localPath),
+]
+
+/** The tag of the image that `spec/Dockerfile` builds. */
+const dockerImage = "zoocheck-tlc:1.7.4"
+
+/** A program that builds and runs containers. Both have the same arguments. */
+export type ContainerProgram = "docker" | "podman"
+
+/** The command that builds the image. Repeated builds are immediate, because the program caches the image. */
+export const dockerBuildCommand = (imageDirectory: string, program: ContainerProgram): CommandLine => [
+  program,
+  "build",
+  "--quiet",
+  "--tag",
+  dockerImage,
+  imageDirectory,
+]
+
+/** The command that runs TLC in a container without network. The specifications are mounted read-only. */
+export const dockerRunCommand = (job: Job, name: string, program: ContainerProgram): CommandLine => [
+  program,
+  "run",
+  "--rm",
+  "--name",
+  name,
+  "--network",
+  "none",
+  "--volume",
+  `${job.specDirectory}:/spec:ro`,
+  "--entrypoint",
+  "java",
+  dockerImage,
+  "-XX:+UseParallelGC",
+  `-Xmx${job.limits.maxMemoryMiB}m`,
+  "-DTLA-Library=/spec",
+  "-cp",
+  "/opt/tla2tools.jar",
+  ...tlcArguments(job, "/spec", "/tmp", localPath.posix),
+]
+
+/** Formats a command line for a shell, with quotation marks where necessary. */
+export const shellText = (command: CommandLine): string =>
+  command.map((part) => (/^[\w./:=@%+,-]+$/.test(part) ? part : `'${part.replaceAll("'", "'\\''")}'`)).join(" ")
