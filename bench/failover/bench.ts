@@ -4,6 +4,7 @@ import { join } from "node:path"
 import { UsageError } from "../../properties/options.ts"
 import { apacheProgram } from "../../properties/processes/real/ensemble.ts"
 import type { OtherProgram } from "../../properties/rounds/ensemble.ts"
+import { counted } from "../../src/base/plural.ts"
 import { findComparedApache } from "../apache.ts"
 import { machineText } from "../machine.ts"
 import { linesOf, writeTable } from "../page.ts"
@@ -62,7 +63,7 @@ export const benchFailover = async ({ rows: names, servers, rounds, hold, logs, 
       if (results.length > 0) measured.push({ row, server, results })
     }
   if (measured.length === 0) return 2
-  const machine = `${machineText()}, ${rounds === 1 ? "1 round" : `${rounds} rounds`}`
+  const machine = `${machineText()}, ${counted(rounds, "round")}`
   const table = tableOf(measured)
   process.stdout.write(
     json ? `${JSON.stringify({ machine, figures: measured })}\n` : [...linesOf(table), "", legend, machine, ""].join("\n"),

@@ -1,4 +1,5 @@
 /** The benchmark `service`: compares zoocheck with Apache ZooKeeper, with the same clients and configuration, in alternating rounds. */
+import { counted } from "../../src/base/plural.ts"
 import { machineText } from "../machine.ts"
 import { linesOf, type Table, writeTable } from "../page.ts"
 import { killAll } from "./cluster.ts"
@@ -95,7 +96,7 @@ export const benchService = async (options: ServiceBench): Promise<number> => {
   const measured = [...results.keys()]
   const table = [...results.values()].flatMap((result) => result.table)
   const pauses = [...results.values()].flatMap((result) => result.pauses)
-  const machine = `${machineText()}, ${rounds === 1 ? "1 round" : `${rounds} rounds`}${percent === 100 ? "" : `, large loads with ${percent} % of their size`}`
+  const machine = `${machineText()}, ${counted(rounds, "round")}${percent === 100 ? "" : `, large loads with ${percent} % of their size`}`
   if (json) {
     const figures = table.map(({ row, ...values }) => ({ ...row, ...values }))
     process.stdout.write(`${JSON.stringify({ machine, apache: apacheName, figures, pauses })}\n`)

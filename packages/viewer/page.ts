@@ -1,5 +1,6 @@
 /** Formats a run as one HTML page, without references to other files. */
 import { readFileSync } from "node:fs"
+import { htmlOf } from "./html.ts"
 import type { Run } from "./run.ts"
 
 /** The script and the style of the page. `npm run build` combines each of them into one file. */
@@ -9,25 +10,16 @@ export type PageParts = { readonly script: string; readonly style: string }
 const dataOf = (run: Run): string =>
   JSON.stringify(run).replaceAll("<", "\\u003c").replaceAll("\u2028", "\\u2028").replaceAll("\u2029", "\\u2029")
 
-const escaped = (text: string): string => text.replaceAll("&", "&amp;").replaceAll("<", "&lt;")
-
 /** The page of a run. Its policy forbids every request, so names and values stay text even if a browser misunderstood them. */
-export const pageOf = (run: Run, { script, style }: PageParts): string => `<!doctype html>
-<html lang="en">
-<head>
-<meta charset="utf-8">
-<meta name="viewport" content="width=device-width">
-<meta http-equiv="Content-Security-Policy" content="default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'${run.isLive === true ? "; connect-src 'self'" : ""}">
-<title>${escaped(run.title)}</title>
-<style>${style}</style>
-</head>
-<body>
-<div id="page"></div>
+export const pageOf = (run: Run, { script, style }: PageParts): string =>
+  htmlOf({
+    title: run.title,
+    style,
+    policy: `default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'${run.isLive === true ? "; connect-src 'self'" : ""}`,
+    body: `<div id="page"></div>
 <script type="application/json" id="run">${dataOf(run)}</script>
-<script>${script.replaceAll("</script", "<\\/script")}</script>
-</body>
-</html>
-`
+<script>${script.replaceAll("</script", "<\\/script")}</script>`,
+  })
 
 const builtFile = (name: string): string => readFileSync(new URL(`../../dist/${name}`, import.meta.url), "utf8")
 

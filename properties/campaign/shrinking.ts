@@ -1,7 +1,5 @@
-/**
- * Shortens failing runs by omitting events that the violation does not need: delta debugging (Zeller and Hildebrandt, 2002). The result
- * depends only on the run.
- */
+/** Shortens failing runs by omitting events that the violation does not need. The result depends only on the run. */
+import { partsToOmit } from "../../src/base/delta-debugging.ts"
 
 /** Processes an event. Returns undefined if the event is impossible or changes nothing. */
 export type Take<World, Event> = (world: World, event: Event) => World | undefined
@@ -66,12 +64,8 @@ export const shorten = async <Event>(
     return true
   }
   const omitParts = async (): Promise<void> => {
-    for (let size = Math.ceil(best.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2))
-      // The search goes from the last event to the first, because an omission can make earlier events superfluous.
-      for (let end = best.length; end > 0;) {
-        const isOmitted = await isShorter([...best.slice(0, Math.max(0, end - size)), ...best.slice(end)])
-        end = isOmitted ? Math.min(end - size, best.length) : end - size
-      }
+    for (const [begin, end] of partsToOmit(() => best.length, Math.ceil(best.length / 2), Math.ceil))
+      await isShorter(best.toSpliced(begin, end - begin))
   }
   const omitPair = async (): Promise<boolean> => {
     for (let first = 0; first < best.length; first++)

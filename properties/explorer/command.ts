@@ -3,6 +3,7 @@ import { accessSync, constants, existsSync, writeFileSync } from "node:fs"
 import { dirname } from "node:path"
 import { setImmediate } from "node:timers/promises"
 import { pageOf, pageParts } from "../../packages/viewer/page.ts"
+import { counted } from "../../src/base/plural.ts"
 import { explanationsOf, violationsOf } from "../../src/page/manual.ts"
 import type { Run as PageRun } from "../../packages/viewer/run.ts"
 import { subjectIn, withSubject } from "../host/subject.ts"
@@ -117,7 +118,7 @@ const asPage = ({ name, section, goal, notes }: Reported, options: Options, foun
 const asText = ({ name, threadsMax, goal, notes }: Reported, options: Options, found: Found, run: Explained | undefined): string => {
   const { distinct, generated, diameter, seconds, actions } = found
   const taken = [...actions].sort(([a], [b]) => (a < b ? -1 : 1)).map(([action, times]) => `${action} ${count(times)}`)
-  const threads = threadsMax === undefined ? "" : ` with ${options.threads} ${options.threads === 1 ? "thread" : "threads"}`
+  const threads = threadsMax === undefined ? "" : ` with ${counted(options.threads, "thread")}`
   return `${[
     verdict(found, options.limits, goal),
     ...(run === undefined ? [] : ["", ...run.lines]),

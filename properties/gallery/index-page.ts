@@ -1,9 +1,9 @@
 /** The index of the gallery. */
+import { escaped, htmlOf } from "../../packages/viewer/html.ts"
+import { counted } from "../../src/base/plural.ts"
 import { violationsOf } from "../../src/page/manual.ts"
 import { consequenceOf } from "./consequences.ts"
 import type { Exhibit } from "./mutants.ts"
-
-const escaped = (text: string): string => text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll('"', "&quot;")
 
 const style = `
 :root { color-scheme: light dark; --line: light-dark(#d7dde5, #323b48); --soft: light-dark(#5b6675, #97a3b3); --accent: light-dark(#1d5fd1, #6ea8ff) }
@@ -18,18 +18,14 @@ const entry = ({ name, file, section, description, issues, properties, picture }
   const promise = violation?.promise === undefined ? "" : `<p class="promise">Broken promise: ${escaped(violation.promise)}.</p>`
   const consequence = consequenceOf(properties)
   const effect = consequence === undefined ? "" : `<p>${consequence}.</p>`
-  return `<li><p><a href="${file}.html"><b>${name}</b></a> <small>${[picture.steps.length === 1 ? "1 step" : `${picture.steps.length} steps`, ...numbers].join(", ")}</small></p>
+  return `<li><p><a href="${file}.html"><b>${name}</b></a> <small>${[counted(picture.steps.length, "step"), ...numbers].join(", ")}</small></p>
 <p>${escaped(description.charAt(0).toUpperCase() + description.slice(1))}.</p>${effect}${promise}</li>`
 }
 
 /** The page that links to the introduction and to all mutants, by chapter. */
 export const indexPage = (exhibits: readonly Exhibit[]): string => {
   const chapters = [...new Set(exhibits.map(({ chapter }) => chapter))]
-  return `<!doctype html>
-<html lang="en">
-<head><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>Bugs of ZooKeeper's protocol</title><style>${style}</style></head>
-<body>
-<h1>Bugs of ZooKeeper's protocol</h1>
+  const body = `<h1>Bugs of ZooKeeper's protocol</h1>
 <p>Each page shows the shortest run in which one fault breaks a promise of the protocol, beside the same run without the fault. Many of these faults were bugs of Apache ZooKeeper.</p>
 <a class="first" href="introduction.html"><b>Begin here: the protocol in one run</b><span>An election, a write, a fail-over, and the return of the old leader</span></a>
 ${chapters
@@ -40,8 +36,6 @@ ${chapters
         .map(entry)
         .join("\n")}\n</ol>`,
   )
-  .join("\n")}
-</body>
-</html>
-`
+  .join("\n")}`
+  return htmlOf({ title: "Bugs of ZooKeeper's protocol", style, body })
 }

@@ -1,16 +1,15 @@
 /** Lists the mutants of elections, of Zab and of complete servers with their stored results. */
+import { counted } from "../../src/base/plural.ts"
 import type { Model, MutantResult, MutatedProtocol, Stored } from "./mutated-protocol.ts"
 import { repairMutants } from "../mutants/machine.ts"
 import { serverMutantNamed, serverMutantNames } from "../mutants/server.ts"
 import type { Listing } from "../report/listing.ts"
 import { count } from "../report/table.ts"
 
-const steps = (number: number): string => `${number} ${number === 1 ? "step" : "steps"}`
-
 const time = (seconds: number | undefined): string => (seconds === undefined ? "" : `, ${seconds.toFixed(1)} s`)
 
 const modelText = ({ model, expected: { verdict, property, diameter } }: Model): string => {
-  const length = diameter === null ? "" : diameter === 1 ? ", at once" : `, ${steps(diameter - 1)}`
+  const length = diameter === null ? "" : diameter === 1 ? ", at once" : `, ${counted(diameter - 1, "step")}`
   return `${model}: ${property === null ? verdict : `${property}${length}`}`
 }
 
@@ -18,13 +17,13 @@ const explorationCell = (result: MutantResult | undefined): string => {
   if (result === undefined) return "not explored"
   if ("survived" in result) return `survives ${count(result.survived.distinct)} states of ${result.survived.bound}`
   const { properties, bound, steps: length, seconds } = result.killed
-  return `${bound}: ${properties.join(", ")}, ${steps(length)}${time(seconds)}`
+  return `${bound}: ${properties.join(", ")}, ${counted(length, "step")}${time(seconds)}`
 }
 
 const campaignCell = (found: Stored<string>["campaign"][string]): string => {
   if (found === undefined) return "not run"
   if ("survives" in found) return `survives ${count(found.survives.runs)} runs`
-  return `${found.property}, ${steps(found.length)}${time(found.seconds)} (--replay ${found.replay} --path ${found.path})`
+  return `${found.property}, ${counted(found.length, "step")}${time(found.seconds)} (--replay ${found.replay} --path ${found.path})`
 }
 
 const traceCell = (result: MutantResult | undefined): string => {
@@ -62,7 +61,7 @@ export const serverMutantTable = (): Listing => ({
   titles: ["exploration"],
   rows: serverMutantNames.map((name) => {
     const { description, breaks, bound, steps: length } = serverMutantNamed(name)
-    return [name, description, `${bound}: ${breaks}, ${steps(length)}`]
+    return [name, description, `${bound}: ${breaks}, ${counted(length, "step")}`]
   }),
 })
 

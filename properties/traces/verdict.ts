@@ -1,4 +1,5 @@
 /** The result of checking a trace with one engine, and its text. */
+import { counted } from "../../src/base/plural.ts"
 import { type Alternative, diagnose, type Diagnosis, type Difference } from "./diagnosis.ts"
 import { checkEmbedded } from "./embedded.ts"
 import { withNobody } from "../report/nobody-text.ts"
@@ -32,8 +33,6 @@ export const verdictOf = (verdict: Pick<Verdict, "file" | "engine" | "verdict" |
   reason: null,
   ...verdict,
 })
-
-const counted = (count: number): string => `${count.toLocaleString("en-US")} ${count === 1 ? "event" : "events"}`
 
 /** A value of a trace as text. */
 export const shown = (value: unknown): string => (value === undefined ? "nothing" : JSON.stringify(value))
@@ -92,7 +91,7 @@ export const verdictText = (verdict: Verdict): readonly string[] => {
   const time = `${seconds.toFixed(2)} s, ${engine}`
   switch (verdict.verdict) {
     case "allowed":
-      return [`${file}: allowed, ${counted(events ?? 0)} in ${time}`]
+      return [`${file}: allowed, ${counted(events ?? 0, "event")} in ${time}`]
     case "not checked":
       return [`${file}: not checked (${engine}): ${reason ?? "unknown reason"}`]
     case "rejected": {
@@ -100,7 +99,7 @@ export const verdictText = (verdict: Verdict): readonly string[] => {
         return [`${file}: rejected (${time}). With --missing, TLC does not report the event; use --engine embedded`]
       const text = event.length > eventTextMax ? `${event.slice(0, eventTextMax)}…` : event
       return [
-        `${file}:${line}: rejected, the specification does not allow this event after the ${counted(events ?? 0)} before it (${time})`,
+        `${file}:${line}: rejected, the specification does not allow this event after the ${counted(events ?? 0, "event")} before it (${time})`,
         `  ${text}`,
         ...(diagnosis === null ? [] : diagnosisText(diagnosis, event)),
         ...(core === null ? [] : [`  line ${core.line} breaks the rule ${core.rule} of the proved module ${moduleOf(core.rule)}`]),

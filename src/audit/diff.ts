@@ -1,4 +1,5 @@
 /** `zoocheck audit diff`: compares two trees, and names the transactions that caused their differences. */
+import { counted } from "../base/plural.ts"
 import * as Zxid from "../base/zxid.ts"
 import { maskedAcl } from "../store/prepare/access.ts"
 import { nodeCount } from "../store/tree/content.ts"
@@ -13,7 +14,6 @@ import {
 import { type Cause, causesOf, earliestOf } from "./causes.ts"
 import { checkLogPaths } from "./find-servers.ts"
 import { findTree, type FoundTree, isServer, type TreeOptions } from "./found-tree.ts"
-import { counted } from "./rule.ts"
 import { sessionText } from "./transactions.ts"
 
 /** The difference of a node and of the nodes below it. */

@@ -1,4 +1,5 @@
 /** `zoocheck audit history`: reads the transactions of a server that match a filter. */
+import { counted } from "../base/plural.ts"
 import * as Zxid from "../base/zxid.ts"
 import { logsIn, snapshotsIn } from "../store/storage/directory.ts"
 import { findServer } from "./find-servers.ts"
@@ -71,7 +72,7 @@ export const readHistory = async (path: string, { logPath, filter = {}, visit, p
       ? `there are no transactions in the logs, but there is ${newest?.name}`
       : `the logs end with ${Zxid.format(last)}, and ${newest?.name} is newer`
   const missing = isBehind ? [...gaps, behindText] : gaps
-  const found = `${transactions.toLocaleString("en-US")} transaction${transactions === 1 ? "" : "s"}.`
+  const found = `${counted(transactions, "transaction")}.`
   const sentence = await summary?.sentence(missing.length === 0)
   const mayBeOutdated = isMember && !isFound && last !== undefined
   const newer = mayBeOutdated

@@ -1,9 +1,9 @@
 /** Lists the transactions that a rescue could not save. */
+import { counted } from "../base/plural.ts"
 import * as Zxid from "../base/zxid.ts"
 import type { Facts } from "./facts.ts"
 import { endsBefore } from "./history-comparison.ts"
 import type { LogFacts } from "./log-facts.ts"
-import { counted } from "./rule.ts"
 import { isCut } from "./rules/logs.ts"
 import type { ServerFacts } from "./server-facts.ts"
 

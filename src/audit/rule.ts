@@ -66,11 +66,6 @@ export const forEachServer =
   ({ servers }: Facts): readonly Problem[] =>
     servers.flatMap(({ facts, source }, server) => find(facts, source).map((problem) => ({ server, ...problem })))
 
-const numberFormat = new Intl.NumberFormat("en-US")
-
-/** Formats a count with its noun, such as "1 transaction" or "24 transactions". */
-export const counted = (value: number, noun: string): string => `${numberFormat.format(value)} ${noun}${value === 1 ? "" : "s"}`
-
 /** Formats the ids of servers, such as "server 1" or "servers 1, 2 and 3". */
 export const serverList = (ids: readonly number[]): string =>
   ids.length === 1 ? `server ${ids.join("")}` : `servers ${ids.slice(0, -1).join(", ")} and ${ids.at(-1) ?? ""}`

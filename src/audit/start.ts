@@ -1,4 +1,5 @@
 /** Predicts the next start of a server with releases of Apache ZooKeeper. (Apache: FileTxnSnapLog.restore, QuorumPeer.loadDataBase.) */
+import { counted } from "../base/plural.ts"
 import * as Zxid from "../base/zxid.ts"
 import { adjacent, linkOf, needsLink } from "../store/storage/log-entry.ts"
 import { type FileNames, type FileReading, logsAfter, logsIn, snapshotsIn } from "../store/storage/directory.ts"
@@ -7,7 +8,6 @@ import type { NumberRead } from "../store/storage/number-file.ts"
 import type { Epochs } from "../store/storage/recovery-rules.ts"
 import type { Jump } from "./history-hashes.ts"
 import type { LogFacts, LogsFacts } from "./log-facts.ts"
-import { counted } from "./rule.ts"
 import type { SnapshotFacts } from "./snapshot-facts.ts"
 
 /** The releases of Apache ZooKeeper whose start is predicted. */

@@ -1,4 +1,5 @@
 /** Summarizes an audit in one line, which tells an operator what to do. */
+import { counted } from "../base/plural.ts"
 import * as Zxid from "../base/zxid.ts"
 import {
   capitalized,
@@ -16,7 +17,7 @@ import { lacksLogFolder } from "./data-folders.ts"
 import { canElectWithout, withAllAcknowledged } from "./election.ts"
 import type { Facts } from "./facts.ts"
 import { absentMembers, allMembers, areMembersKnown, areQuorum } from "./members.ts"
-import { counted, type Finding, serverList } from "./rule.ts"
+import { type Finding, serverList } from "./rule.ts"
 
 const placeText = ({ servers }: Facts, { server, file, folder }: Finding): string => {
   const source = servers[server ?? -1]?.source

@@ -1,4 +1,5 @@
 /** Reads the transactions of a server that match a filter, in order. Does not keep them in memory. */
+import { counted } from "../base/plural.ts"
 import * as Zxid from "../base/zxid.ts"
 import { fileInput, type FileReading, type LogName, logsAfter, Unreadable } from "../store/storage/directory.ts"
 import { inLog } from "../store/storage/file-step.ts"
@@ -7,7 +8,6 @@ import { latest, orderOf, Selection } from "../store/storage/log-order.ts"
 import { scanEntries } from "../store/storage/log-scan.ts"
 import type { SubTxn, Txn, TxnRecord } from "../store/tree/txn.ts"
 import { decodeTxn } from "../store/tree/txn-codec.ts"
-import { counted } from "./rule.ts"
 import { unlistedDeletions } from "./unlisted-deletions.ts"
 
 /** Formats the time of a transaction, such as `2026-11-22T21:24:02.076Z`. A damaged time can be outside the range of `Date`. */

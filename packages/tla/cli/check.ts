@@ -2,6 +2,7 @@
 import { randomInt } from "node:crypto"
 import { availableParallelism } from "node:os"
 import type { Cause } from "../src/explanation/cause.ts"
+import { counted } from "../src/plural.ts"
 import type { Spec } from "../src/spec.ts"
 import { readArguments } from "./arguments.ts"
 import { exitCodes } from "./exit-code.ts"
@@ -142,7 +143,7 @@ export const runCheck = async (words: readonly string[]): Promise<number> => {
   if (!given.isTool && given.hasWarnings)
     for (const [reason, options] of given.ignored) standardError().write(`${options.join(" and ")}: no effect, because ${reason}\n`)
   printer.message(codes.version, version)
-  const workers = `${given.workers} worker${given.workers === 1 ? "" : "s"}`
+  const workers = counted(given.workers, "worker")
   printer.message(
     codes.searching,
     `Running breadth-first search with ${workers} on ${availableParallelism()} cores (${version}, Node.js ${process.version}).`,

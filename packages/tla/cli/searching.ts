@@ -1,5 +1,6 @@
 /** Searches the states of a specification, and shows the progress. */
 import type { CheckOptions, CheckProgress, CheckResult } from "../src/explore/result.ts"
+import { counted } from "../src/plural.ts"
 import type { Spec } from "../src/spec.ts"
 import { checkpointFolder, hasCheckpoint, type CheckpointMessages } from "./checkpoint-folder.ts"
 import { interruptible } from "./interruptible.ts"
@@ -73,7 +74,7 @@ export const searchStates = (spec: Spec, asked: CheckArguments, printer: Printer
     onPrint: (text) => (userFile === null ? printer.line(text) : userFile.write(`${text}\n`)),
     onInitialStates: (distinct) => {
       hasInitialStates = true
-      const text = `Finished computing initial states: ${distinct} distinct state${distinct === 1 ? "" : "s"} generated at ${timeText()}.`
+      const text = `Finished computing initial states: ${counted(distinct, "distinct state")} generated at ${timeText()}.`
       printer.message(codes.initialStates, text)
     },
     ...(given.maxSeconds === null ? {} : { maxSeconds: given.maxSeconds }),

@@ -1,4 +1,5 @@
 /** Checks random behaviours of a specification, and shows the progress. */
+import { counted } from "../src/plural.ts"
 import type { Spec } from "../src/spec.ts"
 import type { SimulationProgress, SimulationResult } from "../src/simulation/simulation.ts"
 import { interruptible } from "./interruptible.ts"
@@ -45,7 +46,7 @@ export const simulateStates = (spec: Spec, given: CheckArguments, seed: string, 
       onPrint: (text) => (userFile === null ? printer.line(text) : userFile.write(`${text}\n`)),
       onInitialStates: (count) => {
         hasInitialStates = true
-        const text = `Finished computing initial states: ${count} distinct state${count === 1 ? "" : "s"} generated at ${timeText()}.`
+        const text = `Finished computing initial states: ${counted(count, "distinct state")} generated at ${timeText()}.`
         printer.message(codes.initialStates, text)
       },
       ...(behaviours === null ? {} : { maxBehaviours: behaviours }),

@@ -4,6 +4,7 @@ import { Model } from "./model/model.ts"
 import { definitionTaking } from "./model/binding.ts"
 import { stepAt } from "./explore/trace.ts"
 import type { Program } from "./compile/program.ts"
+import { nounFor } from "./plural.ts"
 import type { PlainData } from "./value/plain.ts"
 import { fromPlain, PlainDataError, toPlain } from "./value/plain.ts"
 import type { Value } from "./value/value.ts"
@@ -62,7 +63,7 @@ export class Oracle {
     }
     if (count < values.length) {
       const missing = this.#model.variables.filter((name) => !(name in plain))
-      throw new TlaError("evaluation", `the state lacks the variable${missing.length === 1 ? "" : "s"} ${missing.join(", ")}`, null)
+      throw new TlaError("evaluation", `the state lacks the ${nounFor(missing.length, "variable")} ${missing.join(", ")}`, null)
     }
     return values
   }

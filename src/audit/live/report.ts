@@ -1,4 +1,5 @@
 /** The reports of an audit and of a saved history, as text and as JSON. */
+import { counted } from "../../base/plural.ts"
 import { formatAddress } from "../../store/wire/address.ts"
 import { type Exercise, extentOf } from "./exercise.ts"
 import { explain } from "./explanation.ts"
@@ -8,7 +9,6 @@ import type { LiveReport } from "./run.ts"
 import type { JudgedFile } from "./saved-history.ts"
 
 const count = (value: number): string => value.toLocaleString("en-US")
-const plural = (value: number, one: string): string => `${count(value)} ${one}${value === 1 ? "" : "s"}`
 
 /** A judgement with the extent of its run, and the user's options. */
 export type Result = Judgement & {
@@ -48,7 +48,7 @@ export const exitCodeOf = (result: Result): number => {
 export const summaryOf = (result: Result): string => {
   const { violations, undecided } = result
   const names = new Set(violations.map(({ guarantee }) => guarantee))
-  if (names.size > 0) return `${plural(violations.length, "violation")} of ${[...names].join(", ")}.`
+  if (names.size > 0) return `${counted(violations.length, "violation")} of ${[...names].join(", ")}.`
   if (undecided.length > 0) return "Undecided: not all checks were finished."
   const all = verdictsOf(result)
   const [holding, ...others] = ["holds", "accepted", "undecided"].map((name) => all.filter(({ verdict }) => verdict === name).length)
@@ -77,7 +77,7 @@ const judgementLines = (result: Result, explanationOf: (violation: Violation) =>
   return [
     "",
     ...explained.flatMap((violation) => [...explanationOf(violation), ""]),
-    ...(left > 0 ? [`and ${plural(left, "more violation")} of the same guarantees; --json prints all`, ""] : []),
+    ...(left > 0 ? [`and ${counted(left, "more violation")} of the same guarantees; --json prints all`, ""] : []),
     ...remarksOf(result).map(([name, text]) => `${name}: ${text}`),
     summaryOf(result),
   ]
@@ -90,10 +90,10 @@ export const factsOf = ({ servers, totals, faults, nodes, unchecked }: LiveRepor
   return [
     ["servers", servers.map((server) => `${server.id} (${formatAddress(server)})`).join(", ")],
     ["sessions", `${count(sessions)}, of which ${count(expired)} expired`],
-    ["replies", `${count(answers)}, and ${plural(events, "watch event")}`],
+    ["replies", `${count(answers)}, and ${counted(events, "watch event")}`],
     ["writes", `${count(acknowledged)} acknowledged, ${count(refused)} refused, ${count(unknown)} without a reply`],
     ["faults", causes.length === 0 ? "none" : causes.join(", ")],
-    ["final tree", nodes === null ? "unknown" : plural(nodes, "node")],
+    ["final tree", nodes === null ? "unknown" : counted(nodes, "node")],
     ...unchecked.map((reason) => ["unchecked", reason] as const),
   ]
 }
@@ -109,7 +109,7 @@ export const liveLines = (report: LiveReport): readonly string[] => {
 
 /** The lines for a saved history. */
 export const checkedLines = (file: JudgedFile): readonly string[] => [
-  `history     ${plural(file.entries, "entry").replace(/ys$/, "ies")} in the format of ${file.format}`,
+  `history     ${counted(file.entries, "entry", "entries")} in the format of ${file.format}`,
   ...judgementLines(file, file.explain),
 ]
 

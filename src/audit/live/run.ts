@@ -1,4 +1,5 @@
 /** Checks a running ensemble: runs clients, records all replies, and judges them. */
+import { counted } from "../../base/plural.ts"
 import type { Client } from "../../client/client.ts"
 import { NoNode } from "../../client/error.ts"
 import { isClientError } from "../../client/failure.ts"
@@ -305,9 +306,7 @@ export const auditLive = async (options: LiveOptions): Promise<LiveReport> => {
       faults: sum(all.map(({ faults }) => Object.fromEntries(faults))),
       nodes: last.last?.nodes.size ?? null,
       unchecked: [
-        ...(unnamed > 0
-          ? [`the final tree of ${unnamed} more server${unnamed === 1 ? "" : "s"} of the ensemble, which you did not name`]
-          : []),
+        ...(unnamed > 0 ? [`the final tree of ${counted(unnamed, "more server")} of the ensemble, which you did not name`] : []),
         ...(access.unknown?.has("getACL") === true ? ["ACLs: the servers do not support getACL"] : []),
         ...Array.from(missing, ([feature, reason]) => `${featureNames[feature]}: ${reason}`),
       ],

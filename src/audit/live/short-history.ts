@@ -1,4 +1,5 @@
 /** Finds a short part of a history that still shows a violation. */
+import { partsToOmit } from "../../base/delta-debugging.ts"
 import type { Asked, Entry } from "./clients/history.ts"
 import type { Recorded } from "./judging/evidence.ts"
 import { judge, type Judgement, type JudgeOptions, type Violation } from "./judging/verdict.ts"
@@ -127,15 +128,14 @@ const shorten = (
   isEnough: (units: readonly Unit[]) => boolean,
 ): readonly Unit[] => {
   let left = units
-  for (let size = Math.max(1, left.length >> 1); ;) {
-    const before = left.length
-    for (let end = left.length; end > 0; end -= size) {
-      const fewer = left.filter((unit, at) => at < end - size || at >= end || isNeeded(unit))
+  for (let size = Math.max(1, left.length >> 1), before = Number.POSITIVE_INFINITY; left.length < before; size = 1) {
+    before = left.length
+    for (const [begin, end] of partsToOmit(() => left.length, size)) {
+      const fewer = left.filter((unit, at) => at < begin || at >= end || isNeeded(unit))
       if (fewer.length < left.length && isEnough(fewer)) left = fewer
     }
-    if (size > 1) size >>= 1
-    else if (left.length === before) return left
   }
+  return left
 }
 
 /** The maximum number of times that explaining entries are added. */

@@ -1,4 +1,5 @@
 /** Finds requests of the workload that servers never execute. Without them, a history says little about the guarantees. */
+import { nounFor } from "../../base/plural.ts"
 import { refusalOf } from "../../client/failure.ts"
 import { errorCode } from "../../store/request/error-code.ts"
 import type { Answered, Asked, Entry, History } from "./clients/history.ts"
@@ -62,7 +63,7 @@ export const unfinishedWork = (histories: readonly History[]): readonly string[]
     ...Array.from(
       refused,
       ([err, { first, count }]) =>
-        `servers have refused ${count} valid request${count === 1 ? "" : "s"}: ${refusalOf(err, kindOf(first), pathOf(first)).message}`,
+        `servers have refused ${count} ${nounFor(count, "valid request")}: ${refusalOf(err, kindOf(first), pathOf(first)).message}`,
     ),
     ...Array.from(lost).flatMap(([kind, count]) =>
       count < lostMin ? [] : [`none of the ${count} requests of the kind ${kind} had a reply`],

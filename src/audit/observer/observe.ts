@@ -3,6 +3,7 @@
  * that clients read from each server. Changes no node, never votes, and closes its sessions at the end.
  */
 import { setTimeout as pause } from "node:timers/promises"
+import { counted } from "../../base/plural.ts"
 import * as Zxid from "../../base/zxid.ts"
 import type { Client } from "../../client/client.ts"
 import { connect } from "../../client/connect.ts"
@@ -14,7 +15,6 @@ import { namedServers } from "../named-servers.ts"
 import { NotAudited } from "../not-audited.ts"
 import { diffLines } from "../output/diff-text.ts"
 import { columns } from "../output/report-text.ts"
-import { counted } from "../rule.ts"
 import { compareServer, liveCauses } from "./comparison.ts"
 import type { Following } from "./following.ts"
 import { followLeader, type LeaderConnection } from "./leader-search.ts"

@@ -1,7 +1,8 @@
 /** Formats the comparison of two trees as an HTML page. */
+import { escaped } from "../../../packages/viewer/html.ts"
 import type { DiffReport } from "../diff.ts"
 import { rowsOf, sideText } from "./diff-text.ts"
-import { escaped, pageOf, tableOf } from "./html.ts"
+import { pageOf, tableOf } from "./html.ts"
 
 /** The HTML page of a comparison. */
 export const diffPage = (report: DiffReport): string =>

@@ -1,8 +1,8 @@
 /** Formats the comparison of two trees as text. */
+import { counted } from "../../base/plural.ts"
 import * as Zxid from "../../base/zxid.ts"
 import type { Cause } from "../causes.ts"
 import type { DiffReport, SubtreeDifference } from "../diff.ts"
-import { counted } from "../rule.ts"
 import { timeText } from "../transactions.ts"
 import { columns } from "./report-text.ts"
 

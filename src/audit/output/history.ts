@@ -1,7 +1,8 @@
 /** Formats a history of transactions: as text, as one JSON object per line, and as an HTML page. */
+import { escaped } from "../../../packages/viewer/html.ts"
 import type { HistoryEnd } from "../history.ts"
 import { timeText, type Transaction } from "../transactions.ts"
-import { escaped, pageOf } from "./html.ts"
+import { pageOf } from "./html.ts"
 
 /** An output format. The parts are written one after the other, so that a history can have any length. */
 type HistoryFormat = {

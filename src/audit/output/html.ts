@@ -1,9 +1,5 @@
 /** The style and the tables of the pages of `audit data`, `audit diff` and `audit history`. */
-
-const entities: Readonly<Record<string, string>> = { "&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&quot;", "'": "&#39;" }
-
-/** Escapes text for HTML. Necessary because clients choose the paths and the data of nodes. */
-export const escaped = (text: string): string => text.replaceAll(/[&<>"']/g, (character) => entities[character] ?? character)
+import { htmlOf } from "../../../packages/viewer/html.ts"
 
 const style = `
 :root { color-scheme: light dark; --line: #8884; --undecided: #a855f7; --error: #dc2626; --warning: #d97706; --note: #6b7280; --good: #16a34a }
@@ -16,17 +12,8 @@ article { border-left: .3rem solid var(--note); margin: 1rem 0; padding: .1rem .
 article.error { border-color: var(--error) } article.warning { border-color: var(--warning) } article.undecided { border-color: var(--undecided) }
 svg { display: block; height: auto; width: 100% } svg text { fill: currentColor; font: 11px ui-monospace, monospace }`
 
-/** Wraps content in a page with this title. */
-export const pageOf = (title: string, content: string): string =>
-  `<!doctype html>
-<html lang="en">
-<head><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>${escaped(title)}</title><style>${style}
-</style></head>
-<body>
-${content}
-</body>
-</html>
-`
+/** A page in the style of the audit. Clients choose the paths and the data of nodes, so `body` must have them escaped. */
+export const pageOf = (title: string, body: string): string => htmlOf({ title, style, body })
 
 /** Formats rows of escaped cells as a table. The first row is the heading. */
 export const tableOf = ([head = [], ...rows]: readonly (readonly string[])[]): string =>

@@ -1,8 +1,9 @@
 /** Formats the report of `audit data` as an HTML page. */
+import { escaped } from "../../../packages/viewer/html.ts"
+import { counted } from "../../base/plural.ts"
 import type { FileReport, FindingReport, Report, ServerReport, StartReport } from "../report.ts"
-import { counted } from "../rule.ts"
 import { timeText } from "../transactions.ts"
-import { escaped, pageOf, tableOf } from "./html.ts"
+import { pageOf, tableOf } from "./html.ts"
 import { startRows } from "./report-text.ts"
 
 const startCell = (start: StartReport): string =>

@@ -1,6 +1,6 @@
 /** Formats the report of `audit data` as text. */
+import { counted } from "../../base/plural.ts"
 import type { FindingReport, Report, ServerReport, StartReport } from "../report.ts"
-import { counted } from "../rule.ts"
 import { type Release, releases } from "../server-facts.ts"
 
 /** Aligns the cells of all rows in columns. */

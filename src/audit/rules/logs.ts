@@ -1,4 +1,5 @@
 /** Rules for transaction logs. */
+import { counted } from "../../base/plural.ts"
 import * as Zxid from "../../base/zxid.ts"
 import { logName } from "../../store/storage/directory.ts"
 import { adjacent, isNextInEpoch } from "../../store/storage/log-entry.ts"
@@ -6,7 +7,7 @@ import { capitalized, newData, repairOr } from "../advice.ts"
 import { lacksLogFolder, mayHaveLogFolder } from "../data-folders.ts"
 import type { Jump } from "../history-hashes.ts"
 import type { LogFacts, LogsFacts } from "../log-facts.ts"
-import { counted, forEachServer, readWithPermission, replaceData, type Rule } from "../rule.ts"
+import { forEachServer, readWithPermission, replaceData, type Rule } from "../rule.ts"
 import type { ServerFacts } from "../server-facts.ts"
 import { apacheRecordBytesMax, isLoss } from "../start.ts"
 

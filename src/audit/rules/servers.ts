@@ -1,9 +1,10 @@
 /** Rules for the epochs, the sessions and the next start of one server. */
+import { counted } from "../../base/plural.ts"
 import * as Zxid from "../../base/zxid.ts"
 import { logsIn, snapshotsIn } from "../../store/storage/directory.ts"
 import { discardedSnapshot, isMovedAside } from "../../store/storage/loss.ts"
 import { newData, ownReleases, repairOr } from "../advice.ts"
-import { counted, forEachServer, type Rule } from "../rule.ts"
+import { forEachServer, type Rule } from "../rule.ts"
 import type { ServerFacts } from "../server-facts.ts"
 import { startWithBuffer } from "../start.ts"
 

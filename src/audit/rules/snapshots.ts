@@ -1,7 +1,8 @@
 /** Rules for snapshots, and for the trees that are recovered from snapshots and logs. */
+import { counted } from "../../base/plural.ts"
 import * as Zxid from "../../base/zxid.ts"
 import { newData, repairOr } from "../advice.ts"
-import { counted, forEachServer, readWithPermission, replaceData, type Rule } from "../rule.ts"
+import { forEachServer, readWithPermission, replaceData, type Rule } from "../rule.ts"
 import type { Difference, SnapshotFacts } from "../snapshot-facts.ts"
 
 const shownMax = 3

@@ -4,6 +4,7 @@
  * (Spec: OneLeaderPerEpoch, EpochFilesSane, CommittedIsDurable and LeaderIsComplete in module SyncProperties.)
  */
 import { type Ensemble, isQuorum, type ServerId } from "../../base/ensemble.ts"
+import { nounFor } from "../../base/plural.ts"
 import { firstCounter } from "../../base/zxid.ts"
 import type { Notification } from "../../protocol/election/notification.ts"
 import { isWithoutVote, skippedEpochs } from "../../protocol/machine/repair.ts"
@@ -199,7 +200,7 @@ export const termsOf = ({ ensemble: given, isObserved, accepts, onLeader, onLoss
     if (isQuorum(ensemble, (position) => may(members[position]?.id ?? leader))) return undefined
     return ensemble.voters.flatMap((position) => members[position]?.id ?? []).filter((id) => !may(id))
   }
-  const names = (servers: readonly ServerId[]): string => `server${servers.length === 1 ? "" : "s"} ${servers.join(" and ")}`
+  const names = (servers: readonly ServerId[]): string => `${nounFor(servers.length, "server")} ${servers.join(" and ")}`
   const quorumProblem = (term: Term, has: (server: ServerId) => boolean, missing: string): Problem | undefined => {
     const without = term.isOlder ? undefined : missingFor(term.leader, has)
     return without === undefined ? undefined : unlessAccepted("epoch-quorum", `no quorum has ${missing}: ${names(without)} did not`)

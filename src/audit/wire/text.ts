@@ -1,4 +1,5 @@
 /** The output of a wire audit as text. */
+import { counted } from "../../base/plural.ts"
 import type { WireAudit, WireEvent, WireResult } from "./audit.ts"
 import type { WireViolation } from "./violation.ts"
 
@@ -48,8 +49,6 @@ export const startLines = ({ plan, files }: Pick<WireAudit, "plan" | "files">): 
 
 /** The last step after the audit of running servers. */
 export const lastStep = "Now start the servers with their old files: with the new ones, they can reach each other only during an audit."
-
-const counted = (count: number, what: string): string => `${count.toLocaleString("en-US")} ${what}${count === 1 ? "" : "s"}`
 
 /** The line before the comparison with the specification, which can take long. */
 export const comparingLine = (packets: number): string =>

@@ -9,6 +9,7 @@ import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
+import { counted } from "../../base/plural.ts"
 import { dockerEngine } from "../engines/docker.ts"
 import { shellText } from "../engines/tlc-command.ts"
 import { tlcEngine } from "../engines/tlc.ts"
@@ -20,7 +21,7 @@ import { outcomesPage } from "./page.ts"
 import { report } from "./report.ts"
 import { defaultMemoryMiB, runPlan } from "./run.ts"
 import { isAssigned, reproduceCommand, selectModels, unknownNames } from "./selection.ts"
-import { counted, jsonLine } from "./table.ts"
+import { jsonLine } from "./table.ts"
 
 const positive = Schema.Finite.check(Schema.isGreaterThan(0))
 const wholePositive = Schema.Int.check(Schema.isGreaterThan(0))

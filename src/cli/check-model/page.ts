@@ -2,9 +2,10 @@
 import { formulaOf } from "../../../packages/tla/report/formula.ts"
 import { traceRun } from "../../../packages/tla/report/trace-run.ts"
 import { pageOf, pageParts } from "../../../packages/viewer/page.ts"
+import { counted } from "../../base/plural.ts"
 import { explanationsOf, violationsOf } from "../../page/manual.ts"
 import { differencesFromManifest, type Judgement, type Outcome } from "./judge.ts"
-import { cellsOf, counted } from "./table.ts"
+import { cellsOf } from "./table.ts"
 
 export type OutcomesPageOptions = {
   /** True if the command line names models. The page then also shows an expected counterexample. */

@@ -1,8 +1,9 @@
 /** Formats the report at the end of a run: counterexamples, errors, the table of all models, and a summary. */
 import { causeLines } from "../../../packages/tla/src/index.ts"
 import { spaceTimeDiagram } from "../../../packages/tla/report/diagram.ts"
+import { counted } from "../../base/plural.ts"
 import { differencesFromManifest, type Judgement, type Outcome } from "./judge.ts"
-import { counted, table } from "./table.ts"
+import { table } from "./table.ts"
 
 type ReportOptions = {
   readonly width: number

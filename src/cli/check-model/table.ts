@@ -3,9 +3,6 @@ import { differencesFromManifest, type Outcome } from "./judge.ts"
 
 const count = (value: number): string => value.toLocaleString("en-US")
 
-/** Formats a count with its noun, such as "1 model" or "24 models". */
-export const counted = (value: number, word: string): string => `${count(value)} ${word}${value === 1 ? "" : "s"}`
-
 const verdictText = ({ result }: Outcome): string => {
   switch (result.verdict) {
     case "holds":

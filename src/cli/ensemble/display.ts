@@ -2,6 +2,7 @@
  * Shows the state of a running ensemble. Each event is printed as a line or as a JSON object. On a terminal, a block of lines with the
  * state of all servers is redrawn in place.
  */
+import { nounFor } from "../../base/plural.ts"
 import { duration, type Screen } from "../check-model/progress.ts"
 import { loopback, type ServerLayout } from "../../testing/local-layout.ts"
 import type { EnsembleStatus, LeaderEvent, ServerStatus } from "./status.ts"
@@ -32,14 +33,12 @@ const eventText = (event: EnsembleEvent): string => {
   }
 }
 
-const plural = (count: number, one: string): string => `${count} ${one}${count === 1 ? "" : "s"}`
-
 const rowOf = ({ id, clientPort }: ServerLayout, status: ServerStatus): string => {
   const name = `server ${id}  ${loopback}:${clientPort}`
   if (status._tag === "Down") return `${name}  down`
   if (status._tag === "Looking") return `${name}  looking for a leader`
   const { mode, epoch, zxid, connections, nodes } = status
-  return `${name}  ${mode.padEnd(8)}  epoch ${epoch}  zxid ${zxid.padEnd(12)}  ${plural(connections, "connection")}  ${plural(nodes, "node")}`
+  return `${name}  ${mode.padEnd(8)}  epoch ${epoch}  zxid ${zxid.padEnd(12)}  ${connections} ${nounFor(connections, "connection")}  ${nodes} ${nounFor(nodes, "node")}`
 }
 
 /** The redrawn lines: one for each server, and one for the ensemble. */
@@ -47,7 +46,7 @@ const linesOf = (layouts: readonly ServerLayout[], status: EnsembleStatus, elaps
   const last = status.lastFailOverMs === null ? "" : `, the last one took ${seconds(status.lastFailOverMs)}`
   return [
     ...layouts.map((layout, index) => rowOf(layout, status.servers[index] ?? { _tag: "Looking" })),
-    `${plural(status.failOvers, "fail-over")}${last}  up ${duration(elapsedMs / 1000)}  Ctrl-C stops the ensemble`,
+    `${status.failOvers} ${nounFor(status.failOvers, "fail-over")}${last}  up ${duration(elapsedMs / 1000)}  Ctrl-C stops the ensemble`,
   ]
 }
 

@@ -1,6 +1,7 @@
 // The result of a search, with its counterexample.
 import type { LivenessViolation } from "../liveness/violation.ts"
 import type { Model } from "../model/model.ts"
+import { counted } from "../plural.ts"
 import type { StateSet } from "../store/state-set.ts"
 import { stepsByAction } from "./action-counts.ts"
 import { evaluatePostcondition } from "./postcondition.ts"
@@ -34,7 +35,7 @@ const skippedStates = (model: Model, { outcome, states, generated, queue }: Ende
   if (outcome._tag !== "Holds" || !model.hasBehavior) return []
   if (generated === 0) return ["no state satisfies the initial predicate, so nothing was checked"]
   if (states.count === 0) return ["all initial states violate a constraint, so no step was checked"]
-  const skipped = `${queue} state${queue === 1 ? "" : "s"}`
+  const skipped = counted(queue, "state")
   return queue === 0 ? [] : [`the specification ended the search with TLCSet("exit", TRUE), so the steps from ${skipped} were not checked`]
 }
 

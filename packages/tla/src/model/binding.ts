@@ -4,6 +4,7 @@ import type { Binding } from "../compile/references.ts"
 import type { Config, ConfigValue, Warning } from "../config.ts"
 import { TlaError } from "../error.ts"
 import type { SourceLocation } from "../error.ts"
+import { counted } from "../plural.ts"
 import type { ResolvedSpec } from "../resolve/resolution.ts"
 import { nearest } from "../resolve/nearest.ts"
 import type { ConstantSymbol, DefinitionSymbol, ParameterSymbol, Reference, Symbol } from "../resolve/symbol.ts"
@@ -96,7 +97,7 @@ const missing = ({ name, arity, at }: ConstantSymbol, spec: ResolvedSpec, config
   return new TlaError("config", `the constant '${name}' has no value`, at, `${advice}${instead}.`)
 }
 
-const argumentCount = (n: number): string => (n === 0 ? "no arguments" : n === 1 ? "1 argument" : `${n} arguments`)
+const argumentCount = (n: number): string => (n === 0 ? "no arguments" : counted(n, "argument"))
 
 const arityOf = (symbol: Symbol): number => ("arity" in symbol ? symbol.arity : 0)
 

@@ -2,6 +2,7 @@
 // arities.
 import type { SourceLocation } from "../error.ts"
 import { formatLocation, TlaError } from "../error.ts"
+import { counted } from "../plural.ts"
 import type { Argument, Bound, Expr, ExprOf, InstanceStep, Lambda, PartStep } from "../syntax/ast.ts"
 import { builtinArity } from "./builtin.ts"
 import { withoutParentheses } from "./nodes.ts"
@@ -281,7 +282,7 @@ const defineFirst = "Declare or define it before this use, or EXTEND the module 
 
 const visible = (entry: ScopeEntry | undefined): ScopeEntry | null => (entry === undefined || entry.local ? null : entry)
 
-const count = (n: number, noun: string): string => (n === 1 ? `1 ${noun}` : `${n === 0 ? "no" : n} ${noun}s`)
+const count = (n: number, noun: string): string => (n === 0 ? `no ${noun}s` : counted(n, noun))
 
 const notAnOperator = (name: string, reference: Reference, at: SourceLocation): TlaError =>
   reference.symbol.kind === "instance"

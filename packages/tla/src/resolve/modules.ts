@@ -2,6 +2,7 @@
 import type { SourceLocation } from "../error.ts"
 import { formatLocation, TlaError } from "../error.ts"
 import { library } from "../library/library.ts"
+import { counted } from "../plural.ts"
 import type { ExprOf, Identifier, Module, Parameter, Unit } from "../syntax/ast.ts"
 import { ExpressionResolver, rejectDuplicates } from "./expressions.ts"
 import { Resolution } from "./resolution.ts"
@@ -226,7 +227,7 @@ class ModuleResolver {
     if (declared !== null && declared.arity !== unit.params.length) {
       throw new TlaError(
         "semantic",
-        `'${name}' is declared RECURSIVE with ${declared.arity} argument${declared.arity === 1 ? "" : "s"} (${formatLocation(declared.at)}) but defined with ${unit.params.length}`,
+        `'${name}' is declared RECURSIVE with ${counted(declared.arity, "argument")} (${formatLocation(declared.at)}) but defined with ${unit.params.length}`,
         at,
       )
     }

@@ -1,4 +1,5 @@
 /** Reduces operations that have no order to the few that contradict each other. */
+import { partsToOmit } from "../../../base/delta-debugging.ts"
 import { findOrder, type Model, type Operation } from "./linearizability.ts"
 
 /** An operation, with its index in the original list. */
@@ -49,14 +50,12 @@ export const shrink = <State, Action>(
   }
   let left = after(times[low] ?? 0)
   const isNeeded = ({ operation }: Numbered<Action>): boolean => operation.to !== never
-  for (let size = left.length; size >= 1; size = size === 1 ? 0 : size >> 1)
-    for (let end = left.length; end > 0; end -= size) {
-      const begin = Math.max(0, end - size)
-      const some = left.slice(begin, end)
-      if (!some.some(isNeeded)) continue
-      const fewer = [...left.slice(0, begin), ...some.flatMap((one) => withoutReply(one, 0)), ...left.slice(end)]
-      if (isContradictory(fewer)) left = fewer
-    }
+  for (const [begin, end] of partsToOmit(() => left.length, left.length)) {
+    const some = left.slice(begin, end)
+    if (!some.some(isNeeded)) continue
+    const fewer = [...left.slice(0, begin), ...some.flatMap((one) => withoutReply(one, 0)), ...left.slice(end)]
+    if (isContradictory(fewer)) left = fewer
+  }
   return left
     .filter(isNeeded)
     .toSorted((one, other) => one.operation.from - other.operation.from)
