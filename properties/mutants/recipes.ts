@@ -32,7 +32,7 @@ client/recipes/cache.ts
 -    if (type === "missed") return void refresh()
 +    if (type === "missed") return`,
   WatchesForgotten: mutant("after a reconnection, a client does not register its watches again")`
-client/protocol/watches.ts
+client/protocol/watch-registrations.ts
 -      if (requests.length === 0) return done()
 +      if (requests.length >= 0) return done()`,
   ClaimsIgnored: mutant("take removes elements on which other clients work")`
@@ -121,7 +121,7 @@ client/recipes/queue.ts
 -    reasons.push(untilDifferent((ahead.length - watchersMax + 1) * lookMs))
 +`,
   TrustsAfterPause: mutant("a client that continues after a long pause takes the first reply as proof that its session exists", inPauses)`
-client/protocol/session.ts
+client/protocol/liveness.ts
 -      if (sentMs < resumedAtMs + silenceMaxMs / 2) return
 +`,
   LostOnlyByTimer: mutant("the signal of a lease does not read the clock, so it is aborted too late after a pause", inPauses)`

@@ -68,7 +68,7 @@ platform/kerberos/exchange.ts
 -return signatureFailure(chosen, principal)
 +return { _tag: "Accepted", id }`,
   RequestOvertakesLogin: mutant("requests are answered while the client's Kerberos login is being checked", { conditions: ["kerberos"] })`
-store/service/connecting.ts
+store/service/authenticating.ts
 -  connection.awaitsLogin = true
 -  connection.transport.pause()`,
   FirstBytesLost: mutant("a server that also accepts connections without TLS loses their first bytes")`

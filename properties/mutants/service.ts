@@ -47,8 +47,8 @@ store/service/ordering.ts
 +sessions.tracker().stateOf(session) === "unknown"`,
   ChecksApplied: mutant("a leader accepts the creation of a node that another client is already creating")`
 store/prepare/creating.ts
--import { crcOfPath, type NodeState } from "../tree/reading.ts"
-+import { crcOfPath, type NodeState, stateAt } from "../tree/reading.ts"
+-import { crcOfPath, type NodeState } from "../tree/node-state.ts"
++import { crcOfPath, type NodeState, stateAt } from "../tree/node-state.ts"
 store/prepare/creating.ts
 -if (nodeAt(draft, path) !== undefined)
 +if (stateAt(draft.tree, path) !== undefined)`,
@@ -167,7 +167,7 @@ store/service/watching.ts
 -  if (hasPermissionAt(tree, row, permission.read, connection.identities, context.settings.prepare))
 +  if (row !== Row.none)`,
   LateLoginLosesEvents: mutant("a client that authenticates after setWatches does not receive the events that it has missed")`
-store/service/connecting.ts
+store/service/authenticating.ts
 -  sendWithheldEvents(context, connection)
 +  context.watches.takeWithheld(connection)`,
   ReadOnlyAcceptsAll: mutant("a server without a quorum serves clients that do not accept a read-only server")`

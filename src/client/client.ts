@@ -184,8 +184,6 @@ export type SessionOptions = {
   readonly requestBytesMax?: number
 }
 
-// Clients that begin a new session when theirs has expired (`renewSession`). Waiting recipes continue in the new session.
-
 /** The property that marks a client. Copies and proxies of the client also have this property. */
 const renewsProperty = Symbol.for("zoocheck/renews")
 

@@ -1,6 +1,6 @@
 /**
- * The clock and the timers of clients and recipes. The timer functions of the process are saved when this module is loaded, so
- * that a test that installs fake timers later does not stop the heartbeats of a session.
+ * The clock and the timers of clients and recipes, and the signals that end a wait early. The timer functions of the process are saved when
+ * this module is loaded, so that a test that installs fake timers later does not stop the heartbeats of a session.
  */
 import { performance } from "node:perf_hooks"
 import { clearTimeout, setTimeout } from "node:timers"
@@ -57,8 +57,6 @@ export const sleep = async (client: object, ms: number, signal?: AbortSignal): P
     cancel()
   }
 }
-
-// Abort signals, which end a wait early.
 
 /** Waits for a promise. @throws the reason of the signal if the signal is aborted first */
 export const unlessAborted = async <A>(signal: AbortSignal | undefined, awaited: Promise<A>): Promise<A> => {

@@ -12,8 +12,6 @@ import { refusalOf } from "./failure.ts"
 import { childOf, fromServer, parentOf } from "./protocol/path.ts"
 import type { Read, WatchableOptions } from "./read.ts"
 
-// Converts arguments to requests that create and change nodes.
-
 /** The data of a node. Text is encoded as UTF-8. */
 export type Data = string | Uint8Array | null
 
@@ -93,8 +91,6 @@ const operationOf = (part: TransactionPart): Operation => {
   }
 }
 
-// Converts the results of a transaction, or finds the part that failed.
-
 /** True for parts that failed only because another part did. Their code is 0 before the failed part, and runtimeInconsistency after it. */
 const isConsequence = (err: number): boolean => err === errorCode.ok || err === errorCode.runtimeInconsistency
 
@@ -116,8 +112,6 @@ const partResultsOf = (results: readonly OperationResult[], parts: readonly Tran
     ...("stat" in result ? { stat: statOf(result.stat) } : {}),
   }))
 }
-
-// Creates missing parents of a new node. Their access control lists let the client create and delete nodes below them.
 
 const ownChildren = permission.create | permission.delete
 const everything = permission.read | permission.write | permission.admin | ownChildren
@@ -149,10 +143,12 @@ const trialAt = (path: string, acl: readonly Acl[]): readonly Operation[] => [
 type CreateParents = (request: ReturnType<typeof createRequest>, options: Options & Pick<ParentOptions, "containers">) => Promise<void>
 
 /**
- * Creates the function that creates missing parents, in one transaction. The parents get the node's access control list, if it lets the client
- * create and delete nodes below them. Otherwise their lists also give all permissions to the client, or to everybody if the client is not
- * authenticated. The client's root and the nodes above it can be missing too, so `askServer` takes paths that include the chroot. These nodes never
- * become containers, because the client relies on its root.
+ * Creates the function that creates missing parents, in one transaction. The parents get the node's access control list, if it lets the
+ * client create and delete nodes below them. Otherwise their lists also give all permissions to the client, or to everybody if the client
+ * is not authenticated.
+ *
+ * The client's root and the nodes above it can be missing too, so `askServer` takes paths that include the chroot. These nodes never become
+ * containers, because the client relies on its root.
  */
 export const createParentsOf =
   (askServer: Ask, chroot: string): CreateParents =>
@@ -192,9 +188,6 @@ export const createParentsOf =
     }
   }
 
-// Operations on several nodes of a path or a subtree. They consist of several requests, so other clients can see intermediate
-// states. (Apache: ZKUtil.)
-
 /** True if a request succeeds, false if it fails with the expected error. */
 const succeeds = async (request: Promise<unknown>, expected: abstract new (...of: never) => Error): Promise<boolean> => {
   try {
@@ -206,7 +199,10 @@ const succeeds = async (request: Promise<unknown>, expected: abstract new (...of
   }
 }
 
-/** Deletes a node and everything below it, including nodes that other clients create there during the deletion; `batchMax` children at once. */
+/**
+ * Deletes a node and everything below it, including nodes that other clients create there during the deletion. Deletes `batchMax` children
+ * at once. Other clients can see intermediate states. (Apache: ZKUtil.)
+ */
 export const deleteTree = async (
   client: Pick<Client, "getChildren" | "delete">,
   path: string,
@@ -226,8 +222,6 @@ export const deleteTree = async (
   // A container, or the parent of a recipe, can disappear by itself as soon as it is empty.
   if (!(await succeeds(client.delete(path, options), NotEmpty))) await succeeds(deleteAll(), NoNode)
 }
-
-// Builds the client's operations from these parts.
 
 /** The operations of a client. */
 type Operations = Pick<

@@ -10,7 +10,8 @@ import { eventQueue } from "./events.ts"
 import type { ClientError } from "./failure.ts"
 import { isFailure, type Outcome } from "./protocol/requests.ts"
 import type { Session } from "./protocol/session-types.ts"
-import { hasListener, type PersistentKind, type Watcher, type Watches, type WatchEvent, type WatchKind } from "./protocol/watches.ts"
+import { hasListener } from "./protocol/watch-registrations.ts"
+import type { PersistentKind, Watcher, Watches, WatchEvent, WatchKind } from "./protocol/watches.ts"
 import { retryOnLoss } from "./repeat.ts"
 
 /** A persistent watch. */
@@ -209,8 +210,6 @@ export const persistentWatchesOf = (
     },
   }
 }
-
-// The changes that a persistent watch reports, as an async iterator.
 
 /** The types of the changes that a node's stat shows after the transaction `since`. */
 const changesAfter = (since: bigint, { czxid, mzxid, pzxid }: Stat): readonly WatchEvent["type"][] => {

@@ -4,7 +4,7 @@
  */
 import type { Zxid } from "../base/zxid.ts"
 import type { ReconfigRequest, Reconfigure } from "../store/prepare/draft.ts"
-import { isStep } from "../store/prepare/prepare.ts"
+import { isStep } from "../store/prepare/reconfiguring.ts"
 import { errorCode } from "../store/request/error-code.ts"
 import { nextMembers, observersAmong, turnOf } from "../protocol/machine/reconfiguration-plan.ts"
 import {

@@ -14,7 +14,7 @@ const nodeBytesMin = 64 * mebibyte
 
 /**
  * The memory that a server needs in addition to `nodeBytesMax` if its tree may have more than `nodesInPlaceMax` nodes, in bytes: 4 GiB for
- * a copy of all rows (src/store/tree/node-table.ts), and 2 GiB for everything else.
+ * a copy of all rows (src/store/tree/row-memory.ts), and 2 GiB for everything else.
  */
 const copyingBytes = 6 * 1024 * mebibyte
 

@@ -1,6 +1,6 @@
 /** The search for transactions after damage stays fast in a file that imitates entries. */
 import { expect, it, vi } from "vitest"
-import { entriesAfter } from "../../src/store/storage/log-scan.ts"
+import { entriesAfter } from "../../src/store/storage/after-damage.ts"
 import { readBytes } from "../../src/store/wire/input.ts"
 
 const work = vi.hoisted(() => ({ bytes: 0 }))

@@ -1,7 +1,8 @@
 /** A change of several participants needs several configurations, between which no other change is accepted. */
 import { describe, expect, it } from "vitest"
 import type { ReconfigRequest } from "../../src/store/prepare/draft.ts"
-import { isStep, preparationOf } from "../../src/store/prepare/prepare.ts"
+import { preparationOf } from "../../src/store/prepare/prepare.ts"
+import { isStep } from "../../src/store/prepare/reconfiguring.ts"
 import { errorCode } from "../../src/store/request/error-code.ts"
 import { membershipAfter } from "../../src/server/members.ts"
 import { reconfigurationOf } from "../../src/server/reconfiguration.ts"

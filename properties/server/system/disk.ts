@@ -3,7 +3,7 @@
  * power loss. Changes that are not durable yet can survive completely, partly, or not at all.
  */
 import type { Random } from "../../../src/base/random.ts"
-import { sectorBytes } from "../../../src/store/storage/log-scan.ts"
+import { sectorBytes } from "../../../src/store/storage/torn-tail.ts"
 
 /** Writes of up to this size are complete or not done at all when a process is killed. src/store/storage/file-step.ts states this assumption. */
 export const indivisibleBytes = 8

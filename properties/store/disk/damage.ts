@@ -12,7 +12,7 @@ import {
 import { headerBytes, zxidOf } from "../../../src/store/storage/log-entry.ts"
 import { recordsIn } from "../../../src/store/storage/log-record.ts"
 import { epochFiles, numberBytes } from "../../../src/store/storage/number-file.ts"
-import { isZero, lastUsed, sectorBytes } from "../../../src/store/storage/log-scan.ts"
+import { isZero, lastUsed, sectorBytes } from "../../../src/store/storage/torn-tail.ts"
 import { write } from "../../server/system/disk.ts"
 import type { EnterWorld } from "../../server/system/install.ts"
 import { logs } from "../../audit/files.ts"

@@ -7,8 +7,6 @@ import { fifoOf } from "./fifo.ts"
 import type { Outcome } from "./requests.ts"
 import type { Endpoint, Login, LoginAnswer } from "./session-types.ts"
 
-// Credentials of a client. The client sends them to each server that it connects to.
-
 type AuthRequest = Extract<Request, { readonly _tag: "auth" }>
 /**
  * `settle` is called with the first reply or failure, and is undefined afterwards. `isRepeated` is true if the last connection has ended
@@ -21,7 +19,7 @@ type Credential = {
   settle: ((outcome: Outcome) => void) | undefined
 }
 
-/** The credentials of one client. */
+/** Credentials of a client. The client sends them to each server that it connects to. */
 export type Credentials = {
   /** Adds a credential, and sends it if there is a connection. Replaces an equal credential if no caller waits for its reply. */
   readonly add: (request: AuthRequest, nowMs: number, isConnected: boolean, settle: (outcome: Outcome) => void) => void
@@ -90,8 +88,6 @@ export const credentialsOf = (send: (request: AuthRequest) => void, allAnswered:
   }
 }
 
-// Logs a client in at a server by SASL. (Apache: client.ZooKeeperSaslClient.)
-
 /** The login at the present server. */
 type SaslLogin = {
   /** Begins the login at a server. */
@@ -113,7 +109,7 @@ type LoginResult = {
   readonly invalid: (reason: string) => void
 }
 
-/** Creates the login of a client. `xid` is the number of all its requests. */
+/** Creates the login of a client. `xid` is the number of all its requests. (Apache: client.ZooKeeperSaslClient.) */
 export const saslLoginOf = (
   create: (server: Endpoint) => Login,
   xid: number,

@@ -16,9 +16,6 @@ const shuffled = <A>(elements: readonly A[], random: () => number): readonly A[]
   return order
 }
 
-// Distributes clients over a new list of servers. Every client decides at random for itself, and moves only if that is necessary. If the
-// clients were distributed evenly before, they are distributed evenly afterwards. (Apache: client.StaticHostProvider.updateServerList.)
-
 /** The servers in the order in which the client tries them, and true if it must leave its current server. */
 type Rebalanced = { readonly order: readonly Address[]; readonly leaves: boolean }
 
@@ -28,7 +25,9 @@ const isSame =
     other?.host === host && other.port === port
 
 /**
- * Decides if a client moves, and to which servers. `current` is the server of the client.
+ * Distributes clients over a new list of servers. Every client decides at random for itself, and moves only if that is necessary. If the
+ * clients were distributed evenly before, they are distributed evenly afterwards. (Apache: client.StaticHostProvider.updateServerList.)
+ * `current` is the server of the client.
  *
  * - If there are more servers than before, their load decreases from 1 / before to 1 / after. So a client leaves its server with the
  *   probability 1 - before / after, and goes to an added server.
@@ -54,8 +53,6 @@ export const rebalanced = (
   while (kept.length > 0 && added.length > 0) mixed.push((random() < toKept ? kept : added).shift() as Address)
   return { order: [...mixed, ...added, ...kept], leaves: true }
 }
-
-// The order of the servers, and the limits of each attempt.
 
 /** The time limits of an attempt, in milliseconds: until the connection is open, and then until the server has replied. */
 type AttemptLimits = { readonly connectMs: number; readonly replyMs: number }

@@ -4,9 +4,10 @@ import { errorCode } from "../../store/request/error-code.ts"
 import { readReply, readReplyHeader, readWatchEvent } from "../../store/request/reply.ts"
 import * as Jute from "../../store/wire/jute.ts"
 import type { Credentials } from "./authentication.ts"
+import type { Liveness } from "./liveness.ts"
 import type { Ending, Requests } from "./requests.ts"
-import type { Liveness } from "./session.ts"
-import type { Watches, WatchRegistrations } from "./watches.ts"
+import type { WatchRegistrations } from "./watch-registrations.ts"
+import type { Watches } from "./watches.ts"
 
 /** Reserved xids, which mark messages that are not requests of the application. */
 export const special = { event: -1, ping: -2, auth: -4, setWatches: -8, sasl: -102 } as const

@@ -94,8 +94,6 @@ const divide = (all: readonly Exchange[], from: number): { readonly again: reado
 export const afterLoss = (sent: readonly Exchange[]): ReturnType<typeof divide> =>
   divide(sent, sent.findLastIndex(({ request }) => isChange(request)) + 1)
 
-// Encodes the frames that a client sends: length, header and request. All frames use the same buffer.
-
 /** Size of the length field at the beginning of a frame. */
 export const lengthBytes = 4
 
@@ -108,8 +106,8 @@ type RequestFrames = {
 }
 
 /**
- * Creates the buffer, and the functions that encode frames in it. `requestBytesMax` is the size limit for `checked`, in bytes. The length
- * field does not count.
+ * Creates the functions that encode a client's frames: length, header and request. All frames use the same buffer. `requestBytesMax` is the
+ * size limit for `checked`, in bytes. The length field does not count.
  */
 export const requestFrames = (requestBytesMax: number): RequestFrames => {
   const writer = writerOf(1024)
@@ -146,11 +144,10 @@ export const requestFrames = (requestBytesMax: number): RequestFrames => {
   }
 }
 
-// The requests of a session: the unsent ones, which wait for a connection, and the sent ones, which wait for their replies.
-
 /**
- * The requests of one session. `disconnect`, `expire` and `end` return a function that reports the outcomes. The session first updates its
- * own state and then calls this function, because the callbacks of the requests may read that state.
+ * The requests of a session: the unsent ones, which wait for a connection, and the sent ones, which wait for their replies. `disconnect`,
+ * `expire` and `end` return a function that reports the outcomes. The session first updates its own state and then calls this function,
+ * because the callbacks of the requests may read that state.
  */
 export type Requests = {
   /** Sends a request, or keeps it until there is a connection. An invalid request fails at once. */

@@ -10,8 +10,6 @@ import { endWatch, named, type Reads, type RecipeClient } from "./recipe-client.
 import { childrenOf, readWatched, throughOutages, unless, untilCurrent, untilDeleted, untilWritten } from "./retry.ts"
 import { inQueue, inQueueOrder, join, leave, rejoining } from "./wait-queue.ts"
 
-// A barrier: a node that blocks clients as long as it exists. (Curator: DistributedBarrier.)
-
 /** A barrier at a node. */
 export type Barrier = {
   /** Closes the barrier: creates its node. */
@@ -22,7 +20,7 @@ export type Barrier = {
   readonly pass: (options?: Options) => Promise<void>
 }
 
-/** Creates a barrier that uses the node at `path`. */
+/** Creates a barrier: the node at `path` blocks clients as long as it exists. (Curator: DistributedBarrier.) */
 export const barrier = (
   client: Pick<Client, "create" | "delete"> & Pick<Reads, "getData"> & Partial<Pick<Client, "multi" | "sync"> & Pick<Reads, "exists">>,
   path: string,
@@ -57,10 +55,6 @@ export const barrier = (
       }),
     ),
 })
-
-// A double barrier: clients begin a computation together and end it together. The last client to arrive writes a list of all
-// waiting clients, and each client in the list passes the barrier. A count of nodes would not be enough, because nodes can be
-// left from an earlier round. (ZooKeeper's recipes: Double Barriers.)
 
 type BarrierClient = RecipeClient & Pick<Client, "setData">
 
@@ -139,7 +133,13 @@ const enterRound = (client: BarrierClient, path: string, count: number, { signal
   })
 }
 
-/** Waits until `count` clients have entered the barrier at the node `path`. All clients must call `enter` with the same `count`. */
+/**
+ * Waits until `count` clients have entered the barrier at the node `path`. All clients must call `enter` with the same `count`.
+ *
+ * With such a double barrier, clients begin a computation together and end it together. The last client to arrive writes a list of all
+ * waiting clients, and each client in the list passes the barrier. A count of nodes would not be enough, because nodes can be left from an
+ * earlier round. (ZooKeeper's recipes: Double Barriers.)
+ */
 export const enter = async (client: BarrierClient, path: string, count: number, options: Options = {}): Promise<Round> => {
   if (!Number.isInteger(count) || count < 1)
     throw new BadArguments({ operation: "enter", path, detail: `the count must be a positive integer: ${count}` })

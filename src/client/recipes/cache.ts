@@ -1,4 +1,12 @@
-/** Local copies of nodes: the mirror that keeps them up to date, and the caches that applications read. */
+/**
+ * Local copies of nodes: the mirror that keeps them up to date, and the caches that applications read.
+ *
+ * The mirror sets a persistent watch before it reads the nodes, so that it misses no change. After a lost connection it reads everything
+ * again, because servers do not report changes that a persistent watch has missed.
+ *
+ * A node that this client may not read is not missing. The mirror keeps its last known state, and tries again. Servers report neither the
+ * changes of such a node nor those of access control lists.
+ */
 import type { Options } from "../ask.ts"
 import { type Client, hasEnded, type NodeData, type Stat } from "../client.ts"
 import { clockOf, sleep, unlessAborted } from "../clock.ts"
@@ -9,12 +17,6 @@ import { childOf, parentOf } from "../protocol/path.ts"
 import type { WatchEvent } from "../protocol/watches.ts"
 import { sizesOf } from "../sizes.ts"
 import { ifExists, untilCurrent } from "./retry.ts"
-
-// Keeps a local copy of nodes up to date. The mirror sets a persistent watch before it reads the nodes, so that it misses no change.
-// After a lost connection it reads everything again, because servers do not report changes that a persistent watch has missed.
-//
-// A node that this client may not read is not missing. The mirror keeps its last known state, and tries again. Servers report neither the changes of
-// such a node nor those of access control lists.
 
 /** The operations of the client that are needed here. */
 type MirrorClient = Pick<Client, "getChildren" | "getData" | "state" | "watch"> & Partial<Pick<Client, "exists" | "sync">>
@@ -183,9 +185,6 @@ const mirror = async (client: MirrorClient, root: string, scope: Scope, changed:
   return { nodes, unreadable, close: stop, stopped: stopped.signal }
 }
 
-// Local copies of a node, of its children or of a subtree, which are kept up to date. (Curator: CuratorCache, NodeCache,
-// PathChildrenCache, TreeCache; kazoo: DataWatch, ChildrenWatch, TreeCache.)
-
 /**
  * A change of the cache. If a loop reads the changes too slowly, a single "reset" replaces the unread ones. Then read the current state
  * from `nodes`.
@@ -196,7 +195,10 @@ export type CacheChange =
   | { readonly type: "deleted"; readonly path: string; readonly before: CachedNode }
   | { readonly type: "reset"; readonly path: string }
 
-/** A local copy of some nodes. Without a connection it keeps the last known state. */
+/**
+ * A local copy of some nodes. Without a connection it keeps the last known state. (Curator: CuratorCache, NodeCache, PathChildrenCache,
+ * TreeCache; kazoo: DataWatch, ChildrenWatch, TreeCache.)
+ */
 export type Cache = AsyncDisposable & {
   /** The cached node at a path. The default is the path of the cache. @throws NoAuth if the node exists, but this client was never allowed to read it */
   readonly get: (path?: string) => CachedNode | undefined

@@ -13,8 +13,6 @@ import { lock } from "./lock.ts"
 import { type PersistentNode, persistentNode, type PersistentNodeOptions } from "./persistent-node.ts"
 import { childrenOf, forever, ifExists, retryAcquiring } from "./retry.ts"
 
-// Group membership. (Curator: GroupMember; kazoo: Party.)
-
 /** A group of clients. */
 export type Group = {
   /**
@@ -28,7 +26,7 @@ export type Group = {
   readonly cache: (options?: Options) => Promise<Cache>
 }
 
-/** Creates a group that uses the node at `path`. The node is created when the first member joins. */
+/** Creates a group that uses the node at `path`. The node is created when the first member joins. (Curator: GroupMember; kazoo: Party.) */
 export const group = (client: Client, path: string): Group => ({
   join: (name, data, options) => persistentNode(client, childOf(path, name), data, options),
   members: async (options) => {
@@ -40,8 +38,6 @@ export const group = (client: Client, path: string): Group => ({
   },
   cache: (options) => childrenCache(client, path, options),
 })
-
-// Divides shards among the members of a group. (kazoo: SetPartitioner.)
 
 /**
  * Works on a shard. Must return soon after `stop` is aborted. `stop` is aborted when the shard moves to another member, when this client
@@ -62,12 +58,12 @@ const isAssigned = (members: Cache, root: string, index: number, name: string): 
 }
 
 /**
- * Joins the group at the node `path`, and calls `work` for each shard that is assigned to this client. Shards are assigned again
- * whenever the members change. `name` must be unique in the group. All members must pass the same shards, which must be valid
- * node names other than `members`. A member keeps a shard locked until the shard moves to another member and the work has returned, so no two clients
- * work on it at the same time. Resolves after the signal was aborted or the client was closed, as soon as all work has returned.
- * @throws the error of `work`, unless `stop` was aborted before; also SessionExpired (without `renewSession`), AuthFailed, and BadArguments
- * for a shard with the name `members`
+ * Joins the group at the node `path`, and calls `work` for each shard that is assigned to this client. Shards are assigned again whenever
+ * the members change. `name` must be unique in the group. All members must pass the same shards, which must be valid node names other than
+ * `members`. A member keeps a shard locked until the shard moves to another member and the work has returned, so no two clients work on it
+ * at the same time. Resolves after the signal was aborted or the client was closed, as soon as all work has returned. (kazoo:
+ * SetPartitioner.) @throws the error of `work`, unless `stop` was aborted before; also SessionExpired (without `renewSession`), AuthFailed,
+ * and BadArguments for a shard with the name `members`
  */
 export const partition = async (
   client: Client,

@@ -1,4 +1,7 @@
-/** Locks and semaphores. Their clients wait in a queue, and get a lease when it is their turn. */
+/**
+ * Locks and semaphores. Their clients wait in a queue, and get a lease when it is their turn. Clients with Curator's
+ * InterProcessReadWriteLock can use the same read-write locks.
+ */
 import type { Options } from "../ask.ts"
 import { BadArguments } from "../error.ts"
 import { childOf, nameOf } from "../protocol/path.ts"
@@ -18,15 +21,16 @@ import {
   withToken,
 } from "./wait-queue.ts"
 
-// Locks and read-write locks. Clients with Curator's InterProcessMutex and InterProcessReadWriteLock can use the same locks.
-
 /** Options of a lock. */
 export type LockOptions = Options & {
   /** The client's name, which other clients can read with `contendersOf`. */
   readonly name?: string
 }
 
-/** Waits for the exclusive lock at a node. Clients get it in the order of their requests. */
+/**
+ * Waits for the exclusive lock at a node. Clients get it in the order of their requests. Clients with Curator's InterProcessMutex can use
+ * the same lock.
+ */
 export const lock = (client: RecipeClient, path: string, options: LockOptions = {}): Promise<Lease> =>
   named("lock", path, async () => leaseOf(client, await waitForTurn(client, path, contenderKinds.lock, options)))
 
@@ -49,8 +53,6 @@ export const writeLock = (client: RecipeClient, path: string, options: LockOptio
 export const contendersOf = (client: ReadingClient, path: string, options: Options = {}): Promise<readonly string[]> =>
   named("contendersOf", path, () => contenderNames(client, path, options))
 
-// A semaphore. Clients with Curator's InterProcessSemaphoreV2 can use the same semaphore.
-
 /** The node of a semaphore is a container, like the two nodes below it. */
 const provide: Provide = (client, path) => provideContainer(client, path, provideContainer)
 
@@ -71,7 +73,10 @@ const acquire = async (client: RecipeClient, path: string, count: number, { sign
   }).finally(() => leaveSoon(client, turn))
 }
 
-/** Waits for one of `count` leases. Clients get them in the order of their requests. All clients must pass the same count. */
+/**
+ * Waits for one of `count` leases. Clients get them in the order of their requests. All clients must pass the same count. Clients with
+ * Curator's InterProcessSemaphoreV2 can use the same semaphore.
+ */
 export const semaphore = async (client: RecipeClient, path: string, count: number, options: Options = {}): Promise<Lease> => {
   if (!Number.isInteger(count) || count < 1)
     throw new BadArguments({ operation: "semaphore", path, detail: `the count must be a positive integer: ${count}` })

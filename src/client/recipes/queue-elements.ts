@@ -68,8 +68,6 @@ export const waitingIn = (children: readonly string[]): readonly string[] => {
 /** True for the node of a waiting client of any release. */
 export const isWaiting = (name: string): boolean => name.startsWith("_c_")
 
-// Takes or leases a named element of a queue.
-
 /**
  * An element that this client works on. If it is released before `done`, it goes to the end of the elements with its priority, and other clients
  * get it first. If the client's session ends, the element keeps its place.

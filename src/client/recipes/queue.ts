@@ -1,6 +1,12 @@
 /**
  * A distributed queue with priorities. (ZooKeeper's recipes: Queues, Priority Queues; Curator: DistributedQueue; kazoo: Queue,
  * LockingQueue.)
+ *
+ * All of a client's calls of `take`, `poll` and `lease` at a queue share one loop, so that they read the queue together, and do not try the
+ * same element.
+ *
+ * Clients without an element form a line. The first ones watch the queue. New elements are shared among the clients in the order of the
+ * line, and an element that its client leaves for a moment is free for the others. So a busy or paused client does not hold it back.
  */
 import { deferred } from "../../base/deferred.ts"
 import type { Options } from "../ask.ts"
@@ -31,12 +37,6 @@ import { below, keptDuring, provideParent } from "./parents.ts"
 import { childrenOf, ifExists, unless, untilChanged, untilCurrent } from "./retry.ts"
 import { inBatch, type MakeChanges, transactOnce } from "./transactions.ts"
 import { type ContenderNodes, createContender, leaveSoon } from "./wait-queue.ts"
-
-// Finds elements for a client's calls of `take`, `poll` and `lease`. All calls at a queue share one loop, so that they read the queue together, and
-// do not try the same element.
-//
-// Clients without an element form a line. The first ones watch the queue. New elements are shared among the clients in the order of the line, and an
-// element that its client leaves for a moment is free for the others. So a busy or paused client does not hold it back.
 
 /**
  * Normally the first client takes a new element and leaves the line, which wakes the second one. In case the first one is paused, the others look at
@@ -325,8 +325,6 @@ const nextElement = async <A>(
   }
   return promise
 }
-
-// The queue that applications use.
 
 /** A queue below a node. */
 export type Queue = {

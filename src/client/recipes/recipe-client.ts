@@ -4,9 +4,6 @@ import type { Children, Client, NodeData, ReadOptions, Stat, WatchedReadOptions 
 import { type ClientError, detailOf, isClientError, withDetails } from "../failure.ts"
 import type { WatchEvent } from "../protocol/watches.ts"
 
-// The reads that recipes use. Applications pass their own client objects to recipes, for example in unit tests. Objects that were written for
-// release 9f1394c return no `unwatch`, so recipes end a watch only with `endWatch`.
-
 /** The watch that a read has set. */
 export type Watching = { readonly changed: Promise<WatchEvent>; readonly unwatch?: () => void }
 
@@ -16,7 +13,10 @@ type Read<A, Watched = A> = {
   (path: string, options?: ReadOptions): Promise<A>
 }
 
-/** The reads of a client, or of an object that replaces one. */
+/**
+ * The reads of a client, or of an object that replaces one. Applications pass their own client objects to recipes, for example in unit
+ * tests. Objects that were written for release 9f1394c return no `unwatch`, so recipes end a watch only with `endWatch`.
+ */
 export type Reads = {
   readonly exists: Read<Stat | null, { readonly stat: Stat | null }>
   readonly getData: Read<NodeData>
@@ -58,8 +58,6 @@ export const perClient = <A>(create: () => A): ((client: object) => A) => {
     return value
   }
 }
-
-// Errors of recipes. They name the recipe and the path that the application has passed to it, not an internal request.
 
 /** The same error for another operation. The original error is the cause. */
 const renamed = (error: ClientError, operation: string, path: string): ClientError => {

@@ -201,8 +201,6 @@ export const untilCurrent = async (client: Partial<Pick<Client, "sync">>, path: 
   await unless(NotReadOnly, synced)
 }
 
-// Deletes a client's own nodes. If there is no connection, continues in the background.
-
 /** Limit of the wait for a server that does not reply. */
 const silenceMs = 2000
 

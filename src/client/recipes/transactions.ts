@@ -1,4 +1,8 @@
-/** The transactions of counters and queues: executed exactly once, and in batches. */
+/**
+ * The transactions of counters and queues. They are executed in batches, and exactly once, even if connections are lost. Each transaction
+ * also writes a number to an ephemeral node of this client, the receipt. If the reply is lost, the number in the receipt shows if the
+ * transaction was executed.
+ */
 import { randomUUID } from "node:crypto"
 import { type AskOptions, checkPath, type Options } from "../ask.ts"
 import { type Client, isRecoverable } from "../client.ts"
@@ -12,10 +16,6 @@ import { sizesOf } from "../sizes.ts"
 import { perClient, type Reads } from "./recipe-client.ts"
 import { below, provideContainer } from "./parents.ts"
 import { isOneOf, provideNode, retryOnOverload, unless, untilWritten } from "./retry.ts"
-
-// Transactions that are executed exactly once, even if connections are lost. Each transaction also writes a number to an
-// ephemeral node of this client, the receipt. If the reply is lost, the number in the receipt shows if the transaction was
-// executed.
 
 /** The operations of the client that are needed here. */
 export type TransactionClient = Pick<Client, "create" | "multi" | "sync"> & Pick<Reads, "getData">
@@ -195,9 +195,6 @@ export const transactOnce = async (
   }
 }
 
-// Combines a client's changes at a path. While a transaction is under way, later calls wait, and the next transaction makes all their changes, in
-// the order of the calls. Separate transactions in parallel would fail with BadVersion, or be executed in another order.
-
 /** A change that waits for its transaction. `size` is the length of its part of the transaction, in bytes. */
 type Job<Change, Result> = Options & {
   readonly change: Change
@@ -265,7 +262,11 @@ const run = async <Change, Result>(jobs: readonly Job<Change, Result>[], make: M
   }
 }
 
-/** Makes a change in the client's next transaction at `path`. `kind` separates changes that cannot be combined. */
+/**
+ * Makes a change in the client's next transaction at `path`. `kind` separates changes that cannot be combined. While a transaction is under
+ * way, later calls wait, and the next transaction makes all their changes, in the order of the calls. Separate transactions in parallel
+ * would fail with BadVersion, or be executed in another order.
+ */
 export const inBatch = <Change, Result>(
   client: object,
   [kind, path]: readonly [kind: string, path: string],

@@ -1,6 +1,18 @@
 /**
- * A queue of waiting clients, the contenders. Each contender has ephemeral sequential nodes, with names that Curator and kazoo read as well. So
- * clients with these libraries can wait in the same queue.
+ * A queue of waiting clients, the contenders. Each contender has ephemeral sequential nodes, with names that Curator and kazoo read as
+ * well. So clients with these libraries can wait in the same queue. The server appends a sequence number to each name, and all libraries
+ * sort by this number. But each one finds it only after certain texts:
+ *
+ * | class | finds the number after | nodes with another name |
+ * | --- | --- | --- |
+ * | Curator's InterProcessMutex, LeaderSelector | `lock-` | come last |
+ * | Curator's LeaderLatch | `latch-` | come last |
+ * | Curator's InterProcessReadWriteLock | `__READ__`, `__WRIT__` | come last |
+ * | go-zookeeper's Lock | `lock-`, `__` | are errors |
+ * | kazoo's Lock, Election, WriteLock, ReadLock | `__lock__`, `__rlock__` | are ignored |
+ *
+ * A name ends with only one of these texts. So a contender has several nodes, its aliases, and creates them in one transaction: every other
+ * contender joins either before or after all of them.
  */
 import { randomUUID } from "node:crypto"
 import type { Options } from "../ask.ts"
@@ -13,20 +25,6 @@ import { isReplyLost, retryOnLoss } from "../repeat.ts"
 import { endWatch, perClient, type ReadingClient, type Reads, type RecipeClient } from "./recipe-client.ts"
 import { below, keeperName, type Provide, provideContainer } from "./parents.ts"
 import { childrenOf, cleanUp, linkedTo, readWatched, throughOutages, unless, untilChanged, untilWritten } from "./retry.ts"
-
-// Names of the nodes of contenders, which are clients that wait for a lock or a leadership. Clients with other libraries can wait in the same
-// queue. The server appends a sequence number to each name, and all libraries sort by this number. But each one finds it only after certain texts:
-//
-// | class | finds the number after | nodes with another name |
-// | --- | --- | --- |
-// | Curator's InterProcessMutex, LeaderSelector | `lock-` | come last |
-// | Curator's LeaderLatch | `latch-` | come last |
-// | Curator's InterProcessReadWriteLock | `__READ__`, `__WRIT__` | come last |
-// | go-zookeeper's Lock | `lock-`, `__` | are errors |
-// | kazoo's Lock, Election, WriteLock, ReadLock | `__lock__`, `__rlock__` | are ignored |
-//
-// A name ends with only one of these texts. So a contender has several nodes, its aliases, and creates them in one transaction: every other
-// contender joins either before or after all of them.
 
 /** The end of a name, which the server's number follows. The first node of a contender has the kind, and one alias has each of the other texts. `provide` creates the node of the queue, by default as a container. */
 type ContenderKind = { readonly kind: string; readonly aliases?: readonly string[]; readonly provide?: Provide }
@@ -110,8 +108,6 @@ const numberMax = 2 ** 31 - 1
 
 /** True if a node has the highest sequence number. On newer servers, the order of such nodes is undefined. */
 const hasLastNumber = (name: string): boolean => Number(/[-_](-?\d{10})$/.exec(name)?.[1]) === numberMax
-
-// Joins the queue, waits for a turn, and leaves the queue.
 
 /** The nodes of a client in a queue. */
 export type ContenderNodes = {

@@ -140,9 +140,6 @@ export type TraceHeader = {
   readonly bounds?: string
 }
 
-// The format of the trace in which one server records its steps of Zab: a header, and one event for each step. Actions have the names of
-// module Synchronization. spec/traces/README.md describes the format.
-
 /** A packet. The content of transactions and snapshots is not recorded. */
 export type TracedZabPacket = { readonly type: string; readonly epoch?: number; readonly zxid?: string }
 
@@ -172,6 +169,10 @@ export type RepairEvent =
   /** `sent` has the acknowledgements that the server has withheld. */
   | { readonly action: "Return"; readonly server: number; readonly sent: TracedSends }
 
+/**
+ * An event in the trace of Zab, in which one server records each of its steps after a header. Actions have the names of module
+ * Synchronization.
+ */
 export type ZabEvent =
   | RepairEvent
   | {

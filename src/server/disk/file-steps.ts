@@ -7,7 +7,7 @@ import { open, rename, truncate, unlink, type FileHandle } from "node:fs/promise
 import { constants } from "node:os"
 import { join, sep } from "node:path"
 import type { FileName, FileStep, Folder } from "../../store/storage/file-step.ts"
-import { sectorBytes } from "../../store/storage/log-scan.ts"
+import { sectorBytes } from "../../store/storage/torn-tail.ts"
 import { fileWaits, type FileWaits } from "./file-waits.ts"
 import { syncFolder } from "./folders.ts"
 

@@ -3,6 +3,7 @@ import { type Acl, openAcl } from "../tree/acl.ts"
 import { type ParsedAcl, parsedAcl } from "../tree/acl-cache.ts"
 import { parsedAclAt } from "../tree/reading.ts"
 import type { Tree } from "../tree/tree.ts"
+import { isInRange, isRange } from "./ip-ranges.ts"
 
 /** An authenticated identity of a client. (zookeeper.jute: Id.) An identity with the scheme "super" has all permissions. */
 export type Identity = { readonly scheme: string; readonly id: string }
@@ -13,59 +14,7 @@ export type Identity = { readonly scheme: string; readonly id: string }
  */
 export const userOf = ({ scheme, id }: Identity): string => (scheme === "digest" ? (id.split(":")[0] ?? "") : scheme === "super" ? "" : id)
 
-// Address ranges in access control lists: ids of the scheme ip. (Apache: IPAuthenticationProvider.)
-
-/** Parses an IPv4 address. Returns undefined for any other text. */
-const bytesOfV4 = (text: string): readonly number[] | undefined => {
-  const parts = text.split(".")
-  return parts.length === 4 && parts.every((part) => /^\d{1,9}$/.test(part) && Number(part) < 256) ? parts.map(Number) : undefined
-}
-
-const groupCount = 8
-
-/** Parses an IPv6 address without an embedded IPv4 address. Returns undefined for any other text. */
-const bytesOfV6 = (text: string): readonly number[] | undefined => {
-  const sides = text.split("::").map((side) => (side === "" ? [] : side.split(":")))
-  const [before = [], after = []] = sides
-  const missing = groupCount - before.length - after.length
-  if (sides.length > 2 || (sides.length === 2 ? missing < 1 : missing !== 0)) return undefined
-  const groups = [...before, ...Array.from({ length: missing }, () => "0"), ...after]
-  if (!groups.every((group) => /^[\da-f]{1,4}$/i.test(group))) return undefined
-  return groups.flatMap((group) => [Number.parseInt(group, 16) >> 8, Number.parseInt(group, 16) & 0xff])
-}
-
-const bytesOf = (text: string): readonly number[] | undefined => (text.includes(":") ? bytesOfV6(text) : bytesOfV4(text))
-
-type Range = { readonly bytes: readonly number[]; readonly bits: number }
-
-/** Parses an address, or an address and the number of bits to compare. Returns undefined for an invalid id. */
-const rangeOf = (id: string): Range | undefined => {
-  const slash = id.indexOf("/")
-  const bytes = bytesOf(slash === -1 ? id : id.slice(0, slash))
-  if (bytes === undefined) return undefined
-  const all = bytes.length * 8
-  const length = slash === -1 ? `${all}` : id.slice(slash + 1)
-  const bits = /^\d{1,9}$/.test(length) ? Number(length) : all + 1
-  return bits > all ? undefined : { bytes, bits }
-}
-
-/** True if the id is valid in an access control list. */
-const isRange = (id: string): boolean => rangeOf(id) !== undefined
-
-/** True if the address of a client belongs to the range. An IPv4 address never belongs to a range of IPv6 addresses, and the reverse. */
-const isInRange = (address: string, id: string): boolean => {
-  const [client, range] = [bytesOf(address), rangeOf(id)]
-  if (client === undefined || range === undefined || client.length !== range.bytes.length) return false
-  return client.every((byte, index) => {
-    const bits = Math.min(Math.max(range.bits - 8 * index, 0), 8)
-    return byte >> (8 - bits) === (range.bytes[index] as number) >> (8 - bits)
-  })
-}
-
-// Authentication schemes: the valid ids of access control lists, and the clients that they match. (Apache: the
-// AuthenticationProviders.)
-
-/** Schemes that access control lists can use, in addition to "world". */
+/** Schemes that access control lists can use, in addition to "world". (Apache: the AuthenticationProviders.) */
 type Scheme = "ip" | "digest" | "sasl" | "x509" | "key"
 
 /** The configuration of the schemes. */
@@ -115,8 +64,6 @@ const isValidId = (scheme: string, id: string, settings: SchemeSettings): boolea
   }
 }
 
-// Access checks for nodes. (Apache: ZooKeeperServer.checkACL, and `matches` of its AuthenticationProviders.)
-
 /** The permission bits of access control lists. (Apache: ZooDefs.Perms.) */
 export const permission = { read: 1, write: 2, create: 4, delete: 8, admin: 16 } as const
 
@@ -143,7 +90,10 @@ const reportShortNames = (
   }
 }
 
-/** True if the list gives one of the permissions `perms` to one of the identities. An unreadable list gives none. */
+/**
+ * True if the list gives one of the permissions `perms` to one of the identities. An unreadable list gives none. (Apache:
+ * ZooKeeperServer.checkACL, and `matches` of its AuthenticationProviders.)
+ */
 export const hasPermission = (
   { list, worldPerms }: ParsedAcl,
   perms: number,
@@ -169,8 +119,6 @@ export const hasPermissionAt = (
 /** Hides the password hashes of a list from clients without ADMIN permission. (Apache: FinalRequestProcessor.) */
 export const maskedAcl = (acl: readonly Acl[]): readonly Acl[] =>
   acl.map((entry) => (entry.scheme === "digest" ? { ...entry, id: entry.id.replace(/:.*/s, ":x") } : entry))
-
-// Validates the access control lists of requests, and replaces "auth" entries. (Apache: PrepRequestProcessor.fixupACL.)
 
 const open = parsedAcl(openAcl)
 
@@ -203,7 +151,7 @@ const resolved = (entry: Acl, identities: readonly Identity[], settings: SchemeS
 
 /**
  * The access control list for a node. Undefined if the requested list is empty or too long, or has an invalid entry. The request then fails
- * with INVALIDACL.
+ * with INVALIDACL. (Apache: PrepRequestProcessor.fixupACL.)
  */
 export const requestedAcl = (
   acl: readonly Acl[] | null,

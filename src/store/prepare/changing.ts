@@ -3,8 +3,8 @@ import { errorCode } from "../request/error-code.ts"
 import type { Operation, WriteRequest } from "../request/request.ts"
 import { writeAcl } from "../tree/acl.ts"
 import { crcOfBytes } from "../tree/crc32.ts"
+import type { NodeState } from "../tree/node-state.ts"
 import { kind } from "../tree/owner.ts"
-import type { NodeState } from "../tree/reading.ts"
 import { writeBuffer, writeInt, writeText, writeVector } from "../wire/jute-writer.ts"
 import { permission, requestedAcl } from "./access.ts"
 import { changeNode, type Draft, isPermitted, isTooLong, nodeAt } from "./draft.ts"
@@ -124,8 +124,6 @@ export const check = (draft: Draft, { path, version }: Request<"check">): number
   return errorCode.ok
 }
 
-// Prepares the end of a session, which deletes its ephemeral nodes. (Apache: PrepRequestProcessor.pRequest2Txn for closeSession.)
-
 /**
  * The size of a closeSession transaction without its paths, in bytes: 48 for the header, the number of paths and the digest, and 4 for the
  * length field of one more path, because the leader also checks the size before it creates an ephemeral node.
@@ -162,7 +160,8 @@ const removeNodes = (draft: Draft, paths: readonly string[]): void => {
 /**
  * Writes a closeSession record. The record lists the session's ephemeral nodes. It is empty if `closeSessionTxnEnabled` is false, except
  * for session 0. Servers also delete nodes of the session that are not listed. The list is incomplete if the paths do not fit into a
- * transaction. This is only possible with data from a server with higher limits.
+ * transaction. This is only possible with data from a server with higher limits. (Apache: PrepRequestProcessor.pRequest2Txn for
+ * closeSession.)
  */
 export const closeSession = (draft: Draft): void => {
   const { outstanding, tree, session, settings, writer } = draft

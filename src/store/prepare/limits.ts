@@ -1,4 +1,7 @@
-/** Refuses requests that exceed a limit: the memory of the tree, or an enforced quota. */
+/**
+ * Refuses requests that exceed a limit: the memory of the tree, or an enforced quota. The limits of memory refuse no request that frees
+ * memory.
+ */
 import { writeAcl } from "../tree/acl.ts"
 import { indexOf, type ParsedAcl, usersAt } from "../tree/acl-cache.ts"
 import { heapExceeds, nodesExceed } from "../tree/limits.ts"
@@ -8,8 +11,6 @@ import * as Row from "../tree/row.ts"
 import { clear, writerOf } from "../wire/jute-writer.ts"
 import type { Draft } from "./draft.ts"
 import { usageAhead } from "./outstanding.ts"
-
-// Refuses requests that exceed the memory limits of the tree. Requests that free memory are always accepted.
 
 const allPermissions = 31
 
@@ -88,12 +89,10 @@ export const exceedsHeapLimits = (draft: Draft, path: string, acl: ParsedAcl, re
   return true
 }
 
-// Checks writes against enforced quotas. (Apache: ZooKeeperServer.checkQuota.)
-
 /**
  * True if `count` more nodes or `bytes` more bytes of data at `path` would exceed a hard limit of the closest quota. This is the quota of
  * `path` itself, or of its closest ancestor that has a quota. Counts outstanding changes too, so that many simultaneous requests cannot
- * exceed the limits.
+ * exceed the limits. (Apache: ZooKeeperServer.checkQuota.)
  */
 export const exceedsQuota = (
   { settings, tree, outstanding, quotaErrors, session }: Draft,

@@ -2,7 +2,8 @@
  * The state of nodes after all transactions that are proposed but not applied yet. New requests are checked against this state,
  * not against the tree. (Apache: ZooKeeperServer.outstandingChanges, outstandingChangesForPath.)
  */
-import { digestAt, digestOfNode, ephemeralPathsOf, findText, type NodeState, ownerlessPathsOf, stateAt } from "../tree/reading.ts"
+import { digestAt, digestOfNode, type NodeState, stateAt } from "../tree/node-state.ts"
+import { ephemeralPathsOf, findText, ownerlessPathsOf } from "../tree/reading.ts"
 import { kind } from "../tree/owner.ts"
 import { bytesIn } from "./path.ts"
 import type { Tree, Usage } from "../tree/tree.ts"

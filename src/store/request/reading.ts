@@ -156,8 +156,6 @@ export const readRequest = (reader: Jute.Reader, type: number): Request | Jute.M
   return request === undefined ? undefined : (reader.failure ?? request)
 }
 
-// Finds the parts of a multi whose replies contain a stat.
-
 /** For a request without create2 operations. */
 export const noParts: readonly number[] = []
 

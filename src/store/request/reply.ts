@@ -258,12 +258,10 @@ export const writeReply = (writer: Write.Writer, reply: Reply): void => {
   }
 }
 
-// Watch events. (zookeeper.jute: WatcherEvent. Apache: Watcher.Event.)
-
 /** The event types that servers send. */
 export const eventType = { created: 1, deleted: 2, dataChanged: 3, childrenChanged: 4 } as const
 
-/** An event. `state` is always 3 (SyncConnected) in events from servers. */
+/** An event. `state` is always 3 (SyncConnected) in events from servers. (zookeeper.jute: WatcherEvent. Apache: Watcher.Event.) */
 export type WatchEvent = { readonly type: number; readonly state: number; readonly path: string }
 
 /** Writes the body of an event. The caller must write the header first: a reply header with xid -1. */

@@ -43,8 +43,6 @@ export const opCode = {
 /** The operation number of a request with which a learner restores a backup. Only leaders of zoocheck know it. */
 export const restoreOp = 1000
 
-// Client requests as values. (zookeeper.jute: the records named …Request. Apache: ZooDefs.OpCode.)
-
 /** The operations that create a node. The operation, not its flags, determines the type of the transaction. */
 export type CreateOp = "create" | "create2" | "createContainer" | "createTTL"
 
@@ -127,12 +125,16 @@ type ConnectionRequest =
   | { readonly _tag: "auth"; readonly scheme: string; readonly auth: Uint8Array }
   | { readonly _tag: "sasl"; readonly token: Uint8Array }
 
-/** All requests of clients, and createSession, which learners send to the leader. */
+/**
+ * All requests of clients, and createSession, which learners send to the leader. (zookeeper.jute: the records named …Request. Apache:
+ * ZooDefs.OpCode.)
+ */
 export type Request = Exclude<WriteRequest, { readonly _tag: "deleteContainer" }> | ReadRequest | ConnectionRequest
 
-// The parts of multi and multiRead, in requests and replies. Each part is a header and a record. (Apache: MultiHeader.)
-
-/** Reads parts up to the final header. `read` receives the type of each part, and returns undefined for an invalid type. */
+/**
+ * Reads the parts of a multi or multiRead, in a request or a reply, up to the final header. Each part is a header and a record. `read`
+ * receives the type of each part, and returns undefined for an invalid type. (Apache: MultiHeader.)
+ */
 export const readParts = <A>(reader: Jute.Reader, read: (reader: Jute.Reader, type: number) => A | undefined): readonly A[] => {
   const parts: A[] = []
   while (reader.failure === null) {

@@ -5,13 +5,11 @@ import { ownerlessPathsOf, removableNodes } from "../tree/reading.ts"
 import { orderRequest } from "./ordering.ts"
 import { ordersTransactions, type ServiceContext } from "./service-context.ts"
 
-// Removes empty containers and expired TTL nodes, on the server that orders transactions. (Apache: ContainerManager.)
-
 const minuteMs = 60_000
 
 /**
- * Creates a function to be called at every tick. It starts a search at each check interval, and deletes no more nodes than
- * `perMinuteMax` allows.
+ * Creates a function that removes empty containers and expired TTL nodes, to be called at every tick. It starts a search at each check
+ * interval, and deletes no more nodes than `perMinuteMax` allows. (Apache: ContainerManager.)
  */
 export const containerRemoval = (context: ServiceContext): (() => void) => {
   const { checkIntervalMs, perMinuteMax, neverUsedMs } = context.settings.containers
@@ -39,13 +37,15 @@ export const containerRemoval = (context: ServiceContext): (() => void) => {
   }
 }
 
-// Deletes ephemeral nodes without an owner. In earlier versions of zoocheck, a server whose id has bit 7 set gave the session id 0 to its
-// first client after each start. The tree stores id 0 as "no owner", so the end of such a session did not delete its nodes. The leader
-// deletes them after session 0 has ended, with a transaction that names them. So all servers, including Apache's, delete the same nodes.
-
 const sessionZero = 0n
 
-/** Creates a function to be called at every tick. It deletes ephemeral nodes without an owner, unless session 0 still exists. */
+/**
+ * Creates a function to be called at every tick. It deletes ephemeral nodes without an owner, unless session 0 still exists.
+ *
+ * In earlier versions of zoocheck, a server whose id has bit 7 set gave the session id 0 to its first client after each start. The tree
+ * stores id 0 as "no owner", so the end of such a session did not delete its nodes. The leader deletes them after session 0 has ended, with
+ * a transaction that names them. So all servers, including Apache's, delete the same nodes.
+ */
 export const ownerlessRemoval = (context: ServiceContext): (() => void) => {
   let ordered = Zxid.zero
   return () => {

@@ -1,7 +1,7 @@
 /** Creates transactions from requests, on a leader or standalone server. (Apache: PrepRequestProcessor.pRequest, ZooKeeperServer.close.) */
 import { equal, type Zxid } from "../../base/zxid.ts"
 import type { Identity } from "../prepare/access.ts"
-import { isStep } from "../prepare/prepare.ts"
+import { isStep } from "../prepare/reconfiguring.ts"
 import { errorCode } from "../request/error-code.ts"
 import { readRequest } from "../request/reading.ts"
 import { opCode, type WriteRequest } from "../request/request.ts"

@@ -12,6 +12,7 @@ import { preparationOf } from "../prepare/prepare.ts"
 import { opCode, restoreOp } from "../request/request.ts"
 import { adoptTtlNodesOf353 } from "../tree/owner.ts"
 import { writerOf } from "../wire/jute-writer.ts"
+import { authenticate, authenticateSasl, isAdmitted } from "./authenticating.ts"
 import { containerRemoval, ownerlessRemoval } from "./node-removal.ts"
 import { answerReady, dequeue, receivePing, receiveRequest } from "./requests.ts"
 import { requestCopies } from "./request-copies.ts"
@@ -24,16 +25,7 @@ import type { Tree } from "../tree/tree.ts"
 import { watchesOf } from "./watch/watches.ts"
 import * as Jute from "../wire/jute.ts"
 import type { ForwardedRequest, SessionTimeout } from "../wire/quorum-packet-data.ts"
-import {
-  authenticate,
-  authenticateSasl,
-  connect,
-  isAdmitted,
-  type MoveAnswer,
-  openSession,
-  revalidated,
-  takeOverSession,
-} from "./connecting.ts"
+import { connect, type MoveAnswer, openSession, revalidated, takeOverSession } from "./connecting.ts"
 import { auditDeletions, auditWrite } from "./auditing.ts"
 import { answerCommit } from "./commits.ts"
 import { type Connection, firstPending, newConnection } from "./connection.ts"

@@ -199,8 +199,6 @@ export type ServiceStatus = {
   readonly resetConnections: () => void
 }
 
-// The sizes of reads and changes by child of the root. (Apache: DataTree.updateReadStat, updateWriteStat.)
-
 /** Children with longer names are not counted. A name stays in memory after its node is deleted, and `mntr` repeats it in ten lines. */
 const nameBytesMax = 255
 
@@ -212,7 +210,7 @@ const isAt = ({ name }: ChildTraffic, bytes: Uint8Array, from: number, to: numbe
   return true
 }
 
-/** Counts an access to the path in these bytes. The root itself does not count. */
+/** Counts an access to the path in these bytes. The root itself does not count. (Apache: DataTree.updateReadStat, updateWriteStat.) */
 export const countTraffic = (traffic: Traffic, bytes: Uint8Array, from: number, to: number, size: number): void => {
   let end = from + 1
   let hash = 0
@@ -262,9 +260,7 @@ export const countChanges = (traffic: Traffic, bytes: Uint8Array, body: Body, fa
   }
 }
 
-// The names of operations in the output of cons and stat. (Apache: Request.op2String, shortened.)
-
-/** The name of each operation by its code. */
+/** The names of operations in the output of cons and stat. (Apache: Request.op2String, shortened.) */
 export const shortNames: Readonly<Record<number, string>> = {
   [opCode.create]: "CREA",
   [opCode.create2]: "CRE2",
@@ -293,8 +289,6 @@ export const shortNames: Readonly<Record<number, string>> = {
   [opCode.whoAmI]: "HOMI",
   [opCode.closeSession]: "CLOS",
 }
-
-// The status of a running service, for commands, metrics and the admin server.
 
 /** Creates the status interface. Each call returns current values. */
 export const serviceStatusOf = (context: ServiceContext): ServiceStatus => ({

@@ -1,9 +1,10 @@
-/** The data folders of a server as values: file names and their content. The runtime creates these values from the disk. */
+/**
+ * The data folders of a server as values: the names of the files in version-2, and their content. The server creates these values from the
+ * disk. (Apache: persistence.Util, FileSnap, FileTxnLog.)
+ */
 import * as Zxid from "../../base/zxid.ts"
 import { type Input, inputFrom, type Reading } from "../wire/input.ts"
 import type { FileName, Folder } from "./file-step.ts"
-
-// File names in the folder version-2. (Apache: persistence.Util, FileSnap, FileTxnLog.)
 
 /** The compression of a snapshot, from its file name. */
 export type Compression = "none" | "gz" | "snappy"
@@ -86,8 +87,6 @@ export const logsAfter = (zxid: Zxid.Zxid, logs: readonly LogName[]): readonly L
   return logs.slice(Math.max(before, 0))
 }
 
-// Folders, and the refusal of their files.
-
 /** The bytes of a file, or the reason why the disk could not read them. */
 type Content = Uint8Array | { readonly unreadable: string }
 
@@ -140,8 +139,6 @@ export const refusalText = (refusal: Refusal): string => `${defectText(refusal)}
 
 /** The remedy for damaged files. */
 export const restoreAdvice = "restore a backup, or let the other servers of an ensemble repair this one: start it with autoRepair=true"
-
-// Requests for file content, and the function that answers them from files in memory.
 
 /**
  * Requests the bytes of a file from an offset on. Each file is read from beginning to end. With `isGzip`, the bytes and the offset are

@@ -2,7 +2,6 @@
  * Reads the entries of a log, and reports the position and the reason of their end. (Apache: FileTxnLog.FileTxnIterator.) Accepts any
  * bytes: the first invalid entry ends the log, and the result describes its defect.
  */
-import type { Zxid } from "../../base/zxid.ts"
 import { type Input, readBytes, type Reading } from "../wire/input.ts"
 import { adler32 } from "./adler32.ts"
 import {
@@ -17,115 +16,7 @@ import {
   zxidHighAt,
   zxidLowAt,
 } from "./log-entry.ts"
-
-// Distinguishes an interrupted write from damage. Both leave an invalid entry; the difference is in the missing bytes.
-//
-// A log is written over preallocated zeros, one write for each batch, and each batch is flushed before the next one is written. A
-// killed process leaves the beginning of a write, followed by zeros. A power loss leaves some sectors of it, and zeros in the
-// others. So a crash explains an invalid entry only if zeros replace some of its bytes: either all bytes from some position to the end of
-// the file, or all bytes that lie in one sector.
-
-/** The smallest unit in which a disk writes, in bytes. Larger sectors and pages are multiples of it. */
-export const sectorBytes = 512
-
-const wordBytes = 4
-
-/**
- * True if all bytes of a range are zero; bytes beyond the end of the file count as zero. Compares four bytes at a time, because the server
- * checks the whole preallocated part of a log when it starts.
- */
-export const isZero = (bytes: Uint8Array, from: number, to: number): boolean => {
-  const end = Math.min(to, bytes.length)
-  let at = from
-  for (; at < end && (bytes.byteOffset + at) % wordBytes !== 0; at++) if (bytes[at] !== 0) return false
-  const count = Math.max(0, Math.floor((end - at) / wordBytes))
-  if (count > 0) {
-    const words = new Int32Array(bytes.buffer, bytes.byteOffset + at, count)
-    for (let word = 0; word < count; word++) if (words[word] !== 0) return false
-  }
-  for (at += count * wordBytes; at < end; at++) if (bytes[at] !== 0) return false
-  return true
-}
-
-/** The number of bytes that `lastUsed` compares at once. */
-const stepBytes = 4096
-
-/** The position of the last byte that is not zero; -1 if there is none. */
-export const lastUsed = (bytes: Uint8Array): number => {
-  let end = bytes.length
-  while (end > stepBytes && isZero(bytes, end - stepBytes, end)) end -= stepBytes
-  let at = end - 1
-  while (at >= 0 && bytes[at] === 0) at--
-  return at
-}
-
-/** The number of zeros at the beginning of every entry: a 32-bit checksum is written as a 64-bit number. */
-const zerosAhead = 4
-
-/**
- * True if a sector contains only zeros instead of its part of the entry. The entry ends before `end`. A sector with only the first four
- * bytes of an entry does not count, because they are always zero. `offset` is the position of `bytes` in the file, which determines the
- * sector boundaries. Checks only sectors that contain a byte between the positions `first` and `last`.
- */
-const hasLostSector = (bytes: Uint8Array, offset: number, end: number, first = 0, last = end): boolean => {
-  for (let from = 0; from < Math.min(end, last);) {
-    const to = from + sectorBytes - ((offset + from) % sectorBytes)
-    if (to > Math.max(zerosAhead, first) && isZero(bytes, from, to)) return true
-    from = to
-  }
-  return false
-}
-
-/** Offset of the length in an entry. */
-const lengthAt = 8
-
-/** The high and the low half of a zxid. */
-type Halves = { readonly high: number; readonly low: number }
-
-/**
- * Limits the work of a search for entries: the total length of the entries whose checksum is computed can be at most this many times the
- * number of searched bytes. Without this limit, the search would take too long in a hostile file with many bytes that look like entries.
- */
-const passesMax = 8
-
-/** True if a valid entry with a later transaction follows, or if the search reaches its limit. */
-const hasLaterEntry = (bytes: Uint8Array, view: DataView, used: number, last: Halves | undefined): boolean => {
-  let budget = passesMax * bytes.length
-  for (let later = 1; later + entryHeadBytes + txnHeaderBytes < used; later++) {
-    const length = view.getInt32(later + 8)
-    const from = later + entryHeadBytes
-    const end = from + length
-    if (view.getUint32(later) !== 0 || length < txnHeaderBytes || end >= used || bytes[end] !== endMark) continue
-    const high = zxidHighAt(view, from)
-    if (last !== undefined && (high < last.high || (high === last.high && zxidLowAt(view, from) <= last.low))) continue
-    budget -= length
-    if (budget < 0 || view.getUint32(later + 4) === adler32(bytes, from, end)) return true
-  }
-  return false
-}
-
-/**
- * True if a crash explains the invalid entry at the beginning of `bytes`. `offset` is the position of `bytes` in the file. `bytes` can lack
- * the zeros at the end of the file. `declared` is the end of the entry according to its length field. If the length is not positive,
- * `declared` is the end of an entry without a transaction. `last` is the zxid of the entry before the invalid one.
- */
-export const isTorn = (bytes: Uint8Array, offset: number, declared: number, last: Halves | undefined): boolean => {
-  const used = lastUsed(bytes) + 1
-  // If the length is not positive, the entry can extend to the last byte that is not zero. If bytes other than zeros follow the length, a
-  // crash explains the missing length only if a sector with a part of the length was not written.
-  const hasNoLength = declared <= entryHeadBytes + 1
-  if (hasNoLength ? hasLostSector(bytes, offset, used, lengthAt, entryHeadBytes) : hasLostSector(bytes, offset, Math.min(declared, used)))
-    return true
-  if (declared <= used) return false
-  // The entry extends into the final zeros. Either it is incomplete, or only its length is wrong. In the second case, this entry
-  // or a later one is complete.
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
-  const mayBeWhole = used - 1 - entryHeadBytes >= txnHeaderBytes && bytes[used - 1] === endMark
-  if (mayBeWhole && view.getUint32(0) === 0 && view.getUint32(4) === adler32(bytes, entryHeadBytes, used - 1)) return false
-  return !hasLaterEntry(bytes, view, used, last)
-}
-
-// The scan of a log.
+import { isTorn, lastUsed } from "./torn-tail.ts"
 
 /**
  * The first invalid part of a log, and its description as a clause. `magic` and `header` are parts of the file header. `length`, `checksum`
@@ -162,7 +53,7 @@ export type LogEnd = {
  * Called for each entry with the two halves of its zxid, and the range of its transaction in `bytes`. These bytes do not change
  * later. Returns false to end the scan.
  */
-type Visit = (high: number, low: number, from: number, to: number, bytes: Uint8Array) => boolean
+export type Visit = (high: number, low: number, from: number, to: number, bytes: Uint8Array) => boolean
 
 /** The longest transaction that is read, so that a wrong length cannot exhaust the memory. */
 export const txnBytesMax = 512 * 1024 * 1024
@@ -309,89 +200,3 @@ export function* scanEntries<R>(input: Input<R>, visit: Visit): Reading<LogEnd, 
 
 /** Visits the entries of a log in memory. */
 export const scanLog = (bytes: Uint8Array, visit: Visit): LogEnd => readBytes(bytes, (input) => scanEntries(input, visit))
-
-// Finds the valid transactions after damage in a log. A server never uses them, because transactions before them are lost. An audit reports
-// their number to the operator.
-
-/**
- * Valid entries that follow each other directly. `begin` is the offset of the first one, `end` the offset after the last one, and `last` the
- * zxid of the last one. `isAtEnd` is true if only zeros follow, so that the log had no later transactions.
- */
-export type Run = {
-  readonly begin: number
-  readonly end: number
-  readonly records: number
-  readonly last: Zxid
-  readonly isAtEnd: boolean
-}
-
-/** The longest transaction that the search recognizes, so that damaged lengths cannot make it read the rest of the file into memory. */
-const foundBytesMax = 32 * 1024 * 1024
-
-/**
- * Limits the total length of the entries that the search checks. The limit is this many times the sum of `foundBytesMax` and the number of
- * searched bytes. Without this limit, the search would take hours in a hostile file with many bytes that look like entries.
- */
-const resumePassesMax = 8
-
-/** The end of the entry that may begin at `at`, or 0 if no entry can begin there. The entry may extend beyond the loaded bytes. */
-const candidateEnd = ({ bytes, view }: Input<unknown>, at: number): number => {
-  if (view.getUint32(at) !== 0) return 0
-  const length = view.getInt32(at + 8)
-  if (length < txnHeaderBytes || length > foundBytesMax) return 0
-  const end = at + entryHeadBytes + length
-  return end < bytes.length && bytes[end] !== endMark ? 0 : end + 1
-}
-
-/** Visits all valid entries after the offset `from`, which is in damaged bytes. The input must not have been read before. */
-export function* entriesAfter<R>(input: Input<R>, from: number, visit: Visit): Reading<readonly Run[], R> {
-  yield* input.load(0, entryHeadBytes)
-  while (!input.isLast && input.offset + input.bytes.length <= from) yield* input.load(input.bytes.length, entryHeadBytes)
-  const runs: Omit<Run, "isAtEnd">[] = []
-  /** True if other bytes than zeros follow the last run. */
-  let hasRest = false
-  const found = (): readonly Run[] => runs.map((run, index) => ({ ...run, isAtEnd: index === runs.length - 1 && !hasRest }))
-  let at = Math.max(0, from - input.offset)
-  /** The total length of the entries that were loaded or checked, in bytes. */
-  let checked = 0
-  while (true) {
-    if (at + entryHeadBytes > input.bytes.length) {
-      if (input.isLast) {
-        hasRest ||= input.bytes.subarray(at).some((byte) => byte !== 0)
-        return found()
-      }
-      yield* input.load(Math.min(at, input.bytes.length), entryHeadBytes + 1)
-      at = 0
-      continue
-    }
-    const end = candidateEnd(input, at)
-    const isIncomplete = end > input.bytes.length
-    const checkedMax = resumePassesMax * (foundBytesMax + input.offset + at - from)
-    if (end === 0 || (isIncomplete && input.isLast) || checked + end - at > checkedMax) {
-      hasRest ||= input.bytes[at] !== 0
-      at += 1
-      continue
-    }
-    checked += end - at
-    if (isIncomplete) {
-      yield* input.load(at, end - at)
-      at = 0
-      continue
-    }
-    if (input.view.getUint32(at + 4) !== adler32(input.bytes, at + entryHeadBytes, end - 1)) {
-      hasRest ||= input.bytes[at] !== 0
-      at += 1
-      continue
-    }
-    const begin = input.offset + at
-    const progress: Progress = { at, records: 0, high: 0, low: 0, isStopped: false }
-    for (let needed = visitEntries(input, progress, visit); needed > 0 && !input.isLast; needed = visitEntries(input, progress, visit)) {
-      yield* input.load(progress.at, needed)
-      progress.at = 0
-    }
-    at = progress.at
-    runs.push({ begin, end: input.offset + at, records: progress.records, last: { epoch: progress.high, counter: progress.low } })
-    hasRest = progress.isStopped
-    if (progress.isStopped) return found()
-  }
-}

@@ -9,8 +9,6 @@ import { logName } from "./directory.ts"
 import { create, datasync, type FileName, type FileStep, inLog, syncDirectory, writeAt } from "./file-step.ts"
 import { adjacent, durableMark, durableMarkAt, entryFrameBytes, headerBytes, linkOf, logHeader, writeEntry, zxidOf } from "./log-entry.ts"
 
-// Preallocation: a log grows in large steps, so that most appends do not change the file's size. (Apache: FilePadding.)
-
 /** A file grows when it has at most this number of unused bytes. */
 const unusedBytesMin = 4096
 
@@ -18,6 +16,8 @@ const unusedBytesMin = 4096
 export const defaultPreallocBytes = 65536 * 1024
 
 /**
+ * Preallocation: a log grows in large steps, so that most appends do not change the file's size. (Apache: FilePadding.)
+ *
  * Returns the file size that is needed before an entry is written at `position`; `size` is the current file size. `preallocBytes` is the
  * size of a step; 0 or less disables preallocation. A file without entries has the size of its header, so it first grows to the size of the
  * header plus one step. If `position` is beyond the end of the file, the new size is a multiple of the step.
@@ -34,8 +34,6 @@ const filledEnd = (from: number, to: number, size: number, { filledRangeBytes, f
   const rangeEnd = Math.ceil(to / filledRangeBytes) * filledRangeBytes
   return to - from <= fillingFlushBytes && from <= rangeEnd - filledRangeBytes ? Math.max(to, Math.min(size, rangeEnd)) : to
 }
-
-// The writer.
 
 export type LogSettings = {
   /** Size of a preallocation step, in bytes (zookeeper.preAllocSize, which is in KiB). */

@@ -58,16 +58,17 @@ import type { Note } from "./replay.ts"
 import type { Replica } from "./replica.ts"
 import type { LoggedTxn } from "./window.ts"
 
-// Reads transactions that a snapshot already contains, to recover facts about its nodes that the snapshot does not store. For example, a
-// snapshot stores the ephemeral nodes of session 0 like persistent nodes.
-
 /**
  * The maximum number of logs to read. Without purging, logs accumulate forever, and reading all of them would delay the start. With
  * default settings, ten logs contain up to a million transactions.
  */
 const logsMax = 10
 
-/** Reads the newest logs up to `label`, the zxid of the snapshot, if the state needs them. Skips unreadable logs. */
+/**
+ * Reads the newest logs up to `label`, the zxid of the snapshot, if the state needs them. Skips unreadable logs. Their transactions contain
+ * facts about nodes that the snapshot does not store. For example, a snapshot stores the ephemeral nodes of session 0 like persistent
+ * nodes.
+ */
 function* readEarlierLogs<S>(
   logs: readonly LogName[],
   label: Zxid.Zxid,
@@ -88,8 +89,6 @@ function* readEarlierLogs<S>(
     }
   }
 }
-
-// The recovery as a whole.
 
 export type RecoverySettings = {
   readonly gunzip: Gunzip

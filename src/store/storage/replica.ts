@@ -14,7 +14,8 @@ import {
   lastZxid,
   missesAwaitedDigest,
 } from "../tree/apply.ts"
-import { beginSnapshot, readTree, type TreeOptions } from "../tree/snapshot.ts"
+import { readTree, type TreeOptions } from "../tree/snapshot-reading.ts"
+import { beginSnapshot } from "../tree/snapshot.ts"
 import { emptyTree, type Tree } from "../tree/tree.ts"
 import { digestVersion } from "../tree/txn.ts"
 import { encodeTxn } from "../tree/txn-codec.ts"
@@ -53,8 +54,6 @@ export type Replica<S> = {
   /** Completes a state after the last transaction (Apache: ZooKeeperServer.loadData). Returns messages about its changes. */
   readonly finish: (state: S) => readonly string[]
 }
-
-// The tree of znodes as the state machine that storage recovers.
 
 /** A tree during recovery, and the results of its digest checks. */
 export type ReplayedTree = {

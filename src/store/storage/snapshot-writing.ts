@@ -8,10 +8,6 @@ import type { LogWriter } from "./log-writer.ts"
 import { removeReplaced } from "./recovery-steps.ts"
 import { type SnapshotDigest, snapshotHeader, snapshotParts, type SnapshotSum, snapshotTrailer, summed } from "./snapshot-frame.ts"
 
-// Writes a snapshot while transactions are being applied. (Apache: FileTxnSnapLog.save, FileSnap.serialize.) Its label, which is the zxid
-// in its name, is the last transaction that was applied when the snapshot began. Its nodes can be newer. The file gets its final name only
-// when it is complete and durable.
-
 type SnapshotWriter = { readonly label: Zxid.Zxid; readonly written: SnapshotSum }
 
 /** The next state of the snapshot writer, valid once all steps are done. */
@@ -19,7 +15,11 @@ type SnapshotPlan = { readonly writer: SnapshotWriter; readonly steps: readonly 
 
 const temporaryOf = (label: Zxid.Zxid): ReturnType<typeof inData> => inData(temporaryName(snapshotName(label)))
 
-/** Begins a snapshot with this label. */
+/**
+ * Begins a snapshot that is written while transactions are being applied. (Apache: FileTxnSnapLog.save, FileSnap.serialize.) Its label,
+ * which is the zxid in its name, is the last transaction that was applied when the snapshot began. Its nodes can be newer. The file gets
+ * its final name only when it is complete and durable.
+ */
 export const beginSnapshot = (label: Zxid.Zxid): SnapshotPlan => {
   const header = snapshotHeader()
   const file = temporaryOf(label)
@@ -87,16 +87,16 @@ export function* saveAs(
   yield* [rename(temporary, name), syncDirectory("data")]
 }
 
-// Installs a snapshot from the leader in place of all other data of a server (SNAP). (Apache: Learner.syncWithLeader, which leaves the log
-// as it is, ZOOKEEPER-2832.)
-//
-// After a crash the server has either its old data or the snapshot, never the snapshot with transactions of another history. The decisive
-// step is the rename of the snapshot's temporary file. Before it, the old data is valid. After it, a marker file shows that all other
-// snapshots and logs are invalid. The marker file is created before the rename. Recovery ignores the marker file while the temporary file
-// exists, because the rename is not done yet. A file with the final name would not prove that the rename is done, because an older snapshot
-// can have the same name.
-
-/** The steps that install a snapshot with the zxid `label`. (Spec: Snap in module Recovery.) */
+/**
+ * The steps that install the leader's snapshot with the zxid `label` in place of all other data of a server (SNAP). (Spec: Snap in module
+ * Recovery. Apache: Learner.syncWithLeader, which leaves the log as it is, ZOOKEEPER-2832.)
+ *
+ * After a crash the server has either its old data or the snapshot, never the snapshot with transactions of another history. The decisive
+ * step is the rename of the snapshot's temporary file. Before it, the old data is valid. After it, a marker file shows that all other
+ * snapshots and logs are invalid. The marker file is created before the rename. Recovery ignores the marker file while the temporary file
+ * exists, because the rename is not done yet. A file with the final name would not prove that the rename is done, because an older snapshot
+ * can have the same name.
+ */
 export function* install(
   directories: FileNames,
   label: Zxid.Zxid,

@@ -5,15 +5,12 @@ import { inLog } from "./file-step.ts"
 import { adjacent, headerBytes, linkOf, readMark } from "./log-entry.ts"
 import { scanEntries } from "./log-scan.ts"
 
-// The most recent transactions. If they include every transaction that a follower lacks, the leader sends the missing ones from memory.
-// (Apache: committedLog.)
-
 /** A transaction as the log contains it. */
 export type LoggedTxn = { readonly zxid: Zxid.Zxid; readonly bytes: Uint8Array }
 
 /**
  * A ring buffer of the most recent transactions. `add` keeps only references to the bytes that were read from the logs. `taken` copies the
- * bytes of the transactions that are still in the buffer.
+ * bytes of the transactions that are still in the buffer. (Apache: committedLog.)
  */
 export class RecentTxns {
   readonly #capacity: number
@@ -54,13 +51,13 @@ export class RecentTxns {
   }
 }
 
-// Reads from the leader's log the transactions that a learner needs, if the leader no longer has all of them in memory. This
-// avoids a snapshot, which can be much larger. (Apache: TxnLogProposalIterator, LearnerHandler.syncFollower.)
-
 /**
- * Reads the logs among these files. `learner` is the learner's last zxid. Returns the newest transaction that is not after this zxid, and
- * all later transactions, without a gap. Returns undefined if the logs lack one of these transactions, or if the transactions have more
- * than `bytesMax` bytes. The server may append to the log meanwhile: an incomplete entry ends the result.
+ * Reads from the leader's log the transactions that a learner needs, if the leader no longer has all of them in memory. This avoids a
+ * snapshot, which can be much larger. (Apache: TxnLogProposalIterator, LearnerHandler.syncFollower.)
+ *
+ * `learner` is the learner's last zxid. Returns the newest transaction that is not after this zxid, and all later transactions, without a
+ * gap. Returns undefined if the logs lack one of these transactions, or if the transactions have more than `bytesMax` bytes. The server may
+ * append to the log meanwhile: an incomplete entry ends the result.
  */
 export function* missingTxns(
   { data, log }: FileNames,

@@ -2,6 +2,19 @@
  * Applies transactions to the tree, directly from their bytes, and reports their changes. A running server and the replay of a log use the
  * same function. During a replay, the tree can already contain a transaction in whole or in part. (Apache: DataTree.processTxn,
  * ZKDatabase.processTxn.)
+ *
+ * A replay can apply transactions to a snapshot that already contains later changes. This is safe, because these rules make the result
+ * exact:
+ *
+ * 1. A transaction contains results, such as new versions and the names of deleted ephemeral nodes, and never an instruction to compute them.
+ * 2. It sets the version and times of its node, even to lower values. Later transactions set them again.
+ * 3. The cversion and pzxid of a parent never decrease. A deletion raises pzxid even if the child is already gone, because the stored parent may be
+ *    older than the deletion.
+ * 4. Apart from rule 3, a transaction whose node or parent does not exist has no effect, because a later one has deleted that node.
+ * 5. If a deleted node has children, they are deleted as well. Later transactions have created them, and will be replayed.
+ * 6. The last zxid changes only after the complete transaction. A failed multi changes nothing.
+ *
+ * (Apache: DataTree.createNode, deleteNode, setData, setACL. Replayed deletions there leave children without a parent.)
  */
 import { intAt } from "../../base/int-bytes.ts"
 import type { Zxid } from "../../base/zxid.ts"
@@ -117,19 +130,6 @@ const listChange = (
   change.acl = acl
   change.parentAcl = parentAcl
 }
-
-// The changes that transactions make to nodes. A replay can apply them to a snapshot that already contains later changes. This is safe,
-// because these rules make the result exact:
-//
-// 1. A transaction contains results, such as new versions and the names of deleted ephemeral nodes, and never an instruction to compute them.
-// 2. It sets the version and times of its node, even to lower values. Later transactions set them again.
-// 3. The cversion and pzxid of a parent never decrease. A deletion raises pzxid even if the child is already gone, because the stored parent may be
-//    older than the deletion.
-// 4. Apart from rule 3, a transaction whose node or parent does not exist has no effect, because a later one has deleted that node.
-// 5. If a deleted node has children, they are deleted as well. Later transactions have created them, and will be replayed.
-// 6. The last zxid changes only after the complete transaction. A failed multi changes nothing.
-//
-// (Apache: DataTree.createNode, deleteNode, setData, setACL. Replayed deletions there leave children without a parent.)
 
 /** Results of a transaction (KeeperException.Code). */
 export const errorCode = { ok: 0, noNode: -101, nodeExists: -110 } as const
@@ -288,9 +288,10 @@ const setAcl = (tree: Tree, body: Body, applied: Applied): number => {
   return errorCode.ok
 }
 
-// Session ids below 2^28. Only earlier versions of zoocheck allocated them, on servers whose id has bit 7 set: after each start, these
-// servers began again with the session ids 0, 1, 2 and so on.
-
+/**
+ * True for session ids below 2^28. Only earlier versions of zoocheck allocated them, on servers whose id has bit 7 set: after each start,
+ * these servers began again with the session ids 0, 1, 2 and so on.
+ */
 const isSmall = (session: bigint): boolean => session >= 0n && session < 2n ** 28n
 
 /** Records a new session with a small id. If the id is already in use, two clients share the session from then on. */
@@ -326,9 +327,7 @@ export const findOwnerless = (tree: Tree, reader: Jute.Reader): void => {
   }
 }
 
-// Compacts the byte heap step by step. Each transaction moves the blocks of a few nodes, so that no transaction takes long.
-
-/** Moves the blocks of some nodes out of chunks that are being compacted. */
+/** Compacts the byte heap step by step. Each transaction moves the blocks of a few nodes, so that no transaction takes long. */
 const compactChunks = (tree: Tree): void => {
   const { heap, table, sizes } = tree
   const { rows } = table
@@ -343,8 +342,6 @@ const compactChunks = (tree: Tree): void => {
     bytes += length
   }
 }
-
-// A transaction as a whole: its parts, its digest, and its result.
 
 /** The session of a transaction. */
 export const sessionOf = ({ clientHigh, clientLow }: Layout): bigint => (BigInt(clientHigh) << 32n) | BigInt(clientLow >>> 0)

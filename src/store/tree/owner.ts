@@ -34,9 +34,7 @@ export const ttlOwnerHigh = (ttlHigh: number): number => 0xff00_0000 | (ttlHigh 
 /** The time to live in an ephemeralOwner, in ms. */
 export const ttlOf = (high: number, low: number): number => (high & 0xff) * 2 ** 32 + (low >>> 0)
 
-// Indexes of the nodes that the ensemble deletes without a client's request: ephemeral nodes, containers and TTL nodes.
-
-/** The rows of nodes that are not persistent. */
+/** Indexes of the nodes that the ensemble deletes without a client's request: ephemeral nodes, containers and TTL nodes. */
 export type OwnedRows = {
   /** Ephemeral nodes by session. */
   readonly ephemerals: Map<bigint, Set<number>>
@@ -111,12 +109,10 @@ export const setKind = (owned: OwnedRows & { readonly table: NodeTable }, row: n
   list.push(row)
 }
 
-// Nodes with a time to live that ZooKeeper 3.5.3 has created. (Apache: EphemeralTypeEmulate353.)
-
 /**
- * Lets the TTL nodes of ZooKeeper 3.5.3 expire. Their ephemeralOwner is negative, and its lower bits are the time to live. Later releases treat
- * them as ephemeral nodes, whose session never ends because it does not exist. Sessions of servers with ids above 127 also have negative ids, so
- * the nodes of existing sessions remain ephemeral.
+ * Lets the TTL nodes of ZooKeeper 3.5.3 expire. Their ephemeralOwner is negative, and its lower bits are the time to live. Later releases
+ * treat them as ephemeral nodes, whose session never ends because it does not exist. Sessions of servers with ids above 127 also have
+ * negative ids, so the nodes of existing sessions remain ephemeral. (Apache: EphemeralTypeEmulate353.)
  */
 export const adoptTtlNodesOf353 = (tree: Tree): void => {
   for (const [session, rows] of tree.ephemerals)

@@ -300,8 +300,6 @@ export const bareTree = (sizes = usualSizes.tree): Tree => ({
   frozen: new Set(),
 })
 
-// The tree of a new server: the root and ZooKeeper's three system nodes. (Apache: DataTree's constructor.)
-
 const bytesOf = (text: string): Uint8Array => Uint8Array.from(text, (character) => character.charCodeAt(0))
 
 /** The node with the configuration of the ensemble. Every client may read it. */
@@ -317,7 +315,7 @@ const addEmpty = (tree: Tree, path: Uint8Array, acl: number): number => {
   return row
 }
 
-/** Creates a tree at zxid 0. */
+/** Creates the tree of a new server, at zxid 0: the root and ZooKeeper's three system nodes. (Apache: DataTree's constructor.) */
 export const emptyTree = (sizes = usualSizes.tree): Tree => {
   const tree = bareTree(sizes)
   tree.root = addEmpty(tree, nothing, Acl.openIndex)

@@ -1,9 +1,11 @@
-/** Parts that the decoders of a server's ports share: results, 64-bit numbers, and the recognition of TLS. */
+/**
+ * Parts that the decoders of a server's ports share: results, 64-bit numbers, and the recognition of TLS.
+ *
+ * Decoding never throws. Any process can connect to a port and send invalid bytes, so the result for invalid bytes is a value that contains
+ * the reason.
+ */
 import { assert } from "../../base/assert.ts"
 import type { Zxid } from "../../base/zxid.ts"
-
-// Results of decoding. Decoding never throws. Any process can connect to a port and send invalid bytes, so the result for invalid bytes is
-// a value that contains the reason.
 
 /** The reasons to refuse bytes from the election port. Each is one word, so that refusals can be counted by reason. */
 export const refusals = [
@@ -48,11 +50,11 @@ export const refused = (reason: Refusal, detail: string): Refused => ({ _tag: "R
 /** A DataView of exactly these bytes. */
 export const viewOf = (bytes: Uint8Array): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
 
-// 64-bit numbers of the election protocol. Ids, rounds and epochs are JavaScript numbers: safe integers or Long.MIN_VALUE, which a
-// double represents exactly. An observer's first vote contains Long.MIN_VALUE as the leader and as the epoch. A zxid uses all 64 bits, so
-// it is a pair of numbers.
-
-/** Java's Long.MIN_VALUE. */
+/**
+ * Java's Long.MIN_VALUE. In the election protocol, ids, rounds and epochs are JavaScript numbers: safe integers or this value, which a
+ * double represents exactly. An observer's first vote contains Long.MIN_VALUE as the leader and as the epoch. A zxid uses all 64 bits, so
+ * it is a pair of numbers.
+ */
 const minimum = -(2 ** 63)
 
 /** True if `readLong` can return this number. */
@@ -92,9 +94,10 @@ export const writeZxid = (view: DataView, offset: number, zxid: Zxid): void => {
   view.setUint32(offset + 4, zxid.counter)
 }
 
-// Recognizes a TLS handshake on a port without TLS, so that the log names the reason.
-
-/** True if the first 4 bytes of a connection, as one integer, are the type of a handshake, its major version, and a part of its length. */
+/**
+ * True if the first 4 bytes of a connection, as one integer, begin a TLS handshake: its type, its major version, and a part of its length.
+ * A port without TLS can then log the reason for its refusal.
+ */
 export const isTlsHandshake = (first: number): boolean => first >>> 16 === 0x1603
 
 /** The reason why a server without TLS refuses another server. */

@@ -25,15 +25,15 @@ import {
 } from "./decoding.ts"
 import { decodeUtf8, encodeUtf8 } from "./utf8.ts"
 
-// Frames of the election port: the length of a message as an int, then the message. (Apache: QuorumCnxManager.SendWorker,
-// RecvWorker.)
-
 /** The longest message, in bytes (QuorumCnxManager.PACKETMAXSIZE). */
 export const messageBytesMax = 524_288
 
 const lengthBytes = 4
 
-/** Adds the length before a message. */
+/**
+ * Creates a frame of the election port: the length of a message as an int, then the message. (Apache: QuorumCnxManager.SendWorker,
+ * RecvWorker.)
+ */
 export const frame = (message: Uint8Array): Uint8Array => {
   assert(message.length > 0, "a message is not empty")
   assert(message.length <= messageBytesMax, "a message fits into a frame")
@@ -56,8 +56,6 @@ export const takeFrame = (bytes: Uint8Array): StreamDecoding<Uint8Array> => {
   const end = lengthBytes + length
   return bytes.length < end ? incomplete(end) : taken(bytes.subarray(lengthBytes, end), end)
 }
-
-// The message in a frame.
 
 /** The server states in the order of their numbers. */
 export const serverStates: readonly ServerState[] = ["LOOKING", "FOLLOWING", "LEADING", "OBSERVING"]

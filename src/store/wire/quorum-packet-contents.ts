@@ -188,9 +188,6 @@ export const readContents = ({ type, zxid, data, authinfo }: RawPacket): WirePac
   return violated("data-form", packet.field, headerBytes + packet.offset, `${type}, ${packet.field}: ${packet.what}`)
 }
 
-// Reads the packets that each transaction needs. The general decoder creates several objects for each packet, which would be a tenth of a
-// follower's work for a write, and more than an audit may take.
-
 /** A packet, and its length in bytes. */
 type FrequentPacket = { readonly packet: WirePacket; readonly length: number }
 
@@ -206,8 +203,11 @@ const zxidInTxn = 12
 const absent = -1
 
 /**
- * The packet at this position, if it is complete, correct, and a PROPOSAL, ACK or COMMIT. Otherwise undefined; the general decoder then reads
- * it. The payload of a PROPOSAL is a view.
+ * The packet at this position, if it is complete, correct, and a PROPOSAL, ACK or COMMIT. Otherwise undefined; the general decoder then
+ * reads it. The payload of a PROPOSAL is a view.
+ *
+ * Each transaction needs these packets. The general decoder creates several objects for each packet, which would be a tenth of a follower's
+ * work for a write, and more than an audit may take.
  */
 export const frequentPacketAt = (
   bytes: Uint8Array,

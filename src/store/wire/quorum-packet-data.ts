@@ -132,12 +132,12 @@ export const readTxn = (reader: Reader, zxid: Zxid): TxnBytes => {
   return { zxid, payload: readRest(reader) }
 }
 
-// The data of FOLLOWERINFO and OBSERVERINFO, with which a learner introduces itself. (Apache: LearnerInfo, LearnerHandler.run.) The next
-// line shows each field after its offset in bytes.
-//
-//     0 serverid | 8 protocolVersion | 12 configVersion
-
-/** The identity of a learner. */
+/**
+ * The data of FOLLOWERINFO and OBSERVERINFO, with which a learner introduces itself. (Apache: LearnerInfo, LearnerHandler.run.) The next
+ * line shows each field after its offset in bytes.
+ *
+ *     0 serverid | 8 protocolVersion | 12 configVersion
+ */
 export type LearnerIdentity = {
   readonly serverId: ServerId
   readonly protocolVersion: number

@@ -17,10 +17,6 @@ import {
   violated,
 } from "./quorum-packet.ts"
 
-// Finds the end of a packet. The end follows from the length of the data, the number of credentials, and the lengths of their strings.
-// While a packet is incomplete, its `Extent` stores the end of the next field to read, so that no length is read twice. Invalid lengths are
-// refused before memory is allocated for them.
-
 /** The sender of packets, and their size limits. */
 export type PacketSource = PacketLimits & { readonly from: PacketSender }
 
@@ -46,6 +42,10 @@ export const extentOf = (): Extent => ({ known: false, end: lengthBytes, field: 
 /**
  * Extends the extent as far as the available bytes allow. `bytes` begins with the first byte of the packet, and can also contain later
  * packets. Returns the first violation.
+ *
+ * The end of a packet follows from the length of the data, the number of credentials, and the lengths of their strings. While a packet is
+ * incomplete, its `Extent` stores the end of the next field to read, so that no length is read twice. Invalid lengths are refused before
+ * memory is allocated for them.
  */
 export const growExtent = (extent: Extent, bytes: Uint8Array, { from, dataBytesMax, authinfoBytesMax }: PacketSource): Violated | null => {
   while (!extent.known && bytes.length >= extent.end) {
@@ -100,8 +100,6 @@ export const growExtent = (extent: Extent, bytes: Uint8Array, { from, dataBytesM
   }
   return null
 }
-
-// Reads a packet whose end is known.
 
 const readCredential = (reader: Reader): Credential => ({ scheme: readPresentText(reader, "scheme"), id: readPresentText(reader, "id") })
 

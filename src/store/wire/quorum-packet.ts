@@ -125,10 +125,12 @@ export const encodeRawPacket = ({ data, ...packet }: RawPacket): Uint8Array => {
   return written(writer)
 }
 
-// Violations of the quorum port protocol. A packet does not begin with its length, so the beginning of the next packet is unknown after an
-// invalid packet. The first violation therefore closes the connection.
-
-/** The kinds of violations. Each is one word, so that violations can be counted by kind. */
+/**
+ * The kinds of violations. Each is one word, so that violations can be counted by kind.
+ *
+ * A packet does not begin with its length, so the beginning of the next packet is unknown after an invalid packet. The first violation
+ * therefore closes the connection.
+ */
 export const packetViolations = [
   /** The packet type does not exist. */
   "packet-type",

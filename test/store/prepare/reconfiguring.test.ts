@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest"
 import type { PrepareSettings, ReconfigRequest } from "../../../src/store/prepare/draft.ts"
 import { errorCode } from "../../../src/store/request/error-code.ts"
-import { stateAt } from "../../../src/store/tree/reading.ts"
+import { stateAt } from "../../../src/store/tree/node-state.ts"
 import { leaderWith } from "./leader.ts"
 
 const request: ReconfigRequest = { _tag: "reconfig", joiningServers: null, leavingServers: "3", newMembers: null, curConfigId: -1n }

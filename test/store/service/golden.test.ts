@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
 import type { Identity } from "../../../src/store/prepare/access.ts"
-import { passwordOf } from "../../../src/store/service/connecting.ts"
+import { passwordOf } from "../../../src/store/service/password.ts"
 import { alone, type Talk } from "./alone.ts"
 
 type Frame = { readonly dir: "C>S" | "S>C"; readonly len: number; readonly hex: string; readonly note: string }

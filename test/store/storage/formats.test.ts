@@ -7,6 +7,7 @@ import { append, appendAll, flush, type LogSettings, logWriter, paddedSize, roll
 import { scanLog } from "../../../src/store/storage/log-scan.ts"
 import { readEpoch, readMyId } from "../../../src/store/storage/number-file.ts"
 import { treeReplica } from "../../../src/store/storage/replica.ts"
+import { decompressBlock } from "../../../src/store/storage/snappy.ts"
 import {
   readSnapshotFrom,
   type SnapshotDefect,
@@ -16,7 +17,7 @@ import {
   snapshotHeaderBytes,
   SummedInput,
 } from "../../../src/store/storage/snapshot-frame.ts"
-import { decompressBlock, reachOf, readSeals, readSnapshotFile } from "../../../src/store/storage/snapshot-file.ts"
+import { reachOf, readSeals, readSnapshotFile } from "../../../src/store/storage/snapshot-file.ts"
 import { decodeTxn, encodeTxn } from "../../../src/store/tree/txn-codec.ts"
 import { readWith } from "../../../src/store/wire/input.ts"
 import { filesIn, gunzip, recordedFile, recordings } from "./recorded-directories.ts"

@@ -1,7 +1,8 @@
 /** Positions in logs of more than 4 GiB are exact. The tests begin to read at such a position, so that no large file is necessary. */
 import { expect, it } from "vitest"
+import { entriesAfter } from "../../../src/store/storage/after-damage.ts"
 import { durableMark, durableMarkAt, entryFrameBytes, headerBytes } from "../../../src/store/storage/log-entry.ts"
-import { entriesAfter, type LogEnd, scanEntries } from "../../../src/store/storage/log-scan.ts"
+import { type LogEnd, scanEntries } from "../../../src/store/storage/log-scan.ts"
 import { type Input, inputFrom, type Reading, readWith } from "../../../src/store/wire/input.ts"
 import { contentOf, logs, logWith } from "../../../properties/audit/files.ts"
 import { filesIn } from "./recorded-directories.ts"

@@ -2,7 +2,7 @@
 import fc from "fast-check"
 import { expect, it } from "vitest"
 import { logsIn } from "../../../src/store/storage/directory.ts"
-import { firstOf, LoggedTxns } from "../../../src/store/storage/log-order.ts"
+import { firstOf, LoggedTxns } from "../../../src/store/storage/logged-txns.ts"
 
 const [log] = logsIn(["log.1"])
 if (log === undefined) throw new Error("log.1 is a log")

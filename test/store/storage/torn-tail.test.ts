@@ -1,7 +1,18 @@
 /** Comparisons with zeros, and the distinction of interrupted writes from damage. */
 import fc from "fast-check"
 import { expect, it } from "vitest"
-import { isTorn, isZero, sectorBytes } from "../../../src/store/storage/log-scan.ts"
+import { isTorn, isZero, lastUsed, sectorBytes } from "../../../src/store/storage/torn-tail.ts"
+
+it("lastUsed finds the last byte that is not zero, also next to the border between two steps of its search", () => {
+  const stepBytes = 4096
+  for (const length of [stepBytes, stepBytes + 1, 3 * stepBytes, 3 * stepBytes + 7])
+    for (const at of [-1, 0, 1, ...[0, 1, 2].flatMap((steps) => [-2, -1, 0].map((beside) => length - steps * stepBytes + beside))]) {
+      if (at < -1 || at >= length) continue
+      const bytes = new Uint8Array(length)
+      if (at >= 0) bytes[0] = bytes[at] = 1
+      expect(lastUsed(bytes)).toBe(at)
+    }
+})
 
 it("isZero finds a byte that is not zero at every position, for every alignment of the range", () => {
   const offsets = fc.nat({ max: 40 })

@@ -1,6 +1,6 @@
 /** Decodes trees in snapshots. */
 import type { Zxid } from "../../../src/base/zxid.ts"
-import { readTree } from "../../../src/store/tree/snapshot.ts"
+import { readTree } from "../../../src/store/tree/snapshot-reading.ts"
 import type { Tree } from "../../../src/store/tree/tree.ts"
 import { readBytes } from "../../../src/store/wire/input.ts"
 

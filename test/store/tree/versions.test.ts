@@ -2,10 +2,11 @@
 import { describe, expect, it } from "vitest"
 import { openAcl, readOnlyAcl } from "../../../src/store/tree/acl.ts"
 import { applyBytes } from "../../../src/store/tree/apply.ts"
-import { versionsOf, znodeAt } from "../../../src/store/tree/content.ts"
+import { znodeAt } from "../../../src/store/tree/content.ts"
 import { emptyTree } from "../../../src/store/tree/tree.ts"
 import { encodeTxn } from "../../../src/store/tree/txn-codec.ts"
 import type { SubTxn, Txn } from "../../../src/store/tree/txn.ts"
+import { versionsOf } from "../../../src/store/tree/versions.ts"
 
 const creates = (path: string, ephemeral = false): Extract<SubTxn, { readonly _tag: "create" | "create2" }> => ({
   _tag: "create",

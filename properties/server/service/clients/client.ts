@@ -4,7 +4,7 @@
  */
 import type { ClientSizes } from "../../../../src/base/sizes.ts"
 import * as Zxid from "../../../../src/base/zxid.ts"
-import { setWatchesOf } from "../../../../src/client/protocol/watches.ts"
+import { setWatchesOf } from "../../../../src/client/protocol/watch-registrations.ts"
 import { readConnectResponse } from "../../../../src/store/request/connect.ts"
 import { errorCode } from "../../../../src/store/request/error-code.ts"
 import { readReply, readReplyHeader, readWatchEvent } from "../../../../src/store/request/reply.ts"

@@ -1,6 +1,7 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { firstSessionId, isAllocatedBy, sessionIdAfter, sessionRegistryOf } from "../../../../src/store/service/session-registry.ts"
+import { firstSessionId, isAllocatedBy, sessionIdAfter } from "../../../../src/store/service/session-id.ts"
+import { sessionRegistryOf } from "../../../../src/store/service/session-registry.ts"
 import { errorCode } from "../../../../src/store/request/error-code.ts"
 import { kind, kindOf } from "../../../../src/store/tree/owner.ts"
 import { settings } from "../alone.ts"

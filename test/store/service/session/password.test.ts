@@ -1,7 +1,7 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { readConnectResponse } from "../../../../src/store/request/connect.ts"
-import { isPassword, passwordOf } from "../../../../src/store/service/connecting.ts"
+import { isPassword, passwordOf } from "../../../../src/store/service/password.ts"
 import { isMalformed, readerOf } from "../../../../src/store/wire/jute.ts"
 import { clientStreams } from "../../request/client-streams.ts"
 
