@@ -1,9 +1,9 @@
 /** Assembles one history from the logs of several servers: copies each transaction from a server that has it. */
 import * as Zxid from "../base/zxid.ts"
+import { entriesAfter } from "../store/storage/after-damage.ts"
 import { fileInput, type FileReading, type LogName, logsIn, Unreadable } from "../store/storage/directory.ts"
 import { inLog } from "../store/storage/file-step.ts"
 import { adjacent, entryFrameBytes, isNextInEpoch, zxidOf } from "../store/storage/log-entry.ts"
-import { entriesAfter } from "../store/storage/log-scan.ts"
 import { recoveryRules } from "../store/storage/recovery-rules.ts"
 import { replay } from "../store/storage/replay.ts"
 import { type Replica } from "../store/storage/replica.ts"
