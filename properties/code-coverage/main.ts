@@ -4,7 +4,6 @@ import { runSeedOf } from "../campaign/run-seed.ts"
 import { integer, jsonFlag, runCommand, say, UsageError } from "../options.ts"
 import { progressOn } from "../report/progress.ts"
 import { count } from "../report/table.ts"
-import { withVariables } from "../server/system/constants.ts"
 import { replayOf } from "../server/finding.ts"
 import { conditionsOf, type CampaignName } from "../server/campaigns.ts"
 import { simulationThreads } from "../server/loading/threads.ts"
@@ -31,11 +30,9 @@ export type ModuleCoverage = {
 
 const coverageOf = (module: string, counted: readonly Counted[]): ModuleCoverage => {
   const url = new URL(module, root)
-  // The simulation adds a function that sets each constant, in the line of this constant.
-  const text = withVariables(module.slice("src/".length), readFileSync(url, "utf8"))
-  const isAdded = ({ offset }: Counted): boolean => /^\(value\) => \{ \w+ = value \}\]/.test(text.slice(offset, offset + 100))
+  const text = readFileSync(url, "utf8")
   const functions = counted
-    .filter((one) => one.url === url.href && one.reach !== "while loading" && !isAdded(one))
+    .filter((one) => one.url === url.href && one.reach !== "while loading")
     .toSorted((one, other) => one.offset - other.offset)
     .map(({ name, offset, reach }) => ({ name, line: text.slice(0, offset).split("\n").length, reach }))
   return { module, functions }

@@ -3,11 +3,18 @@
  * others.
  */
 const systemLibrary = "belongs to the system's GSS-API, which the simulation replaces; test/kerberos uses it with a real KDC"
+const ofNode = "has the service of Node.js, which the layer of the simulation replaces"
 
 /** The reasons, by module. */
 export const notSimulated: Readonly<Record<string, string>> = {
   "src/client/effect.ts": "only wraps the functions of the client, which the simulation calls directly",
   "src/server/administration/environment.ts": "reports on the real process, so a repeated run would differ",
+  "src/server/administration/vm-metrics.ts": "reports on the real process, so a repeated run would differ",
+  "src/platform/clock.ts": ofNode,
+  "src/platform/files.ts": ofNode,
+  "src/platform/machine.ts": ofNode,
+  "src/platform/network.ts": ofNode,
+  "src/platform/randomness.ts": ofNode,
   "src/platform/bind-failure.ts": "only words an error; each simulated server has a machine of its own, on which its ports are free",
   "src/server/config/client-address.ts": "belongs to commands such as status, and not to the server process",
   "src/server/config/keys.ts": "handles unknown keys and Java properties once at the start, where no fault has an effect",

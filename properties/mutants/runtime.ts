@@ -11,17 +11,17 @@ const withShortages = { conditions: ["shortages"] } as const
 export const runtimeMutants: SourceMutants = {
   EpochsUnsynced: mutant("epoch files and snapshots are not synced")`
 server/disk/file-steps.ts
--        return datasync(handle)
-+        if (step.file.name.startsWith("log.")) return datasync(handle)
+-        return datasync(files, handle)
++        if (step.file.name.startsWith("log.")) return datasync(files, handle)
 +        return undefined`,
   FoldersUnsynced: mutant("folders are not synced, so names of new files can be lost")`
 server/disk/file-steps.ts
--return syncFolder(folders[step.folder])
+-return syncFolder(folders[step.folder], files)
 +return undefined`,
   LogUnsynced: mutant("a server does not wait until the sync of a file has completed")`
 server/disk/file-steps.ts
--        return datasync(handle)
-+        void datasync(handle).catch(() => undefined)
+-        return datasync(files, handle)
++        void datasync(files, handle).catch(() => undefined)
 +        return undefined`,
   MainThreadUnsynced: mutant("a server with little to do does not sync its log", { conditions: ["amounts"] })`
 server/disk/database.ts
@@ -219,8 +219,8 @@ protocol/machine/steps.ts
 +  step.outputs.push({ _tag: "StopServing" }, { _tag: "Disconnect", wasEstablished: isEstablished(before) })`,
   WriteBlocks: mutant("the main thread writes to the log", { conditions: ["hangs"] })`
 server/disk/file-steps.ts
--written += await writeAt(handle, bytes, written, left, offset + written)
-+written += process.getBuiltinModule("node:fs").writeSync(handle.fd, bytes, written, left, offset + written)`,
+-written += await writeAt(files, handle, bytes, written, left, offset + written)
++written += files.fs.writeSync(handle.fd, bytes, written, left, offset + written)`,
   StopAwaitsFrozen: mutant("a stopped leader waits for a follower that makes no progress", { conditions: ["outages"] })`
 protocol/machine/stalls.ts
 -stall !== undefined && stall.ms >= limitMs

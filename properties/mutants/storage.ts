@@ -11,7 +11,7 @@ store/storage/log-writer.ts
 +      ...(writer.open === undefined ? [datasync(file)] : []),`,
   NoDirectorySync: mutant("folders are not synced, so names of new files can be lost", { isInApache: true })`
 server/disk/file-steps.ts
--return syncFolder(folders[step.folder])
+-return syncFolder(folders[step.folder], files)
 +return undefined`,
   EpochInPlace: mutant("an epoch file is overwritten in place")`
 store/storage/number-file.ts
@@ -113,8 +113,8 @@ store/storage/log-record.ts
 +(first === undefined ? durably : (steps: readonly FileStep[]) => steps)(renewRecord(recordsIn(names).map(recordName), first && recordName(first)))`,
   RecordBeforeLog: mutant("a log is recorded before it has a durable transaction")`
 server/disk/database.ts
--    const begunAtMs = performance.now()
-+    const begunAtMs = performance.now()
+-    const begunAtMs = clock.now()
++    const begunAtMs = clock.now()
 +    if (writer.open === undefined) await record((present) => recordLog(present, txns[0]?.zxid))`,
   RecordKeptByTruncation: mutant("a truncation removes the recorded log without lowering the record")`
 store/storage/truncation.ts

@@ -1,12 +1,8 @@
 /** An ensemble of simulated servers. It has the same interface as an ensemble of real server processes (`properties/rounds/ensemble.ts`). */
 import { mkdirSync, writeFileSync } from "node:fs"
 import * as Cause from "effect/Cause"
-import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
-import * as FileSystem from "effect/FileSystem"
-import { usualSizes } from "../../src/base/sizes.ts"
 import { type ServerOptions, startServer } from "../../src/cli/zk-server/start.ts"
-import { Sizes } from "../../src/server/sizes.ts"
 import { type Ensemble, type EnsembleOptions, type Member, noFaults, type Proxy, type ServerProcess } from "../rounds/ensemble.ts"
 import { traceFileIn } from "./checks/core-steps.ts"
 import { lastStep, tlsLines, writeStores } from "./faults/tls-steps.ts"
@@ -18,6 +14,8 @@ import { logFileLine, logFileLines, loginLine, loginLines, logins, usualLimits }
 import type { Shape } from "./shape.ts"
 import { type Troubles, troublesOf } from "./troubles.ts"
 import type { Machine, SimulatedProcess, World } from "./system/world.ts"
+import type { System } from "../../src/server/system/system.ts"
+import { runSimulated } from "./system/layer.ts"
 
 /** The process of a simulated server, with functions that only simulations need. */
 export type SimulatedServer = ServerProcess & {
@@ -114,14 +112,11 @@ const commonSettings = [...usualLimits, "maxClientCnxns=0", "admin.enableServer=
  */
 const startProgram = (
   options: ServerOptions,
-  sizes: typeof Sizes.Service,
+  system: System,
   out: (text: string) => void,
   ended: (code: number | string) => void,
 ): (() => void) => {
-  const server = startServer(options, { out, err: out }, {})
-  const fiber = Effect.runFork(
-    server.pipe(Effect.provideService(FileSystem.FileSystem, FileSystem.makeNoop({})), Effect.provideService(Sizes, sizes)),
-  )
+  const fiber = runSimulated(startServer(options, { out, err: out }, {}), system)
   fiber.addObserver((exit) => ended(Exit.isSuccess(exit) ? exit.value : Cause.hasInterruptsOnly(exit.cause) ? 0 : Cause.pretty(exit.cause)))
   return () => fiber.interruptUnsafe()
 }
@@ -129,9 +124,9 @@ const startProgram = (
 /** Creates the process of a server without starting it. */
 const serverProcessOf = (
   { world, tree }: Simulation,
+  system: System,
   machine: Machine,
   config: string,
-  sizes: typeof Sizes.Service,
   onStart: () => void,
   onLine: (line: string) => void,
   onUnexpectedEnd: (code: number | string) => void,
@@ -190,7 +185,7 @@ const serverProcessOf = (
       const own = world.spawn(machine, () => {
         stop = startProgram(
           { config, trace: null, traceZab: traceFileIn(world) },
-          sizes,
+          system,
           (text) => {
             isLoaded = true
             for (const line of text.split("\n")) if (line !== "") onLine(line)
@@ -203,6 +198,7 @@ const serverProcessOf = (
           },
         )
       })
+      own.isServer = true
       own.atLastCall = () => over("SIGKILL")
       process = own
     },
@@ -238,15 +234,17 @@ const serverProcessOf = (
 }
 
 export type SimulatedOptions = EnsembleOptions & { readonly [name in "membersAtFirst" | "tls" | "hasLogDir"]?: Shape[name] | undefined } & {
+  /** The services of the servers. */
+  readonly system: System
   /** Lines for zoo.cfg. */
   readonly settings: readonly string[]
-  readonly sizes?: typeof Sizes.Service
 }
 
 /** Prepares an ensemble without starting it. Must be called by the process of the clients. */
 export const openSimulated = (
   simulation: Simulation,
   {
+    system,
     participants,
     observers,
     skipsFlushes,
@@ -256,7 +254,6 @@ export const openSimulated = (
     membersAtFirst = Number.POSITIVE_INFINITY,
     tls,
     hasLogDir = false,
-    sizes = usualSizes,
   }: SimulatedOptions,
 ): SimulatedEnsemble => {
   const { world, tree, network } = simulation
@@ -295,9 +292,9 @@ export const openSimulated = (
     tree.diskOf(machine.host).skipsSyncs = skipsFlushes
     const process = serverProcessOf(
       simulation,
+      system,
       machine,
       `${folder}/zoo.cfg`,
-      sizes,
       () => {
         for (const { started } of listeners) started?.(member)
       },

@@ -9,7 +9,7 @@ import { Random } from "../../src/base/random.ts"
 import { apacheAcknowledgements } from "./faults/acknowledgements.ts"
 import { administrationLines, operatorOf } from "./faults/administration.ts"
 import { claimsOf } from "./checks/claims.ts"
-import { clientSizesOf, setConstants, sizesOf } from "./system/constants.ts"
+import { clientSizesOf, serverSizesOf, setSocketBytes } from "./system/constants.ts"
 import { compareWithCore } from "./checks/core-steps.ts"
 import { credentialsOf } from "./faults/credentials.ts"
 import {
@@ -51,6 +51,7 @@ import { timeLimitsOf } from "./settings.ts"
 import { flipName, shapeOf } from "./shape.ts"
 import { shortagesOf } from "./faults/shortages.ts"
 import { type SimulatedProcess, worldOf } from "./system/world.ts"
+import { simulatedSystem } from "./system/services.ts"
 
 /** A run, and a counter that increases while the run continues. The memory of the counter is shared between threads. */
 export type PlayedRun = { readonly plan: Plan; readonly signs: Int32Array }
@@ -121,8 +122,8 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     hasLogDir = false,
     ...shape
   } = shapeOf(plan)
-  setConstants(constants)
-  const [sizes, clientSizes] = [sizesOf(constants, firstCounter), clientSizesOf(constants)]
+  setSocketBytes(constants)
+  const clientSizes = clientSizesOf(constants)
   const transport = (): Transport => nodeTransport(undefined, { sizes: clientSizes })
   let broken: { readonly error: unknown } | undefined
   failed = (thrower, error) => {
@@ -200,7 +201,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     read: claims.read,
     latencyMsOf: (link) => (slowLinks && isBetweenServers(link) ? latencies.skewed(0, latencyMaxMs) : 0),
   })
-  enterWorld(world, tree, network)
+  const scene = enterWorld(world, tree, network)
   const simulation = { world, tree, network }
   const kinds =
     shape.reconfigures && !hasLosses ? [...changingKinds, ...faultKinds.filter((kind) => !changingKinds.includes(kind))] : faultKinds
@@ -221,6 +222,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
   const kerberos = hasKerberos
     ? kerberosOf(simulation, { random: new Random(seed * 10_000 + 9150), servesAlways, hasTls: tls !== undefined })
     : undefined
+  const system = simulatedSystem(scene, serverSizesOf(constants, firstCounter), kerberos?.gss)
   const checkServers = async (): Promise<readonly string[]> => {
     if (ensemble === undefined) return []
     const problems = checkedLimits === undefined ? [] : await checkLimits(world, ensemble.members, checkedLimits)
@@ -260,7 +262,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
       skipsFlushes: skipsSyncs,
       open: async (options) => {
         const settings = [...shape.settings, ...(hasOperator ? administrationLines : []), `tickTime=${tickTimeMs}`]
-        ensemble = openSimulated(simulation, { ...options, settings, membersAtFirst: shape.membersAtFirst, tls, hasLogDir, sizes })
+        ensemble = openSimulated(simulation, { ...options, system, settings, membersAtFirst: shape.membersAtFirst, tls, hasLogDir })
         repairs = repairsOf(tree, ensemble, {
           keepsQuorum: !hasShortages && standalone === undefined && (hasLosses || !shape.reconfigures),
           removesFiles: standalone === "shrunk",

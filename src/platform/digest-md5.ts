@@ -2,7 +2,8 @@
  * SASL DIGEST-MD5. The client proves that it knows a password, but does not send the password. The messages equal those of Java. (RFC 2831.
  * Java: com.sun.security.sasl.digest. Apache: SaslServerCallbackHandler, SecurityUtils.createSaslClient.)
  */
-import { createHash, randomBytes, timingSafeEqual } from "node:crypto"
+import { createHash, timingSafeEqual } from "node:crypto"
+import { nodeRandomness } from "./randomness.ts"
 
 /** The names of the service for which a password counts. */
 export type Realm = { readonly realm: string; readonly uri: string }
@@ -58,7 +59,7 @@ export const challengeOf = (nonce: string, { realm }: Realm = realms.clients): U
   bytesOf(`realm="${realm}",nonce="${nonce}",charset=utf-8,algorithm=md5-sess`)
 
 /** Creates a random nonce. */
-export const newNonce = (): string => randomBytes(30).toString("base64")
+export const newNonce = (randomness = nodeRandomness): string => randomness.bytes(30).toString("base64")
 
 /** The values that a response proves: those of the challenge, of the client, and the user with the password. */
 type Proven = {
@@ -121,13 +122,14 @@ export const respondTo = (
   user: string,
   password: string,
   { realm, uri: digestUri }: Realm = realms.clients,
+  randomness = nodeRandomness,
 ): ClientResponse | string => {
   const directives = directivesOf(Buffer.from(challenge).toString("latin1"))
   const nonce = directives?.get("nonce")
   if (directives === undefined || nonce === undefined || directives.get("algorithm") !== "md5-sess")
     return "the server does not offer DIGEST-MD5"
   if (directives.get("realm") !== realm) return `the server has the realm ${JSON.stringify(directives.get("realm"))} instead of ${realm}`
-  const cnonce = newNonce()
+  const cnonce = newNonce(randomness)
   const proofOf = proofsOf({ realm, user, password, nonce, cnonce, uri: digestUri })
   const username = quoted(Buffer.from(user).toString("latin1"))
   const response = `charset=utf-8,username=${username},realm="${realm}",nonce=${quoted(nonce)},nc=00000001,cnonce="${cnonce}",digest-uri="${digestUri}",maxbuf=65536,response=${proofOf("AUTHENTICATE").toString()},qop=auth`

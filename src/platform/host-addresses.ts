@@ -21,12 +21,10 @@ export const findAddresses = (
   })
 }
 
-// Formats client addresses as ZooKeeper does. (Java: Inet4Address.getHostAddress, Inet6Address.getHostAddress.)
-
 /** The address of a client. */
 export type Remote = { readonly address: string; readonly port: number }
 
-/** Formats an IP address like Java: all eight groups of an IPv6 address, and an IPv4 address without the prefix `::ffff:`. */
+/** Formats an IP address like Java: all eight groups of an IPv6 address, and an IPv4 address without the prefix `::ffff:`. (Java: getHostAddress.) */
 export const formatIp = (given: string): string => {
   const address = given.replace(/^::ffff:(?=\d+\.)/i, "")
   if (!address.includes(":")) return address

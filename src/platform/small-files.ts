@@ -1,6 +1,5 @@
 /** Reads configuration files, and converts system errors to readable reasons. */
-import { closeSync, openSync, readSync } from "node:fs"
-import { open } from "node:fs/promises"
+import { type Files, nodeFiles } from "./files.ts"
 
 /** The maximum size of a configuration file, in bytes. A larger file must be something else, such as a log or a device. */
 const textBytesMax = 1_048_576
@@ -22,24 +21,30 @@ const unreadable = (error: unknown): Unreadable => {
 
 const tooLong = (bytesMax: number): Unreadable => ({ wrong: `is longer than ${bytesMax} bytes`, isAbsent: false })
 
-const pieceBytes = 65_536
+/** The usual size of the pieces in which a file is read. */
+export const filePieceBytes = 65_536
+
+/** The part of a server's system that reads files. */
+type FileAccess = { readonly files: Files; readonly sizes: { readonly filePieceBytes: number } }
+
+const nodeAccess: FileAccess = { files: nodeFiles, sizes: { filePieceBytes } }
 
 /** Reads a file up to a size limit, or returns the reason why it cannot be read. A running server must use `readBytesLater`. */
-export const readBytes = (path: string, bytesMax = textBytesMax): Buffer<ArrayBuffer> | Unreadable => {
+export const readBytes = (path: string, { files, sizes } = nodeAccess, bytesMax = textBytesMax): Buffer<ArrayBuffer> | Unreadable => {
   try {
-    const file = openSync(path, "r")
+    const file = files.fs.openSync(path, "r")
     try {
       const pieces: Buffer[] = []
       for (let length = 0; length <= bytesMax;) {
-        const piece = Buffer.allocUnsafe(pieceBytes)
-        const read = readSync(file, piece)
+        const piece = Buffer.allocUnsafe(sizes.filePieceBytes)
+        const read = files.fs.readSync(file, piece)
         if (read === 0) return Buffer.concat(pieces)
         pieces.push(piece.subarray(0, read))
         length += read
       }
       return tooLong(bytesMax)
     } finally {
-      closeSync(file)
+      files.fs.closeSync(file)
     }
   } catch (error) {
     return unreadable(error)
@@ -47,14 +52,18 @@ export const readBytes = (path: string, bytesMax = textBytesMax): Buffer<ArrayBu
 }
 
 /** Like `readBytes`, but does not block the main thread if the volume hangs. */
-export const readBytesLater = async (path: string, bytesMax = textBytesMax): Promise<Buffer<ArrayBuffer> | Unreadable> => {
+export const readBytesLater = async (
+  path: string,
+  { files, sizes } = nodeAccess,
+  bytesMax = textBytesMax,
+): Promise<Buffer<ArrayBuffer> | Unreadable> => {
   try {
-    const file = await open(path, "r")
+    const file = await files.promises.open(path, "r")
     try {
       const pieces: Buffer[] = []
       for (let length = 0; length <= bytesMax;) {
-        const piece = Buffer.allocUnsafe(pieceBytes)
-        const { bytesRead } = await file.read(piece, 0, pieceBytes, null)
+        const piece = Buffer.allocUnsafe(sizes.filePieceBytes)
+        const { bytesRead } = await file.read(piece, 0, sizes.filePieceBytes, null)
         if (bytesRead === 0) return Buffer.concat(pieces)
         pieces.push(piece.subarray(0, bytesRead))
         length += bytesRead
@@ -92,11 +101,16 @@ export const textOf = (bytes: Buffer): string => {
   }
 }
 
-/** Reads a file whose path is in the configuration. */
-export const readNamed: ReadFile = (path) => {
-  const found = readBytes(path)
-  return "wrong" in found ? found : textOf(found)
-}
-
 /** Returns the text of a file, or the reason why it cannot be read. */
 export type ReadFile = (path: string) => string | { readonly wrong: string }
+
+/** Creates the function that reads the files whose paths are in the configuration. */
+export const textReaderOf =
+  (access: FileAccess): ReadFile =>
+  (path) => {
+    const found = readBytes(path, access)
+    return "wrong" in found ? found : textOf(found)
+  }
+
+/** Reads a text file with Node.js. */
+export const readNamed: ReadFile = textReaderOf(nodeAccess)

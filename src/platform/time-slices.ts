@@ -9,7 +9,7 @@
  * only to reset the used time.
  */
 
-import { readClock as read } from "./clock.ts"
+import { type Clock, nodeClock } from "./clock.ts"
 
 /** The work of one connection. */
 export type Job = {
@@ -43,6 +43,8 @@ export type TimeSlices = {
 }
 
 export type TimeSlicesOptions = {
+  /** The source of `readClock` and `nextTurn`. */
+  readonly clock?: Clock
   /** Returns the current time, in ms. */
   readonly readClock?: () => number
   /** The clock for `isOver` and `end`. If the jobs read the clock often, its last reading is precise enough, and costs nothing. */
@@ -73,11 +75,12 @@ export const jobOf = (work: () => boolean, expectedMs = (): number => 0): Job =>
 
 /** Creates the scheduler of one process or port. */
 export const timeSlicesOf = ({
-  readClock = read,
+  clock = nodeClock,
+  readClock = clock.read,
   lastReading = readClock,
   sliceMs = 1,
   turnMs = 10,
-  nextTurn = setImmediate,
+  nextTurn = clock.setImmediate,
 }: TimeSlicesOptions = {}): TimeSlices => {
   /** The waiting jobs by descending rank. The last one runs next. */
   const waiting: Job[] = []

@@ -1,8 +1,6 @@
 /** Runs the service for clients (src/store/service): derives its settings from the configuration, and gives it clocks and a timer. */
-import { userInfo } from "node:os"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
-import type { Sizes } from "../base/sizes.ts"
 import type { AccessSettings } from "../store/prepare/access.ts"
 import { errorCode } from "../store/request/error-code.ts"
 import { type Audit, auditLine } from "../store/service/auditing.ts"
@@ -13,26 +11,19 @@ import * as Row from "../store/tree/row.ts"
 import { dataView, type Tree } from "../store/tree/tree.ts"
 import { defaultLimits } from "../store/wire/quorum-packet.ts"
 import type { Clocks } from "./administration/server-stats.ts"
-import { readClock } from "../platform/clock.ts"
+import type { Clock } from "../platform/clock.ts"
 import type { LogSettings } from "./config/log-keys.ts"
 import type { ServiceSettings } from "./config/service-settings.ts"
 import { auditPart, type Log, warnOnce } from "./log/log.ts"
 import { logRefusals, treeLimits } from "./tree-limits.ts"
+import { nodeSystem, type System } from "./system/system.ts"
+import type { Machine } from "../platform/machine.ts"
 
 /** The server id that a standalone server puts into its session ids. */
-const standaloneId = 1
+export const standaloneId = 1
 
-/** The time at which this process started, on the machine's monotonic clock, in ms. */
-const beganMs = Number(process.hrtime.bigint()) / 1e6 - performance.now()
-
-export const clocks: Clocks = { wallMs: Date.now, elapsedMs: () => Math.floor(beganMs + readClock()) }
-
-/**
- * Limit for unanswered requests, in bytes. Above it, the server stops reading from the clients that send more. A higher limit would not
- * increase throughput. Besides, the outstanding requests of all servers must fit into the leader's send queue for each learner
- * (`queueBytesMax` of the quorum port).
- */
-const outstandingBytesMax = 2 ** 24
+/** The clocks of the service and of the statistics. */
+export const clocksOf = ({ wallMs, originMs, read }: Clock): Clocks => ({ wallMs, elapsedMs: () => Math.floor(originMs + read()) })
 
 /**
  * Limit for the length of one answer, in bytes. It equals `behindBytesMax` of the client port, the limit for the unsent answers to all slow
@@ -92,6 +83,7 @@ export const serviceSettingsOf = (
   reconfigure: Settings["prepare"]["reconfigure"],
   log: Log,
   serverId = standaloneId,
+  { clock, machine, sizes }: System = nodeSystem,
 ): Settings => {
   const { sessions, requests, authentication, containers, clientPort } = settings
   return {
@@ -104,7 +96,7 @@ export const serviceSettingsOf = (
     outstandingMax: requests.outstandingMax,
     requiredSchemes: authentication.requiredSchemes,
     lengthMax: 2 * clientPort.frameBytesMax,
-    outstandingBytesMax,
+    outstandingBytesMax: sizes.outstandingBytesMax,
     answerBytesMax,
     watchBytesMax,
     identityBytesMax,
@@ -120,14 +112,14 @@ export const serviceSettingsOf = (
       closeSessionTxnEnabled: true,
       digestEnabled: true,
       txnBytesMax: 2 * clientPort.frameBytesMax,
-      limits: treeLimits(),
-      refused: logRefusals(log, clocks.elapsedMs),
+      limits: treeLimits(machine),
+      refused: logRefusals(log, clocksOf(clock).elapsedMs),
     },
   }
 }
 
 type ServiceOptions = {
-  readonly sizes?: Sizes
+  readonly system: System
   readonly settings: Settings
   /** The value of the key `leaderServes`. If it is false, the server accepts no clients while it leads. */
   readonly leaderServes: boolean
@@ -151,23 +143,29 @@ export const pauseAwareTick = (tick: () => void, tickTimeMs: number, elapsedMs: 
 }
 
 /** Creates the service, and calls its `tick` regularly until the scope closes. */
-export const openService = ({ settings, sizes, leaderServes, dependencies }: ServiceOptions): Effect.Effect<Service, never, Scope.Scope> =>
+export const openService = ({
+  system: { clock, sizes },
+  settings,
+  leaderServes,
+  dependencies,
+}: ServiceOptions): Effect.Effect<Service, never, Scope.Scope> =>
   Effect.acquireRelease(
     Effect.sync(() => {
-      const service = serviceOf(settings, { ...dependencies, wallClockMs: clocks.wallMs, elapsedMs: clocks.elapsedMs }, sizes)
+      const clocks = clocksOf(clock)
+      const service = serviceOf(settings, { ...dependencies, wallClockMs: clocks.wallMs, elapsedMs: clocks.elapsedMs }, sizes.store)
       const accept: Service["accept"] = (transport) =>
         !leaderServes && service.status.mode() === "leader" ? undefined : service.accept(transport)
       return {
         service: { ...service, accept },
-        ticking: setInterval(pauseAwareTick(service.tick, settings.tickTimeMs, clocks.elapsedMs), settings.tickTimeMs),
+        ticking: clock.setInterval(pauseAwareTick(service.tick, settings.tickTimeMs, clocks.elapsedMs), settings.tickTimeMs),
         // After a pause of this process, the leader's PING may still be unread. So the event loop reads the sockets first.
-        releasing: setInterval(() => setImmediate(service.releaseUnreported), settings.tickTimeMs / 4),
+        releasing: clock.setInterval(() => clock.setImmediate(service.releaseUnreported), settings.tickTimeMs / 4),
       }
     }),
     ({ service, ticking, releasing }) =>
       Effect.sync(() => {
-        clearInterval(ticking)
-        clearInterval(releasing)
+        clock.clearInterval(ticking)
+        clock.clearInterval(releasing)
         service.stop()
       }),
   ).pipe(Effect.map(({ service }) => service))
@@ -182,22 +180,15 @@ export const answerAccepted = Effect.fnUntraced(function* (service: Service, may
     yield* Effect.sleep(answersEveryMs)
 })
 
-// Connects the service with the audit log. (Apache: ZKAuditProvider.)
-
-const serverUser = (): string => {
-  try {
-    return userInfo().username
-  } catch {
-    // The system has no name for this user.
-    return String(process.getuid?.() ?? "")
-  }
-}
-
-/** Records the start of the server, and its end when the scope closes. Returns undefined if the audit log is disabled. */
-export const openAuditLog = (settings: LogSettings["audit"], log: Log): Effect.Effect<Audit | undefined, never, Scope.Scope> =>
+/** Records the start of the server, and its end when the scope closes. Returns undefined if the audit log is disabled. (Apache: ZKAuditProvider.) */
+export const openAuditLog = (
+  settings: LogSettings["audit"],
+  log: Log,
+  machine: Machine,
+): Effect.Effect<Audit | undefined, never, Scope.Scope> =>
   Effect.gen(function* () {
     if (settings === null) return undefined
-    const user = serverUser()
+    const user = machine.userName() ?? String(process.getuid?.() ?? "")
     const line: Audit["line"] = (text, isFailure) => log(isFailure ? "ERROR" : "INFO", text, auditPart)
     line(auditLine({ user, operation: "serverStart" }, "success"), false)
     yield* Effect.addFinalizer(() => Effect.sync(() => line(auditLine({ user, operation: "serverStop" }, "invoked"), false)))

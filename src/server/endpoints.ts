@@ -11,12 +11,11 @@ import type { HttpPortError } from "./administration/http-port.ts"
 import { authenticationOf, identitiesOf } from "./client-port/authentication.ts"
 import * as ClientPort from "./client-port/client-port.ts"
 import type { ClientPortError } from "./client-port/client-port.ts"
-import { Sizes } from "./sizes.ts"
 import { clientNamesCheck, nameServiceFor } from "./tls/client-names.ts"
 import { openRenewals } from "./tls/renewal.ts"
 import { revocationCheckOf } from "./tls/revocation.ts"
 import { readTls, type TlsError } from "./tls/security.ts"
-import { readNamed } from "../platform/small-files.ts"
+import { textReaderOf } from "../platform/small-files.ts"
 import type { ServiceSettings } from "./config/service-settings.ts"
 import type { Database } from "./disk/database.ts"
 import { openAutopurge } from "./disk/autopurge.ts"
@@ -26,6 +25,7 @@ import { openScrubbing } from "./disk/scrubbing.ts"
 import { backupsOf } from "./administration/backups.ts"
 import { accessSettingsOf } from "./clients.ts"
 import { type Log, logRejections } from "./log/log.ts"
+import type { System } from "./system/system.ts"
 
 /** A port cannot be opened, or its TLS keys cannot be read. The message is one line that begins with the configuration key. */
 export type EndpointError = ClientPortError | HttpPortError | TlsError
@@ -38,21 +38,21 @@ export type EndpointOptions = {
 }
 
 /** The text of zoo.cfg, which the AdminServer shows; null if the file cannot be read any more. */
-const configurationText = (file: string): string | null => {
-  const found = readNamed(file)
+const configurationText = (file: string, system: System): string | null => {
+  const found = textReaderOf(system)(file)
   return typeof found === "string" ? found : null
 }
 
-const securityOf = Effect.fnUntraced(function* ({ clientPort, tls, authentication }: ServiceSettings, log: Log) {
+const securityOf = Effect.fnUntraced(function* ({ clientPort, tls, authentication }: ServiceSettings, log: Log, system: System) {
   if (clientPort.secure === null && !clientPort.tlsOnPlainPort) return null
-  const renewals = yield* openRenewals(tls, "ssl.", log)
-  const options = yield* readTls(tls)
+  const renewals = yield* openRenewals(tls, "ssl.", log, system)
+  const options = yield* readTls(tls, "ssl.", system)
   return {
     tls: options,
     renewals,
-    checkRevocation: revocationCheckOf(tls, options, renewals),
+    checkRevocation: revocationCheckOf(tls, options, renewals, system),
     settings: tls,
-    checkNames: tls.clientNames === undefined ? null : clientNamesCheck(nameServiceFor(tls.clientNames)),
+    checkNames: tls.clientNames === undefined ? null : clientNamesCheck(nameServiceFor(tls.clientNames, system.network)),
     identify: (certificate) => identitiesOf(certificate, authentication),
   } satisfies ClientPort.Security
 })
@@ -64,6 +64,7 @@ export const openEndpoints = Effect.fnUntraced(function* ({
   database,
   log,
 }: EndpointOptions): Effect.fn.Return<ClientPort.ClientPort, EndpointError, Scope.Scope> {
+  const { system } = given
   const { service: settings, dataDir, dataLogDir, scrubIntervalMs } = given.config.settings
   // Undefined until both client ports are open. A four-letter word can arrive at the first port before the second one is open.
   let counters: ClientPort.ClientPort["counters"] | undefined
@@ -71,13 +72,14 @@ export const openEndpoints = Effect.fnUntraced(function* ({
     ...given,
     service: service.status,
     clientPort: () => counters,
-    disk: { ...database.waits, ...folderMeter(foldersOf(dataDir, dataLogDir), database.waits) },
-    configurationText: configurationText(given.config.file),
+    disk: { ...database.waits, ...folderMeter(foldersOf(dataDir, dataLogDir), database.waits, system.files) },
+    configurationText: configurationText(given.config.file, system),
   }
   const logRefusals = logRejections(log, "client port")
   const port = yield* ClientPort.open({
+    system,
     settings: settings.clientPort,
-    security: yield* securityOf(settings, log),
+    security: yield* securityOf(settings, log, system),
     refused: (address, reason, why) => logRefusals(reason, why, address),
     serving: { accept: service.accept, fourLetterWord: (word, _, rest) => fourLetterWord(word, status, rest) },
   })
@@ -90,7 +92,7 @@ export const openEndpoints = Effect.fnUntraced(function* ({
   if (port.plain !== null) log("INFO", `clients are served${unified} at ${formatAddress(port.plain)}`, "Clients")
   if (port.secure !== null) log("INFO", `clients are served with TLS at ${formatAddress(port.secure)}`, "Clients")
   const backups = backupCommandsOf({
-    backups: backupsOf(database, service, 2 * settings.clientPort.frameBytesMax, yield* Sizes),
+    backups: backupsOf(database, service, 2 * settings.clientPort.frameBytesMax, system.sizes.store),
     settings: settings.administration.http?.backups ?? { snapshot: false, restore: false, intervalMs: 0 },
     tree: () => database.state().tree,
     isServing: () => isServing(status),
@@ -101,7 +103,7 @@ export const openEndpoints = Effect.fnUntraced(function* ({
     elapsedMs: given.stats.clocks.elapsedMs,
   })
   yield* openAdministration(status, log, backups)
-  yield* openAutopurge(settings.purge, database, log)
+  yield* openAutopurge(settings.purge, database, log, system.clock)
   yield* openScrubbing({
     files: database.scrubbed,
     intervalMs: scrubIntervalMs,

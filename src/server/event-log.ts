@@ -8,6 +8,7 @@ import type { EndingReason } from "./quorum-port/connection.ts"
 import type { Connections } from "./quorum-port/connections.ts"
 import { isPowerOfTen, type Log, logRejections, rejectionsText } from "./log/log.ts"
 import type { ZabHostOptions } from "./zab-host.ts"
+import type { Clock } from "../platform/clock.ts"
 
 export type EventLog = {
   /** Logs changes of the server's role with their reasons, its synchronization with a leader, and established epochs. */
@@ -29,7 +30,7 @@ const normalEndings: ReadonlySet<EndingReason> = new Set(["ended", "broken", "si
 const forgottenAfterMs = 600_000
 
 /** Creates the log of a server's events. */
-export const eventLogOf = (log: Log, { settings, own }: Pick<ServerConfig, "settings" | "own">): EventLog => {
+export const eventLogOf = (log: Log, { settings, own }: Pick<ServerConfig, "settings" | "own">, clock: Clock): EventLog => {
   const electionPortRejected = logRejections(log, "election port")
   const quorumPortRejected = logRejections(log, "quorum port")
   /** The number of times that another server has refused this one for a reason, and the last time. The server tries again all the time. */
@@ -60,7 +61,7 @@ export const eventLogOf = (log: Log, { settings, own }: Pick<ServerConfig, "sett
       else if (event._tag === "DialFailed" && event.isMistake === true) {
         const line = `cannot connect to server ${event.peer}: ${event.why}`
         const last = refusals.get(line)
-        const atMs = performance.now()
+        const atMs = clock.now()
         const count = last !== undefined && atMs - last.atMs < forgottenAfterMs ? last.count + 1 : 1
         refusals.set(line, { count, atMs })
         if (isPowerOfTen(count)) log("WARN", line)

@@ -1,5 +1,4 @@
 /** Locks a server's data folders, and opens its database. */
-import { existsSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
@@ -14,7 +13,9 @@ import { fileWaits, type FileWaits, stallText, waitIntervalMs } from "./disk/fil
 import { foldersOf } from "./disk/folders.ts"
 import type { Log } from "./log/log.ts"
 import { ownFolders } from "./ownership.ts"
-import { Sizes } from "./sizes.ts"
+import type { System } from "./system/system.ts"
+import type { Clock } from "../platform/clock.ts"
+import type { Files } from "../platform/files.ts"
 
 /** The server's files cannot be opened, or a disk operation has failed. The message is one line. */
 export class DiskError extends Data.TaggedError("DiskError")<{ readonly message: string }> {}
@@ -26,20 +27,20 @@ export type DiskEvents = Pick<DatabaseOptions, "done" | "repaired" | "alone"> & 
   readonly failed: (error: DiskError) => void
 }
 
-/** Keeps the data folders locked and the database open until the scope closes. `random` returns numbers between 0 and 1. */
+/** Keeps the data folders locked and the database open until the scope closes. */
 export const openFiles = (
   settings: ServerSettings,
-  random: () => number,
+  system: System,
   stats: ServerStats,
   log: Log,
   events: DiskEvents,
 ): Effect.Effect<Database, DiskError, Scope.Scope> => {
   const { dataDir, dataLogDir } = settings
   const lost = (message: string): void => events.failed(new DiskError({ message }))
-  return ownFolders(foldersOf(dataDir, dataLogDir), log, lost).pipe(
+  return ownFolders(foldersOf(dataDir, dataLogDir), log, lost, system).pipe(
     Effect.mapError(({ cause }) => new DiskError({ message: filesMessage(dataDir, cause) })),
-    Effect.andThen(watchDisk(log)),
-    Effect.flatMap((waits) => Sizes.use((sizes) => openLocked(settings, sizes, random, stats, log, waits, events))),
+    Effect.andThen(watchDisk(log, system.clock)),
+    Effect.flatMap((waits) => openLocked(settings, system, stats, log, waits, events)),
   )
 }
 
@@ -47,7 +48,7 @@ export const openFiles = (
 const repeatMs = 60_000
 
 /** Ages the file operations until the scope closes, and logs the beginning and the end of each stall. */
-const watchDisk = Effect.fnUntraced(function* (log: Log): Effect.fn.Return<FileWaits, never, Scope.Scope> {
+const watchDisk = Effect.fnUntraced(function* (log: Log, clock: Clock): Effect.fn.Return<FileWaits, never, Scope.Scope> {
   const waits = fileWaits()
   let stalledMs = 0
   const tick = (): void => {
@@ -57,8 +58,8 @@ const watchDisk = Effect.fnUntraced(function* (log: Log): Effect.fn.Return<FileW
     if (stall !== undefined && stalledMs % repeatMs === 0) log("WARN", `${stallText(stall)}; check the disk or its volume`, "Database")
     stalledMs = stall === undefined ? 0 : stalledMs + waitIntervalMs
   }
-  const ticking = setInterval(tick, waitIntervalMs)
-  yield* Effect.addFinalizer(() => Effect.sync(() => clearInterval(ticking)))
+  const ticking = clock.setInterval(tick, waitIntervalMs)
+  yield* Effect.addFinalizer(() => Effect.sync(() => clock.clearInterval(ticking)))
   return waits
 })
 
@@ -66,11 +67,11 @@ const watchDisk = Effect.fnUntraced(function* (log: Log): Effect.fn.Return<FileW
  * Deletes the file `initialize`, which permits a single start without data. The new database must already be on the disk: if a crash left
  * neither the file nor the database, the server could not start again. (Apache: FileTxnSnapLog.restore.)
  */
-const removeInitialize = (dataDir: string, log: Log): void => {
+const removeInitialize = (dataDir: string, log: Log, files: Files): void => {
   const file = join(dataDir, initialize)
-  if (!existsSync(file)) return
+  if (!files.fs.existsSync(file)) return
   try {
-    rmSync(file)
+    files.fs.rmSync(file)
   } catch (error) {
     log("WARN", `${(error as Error).message}; delete this file, because db.autocreate=false has no effect while it exists`, "Database")
   }
@@ -79,8 +80,7 @@ const removeInitialize = (dataDir: string, log: Log): void => {
 /** Opens the database in locked folders. */
 const openLocked = (
   { dataDir, dataLogDir, preallocBytes, snapCount, snapSizeLimitBytes, logSizeLimitBytes, trustsEmpty, autoRepair }: ServerSettings,
-  sizes: typeof Sizes.Service,
-  random: () => number,
+  system: System,
   { opened, flushed, snapshotTaken, clocks }: ServerStats,
   log: Log,
   waits: FileWaits,
@@ -91,17 +91,17 @@ const openLocked = (
       try: async () => {
         const beganMs = clocks.elapsedMs()
         const database = await openDatabase({
+          system,
           folders: foldersOf(dataDir, dataLogDir),
           alone,
           repairs: autoRepair && hasOtherVoters,
           trustsEmpty,
-          sizes,
-          windowSize: sizes.protocol.windowSize,
+          windowSize: system.sizes.store.protocol.windowSize,
           logSettings: { ...defaultLogSettings, preallocBytes },
           // The intervals are random, so that the members do not take snapshots at the same time. (Apache:
           // SyncRequestProcessor.shouldSnapshot.)
           snapshotInterval: () => {
-            const share = (1 + random()) / 2
+            const share = (1 + system.randomness.fraction()) / 2
             return { txns: Math.ceil(snapCount * share), bytes: snapSizeLimitBytes === 0 ? Infinity : snapSizeLimitBytes * share }
           },
           logSizeLimitBytes,
@@ -122,7 +122,7 @@ const openLocked = (
           failed: (why) => failed(new DiskError({ message: `disk operation failed: ${why}` })),
         })
         opened(clocks.elapsedMs() - beganMs)
-        removeInitialize(dataDir, log)
+        removeInitialize(dataDir, log, system.files)
         for (const note of database.notes) log("WARN", note, "Database")
         return database
       },

@@ -1,16 +1,17 @@
 /** Takes an operator's request to hand over. It arrives as a file in dataDir, so that nobody can depose leaders over the network. */
-import { readFile, rm, writeFile } from "node:fs/promises"
 import { join } from "node:path"
 import * as Effect from "effect/Effect"
 import { leads } from "../protocol/machine/roles.ts"
 import type { Input, State } from "../protocol/machine/state.ts"
 import { handOverFile, refusalFile } from "./config/data-folders.ts"
 import type { Log } from "./log/log.ts"
+import type { System } from "./system/system.ts"
 
 /** The pause between two looks for the file, in ms. */
 const lookEveryMs = 1000
 
 export type HandOverOptions = {
+  readonly system: System
   readonly dataDir: string
   /** Undefined before the first step. */
   readonly state: () => State | undefined
@@ -19,19 +20,19 @@ export type HandOverOptions = {
 }
 
 /** Looks for requests while this server leads. Returns the function that carries out `HandOverRefused`. */
-export const openHandOver = Effect.fnUntraced(function* ({ dataDir, state, feed, log }: HandOverOptions) {
+export const openHandOver = Effect.fnUntraced(function* ({ system: { files, clock }, dataDir, state, feed, log }: HandOverOptions) {
   const file = join(dataDir, handOverFile)
   let isLooking = false
 
   const refuse = (why: string): void => {
     log("WARN", `does not hand over: ${why}`)
     // The log has the reason if the disk fails.
-    writeFile(join(dataDir, refusalFile), `${why}\n`).catch(() => undefined)
+    files.promises.writeFile(join(dataDir, refusalFile), `${why}\n`).catch(() => undefined)
   }
 
   const take = async (): Promise<void> => {
-    const text = (await readFile(file, "utf8")).trim()
-    await rm(file)
+    const text = (await files.promises.readFile(file, "utf8")).trim()
+    await files.promises.rm(file)
     if (!/^\d{0,15}$/.test(text)) return refuse(`${file} must contain the id of a server, or nothing`)
     log("INFO", `an operator asks this server to hand over${text === "" ? "" : ` to server ${text}`}`)
     feed({ _tag: "HandOverRequested", to: text === "" ? undefined : Number(text) })
@@ -47,8 +48,8 @@ export const openHandOver = Effect.fnUntraced(function* ({ dataDir, state, feed,
     take().then(done, done)
   }
   yield* Effect.acquireRelease(
-    Effect.sync(() => setInterval(look, lookEveryMs)),
-    (timer) => Effect.sync(() => clearInterval(timer)),
+    Effect.sync(() => clock.setInterval(look, lookEveryMs)),
+    (timer) => Effect.sync(() => clock.clearInterval(timer)),
   )
   return refuse
 })

@@ -9,6 +9,8 @@ import type * as Kerberos from "../platform/kerberos/kerberos.ts"
 import { kerberosCode } from "../platform/kerberos/load.ts"
 import type { PeerLogins } from "./peer-security/peer-security.ts"
 import { type Log, warnOnce } from "./log/log.ts"
+import type { System } from "./system/system.ts"
+import type { Network } from "../platform/network.ts"
 
 /** A keytab or the library for Kerberos cannot be used. The message is one line. */
 export class KerberosError extends Data.TaggedError("KerberosError")<{ readonly message: string }> {}
@@ -34,11 +36,13 @@ export const openAuthentication = Effect.fnUntraced(function* (
   { service: { authentication }, dataDir }: ServerSettings,
   keyNode: () => Uint8Array | null,
   log: Log,
+  { network, randomness }: System,
 ): Effect.fn.Return<Authentication, KerberosError> {
   const { kerberos: settings, saslUsers } = authentication
   const hasPasswords = (saslUsers?.size ?? 0) > 0
-  const kerberos = settings === null ? undefined : yield* openKerberos((code) => code.openForClients(settings, dataDir), hasPasswords, log)
-  return authenticationOf(authentication, keyNode, { kerberos, warn: warnOnce(log) })
+  const kerberos =
+    settings === null ? undefined : yield* openKerberos((code) => code.openForClients(settings, dataDir, network), hasPasswords, log)
+  return authenticationOf(authentication, keyNode, { kerberos, randomness, warn: warnOnce(log) })
 })
 
 /** Creates the logins between servers; null without SASL. `members` returns the hosts in the `server.N` lines. */
@@ -46,6 +50,7 @@ export const openPeerLogins = Effect.fnUntraced(function* (
   { peerLogin, dataDir }: { readonly peerLogin: PeerLoginSettings | null; readonly dataDir: string },
   members: () => readonly string[],
   log: Log,
+  network: Network,
 ): Effect.fn.Return<PeerLogins | null, KerberosError> {
   if (peerLogin === null) return null
   const { accepted, own: password, kerberos: settings } = peerLogin
@@ -54,7 +59,9 @@ export const openPeerLogins = Effect.fnUntraced(function* (
   // A server that does not log in itself does not require it of others either.
   const isOptional = accepted.users.size > 0 || (own ?? password) === null
   const kerberos =
-    keys === null ? undefined : yield* openKerberos((code) => code.openForServers(settings, keys, dataDir, members), isOptional, log)
-  const begin = own === null ? undefined : yield* openKerberos((code) => code.openLearner(settings, own), false, log)
+    keys === null
+      ? undefined
+      : yield* openKerberos((code) => code.openForServers(settings, keys, dataDir, members, network), isOptional, log)
+  const begin = own === null ? undefined : yield* openKerberos((code) => code.openLearner(settings, own, network), false, log)
   return { logins: { ...accepted, kerberos }, own: begin ?? password }
 })

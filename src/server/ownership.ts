@@ -6,6 +6,7 @@ import { FilesRefused } from "./disk/database.ts"
 import type { Folders } from "./disk/file-steps.ts"
 import { type Owned, ownerText, type Taken, takeFolders } from "./disk/folder-owner.ts"
 import type { Log } from "./log/log.ts"
+import type { System } from "./system/system.ts"
 
 /** Time to wait until another server releases its lock. A supervisor may start a server while the previous one is still shutting down. */
 const waitSeconds = 5
@@ -15,14 +16,26 @@ const retryMs = 50
 export class NotOwned extends Data.TaggedError("NotOwned")<{ readonly cause: unknown }> {}
 
 /** Locks the folders until the scope closes. Calls `lost` if the lock is lost while the server runs. */
-export const ownFolders = (folders: Folders, log: Log, lost: (why: string) => void): Effect.Effect<void, NotOwned, Scope.Scope> => {
+export const ownFolders = (
+  folders: Folders,
+  log: Log,
+  lost: (why: string) => void,
+  system: System,
+): Effect.Effect<void, NotOwned, Scope.Scope> => {
   const take = Effect.try({
     try: (): Owned | Taken =>
-      takeFolders([folders.data, folders.log], {
-        renewed: (file) =>
-          log("WARN", `${file} was removed and has been created again; leave it there, because it keeps a second server out of the folder`),
-        lost,
-      }),
+      takeFolders(
+        [folders.data, folders.log],
+        {
+          renewed: (file) =>
+            log(
+              "WARN",
+              `${file} was removed and has been created again; leave it there, because it keeps a second server out of the folder`,
+            ),
+          lost,
+        },
+        system,
+      ),
     catch: (cause) => new NotOwned({ cause }),
   })
   // Only the pauses can be interrupted. An interruption between `take` and `addFinalizer` would leave the folders locked.

@@ -20,7 +20,8 @@ import { isWildcard } from "../store/wire/address.ts"
 import type { Txn } from "../protocol/zab/packet.ts"
 import type { State as ZabState } from "../protocol/zab/state.ts"
 import { configurationText, lengthProblem, type Membership } from "./config/membership.ts"
-import { membersAfter, membersBetween, writeMembers } from "./config/reconfiguring.ts"
+import { writeMembers } from "./config/member-files.ts"
+import { membersAfter, membersBetween } from "./config/reconfiguring.ts"
 import type { ServerConfig } from "./config/load.ts"
 import type { Address, ServerLine } from "./config/server-line.ts"
 import type { Log } from "./log/log.ts"
@@ -35,8 +36,10 @@ import {
   hasWildcard,
   withVersion,
 } from "./members.ts"
+import { type Files, nodeFiles } from "../platform/files.ts"
 
 export type ReconfigurationOptions = {
+  readonly files?: Files
   readonly config: ServerConfig
   readonly tree: () => Tree
   readonly log: Log
@@ -86,7 +89,15 @@ const quorumRemedy = (leader: ZabState, { ensemble }: Membership): string => {
 }
 
 /** Creates the part of a server that handles reconfigurations. */
-export const reconfigurationOf = ({ config, tree, log, zab, known: knownNow, moved }: ReconfigurationOptions): Reconfiguration => {
+export const reconfigurationOf = ({
+  files = nodeFiles,
+  config,
+  tree,
+  log,
+  zab,
+  known: knownNow,
+  moved,
+}: ReconfigurationOptions): Reconfiguration => {
   const { settings, own, file } = config
   const { reconfigEnabled } = settings
   const self = own.id
@@ -188,7 +199,7 @@ export const reconfigurationOf = ({ config, tree, log, zab, known: knownNow, mov
     // if the log already contains a later one: the later one may never be committed.
     if (line === undefined) return
     try {
-      await writeMembers(file, membership, line)
+      await writeMembers(file, membership, line, files)
       if (hasNewAddresses(line)) moved()
     } catch (error) {
       const why = error instanceof Error ? error.message : String(error)

@@ -6,7 +6,7 @@ import type { QuorumPortError } from "./quorum-port/connections.ts"
 import type { EndpointError } from "./endpoints.ts"
 import type { DiskError } from "./files.ts"
 import type { KerberosError } from "./logins.ts"
-import type { TraceFileError } from "./tracing.ts"
+import type { TraceFileError } from "./trace-file.ts"
 
 /** The server cannot start or continue. The message is one line. */
 export type ServerError = EndpointError | ElectionPortError | QuorumPortError | TraceFileError | DiskError | KerberosError

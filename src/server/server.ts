@@ -1,13 +1,26 @@
 /**
- * A member of an ensemble: connects the state machine of src/protocol/machine to the election port, the quorum port, the disk and the service for
- * clients. (Apache: QuorumPeer.)
+ * Puts a server together, in three steps:
+ *
+ * 1. The *services* are everything that a server needs from outside: files, network, clock, randomness, machine and sizes.
+ * 2. A *layer* provides them. A process uses `nodeLayer`, and the simulation has its own (properties/server/system/layer.ts).
+ * 3. `startServer` (src/cli/zk-server/start.ts) reads them once, with `readSystem`, and loads the configuration. Then `open` creates the
+ *    *parts* of a member, passes the plain values to them, and connects them to the state machine of src/protocol/machine. standalone.ts
+ *    does the same with fewer parts.
+ *
+ * (Apache: QuorumPeer.)
  */
 import * as Cause from "effect/Cause"
+import * as Context from "effect/Context"
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
-import * as Random from "effect/Random"
+import * as Layer from "effect/Layer"
 import * as Scope from "effect/Scope"
+import { nodeClock } from "../platform/clock.ts"
+import { nodeFiles } from "../platform/files.ts"
+import { nodeMachine } from "../platform/machine.ts"
+import { nodeNetwork } from "../platform/network.ts"
+import { nodeRandomness } from "../platform/randomness.ts"
 import { standing } from "../protocol/election/election.ts"
 import { driverOf, type Host } from "../protocol/machine/executor.ts"
 import { rules } from "../protocol/machine/rules.ts"
@@ -24,7 +37,7 @@ import * as ElectionPort from "./election-port/election-port.ts"
 import { openPeerSecurity } from "./peer-security/peer-security.ts"
 import type { Connections } from "./quorum-port/connections.ts"
 import { startBeats } from "./beats.ts"
-import { answerAccepted, clocks, keyNodeIn, openAuditLog, openService, serviceSettingsOf } from "./clients.ts"
+import { answerAccepted, clocksOf, keyNodeIn, openAuditLog, openService, serviceSettingsOf } from "./clients.ts"
 import { openEndpoints } from "./endpoints.ts"
 import { eventLogOf } from "./event-log.ts"
 import { DiskError, openFiles } from "./files.ts"
@@ -35,13 +48,45 @@ import { electionPortSettings, quorumPortSettings, stateMachineSettings } from "
 import { reconfigurationOf } from "./reconfiguration.ts"
 import type { ServerError } from "./server-error.ts"
 import { openShortage } from "./shortage.ts"
-import { Sizes } from "./sizes.ts"
 import { clientAddress, standaloneMembers } from "./standalone-members.ts"
 import { timersOf } from "./timers.ts"
-import { openTraceFile, tracingOf, zabTracingOf } from "./tracing.ts"
+import { openTraceFile } from "./trace-file.ts"
+import { tracingOf, zabTracingOf } from "./tracing.ts"
 import { openZabHost } from "./zab-host.ts"
+import type { System } from "./system/system.ts"
+import { usualServerSizes } from "./system/sizes.ts"
+
+export class Files extends Context.Service<Files, System["files"]>()("zoocheck/Files") {}
+export class Network extends Context.Service<Network, System["network"]>()("zoocheck/Network") {}
+export class Clock extends Context.Service<Clock, System["clock"]>()("zoocheck/Clock") {}
+export class Randomness extends Context.Service<Randomness, System["randomness"]>()("zoocheck/Randomness") {}
+export class Machine extends Context.Service<Machine, System["machine"]>()("zoocheck/Machine") {}
+export class Sizes extends Context.Service<Sizes, System["sizes"]>()("zoocheck/Sizes") {}
+
+export type Services = Files | Network | Clock | Randomness | Machine | Sizes
+
+/** The services of a real process. */
+export const nodeLayer: Layer.Layer<Services> = Layer.mergeAll(
+  Layer.succeed(Files, nodeFiles),
+  Layer.succeed(Network, nodeNetwork),
+  Layer.succeed(Clock, nodeClock),
+  Layer.succeed(Randomness, nodeRandomness),
+  Layer.succeed(Machine, nodeMachine),
+  Layer.succeed(Sizes, usualServerSizes),
+)
+
+/** Reads all services, so that the code for each request calls plain functions, and takes no steps of Effect. */
+export const readSystem: Effect.Effect<System, never, Services> = Effect.all({
+  files: Files,
+  network: Network,
+  clock: Clock,
+  randomness: Randomness,
+  machine: Machine,
+  sizes: Sizes,
+})
 
 export type ServerOptions = {
+  readonly system: System
   readonly config: ServerConfig
   readonly log: Log
   /** The file to which the trace of elections is appended; null for none. */
@@ -72,6 +117,7 @@ export type Server = {
  * The parts of the server refer to each other in their callbacks. These are called only after all parts exist.
  */
 export const open = Effect.fnUntraced(function* ({
+  system,
   config,
   log,
   traceFile,
@@ -80,23 +126,22 @@ export const open = Effect.fnUntraced(function* ({
   lastCounter,
 }: ServerOptions): Effect.fn.Return<Server, ServerError, Scope.Scope> {
   const { settings, own } = config
-  const openedAtMs = performance.now()
-  const random = yield* Random.Random
-  const sizes = yield* Sizes
+  const { clock } = system
+  const openedAtMs = clock.now()
   const defect = yield* Deferred.make<never, DiskError>()
   const moved = yield* Deferred.make<void>()
   const readyToStop = yield* Deferred.make<void>()
-  const trace = traceFile === null ? undefined : yield* openTraceFile(traceFile, log)
-  const zabTracing = zabTraceFile === null ? undefined : zabTracingOf(yield* openTraceFile(zabTraceFile, log), own.id)
-  const stats = serverStats(clocks)
+  const trace = traceFile === null ? undefined : yield* openTraceFile(traceFile, log, system)
+  const zabTracing = zabTraceFile === null ? undefined : zabTracingOf(yield* openTraceFile(zabTraceFile, log, system), own.id)
+  const stats = serverStats(clocksOf(clock), system.sizes)
   const updateMetrics = protocolMetrics(stats)
-  const eventLog = eventLogOf(log, config)
+  const eventLog = eventLogOf(log, config, clock)
   let started = false
   // A trace of elections has no events for a leader that was not elected.
   const hasHeartbeats = settings.service.sessions.keepConnections && trace === undefined
   let stopBeats: (() => void) | undefined
 
-  const database = yield* openFiles(settings, () => random.nextDoubleUnsafe(), stats, log, {
+  const database = yield* openFiles(settings, system, stats, log, {
     hasOtherVoters: settings.servers.some(({ id, role }) => id !== own.id && role === "participant"),
     done: (done) => {
       const isReplaced = done._tag === "Truncated" || done._tag === "SnapshotInstalled"
@@ -110,6 +155,7 @@ export const open = Effect.fnUntraced(function* ({
   const tree = () => database.state().tree
 
   const reconfiguration = reconfigurationOf({
+    files: system.files,
     config,
     tree,
     log,
@@ -122,13 +168,15 @@ export const open = Effect.fnUntraced(function* ({
   })
   const tracing = trace && tracingOf(trace, own.id, () => reconfiguration.members().ensemble, log)
 
-  const timers = timersOf(
-    (input) => driver.feed(input),
-    () => random.nextDoubleUnsafe(),
+  const timers = timersOf((input) => driver.feed(input), system.randomness.fraction, clock)
+  const standalone = standaloneMembers(
+    (id) => clientAddress(reconfiguration.members().servers, id, settings.service.clientPort.plain),
+    log,
+    system,
   )
-  const standalone = standaloneMembers((id) => clientAddress(reconfiguration.members().servers, id, settings.service.clientPort.plain), log)
 
   const awaitIntact = yield* openShortage({
+    system,
     dataDir: settings.dataDir,
     hasLoss: database.recovered.loss !== undefined,
     state: () => driver.state(),
@@ -137,6 +185,7 @@ export const open = Effect.fnUntraced(function* ({
   })
 
   const handOverRefused = yield* openHandOver({
+    system,
     dataDir: settings.dataDir,
     state: () => (started ? driver.state() : undefined),
     feed: (input) => driver.feed(input),
@@ -163,7 +212,7 @@ export const open = Effect.fnUntraced(function* ({
     awaitStandalone: standalone.warn,
     awaitIntact,
     serve: (mode, epoch) => {
-      reconfiguration.begins(BigInt(clocks.wallMs()))
+      reconfiguration.begins(BigInt(clock.wallMs()))
       service.serve(mode, epoch)
     },
     established: (members) => {
@@ -177,10 +226,10 @@ export const open = Effect.fnUntraced(function* ({
     handOverRefused,
     leadConfirmed: service.leadConfirmed,
     // The last packets for the followers are sent at the end of this turn of the event loop.
-    readyToStop: () => void setImmediate(() => Deferred.doneUnsafe(readyToStop, Effect.void)),
+    readyToStop: () => void clock.setImmediate(() => Deferred.doneUnsafe(readyToStop, Effect.void)),
   })
   const machineSettings = {
-    ...stateMachineSettings(config, reconfiguration.first, lastCounter, sizes.protocol),
+    ...stateMachineSettings(config, reconfiguration.first, lastCounter, system.sizes.store.protocol),
     reader: reconfiguration.reader,
   }
   const driver = driverOf({
@@ -204,13 +253,13 @@ export const open = Effect.fnUntraced(function* ({
   })
 
   const service = yield* openService({
-    settings: serviceSettingsOf(settings.service, settings.tickTimeMs, reconfiguration.reconfigure, log, own.id),
-    sizes,
+    system,
+    settings: serviceSettingsOf(settings.service, settings.tickTimeMs, reconfiguration.reconfigure, log, own.id, system),
     leaderServes: settings.service.sessions.leaderServes,
     dependencies: {
       tree,
-      authentication: yield* openAuthentication(settings, keyNodeIn(tree), log),
-      audit: yield* openAuditLog(settings.log.audit, log),
+      authentication: yield* openAuthentication(settings, keyNodeIn(tree), log, system),
+      audit: yield* openAuditLog(settings.log.audit, log, system.machine),
       failOver: settings.service.sessions.keepConnections
         ? {
             leaderServes: settings.service.sessions.leaderServes,
@@ -235,7 +284,13 @@ export const open = Effect.fnUntraced(function* ({
   // notice at once that their leader stops.
   const peers = yield* Scope.fork(yield* Effect.scope)
   const hosts = (): readonly string[] => reconfiguration.servers().map((line) => line.host)
-  const security = yield* openPeerSecurity(settings.peerTls, yield* openPeerLogins(settings, hosts, log), hosts, log)
+  const security = yield* openPeerSecurity(
+    settings.peerTls,
+    yield* openPeerLogins(settings, hosts, log, system.network),
+    hosts,
+    log,
+    system,
+  )
   const zabHost = yield* openZabHost({
     self: own.id,
     members: reconfiguration.servers(),
@@ -250,7 +305,7 @@ export const open = Effect.fnUntraced(function* ({
       reconfiguration.delivered(txn, isCommitted)
     },
     clients: service,
-    settings: { ...quorumPortSettings(config, isNew(database.recovered)), treeBytes: () => contentBytesOf(tree()), security, sizes },
+    settings: { ...quorumPortSettings(config, isNew(database.recovered)), treeBytes: () => contentBytesOf(tree()), security, system },
   }).pipe(Scope.provide(peers))
   const electionPort = yield* ElectionPort.open({
     self: own.id,
@@ -263,10 +318,15 @@ export const open = Effect.fnUntraced(function* ({
       else if (event._tag === "DialFailed") driver.feed({ _tag: "PeerUnreachable", peer: event.peer })
       eventLog.electionPort(event)
     },
-    settings: { ...electionPortSettings(config), security },
+    settings: { ...electionPortSettings(config), security, system },
   }).pipe(Scope.provide(peers))
   const ensemble = { state: driver.state, connections: zabHost.connections }
-  yield* openEndpoints({ status: { config: reconfiguration.config, replica: database.state, ensemble, stats }, service, database, log })
+  yield* openEndpoints({
+    status: { system, config: reconfiguration.config, replica: database.state, ensemble, stats },
+    service,
+    database,
+    log,
+  })
   yield* Effect.addFinalizer((exit) =>
     Effect.gen(function* () {
       // After an error, the server ends at once.
@@ -291,7 +351,7 @@ export const open = Effect.fnUntraced(function* ({
   eventLog.listening(electionPort, zabHost.connections)
   started = true
   driver.start()
-  if (hasHeartbeats) stopBeats = startBeats(driver.feed, () => tree().table.count, openedAtMs)
+  if (hasHeartbeats) stopBeats = startBeats(driver.feed, () => tree().table.count, openedAtMs, clock)
   return {
     state: driver.state,
     database,

@@ -2,18 +2,19 @@
  * Tells the operator that too few intact servers exist for a quorum, and takes the decision to continue without the missing ones. That decision
  * can lose acknowledged writes. So it arrives as a file in dataDir, and nobody can send it over the network.
  */
-import { rm, unlink } from "node:fs/promises"
 import { join } from "node:path"
 import * as Effect from "effect/Effect"
 import type { Input, State } from "../protocol/machine/state.ts"
 import { shortageText } from "../protocol/machine/step-text.ts"
 import { continueFile } from "./config/data-folders.ts"
 import type { Log } from "./log/log.ts"
+import type { System } from "./system/system.ts"
 
 /** The pause between two equal warnings, in ms. */
 const warnEveryMs = 60_000
 
 export type ShortageOptions = {
+  readonly system: System
   readonly dataDir: string
   /** False for an intact server, which never waits for its own repair. */
   readonly hasLoss: boolean
@@ -23,16 +24,23 @@ export type ShortageOptions = {
 }
 
 /** Returns the function that carries out `AwaitIntact`. */
-export const openShortage = Effect.fnUntraced(function* ({ dataDir, hasLoss, state, feed, log }: ShortageOptions) {
+export const openShortage = Effect.fnUntraced(function* ({
+  system: { files, clock },
+  dataDir,
+  hasLoss,
+  state,
+  feed,
+  log,
+}: ShortageOptions) {
   const file = join(dataDir, continueFile)
   // A command that was killed leaves its file, which is no decision about the next shortage.
-  if (hasLoss) yield* Effect.promise(() => rm(file, { force: true }).catch(() => undefined))
+  if (hasLoss) yield* Effect.promise(() => files.promises.rm(file, { force: true }).catch(() => undefined))
   let warned: { readonly text: string; readonly atMs: number } | undefined
   let isLooking = false
 
   const lookForFile = async (): Promise<void> => {
     isLooking = true
-    const isFound = await unlink(file).then(
+    const isFound = await files.promises.unlink(file).then(
       () => true,
       () => false,
     )
@@ -44,7 +52,7 @@ export const openShortage = Effect.fnUntraced(function* ({ dataDir, hasLoss, sta
 
   return (): void => {
     const text = shortageText(state())
-    const atMs = performance.now()
+    const atMs = clock.now()
     if (text !== undefined && (warned?.text !== text || atMs - warned.atMs >= warnEveryMs)) {
       warned = { text, atMs }
       log("WARN", text)

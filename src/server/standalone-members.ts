@@ -8,6 +8,7 @@ import type { Output } from "../protocol/machine/state.ts"
 import { askWord, reachableAddress } from "./administration/word-client.ts"
 import type { Address, ServerLine } from "./config/server-line.ts"
 import type { Log } from "./log/log.ts"
+import { nodeSystem } from "./system/system.ts"
 
 /** The pause between two warnings about the same standalone server. */
 const warnEveryMs = 60_000
@@ -39,19 +40,20 @@ export type StandaloneMembers = {
 }
 
 /** `clientsOf` returns the address at which a member serves clients; undefined if it is not known. */
-export const standaloneMembers = (clientsOf: (id: ServerId) => Address | undefined, log: Log): StandaloneMembers => {
+export const standaloneMembers = (clientsOf: (id: ServerId) => Address | undefined, log: Log, system = nodeSystem): StandaloneMembers => {
   const warnedAtMs = new Map<ServerId, number>()
   return {
     ask: async ({ servers, withinMs }) => {
       const answers = servers.map(async (id) => {
         const address = clientsOf(id)
-        const zxid = address === undefined ? undefined : standaloneZxid(await askWord("srvr", address, withinMs).catch(() => ""))
+        const zxid =
+          address === undefined ? undefined : standaloneZxid(await askWord("srvr", address, withinMs, null, system).catch(() => ""))
         return zxid === undefined ? [] : [[id, zxid] as const]
       })
       return Object.fromEntries((await Promise.all(answers)).flat())
     },
     warn: ({ server, zxid }) => {
-      const now = performance.now()
+      const now = system.clock.now()
       const last = warnedAtMs.get(server)
       if (last !== undefined && now - last < warnEveryMs) return
       warnedAtMs.set(server, now)

@@ -1,19 +1,18 @@
 /** A standalone server: serves clients from its own log, without an ensemble. (Apache: ZooKeeperServerMain.) */
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
-import * as Random from "effect/Random"
 import type * as Scope from "effect/Scope"
 import type { Service } from "../store/service/service.ts"
 import { serverStats } from "./administration/server-stats.ts"
 import type { StandaloneConfig } from "./config/load.ts"
 import type { Database } from "./disk/database.ts"
-import { clocks, keyNodeIn, openAuditLog, openService, refuseReconfig, serviceSettingsOf } from "./clients.ts"
+import { clocksOf, keyNodeIn, openAuditLog, openService, refuseReconfig, serviceSettingsOf, standaloneId } from "./clients.ts"
 import { type EndpointError, openEndpoints } from "./endpoints.ts"
 import { DiskError, openFiles } from "./files.ts"
 import type { Log } from "./log/log.ts"
 import { type KerberosError, openAuthentication } from "./logins.ts"
-import { Sizes } from "./sizes.ts"
 import { type StandaloneLog, standaloneLog } from "./standalone-log.ts"
+import type { System } from "./system/system.ts"
 
 export type StandaloneServer = {
   readonly database: Database
@@ -24,17 +23,18 @@ export type StandaloneServer = {
 
 /** Starts a standalone server that runs until the scope closes. */
 export const openStandalone = Effect.fnUntraced(function* ({
+  system,
   config,
   log,
 }: {
+  readonly system: System
   readonly config: StandaloneConfig
   readonly log: Log
 }): Effect.fn.Return<StandaloneServer, DiskError | EndpointError | KerberosError, Scope.Scope> {
   const { settings } = config
-  const random = yield* Random.Random
   const defect = yield* Deferred.make<never, DiskError>()
-  const stats = serverStats(clocks)
-  const database = yield* openFiles(settings, () => random.nextDoubleUnsafe(), stats, log, {
+  const stats = serverStats(clocksOf(system.clock), system.sizes)
+  const database = yield* openFiles(settings, system, stats, log, {
     alone: true,
     done: (done) => transactions.done(done),
     failed: (error) => Deferred.doneUnsafe(defect, Effect.fail(error)),
@@ -45,13 +45,20 @@ export const openStandalone = Effect.fnUntraced(function* ({
     stats.applied(tree(), applied)
   })
   const service: Service = yield* openService({
-    settings: serviceSettingsOf(settings.service, settings.tickTimeMs, settings.reconfigEnabled ? refuseReconfig : undefined, log),
-    sizes: yield* Sizes,
+    system,
+    settings: serviceSettingsOf(
+      settings.service,
+      settings.tickTimeMs,
+      settings.reconfigEnabled ? refuseReconfig : undefined,
+      log,
+      standaloneId,
+      system,
+    ),
     leaderServes: true,
     dependencies: {
       tree,
-      authentication: yield* openAuthentication(settings, keyNodeIn(tree), log),
-      audit: yield* openAuditLog(settings.log.audit, log),
+      authentication: yield* openAuthentication(settings, keyNodeIn(tree), log, system),
+      audit: yield* openAuditLog(settings.log.audit, log, system.machine),
       propose: transactions.propose,
       forward: () => undefined,
       revalidate: () => undefined,
@@ -60,6 +67,6 @@ export const openStandalone = Effect.fnUntraced(function* ({
   })
   log("INFO", `standalone server, configured by ${config.file}`)
   service.serve("standalone", 0)
-  yield* openEndpoints({ status: { config, replica: database.state, ensemble: null, stats }, service, database, log })
+  yield* openEndpoints({ status: { system, config, replica: database.state, ensemble: null, stats }, service, database, log })
   return { database, service, defect: Deferred.await(defect) }
 })

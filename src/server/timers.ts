@@ -1,6 +1,7 @@
 /** The timers of the state machine. Its outputs contain their lengths. */
 import { type Host, type Timer as Name, timerEnd } from "../protocol/machine/executor.ts"
 import { type Input, timerNames } from "../protocol/machine/state.ts"
+import { nodeClock } from "../platform/clock.ts"
 
 type Timer = {
   /** Starts or restarts the timer. */
@@ -13,18 +14,18 @@ type Timer = {
  * sockets. But a notification in these sockets might restart or stop the timer. So the timer first lets the event loop read the sockets,
  * and then calls `ended`.
  */
-export const timerOf = (ended: () => void): Timer => {
+export const timerOf = (ended: () => void, clock = nodeClock): Timer => {
   let running: NodeJS.Timeout | undefined
   let ending: NodeJS.Immediate | undefined
   const stop = (): void => {
-    clearTimeout(running)
-    clearImmediate(ending)
+    clock.clearTimeout(running)
+    clock.clearImmediate(ending)
   }
   return {
     set: (afterMs) => {
       stop()
-      running = setTimeout(() => {
-        ending = setImmediate(ended)
+      running = clock.setTimeout(() => {
+        ending = clock.setImmediate(ended)
       }, afterMs)
     },
     stop,
@@ -35,8 +36,11 @@ export const timerOf = (ended: () => void): Timer => {
 export const timersOf = (
   feed: (input: Input) => void,
   random: () => number,
+  clock = nodeClock,
 ): Required<Pick<Host, "setTimer" | "stopTimer">> & { readonly close: () => void } => {
-  const timers = new Map<Name, Timer>([...timerNames, "election" as const].map((name) => [name, timerOf(() => feed(timerEnd(name)))]))
+  const timers = new Map<Name, Timer>(
+    [...timerNames, "election" as const].map((name) => [name, timerOf(() => feed(timerEnd(name)), clock)]),
+  )
   return {
     setTimer: (name, afterMs, randomMs) => timers.get(name)?.set(afterMs + (randomMs > 0 ? random() * randomMs : 0)),
     stopTimer: (name) => timers.get(name)?.stop(),

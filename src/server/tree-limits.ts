@@ -1,8 +1,7 @@
 /** Derives the size limits of the tree from the memory of the machine or container. */
-import { totalmem } from "node:os"
-import { getHeapStatistics } from "node:v8"
 import { largestTree, nodesInPlaceMax, type TreeLimits } from "../store/tree/limits.ts"
 import type { Log } from "./log/log.ts"
+import { nodeMachine } from "../platform/machine.ts"
 
 const mebibyte = 2 ** 20
 
@@ -35,11 +34,9 @@ export const treeLimitsFor = (memoryBytes: number, heapBytes: number): TreeLimit
 const youngGenerationBytes = 192 * mebibyte
 
 /** The limits for this machine or container. */
-export const treeLimits = (): TreeLimits => {
-  // constrainedMemory returns 0 if the limit is unknown.
-  const constrained = process.constrainedMemory() || Number.POSITIVE_INFINITY
-  const { heap_size_limit: heap } = getHeapStatistics()
-  return treeLimitsFor(Math.min(totalmem(), constrained), Math.max(heap - youngGenerationBytes, heap / 4))
+export const treeLimits = (machine = nodeMachine): TreeLimits => {
+  const { heap_size_limit: heap } = machine.heap()
+  return treeLimitsFor(machine.memoryBytes(), Math.max(heap - youngGenerationBytes, heap / 4))
 }
 
 const minuteMs = 60_000

@@ -23,7 +23,7 @@ import type { Database } from "./disk/database.ts"
 import { type Connections, type ConnectionsOptions, open as openConnections, type QuorumPortError } from "./quorum-port/connections.ts"
 import type { Connection, ConnectionEvent, Ending } from "./quorum-port/connection.ts"
 import { incomingOf, signature, withCompleteSnapshot } from "./incoming.ts"
-import { Sizes } from "./sizes.ts"
+import { nodeSystem } from "./system/system.ts"
 
 /** The functions of the service that handle messages about clients. Leader and learners exchange these messages without Zab. */
 export type ClientTraffic = Pick<Service, "forwarded" | "learnerLeft" | "touched" | "revalidate" | "takeTouched" | "revalidated" | "synced">
@@ -54,9 +54,6 @@ export type OpenZabHost = Pick<ServiceDependencies, "forward" | "revalidate" | "
   readonly stop: () => void
 }
 
-/** A learner stops reading from its leader while transactions of this many bytes wait for its disk. */
-const waitingBytesMax = 32 * 1024 * 1024
-
 /**
  * A request that becomes a transaction with every leader, and changes nothing: it closes a session that never existed. The id of a real session
  * has a time after the id of its server.
@@ -81,6 +78,7 @@ export const openZabHost = Effect.fnUntraced(function* (
   options: ZabHostOptions,
 ): Effect.fn.Return<OpenZabHost, QuorumPortError, Scope.Scope> {
   const { database, feed, state, clients } = options
+  const { clock, sizes } = options.settings.system ?? nodeSystem
   let stopped = false
   /** The leader's connection while reading from it is paused. */
   let paused: Connection | undefined
@@ -98,16 +96,16 @@ export const openZabHost = Effect.fnUntraced(function* (
     clients.learnerLeft(peer)
     feed({ _tag: "ConnectionLost", other: peer, why: ending.detail, isReplaced: ending.reason === "replaced" })
   }
-  const incoming = incomingOf({ database, state, feed, refuse: end, sizes: yield* Sizes })
+  const incoming = incomingOf({ database, state, feed, refuse: end, sizes: sizes.store })
 
   /** Stops reading from a leader that sends faster than the disk writes. Further packets wait in the leader's send queue. */
   const throttle = (connection: Connection): void => {
-    if (paused !== undefined || !isFollowing(state().zab, connection.peer) || database.waitingBytes() < waitingBytesMax) return
+    if (paused !== undefined || !isFollowing(state().zab, connection.peer) || database.waitingBytes() < sizes.waitingTxnBytesMax) return
     paused = connection
     connection.pause()
   }
   const resume = (): void => {
-    if (paused === undefined || database.waitingBytes() > waitingBytesMax / 2) return
+    if (paused === undefined || database.waitingBytes() > sizes.waitingTxnBytesMax / 2) return
     paused.resume()
     paused = undefined
   }
@@ -197,8 +195,8 @@ export const openZabHost = Effect.fnUntraced(function* (
   }
 
   const connections = yield* openConnections({ self: options.self, members: options.members, on, settings: options.settings })
-  const ticking = setInterval(() => feed({ _tag: "HalfTick", unloggedBytes: database.waitingBytes() }), options.tickTimeMs / 2)
-  yield* Effect.addFinalizer(() => Effect.sync(() => clearInterval(ticking)))
+  const ticking = clock.setInterval(() => feed({ _tag: "HalfTick", unloggedBytes: database.waitingBytes() }), options.tickTimeMs / 2)
+  yield* Effect.addFinalizer(() => Effect.sync(() => clock.clearInterval(ticking)))
 
   /** Adds or removes the parts of a packet that Zab does not know. */
   const completed = (packet: Packet): Packet => {

@@ -1,13 +1,13 @@
 /** A server whose state machine contradicts itself. The seeded fault counts a finished disk task at each input. */
 import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
-import * as NodeFileSystem from "@effect/platform-node-shared/NodeFileSystem"
 import * as Effect from "effect/Effect"
 import { expect, it, vi } from "vitest"
 import { freePorts } from "../../properties/processes/real/ports.ts"
 import { startServer } from "../../src/cli/zk-server/start.ts"
 import type * as Rules from "../../src/protocol/machine/rules.ts"
 import { newFolder } from "./disk/folder.ts"
+import { nodeLayer } from "../../src/server/server.ts"
 
 vi.mock("../../src/protocol/machine/rules.ts", async (original) => ({
   rules: { ...(await original<typeof Rules>()).rules, finishedTaskCount: () => 1 },
@@ -22,7 +22,7 @@ it("a failed assertion ends the server with one line, before it writes the epoch
   writeFileSync(join(dataDir, "myid"), "1")
   const errors: string[] = []
   const started = startServer({ config, trace: null }, { out: () => undefined, err: (text) => void errors.push(text) }, {})
-  expect(await Effect.runPromise(Effect.provide(started, NodeFileSystem.layer))).toBe(1)
+  expect(await Effect.runPromise(Effect.provide(started, nodeLayer))).toBe(1)
   expect(errors).toEqual([
     "the server stops to protect its data, because this assertion has failed: the disk finishes only tasks that it was given; " +
       "start it again, and report this bug of zoocheck\n",

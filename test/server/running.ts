@@ -21,6 +21,7 @@ import type { RepairTask } from "../../src/protocol/machine/repair.ts"
 import type { DiskTask } from "../../src/protocol/zab/disk-task.ts"
 import { freePorts } from "../../properties/processes/real/ports.ts"
 import { journal } from "./election-port/journal.ts"
+import { nodeSystem } from "../../src/server/system/system.ts"
 
 const cleanUps: (() => Promise<void> | void)[] = []
 
@@ -150,7 +151,7 @@ export type Ensemble = {
 
 /** The error of a start that must fail. */
 export const failureOf = async (config: ServerConfig, traceFile: string | null = null): Promise<ServerError> =>
-  Effect.runPromise(Effect.flip(Effect.scoped(open({ config, log: () => undefined, traceFile }))))
+  Effect.runPromise(Effect.flip(Effect.scoped(open({ system: nodeSystem, config, log: () => undefined, traceFile }))))
 
 /** Creates an ensemble whose servers do not run yet. */
 export const ensemble = async (settings: EnsembleSettings): Promise<Ensemble> => {
@@ -176,6 +177,7 @@ export const ensemble = async (settings: EnsembleSettings): Promise<Ensemble> =>
     const server = await Effect.runPromise(
       Scope.provide(
         open({
+          system: nodeSystem,
           config,
           log: (level, text) => happened.add({ id, line: `${level} ${text}` }),
           traceFile: traceFile ?? null,

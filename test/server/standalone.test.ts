@@ -13,6 +13,7 @@ import { foldersOf } from "../../src/server/disk/folders.ts"
 import { openStandalone, type StandaloneServer } from "../../src/server/standalone.ts"
 import { emptySnapshot } from "../../src/protocol/zab/learner.ts"
 import { folder } from "./running.ts"
+import { nodeSystem } from "../../src/server/system/system.ts"
 
 const closers: (() => Promise<void>)[] = []
 afterEach(async () => {
@@ -49,7 +50,7 @@ const start = async ({ file }: Configured): Promise<Running> => {
   const scope = Scope.makeUnsafe()
   const stop = (): Promise<void> => Effect.runPromise(Scope.close(scope, Exit.void))
   closers.push(stop)
-  return { ...(await Effect.runPromise(Scope.provide(openStandalone({ config, log: () => undefined }), scope))), stop }
+  return { ...(await Effect.runPromise(Scope.provide(openStandalone({ system: nodeSystem, config, log: () => undefined }), scope))), stop }
 }
 
 describe("a standalone server", () => {

@@ -52,9 +52,12 @@ const epochSteps = (release: Release, epoch: number): readonly FileStep[] =>
   )
 
 /** Executes a task. `applied` is the server's own tree, which can be behind its log. */
-export const apacheRun = async ({ run, recovered, root, epoch, next, acknowledged }: Task, applied: ReplayedTree): Promise<void> => {
+export const apacheRun = async (
+  { system, run, recovered, root, epoch, next, acknowledged }: Task,
+  applied: ReplayedTree,
+): Promise<void> => {
   const { release, isMember, writes, lag, nodesAtOnce } = run
-  const disk = diskOver(folders)
+  const disk = diskOver(folders, undefined, system)
   const waiting: Uint8Array[] = []
   let log = logWriter(recovered.last, { preallocBytes: 1024, marks: false })
   let snapshot: ReturnType<typeof snapshotOf> | undefined

@@ -105,7 +105,7 @@ export const databaseOptions = {
 /** Opens the database on a copy of a disk. If the database refuses the files, returns the error message. */
 const opened = (machine: Machine, disk: Image, alone: boolean, trustsEmpty: boolean): Promise<Started | string> =>
   machine.run(disk, () =>
-    openDatabase({ ...databaseOptions, alone, trustsEmpty }).then(
+    openDatabase({ ...databaseOptions, system: machine.system, alone, trustsEmpty }).then(
       ({ state, recovered: { lastZxid: last, acceptedEpoch }, notes }) => ({ state: state(), last, acceptedEpoch, notes, trustsEmpty }),
       (error: unknown) => {
         if (error instanceof FilesRefused) return error.message

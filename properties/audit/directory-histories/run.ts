@@ -20,8 +20,10 @@ import { apacheRun } from "./apache.ts"
 import { databaseOptions, type Directory, pathOf, type Started, startOn } from "./directory.ts"
 import { type DirectoryHistory, type Release, type Run, usesDigests } from "./histories.ts"
 import { restored } from "./restoring.ts"
+import type { System } from "../../../src/server/system/system.ts"
 
 export type Task = {
+  readonly system: System
   readonly run: Run
   /** The state from which the server starts. */
   readonly recovered: Started
@@ -44,7 +46,7 @@ const createNode = (state: ReplayedTree, release: Release, zxid: Zxid.Zxid): Uin
 }
 
 /** Runs the database of zoocheck. */
-const ownRun = async ({ run, recovered, epoch, next, acknowledged }: Task): Promise<void> => {
+const ownRun = async ({ system, run, recovered, epoch, next, acknowledged }: Task): Promise<void> => {
   const { isMember, writes, purges } = run
   const { until, changed, fail } = conditionsOf()
   // zoocheck begins a snapshot only after a transaction, so it cannot begin one before the first write.
@@ -53,6 +55,7 @@ const ownRun = async ({ run, recovered, epoch, next, acknowledged }: Task): Prom
   let tasks = 0
   const database = await openDatabase({
     ...databaseOptions,
+    system,
     alone: !isMember,
     trustsEmpty: recovered.trustsEmpty,
     snapshotPartBytes: 1,
@@ -100,7 +103,7 @@ const runOn = async (machine: Machine, directory: Directory, run: Run): Promise<
     last = nextZxid(last, epoch)
     return { zxid: last, payload: createNode(recovered.state, release, last) }
   }
-  const task: Task = { run, recovered, root, epoch, next, acknowledged }
+  const task: Task = { system: machine.system, run, recovered, root, epoch, next, acknowledged }
   // The disk is full when one file reaches `space` bytes, or after the corresponding number of system calls.
   disk.fileBytesMax = space ?? Number.POSITIVE_INFINITY
   if (space !== undefined)

@@ -11,6 +11,8 @@ import { interrupted } from "./interrupted.ts"
 import { type LieName, lies } from "./lies.ts"
 import { openLyingProxies } from "./proxy.ts"
 import { playProxied } from "./round.ts"
+import { usualServerSizes } from "../../../src/server/system/sizes.ts"
+import { simulatedSystem } from "../../server/system/services.ts"
 
 export type LieRun = {
   /** Without a name, the proxies tell the truth. */
@@ -78,10 +80,10 @@ const play = async (enterWorld: EnterWorld, run: LieRun) => {
   const network = networkOf(world, routeIn(world.machineAt), {
     latencyMsOf: (link) => (isDelayed && link.startsWith(`${hostOf(1)}-`) ? delayMs : 0),
   })
-  enterWorld(world, tree, network)
+  const system = simulatedSystem(enterWorld(world, tree, network), usualServerSizes)
   world.spawn(world.machineAt(clientsHost), () => {
     const shape = { participants: ids.length, observers: 0, skipsFlushes: false, clientGroups: 0 }
-    audit(openSimulated({ world, tree, network }, { ...shape, settings }), run).then(
+    audit(openSimulated({ world, tree, network }, { ...shape, system, settings }), run).then(
       (result) => (heard = result),
       (thrown: unknown) => (error ??= thrown),
     )

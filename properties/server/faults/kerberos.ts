@@ -14,9 +14,7 @@ import { quorumPort, type SimulatedEnsemble, type SimulatedMember, type Simulati
 import type { SimulatedFault } from "./faults.ts"
 import { frauds, realm, simulatedKerberos } from "../system/gss.ts"
 import { visitorHost } from "./visits.ts"
-
-// A real import would end at a moment that the seed does not determine.
-kerberosCode.load = () => Promise.resolve(code)
+import { nodeNetwork } from "../../../src/platform/network.ts"
 
 /** The time limit for a visit, in ms. */
 const visitMs = 3000
@@ -51,12 +49,18 @@ export type KerberosOptions = {
 /** Creates the faults and checks of a run. `install` must be called before the servers start. */
 export const kerberosOf = ({ world, tree }: Simulation, { random, servesAlways, hasTls }: KerberosOptions) => {
   const { gss, state } = simulatedKerberos(world, random)
-  code.library.open = () => gss
+  // Visitors have no services. They get the library in this way, also in the client.
+  const visitorsCode: typeof code = {
+    ...code,
+    initiatorOf: (login, services, config) => code.initiatorOf(login, services, config, { ...nodeNetwork, openGss: () => gss }),
+  }
+  // A real import would end at a moment that the seed does not determine.
+  kerberosCode.load = () => Promise.resolve(visitorsCode)
   const hasShortNames = random.chance(0.5)
   const wrong: string[] = []
   let hastyVisitors = 0
   const initiatorOf = (principal: string, name: string) =>
-    code.initiatorOf(loginOf(principal), { pattern: `${name}/_HOST`, realm, canonicalizes: false }, undefined)
+    visitorsCode.initiatorOf(loginOf(principal), { pattern: `${name}/_HOST`, realm, canonicalizes: false }, undefined)
   const limits = { sessionTimeoutMs: visitMs, connectTimeoutMs: visitMs }
 
   /** Each visit returns the visitor's ids; undefined if it was refused or interrupted. */
@@ -169,6 +173,8 @@ export const kerberosOf = ({ world, tree }: Simulation, { random, servesAlways, 
   ]
 
   return {
+    /** The library for the servers. */
+    gss,
     // They compete with many other faults.
     faults: [...faults, ...faults],
     install: ({ members }: SimulatedEnsemble): void => {

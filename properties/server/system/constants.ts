@@ -1,11 +1,12 @@
 /**
- * Lets runs change constants of the code. The amounts of a run are far too small to fill a buffer of 16 KiB, or to use up the transaction counter.
- * With low constants, they reach the code behind these limits. This module turns the constants into variables when Node.js loads their files.
+ * The low sizes of runs. The amounts of a run are far too small to fill a buffer of 16 KiB, or to use up the transaction counter. With low sizes,
+ * they reach the code behind these limits.
  */
 import { getDefaultHighWaterMark, setDefaultHighWaterMark } from "node:stream"
 import type { Random } from "../../../src/base/random.ts"
 import { type ClientSizes, type Sizes, usualClientSizes, usualSizes } from "../../../src/base/sizes.ts"
 import { pick } from "../../campaign/ensembles.ts"
+import { type ServerSizes, usualServerSizes } from "../../../src/server/system/sizes.ts"
 
 /** The key of Node's limit for the unsent bytes of a socket, above which a writer should wait. */
 const socketKey = "node/highWaterMark"
@@ -24,24 +25,24 @@ export const lowValues: Readonly<Record<string, readonly number[]>> = {
   "prepare/appliedMax": [1, 4],
   "prepare/sharedArrayBytes": [100, 300, 1000],
   "prepare/transactionBytesMin": [8, 100],
-  "server/blockBytes": [64, 150, 600],
+  "server/packetBlockBytes": [64, 150, 600],
   "server/caughtUpBytes": [20, 500],
   "server/digestsMax": [2],
-  "server/firstBlockBytes": [20, 64],
-  "server/batchMax": [50, 500],
-  "server/firstPartBytes": [7, 100, 500],
-  "server/largeBytes": [64, 150, 600],
-  "server/lastPartBytes": [1, 64],
+  "server/firstPacketBlockBytes": [20, 64],
+  "server/logBatchLengthMax": [50, 500],
+  "server/firstReadPartBytes": [7, 100, 500],
+  "server/largeAnswerBytes": [64, 150, 600],
+  "server/lastReadPartBytes": [1, 64],
   "server/missingBytesMax": [300, 5000],
   "server/outstandingBytesMax": [40, 200, 2000],
-  "server/partBytes": [500, 4096],
-  "server/pieceBytes": [16, 100, 600],
-  "server/recentMax": [2, 8],
+  "server/readPartBytes": [500, 4096],
+  "server/answerPieceBytes": [16, 100, 600],
+  "server/measurementsMax": [2, 8],
   "server/rewrittenBytes": [512, 1024],
-  "server/smallBytes": [20, 48],
+  "server/smallAnswerBytes": [20, 48],
   "protocol/unloggedBytesMax": [0, 500],
-  "server/waitingMax": [100, 2000],
-  "server/waitingBytesMax": [30, 200, 1000],
+  "server/waitingLogLengthMax": [100, 2000],
+  "server/waitingRequestBytesMax": [30, 200, 1000],
   "service/answeredMin": [1, 3],
   "service/copyBlockBytes": [32, 64, 200],
   "service/countedChildrenMax": [1, 3],
@@ -75,7 +76,7 @@ export const lowValues: Readonly<Record<string, readonly number[]>> = {
   "client/queueWatchersMax": [1, 2],
   "prepare/restoredBytesMax": [400, 2000],
   "prepare/restoredOperationsMax": [3, 20],
-  "server/blockLength": [50, 500],
+  "server/httpBlockLength": [50, 500],
   "tree/chunkBytes": [128, 256],
   "tree/copiedNumbersMax": [256, 2048],
   "tree/reusedChangesMax": [1, 2],
@@ -85,6 +86,14 @@ export const lowValues: Readonly<Record<string, readonly number[]>> = {
   "service/withheldBytesPaused": [1, 200],
   // Servers remember ended sessions for at least the longest session timeout, which has more ticks than `syncLimit` in all runs.
   "service/endedSessionsMsMin": [0, 5000],
+}
+
+/** Sizes that get the value of another one, as they do in the stored runs. */
+export const sharedValues: Readonly<Record<string, string>> = {
+  "server/filePieceBytes": "server/answerPieceBytes",
+  "server/traceBlockBytes": "server/packetBlockBytes",
+  "server/waitingHttpBytesMax": "server/waitingRequestBytesMax",
+  "server/waitingTxnBytesMax": "server/waitingRequestBytesMax",
 }
 
 /** The large amounts of the server and the client that runs do not lower, by the reason. */
@@ -116,49 +125,24 @@ export const lowConstantsIn = (random: Random): Constants =>
 
 /** The table of one part, with the values of a run. */
 const lowered = <Table extends object>(part: string, usual: Table, low: Constants): Table =>
-  Object.fromEntries(Object.entries(usual).map(([name, value]) => [name, low[`${part}/${name}`] ?? value])) as Table
+  Object.fromEntries(
+    Object.entries(usual).map(([name, value]) => {
+      const key = `${part}/${name}`
+      return [name, low[sharedValues[key] ?? key] ?? value]
+    }),
+  ) as Table
 
 /** The sizes of the servers of a run. `firstCounter` is the counter of the first transaction in each epoch. */
-export const sizesOf = (low: Constants = {}, firstCounter = usualSizes.protocol.firstCounter): Sizes => {
+export const serverSizesOf = (low: Constants = {}, firstCounter = usualSizes.protocol.firstCounter): ServerSizes => {
   const values = { ...low, "protocol/firstCounter": firstCounter }
-  return Object.fromEntries(Object.entries(usualSizes).map(([part, usual]) => [part, lowered(part, usual, values)])) as Sizes
+  const store = Object.fromEntries(Object.entries(usualSizes).map(([part, usual]) => [part, lowered(part, usual, values)])) as Sizes
+  return { ...lowered("server", usualServerSizes, low), store }
 }
 
 /** The sizes of the clients of a run. */
 export const clientSizesOf = (low: Constants = {}): ClientSizes => lowered("client", usualClientSizes, low)
 
-const definition = /^(export )?const (\w+) = (\d[\d_a-fx *<+]*)$/gm
-
-const keyOf = (file: string, name: string): string =>
-  `${
-    file
-      .replace(/^(?:protocol|store)\//, "")
-      .replace(/^platform\//, "server/")
-      .split("/", 1)[0]
-  }/${name}`
-
-/** The constants of a source file that consist of numbers. `file` is relative to `src`. */
-export const constantsIn = (file: string, source: string): readonly { readonly key: string; readonly value: string }[] =>
-  Array.from(source.matchAll(definition), ([, , name = "", value = ""]) => ({ key: keyOf(file, name), value }))
-
-type Variable = readonly [key: string, usual: number, set: (value: number) => void]
-
-const variablesName = "zoocheck/simulation/variables"
-
-/** The source of a file in which the constants that runs can change are variables. `file` is relative to `src`. */
-export const withVariables = (file: string, source: string): string =>
-  source.replaceAll(definition, (line, exported: string | undefined, name: string, value: string) => {
-    const key = keyOf(file, name)
-    if (!key.startsWith("server/") || lowValues[key] === undefined) return line
-    const variable = `["${key}", ${name}, (value) => { ${name} = value }]`
-    return `${exported ?? ""}let ${name} = ${value}; (globalThis[Symbol.for("${variablesName}")] ??= []).push(${variable});`
-  })
-
 const usualSocketBytes = getDefaultHighWaterMark(false)
 
-/** Sets the constants for the next run. All others get the values in the code again. */
-export const setConstants = (values: Constants = {}): void => {
-  const variables = Reflect.get(globalThis, Symbol.for(variablesName)) as readonly Variable[]
-  for (const [key, usual, set] of variables) set(values[key] ?? usual)
-  setDefaultHighWaterMark(false, values[socketKey] ?? usualSocketBytes)
-}
+/** Sets the limit of Node's streams for the next run. Node.js keeps it for the whole thread. */
+export const setSocketBytes = (low: Constants = {}): void => setDefaultHighWaterMark(false, low[socketKey] ?? usualSocketBytes)

@@ -1,7 +1,7 @@
 /** A simulated KDC and GSS-API. Tokens are readable records instead of encrypted ones, and each call takes simulated time. */
-import { setTimeout as sleep } from "node:timers/promises"
 import type { Random } from "../../../src/base/random.ts"
 import type { Cause, Failure, Gss } from "../../../src/platform/kerberos/gss.ts"
+import { timersOf } from "./timers.ts"
 import type { World } from "./world.ts"
 
 export const realm = "SIMULATED"
@@ -28,6 +28,7 @@ const skewMs = 5000
 
 /** Creates the KDC of a run. The name of a keytab is that of its principal, and faults change `state`. */
 export const simulatedKerberos = (world: World, random: Random) => {
+  const sleep = timersOf(world).promises.setTimeout
   const lifetimeMs = random.skewed(1000, 60_000)
   const state = {
     kdc: "answers" as "answers" | "silent" | "down",

@@ -3,7 +3,7 @@
  * stay the same, so a repeated run is the same.
  */
 import { constants } from "node:crypto"
-import net from "node:net"
+import type { Duplex } from "node:stream"
 import type { ConnectionOptions, SecureContext, TlsOptions, TLSSocket } from "node:tls"
 import { phases } from "./event-queue.ts"
 import type { Endpoint, Network } from "./network.ts"
@@ -32,7 +32,13 @@ export type LowerSocket = {
   readonly on: (event: "timeout", listener: () => void) => unknown
 }
 
-type Scene = { readonly world: World; readonly network: Network }
+type Scene = {
+  readonly world: World
+  readonly network: Network
+  readonly sockets: { readonly connect: (options: { readonly host: string; readonly port: number }) => Duplex }
+}
+
+export type SimulatedTls = ReturnType<typeof simulateTls>
 
 /** The methods of a TLS socket that are replaced. `_init` is called by the constructor. */
 type Methods = {
@@ -125,9 +131,8 @@ export const simulateTls = (tls: Tls, isSimulated: (socket: unknown) => socket i
     return context
   }
   return {
-    ...tls,
     connect: (options: ConnectionOptions) => {
-      const { host = "", port = 0, socket = net.connect({ host, port }) } = options
+      const { host = "", port = 0, socket = scene()?.sockets.connect({ host, port }) } = options
       return connect({ ...options, socket, secureContext: contextOf(options) })
     },
     // Tickets for later sessions have different sizes, and the servers do not use them.

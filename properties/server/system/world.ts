@@ -22,6 +22,8 @@ export type Machine = {
 
 export class SimulatedProcess {
   readonly machine: Machine
+  /** True if the process must use only its services, and no function of Node.js that install.ts replaces. */
+  isServer = false
   isAlive = true
   isPaused = false
   /** Events that became due during a pause. */
@@ -52,6 +54,9 @@ export class Killed extends Error {
     super("the process was killed")
   }
 }
+
+/** Ends a whole run, because the simulation itself is wrong. */
+export class Aborted extends Error {}
 
 export type World = ReturnType<typeof worldOf>
 
@@ -87,6 +92,7 @@ export const worldOf = ({ seed, failed }: WorldOptions) => {
   let created = 0
   let events = 0
   let hash = seed | 0
+  let aborted: Aborted | undefined
 
   /** Adds a number to the fingerprint of the run. */
   const note = (value: number): void => {
@@ -215,6 +221,10 @@ export const worldOf = ({ seed, failed }: WorldOptions) => {
     /** A hash of all events so far. A repeated run has the same hash. */
     fingerprint: (): string => (hash >>> 0).toString(16).padStart(8, "0"),
     events: (): number => events,
+    /** Lets `run` reject with this error after the current event. */
+    abort: (error: Aborted): void => {
+      aborted ??= error
+    },
     /** Runs events until the condition holds. Rejects if nothing is left to do. */
     run: (isOver: () => boolean): Promise<void> =>
       new Promise((resolve, reject) => {
@@ -226,6 +236,7 @@ export const worldOf = ({ seed, failed }: WorldOptions) => {
         const turn = (): void => {
           current = undefined
           if (isFinished) return
+          if (aborted !== undefined) return finish(() => reject(aborted))
           if (isOver()) return finish(resolve)
           const event = next()
           if (event === undefined) return finish(() => reject(new Error("nothing is left to do, but the run is not over")))

@@ -74,10 +74,12 @@ export const recoveries = (machine: Machine): ((image: Image, unreadable?: strin
         callsLeft: 0,
         isLasting: true,
       }
-    const result = await machine.run(image, recover).catch((error: Error): Recovery => ({
-      _tag: "Failed",
-      what: error instanceof Stuck ? error.message : (error.stack ?? error.message),
-    }))
+    const result = await machine
+      .run(image, () => recover(machine.system))
+      .catch((error: Error): Recovery => ({
+        _tag: "Failed",
+        what: error instanceof Stuck ? error.message : (error.stack ?? error.message),
+      }))
     machine.disk.fault = undefined
     const recovery =
       result._tag === "Recovered" ? { ...result, base: snapshotsIn(directoriesOf(machine.root).data.names)[0]?.zxid } : result

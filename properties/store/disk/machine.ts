@@ -1,10 +1,11 @@
 /** Runs a program on a simulated machine, again and again from different disks. */
-import { setConstants, sizesOf } from "../../server/system/constants.ts"
+import { serverSizesOf } from "../../server/system/constants.ts"
 import { fileTree } from "../../server/system/file-tree.ts"
 import type { EnterWorld } from "../../server/system/install.ts"
 import { networkOf } from "../../server/system/network.ts"
-import { type World, worldOf } from "../../server/system/world.ts"
+import { Aborted, type World, worldOf } from "../../server/system/world.ts"
 import { copyOf, type Image } from "./images.ts"
+import { simulatedSystem } from "../../server/system/services.ts"
 
 const host = "disk"
 
@@ -21,7 +22,6 @@ export type Machine = ReturnType<typeof machineOf>
 
 /** Creates a machine with an empty disk. The seed determines the order and the duration of all calls. */
 export const machineOf = (enterWorld: EnterWorld, seed: number) => {
-  setConstants()
   const none = (): void => undefined
   let observer = none
   /** Ends the current run with an error that the program has not caught. */
@@ -45,13 +45,14 @@ export const machineOf = (enterWorld: EnterWorld, seed: number) => {
   const noNetwork = (): never => {
     throw new Error("this machine has no network")
   }
-  enterWorld(observed, tree, networkOf(world, noNetwork))
+  const scene = enterWorld(observed, tree, networkOf(world, noNetwork))
   for (const folder of [`/${host}`, `/${host}/data`, `/${host}/log`]) tree.makeFolder(folder)
   tree.syncAll(host)
   const root = tree.folderAt(`/${host}`, "open")
   const disk = tree.diskOf(host)
   return {
-    sizes: sizesOf(constantsFor(seed)),
+    /** The services for the programs. */
+    system: simulatedSystem(scene, serverSizesOf(constantsFor(seed))),
     random: world.random,
     root,
     disk,
@@ -70,13 +71,16 @@ export const machineOf = (enterWorld: EnterWorld, seed: number) => {
             settle ??= () => resolve(value)
           }, crash)
         })
+        process.isServer = true
         const begun = world.events()
         const isEndless = (): boolean => world.events() - begun > eventsMax
-        const finish = (): void => {
+        const finish = (error: unknown): void => {
           observe()
           observer = none
           world.end(process)
-          if (settle === undefined) reject(new Stuck("the server waits for something that does not happen, or never finishes its work"))
+          if (error instanceof Aborted) reject(error)
+          else if (settle === undefined)
+            reject(new Stuck("the server waits for something that does not happen, or never finishes its work"))
           else settle()
         }
         world.run(() => settle !== undefined || isEndless()).then(finish, finish)

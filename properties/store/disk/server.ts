@@ -31,6 +31,7 @@ import { directoriesOf } from "./images.ts"
 import type { Machine } from "./machine.ts"
 import { type Harm, type Operation, txnsUntilSnapshot } from "./script.ts"
 import { txnAfter } from "./transactions.ts"
+import type { System } from "../../../src/server/system/system.ts"
 
 /** The folders of the server, on the machine `disk`. */
 export const folders: Folders = { data: "/disk/data", log: "/disk/log" }
@@ -70,8 +71,8 @@ const refusalOf = (error: unknown) => {
 }
 
 /** Starts a server on its files, and returns what it has recovered. */
-export const recover = (): Promise<Recovery> =>
-  openDatabase({ ...options, done: () => undefined, failed: () => undefined }).then(recoveryOf, refusalOf)
+export const recover = (system: System): Promise<Recovery> =>
+  openDatabase({ ...options, system, done: () => undefined, failed: () => undefined }).then(recoveryOf, refusalOf)
 
 /** Thrown at the first violation in a run. If the server reports a failed disk operation, this also counts as a violation. */
 export class Failed extends Error {
@@ -82,8 +83,8 @@ export class Failed extends Error {
   }
 }
 
-const runSteps = async (steps: readonly FileStep[]): Promise<void> => {
-  const disk = diskOver(folders)
+const runSteps = async (system: System, steps: readonly FileStep[]): Promise<void> => {
+  const disk = diskOver(folders, undefined, system)
   try {
     await disk.run(steps).finally(disk.close)
   } catch (error) {
@@ -132,7 +133,7 @@ export const conditionsOf = () => {
   }
 }
 
-const pause = (): Promise<void> => new Promise((resolve) => void setTimeout(resolve, 1))
+const pause = ({ clock }: System): Promise<void> => new Promise((resolve) => void clock.setTimeout(resolve, 1))
 
 const settled = (epoch: number): Span => ({ told: epoch, begun: epoch })
 
@@ -143,7 +144,7 @@ export type RunOptions = {
   readonly before: Expectation
 }
 
-export const serverRun = ({ random, root, sizes }: Machine, { script, from, before }: RunOptions) => {
+export const serverRun = ({ random, root, system }: Machine, { script, from, before }: RunOptions) => {
   let operation = -1
   let history: History = []
   /** The number of transactions that the database has reported as durable. */
@@ -258,13 +259,13 @@ export const serverRun = ({ random, root, sizes }: Machine, { script, from, befo
         // The snapshot begins by itself, after the number of transactions that `snapshotInterval` returns.
         deliver(database, true)
         while (isStarting()) {
-          await pause()
+          await pause(system)
           // Rejects if the server has failed, because the snapshot then never begins.
           await until(() => true)
         }
         return until(() => true)
       case "Part":
-        return pause()
+        return pause(system)
       case "End":
         deliver(database, true)
         return until(() => !isWriting)
@@ -331,7 +332,7 @@ export const serverRun = ({ random, root, sizes }: Machine, { script, from, befo
     let opened: Database | undefined
     const database = await openDatabase({
       ...options,
-      sizes,
+      system,
       snapshotPartBytes,
       snapshotInterval: () => {
         isWriting = opened !== undefined
@@ -396,14 +397,14 @@ export const serverRun = ({ random, root, sizes }: Machine, { script, from, befo
     await stop(database)
     loss = "either"
     uncommitted = undefined
-    await runSteps(harmSteps(root, harm))
-    await runSteps(lastingSteps(root))
+    await runSteps(system, harmSteps(root, harm))
+    await runSteps(system, lastingSteps(root))
     return start(operation + 1)
   }
 
   /** Starts the server, executes the script, and stops the server. Rejects with `Failed` if a property is violated. */
   const play = async (): Promise<void> => {
-    if (script[from - 1]?._tag === "Lose" && before.loss === "either") await runSteps(lastingSteps(root))
+    if (script[from - 1]?._tag === "Lose" && before.loss === "either") await runSteps(system, lastingSteps(root))
     let database = await start(from)
     for (const [index, task] of script.entries()) {
       if (index < from || database === undefined) continue

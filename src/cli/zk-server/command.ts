@@ -19,6 +19,7 @@ import { type CommandContext, commandLine, startInBackground, stopInBackground }
 import { requestHandOver } from "./hand-over.ts"
 import { configFileOf } from "./script-paths.ts"
 import { startServer } from "./start.ts"
+import { nodeLayer } from "../../server/server.ts"
 
 const config = Argument.String("zoo.cfg").pipe(
   Argument.withDescription("Configuration file of the server (default: $ZOOCFG, or else zoo.cfg)"),
@@ -121,7 +122,7 @@ export const serverCommand = (context: CommandContext, finish: (exitCode: number
         { config: Option.getOrNull(named), trace: Option.getOrNull(trace), traceZab: Option.getOrNull(traceZab) },
         context,
         context.environment,
-      ),
+      ).pipe(Effect.provide(nodeLayer)),
       finish,
     ),
   ).pipe(Command.withDescription("Runs the server in the foreground until SIGTERM or SIGINT"))

@@ -2,8 +2,8 @@
  * Starts a server without loading the command-line parser, which would double the time of a restart. The common form of
  * `server start-foreground` is parsed here; all other command lines need the full parser.
  */
-import * as NodeFileSystem from "@effect/platform-node-shared/NodeFileSystem"
 import * as Effect from "effect/Effect"
+import { nodeLayer } from "../../server/server.ts"
 import { runProcess } from "../process.ts"
 import { processStreams, type ServerOptions, serverStopPolicy, startServer } from "./start.ts"
 
@@ -27,4 +27,4 @@ export const fastStartOptions = (args: readonly string[]): ServerOptions | undef
 
 /** Runs a server as the main program until it is stopped. */
 export const runServer = (options: ServerOptions): void =>
-  runProcess(Effect.provide(startServer(options, processStreams, process.env), NodeFileSystem.layer), serverStopPolicy)
+  runProcess(Effect.provide(startServer(options, processStreams, process.env), nodeLayer), serverStopPolicy)

@@ -8,6 +8,8 @@ import type { ServerSettings } from "../../server/config/zoo-cfg.ts"
 import type { Output } from "../../server/log/log.ts"
 import { type LogWriter, openLogFile } from "../../server/log/log-files.ts"
 import { logFolderOf, logNameOf } from "./script-paths.ts"
+import { nodeSystem, type System } from "../../server/system/system.ts"
+import type { Clock } from "../../platform/clock.ts"
 
 /**
  * Environment variable with the path of the file that replaces the console. The server itself opens this file, because the server also
@@ -33,11 +35,11 @@ export type LogOutputs = {
 /** The longest wait for an output, in ms. */
 const flushMs = 2000
 
-const briefly = (all: readonly Promise<void>[]): Promise<void> =>
+const briefly = (all: readonly Promise<void>[], clock: Clock): Promise<void> =>
   new Promise((resolve) => {
-    const limit = setTimeout(resolve, flushMs)
+    const limit = clock.setTimeout(resolve, flushMs)
     void Promise.allSettled(all).then(() => {
-      clearTimeout(limit)
+      clock.clearTimeout(limit)
       resolve()
     })
   })
@@ -47,6 +49,7 @@ export const openLogOutputs = async (
   { log, dataDir }: Pick<ServerSettings, "log" | "dataDir">,
   out: LogWriter,
   environment: Environment,
+  system: System = nodeSystem,
 ): Promise<LogOutputs> => {
   const files: Awaited<ReturnType<typeof openLogFile>>[] = []
   const warnings: string[] = []
@@ -55,7 +58,7 @@ export const openLogOutputs = async (
     limits: { readonly bytesMax: number; readonly keptFiles: number } = log,
   ): Promise<LogWriter | undefined> => {
     try {
-      const file = await openLogFile(path, limits)
+      const file = await openLogFile(path, limits, system)
       files.push(file)
       return file
     } catch (error) {
@@ -65,8 +68,9 @@ export const openLogOutputs = async (
   }
   const outputFile = environment[outputVariable] ?? ""
   const console = outputFile === "" || log.console === "OFF" ? out : ((await fileAt(outputFile)) ?? out)
-  const name = (): string => log.name ?? logNameOf(environment, "log")
-  const inFolder = (file: string): string => (isAbsolute(file) ? file : join(log.folder ?? logFolderOf(dataDir, environment), file))
+  const name = (): string => log.name ?? logNameOf(environment, "log", system.machine)
+  const inFolder = (file: string): string =>
+    isAbsolute(file) ? file : join(log.folder ?? logFolderOf(dataDir, environment, undefined, system.files), file)
   const rollingFile = log.file === "OFF" ? undefined : await fileAt(inFolder(name()))
   const auditFile = log.audit === null ? undefined : await fileAt(inFolder(log.audit.name), auditLimits)
   return {
@@ -76,7 +80,11 @@ export const openLogOutputs = async (
       ...(rollingFile === undefined ? [] : [{ threshold: log.file, write: rollingFile.write }]),
     ],
     warnings,
-    flush: () => briefly([out, ...files].map(({ flush }) => flush())),
-    close: () => briefly([out.flush(), ...files.map(({ close }) => close())]),
+    flush: () =>
+      briefly(
+        [out, ...files].map(({ flush }) => flush()),
+        system.clock,
+      ),
+    close: () => briefly([out.flush(), ...files.map(({ close }) => close())], system.clock),
   }
 }

@@ -1,9 +1,10 @@
 /** Paths of a server's configuration, process id file and output, as in ZooKeeper's scripts. (Apache: zkEnv.sh, zkServer.sh.) */
-import { accessSync, constants, existsSync } from "node:fs"
-import { hostname } from "node:os"
+import { constants } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import type { Environment } from "../../server/config/java-properties.ts"
+import { nodeFiles } from "../../platform/files.ts"
+import { nodeMachine } from "../../platform/machine.ts"
 
 /**
  * The path of a configuration. A name without a folder is looked up in the folder ZOOCFGDIR, if that is set, and then in the working
@@ -25,9 +26,9 @@ export const pidFileOf = (dataDir: string, { ZOOPIDFILE: named = "" }: Environme
 const installation = fileURLToPath(new URL("../../..", import.meta.url))
 
 /** True if this process may create files in the folder. */
-export const isWritable = (folder: string): boolean => {
+export const isWritable = (folder: string, files = nodeFiles): boolean => {
   try {
-    accessSync(folder, constants.W_OK)
+    files.fs.accessSync(folder, constants.W_OK)
     return true
   } catch {
     return false
@@ -38,16 +39,21 @@ export const isWritable = (folder: string): boolean => {
  * The folder for logs: ZOO_LOG_DIR, or else `logs` beside `bin`, as for ZooKeeper. Without ZOO_LOG_DIR, it is `logs` in the data directory
  * if the installation is read-only or in `node_modules`, where npm removes foreign files.
  */
-export const logFolderOf = (dataDir: string, { ZOO_LOG_DIR: named = "" }: Environment, installed = installation): string => {
+export const logFolderOf = (
+  dataDir: string,
+  { ZOO_LOG_DIR: named = "" }: Environment,
+  installed = installation,
+  files = nodeFiles,
+): string => {
   if (named !== "") return named
   const besideBin = join(installed, "logs")
-  const isUsable = !/[\\/]node_modules[\\/]/.test(installed) && isWritable(existsSync(besideBin) ? besideBin : installed)
+  const isUsable = !/[\\/]node_modules[\\/]/.test(installed) && isWritable(files.fs.existsSync(besideBin) ? besideBin : installed, files)
   return isUsable ? besideBin : join(dataDir, "logs")
 }
 
 /** The default name of a log, with the names of user and host. */
-export const logNameOf = ({ USER: user = "" }: Environment, ending: "out" | "log"): string =>
-  `zookeeper-${user}-server-${hostname()}.${ending}`
+export const logNameOf = ({ USER: user = "" }: Environment, ending: "out" | "log", machine = nodeMachine): string =>
+  `zookeeper-${user}-server-${machine.hostName()}.${ending}`
 
 /** The output file of a server in the background. */
 export const outputFileOf = (dataDir: string, environment: Environment): string =>

@@ -1,20 +1,20 @@
 /** Runs a server in this process until it is stopped, or prints why it cannot run. */
-import { existsSync, writeSync } from "node:fs"
+import { writeSync } from "node:fs"
 import { memoryUsage, resourceUsage, uptime, version } from "node:process"
 import * as Effect from "effect/Effect"
-import type * as FileSystem from "effect/FileSystem"
 import type * as Scope from "effect/Scope"
 import { InvariantViolation } from "../../base/assert.ts"
 import type { Environment } from "../../server/config/java-properties.ts"
 import { loadServerConfig } from "../../server/config/load.ts"
 import { type Log, logTo } from "../../server/log/log.ts"
 import { descriptorWriter, type LogWriter } from "../../server/log/log-files.ts"
-import { open, type Server } from "../../server/server.ts"
+import { open, readSystem, type Server, type Services } from "../../server/server.ts"
 import { errorLine, type ServerError } from "../../server/server-error.ts"
 import { openStandalone } from "../../server/standalone.ts"
 import type { StopPolicy } from "../process.ts"
 import { openLogOutputs } from "./log-output.ts"
 import { configFileOf } from "./script-paths.ts"
+import type { Machine } from "../../platform/machine.ts"
 
 /** `err` gets the reasons why a server cannot run. `console` gets the log, or else `out`. */
 export type Streams = { readonly out: (text: string) => void; readonly err: (text: string) => void; readonly console?: LogWriter }
@@ -65,29 +65,27 @@ export const startServer = Effect.fnUntraced(function* (
   { config: named, trace, traceZab = null }: ServerOptions,
   { out, err, console = { write: out, flush: async () => undefined } }: Streams,
   environment: Environment,
-): Effect.fn.Return<number, never, FileSystem.FileSystem> {
+): Effect.fn.Return<number, never, Services> {
   const fail = (code: number, lines: readonly string[]): Effect.Effect<number> =>
     Effect.sync(() => {
       err(lines.map((line) => `${line}\n`).join(""))
       return code
     })
   endWithParent()
-  const file = configFileOf(named ?? undefined, environment, existsSync)
+  const system = yield* readSystem
+  const file = configFileOf(named ?? undefined, environment, system.files.fs.existsSync)
   /** Runs the server once. Returns the exit code, or undefined if the server must restart. */
-  const runOnce = (
-    traceFile: string | null,
-    zabTraceFile: string | null,
-  ): Effect.Effect<number | undefined, never, FileSystem.FileSystem> =>
-    loadServerConfig(file, environment).pipe(
+  const runOnce = (traceFile: string | null, zabTraceFile: string | null): Effect.Effect<number | undefined> =>
+    loadServerConfig(file, environment, system).pipe(
       Effect.flatMap((config) =>
         Effect.acquireUseRelease(
-          Effect.promise(() => openLogOutputs(config.settings, console, environment)),
+          Effect.promise(() => openLogOutputs(config.settings, console, environment, system)),
           ({ outputs, audit, warnings, flush }) => {
-            const log = logTo(outputs, config.own?.id ?? null, audit)
+            const log = logTo(outputs, config.own?.id ?? null, audit, system.clock)
             for (const warning of [...config.warnings, ...warnings]) log("WARN", warning, "Configuration")
-            const stopLogging = logSignals(log)
+            const stopLogging = logSignals(log, system.machine)
             const server: Effect.Effect<Pick<Server, "defect"> & Partial<Pick<Server, "moved">>, ServerError, Scope.Scope> =
-              config.own === null ? openStandalone({ config, log }) : open({ config, log, traceFile, zabTraceFile })
+              config.own === null ? openStandalone({ config, log, system }) : open({ config, log, system, traceFile, zabTraceFile })
             // The reason is the last line, also if the log and the errors go to the same file.
             const failLast = (code: number, line: string) => Effect.andThen(Effect.promise(flush), fail(code, [line]))
             return server.pipe(
@@ -133,9 +131,6 @@ export const processStreams: Streams = {
 /** Shutdown by a signal is success, and a server continues when its output is closed. */
 export const serverStopPolicy: StopPolicy = { code: 0, line: null, onClosedOutput: "continue" }
 
-// Handles SIGQUIT and SIGHUP, which end Node.js by default. They do not end ZooKeeper's Java server: Java handles SIGQUIT itself, and
-// zkServer.sh starts the server with `nohup`.
-
 const mebibytes = (bytes: number): number => Math.round(bytes / 2 ** 20)
 
 /** The state of the process, for an operator who sends `kill -3`. Java prints its threads instead. */
@@ -152,12 +147,14 @@ const stateText = (): string => {
 }
 
 /**
- * Writes a line to the log for each SIGQUIT and SIGHUP, so that these signals do not end the server. Returns a function that removes these
- * signal handlers.
+ * Writes a line to the log for each SIGQUIT and SIGHUP, until the returned function is called. These signals end Node.js by default, but not
+ * ZooKeeper: Java handles SIGQUIT itself, and zkServer.sh starts the server with `nohup`.
  */
-const logSignals = (log: Log): (() => void) => {
+const logSignals = (log: Log, { onSignal }: Machine): (() => void) => {
   const logState = (): void => log("INFO", stateText(), "Process")
   const logHangup = (): void => log("INFO", "SIGHUP: the terminal is closed; the server continues", "Process")
-  process.on("SIGQUIT", logState).on("SIGHUP", logHangup)
-  return () => void process.off("SIGQUIT", logState).off("SIGHUP", logHangup)
+  const handlers = [onSignal("SIGQUIT", logState), onSignal("SIGHUP", logHangup)]
+  return () => {
+    for (const remove of handlers) remove()
+  }
 }

@@ -18,10 +18,7 @@ import { explainAccepting, explainInitiating, keytabProblem, versionsOf } from "
 import type { Gss, TicketSource } from "./gss.ts"
 import { canonicalName, idOf, inRealm, principalOf, rulesOf } from "./names.ts"
 import type { KerberosKeys, KerberosLogin, KerberosSettings, PeerKerberosSettings } from "./settings.ts"
-import { gssInProcess } from "./system/process.ts"
-
-/** `open` gets the path of krb5.conf. The simulation replaces it. */
-export const library: { open: (config: string | undefined) => Gss } = { open: gssInProcess }
+import { type Network, nodeNetwork } from "../network.ts"
 
 /** A part of a server that is ready, with the line for the log. */
 export type Opened<A> = { readonly begin: A; readonly line: string }
@@ -64,8 +61,12 @@ const acceptorOf = (
 }
 
 /** Prepares the logins of clients. Returns the problem if the settings cannot be used. */
-export const openForClients = async (settings: KerberosSettings, dataDir: string): Promise<Opened<() => AcceptorExchange> | string> => {
-  const gss = library.open(settings.config)
+export const openForClients = async (
+  settings: KerberosSettings,
+  dataDir: string,
+  network: Network,
+): Promise<Opened<() => AcceptorExchange> | string> => {
+  const gss = network.openGss(settings.config)
   const keys = await checkKeys(gss, settings.keys)
   if (typeof keys === "string") return keys
   const rules = rulesOf(settings.rules, keys.defaultRealm)
@@ -92,8 +93,9 @@ export const openForServers = async (
   given: KerberosKeys,
   dataDir: string,
   members: () => readonly string[],
+  network: Network,
 ): Promise<Opened<() => AcceptorExchange> | string> => {
-  const gss = library.open(config)
+  const gss = network.openGss(config)
   const keys = await checkKeys(gss, given)
   if (typeof keys === "string") return keys
   // Other services on the hosts of the members also have principals, so the host alone does not prove a server.
@@ -104,7 +106,9 @@ export const openForServers = async (
       const forms = [...new Set(own.map(({ name, realm }) => `${name}/HOST@${realm}`))].join(" or ")
       return refusal(`${text} is not the principal of a server; give its section QuorumLearner a principal like ${forms}`)
     }
-    const hosts = await Promise.all(members().map(async (host) => hostInPrincipal(canonicalizes ? await canonicalName(host) : host)))
+    const hosts = await Promise.all(
+      members().map(async (host) => hostInPrincipal(canonicalizes ? await canonicalName(network, host) : host)),
+    )
     if (hosts.includes(hostInPrincipal(caller.host))) return text
     return refusal(`the host of ${text} is in no server.N line, which have ${[...new Set(hosts)].join(", ")}; write the same name in both`)
   }
@@ -134,8 +138,13 @@ type Services = {
 export type BeginLogin = (host: string, ip?: string) => InitiatorExchange
 
 /** Prepares the logins of a client or a server. `config` is the path of krb5.conf. */
-export const initiatorOf = (login: KerberosLogin, { pattern, realm, canonicalizes }: Services, config: string | undefined): BeginLogin => {
-  const gss = library.open(config)
+export const initiatorOf = (
+  login: KerberosLogin,
+  { pattern, realm, canonicalizes }: Services,
+  config: string | undefined,
+  network = nodeNetwork,
+): BeginLogin => {
+  const gss = network.openGss(config)
   const [first, second] = sourcesOf(login)
   /** The hosts that have refused the last ticket. */
   const refusing = new Set<string>()
@@ -144,7 +153,7 @@ export const initiatorOf = (login: KerberosLogin, { pattern, realm, canonicalize
     return initiatorExchange({
       ...gss,
       initiate: async () => {
-        const name = canonicalizes && pattern.includes("_HOST") ? await canonicalName(host, ip) : host
+        const name = canonicalizes && pattern.includes("_HOST") ? await canonicalName(network, host, ip) : host
         const service = inRealm(
           pattern.replace(/\/_HOST(?=@|$)/, () => `/${hostInPrincipal(name)}`),
           realm,
@@ -164,11 +173,15 @@ export const initiatorOf = (login: KerberosLogin, { pattern, realm, canonicalize
 }
 
 /** Prepares the logins of this server at others. Needs no KDC. Returns the problem if the keytab cannot be used. */
-export const openLearner = async (settings: PeerKerberosSettings, login: KerberosLogin): Promise<Opened<BeginLogin> | string> => {
+export const openLearner = async (
+  settings: PeerKerberosSettings,
+  login: KerberosLogin,
+  network: Network,
+): Promise<Opened<BeginLogin> | string> => {
   const { config, servicePrincipal: pattern, realm, canonicalizes } = settings
-  const gss = library.open(config)
+  const gss = network.openGss(config)
   const [source] = sourcesOf(login)
-  const begin = initiatorOf(login, { pattern, realm, canonicalizes }, config)
+  const begin = initiatorOf(login, { pattern, realm, canonicalizes }, config, network)
   if (source._tag === "Keytab") {
     const keys = await checkKeys(gss, source)
     return typeof keys === "string" ? keys : { begin, line: `this server logs in with Kerberos at ${pattern} as ${keys.description}` }

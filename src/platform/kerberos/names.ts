@@ -1,6 +1,6 @@
 /** Principals, and their ids in access control lists. (Apache: KerberosName, SaslServerCallbackHandler, SaslServerPrincipal.) */
-import { lookup, lookupService } from "node:dns/promises"
 import { shown } from "../../base/printable.ts"
+import type { NameService } from "../network.ts"
 
 export type Principal = { readonly name: string; readonly host: string | undefined; readonly realm: string }
 
@@ -77,9 +77,9 @@ export const idOf = (principal: Principal, { rules, removesHost, removesRealm }:
 }
 
 /** The name that the name service has for the address of a host; `host` if it has none. (Java: InetAddress.getCanonicalHostName.) */
-export const canonicalName = async (host: string, ip?: string): Promise<string> => {
+export const canonicalName = async (names: NameService, host: string, ip?: string): Promise<string> => {
   try {
-    return (await lookupService(ip ?? (await lookup(host)).address, 0)).hostname
+    return await names.nameOf(ip ?? (await names.addressesOf(host))[0] ?? host)
   } catch {
     return host
   }

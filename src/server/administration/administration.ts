@@ -1,4 +1,4 @@
-/** Opens the AdminServer and the endpoint for Prometheus, if they are enabled. */
+/** Opens the AdminServer and the endpoint for Prometheus, if they are enabled. (Apache: JettyAdminServer, UnifiedConnectionFactory.) */
 import type { Socket } from "node:net"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
@@ -12,27 +12,27 @@ import { formatIp } from "../../platform/host-addresses.ts"
 import { type Log, logRejections } from "../log/log.ts"
 import type { BackupCommands } from "./backup-commands.ts"
 import { commandNames, measuresFolders, runCommand } from "./commands.ts"
-import { observeCollections } from "./environment.ts"
+import { observeCollections } from "./vm-metrics.ts"
 import { type HttpAnswer, type HttpPortError, type HttpRequest, type HttpSecurity, notFound, openHttpPort } from "./http-port.ts"
 import { prometheusText } from "./prometheus.ts"
 import type { ServerStatus } from "./server-status.ts"
-
-// TLS for the AdminServer. (Apache: JettyAdminServer, UnifiedConnectionFactory.)
+import type { System } from "../system/system.ts"
 
 /** Limit for connections whose handshake is incomplete. Above it, the oldest one is closed. */
 const pendingMax = 64
 
 /** Reads the keys. Returns undefined without TLS. */
-const httpSecurityOf: (settings: HttpSettings, log: Log) => Effect.Effect<HttpSecurity | undefined, TlsError, Scope.Scope> =
-  Effect.fnUntraced(function* ({ secure, idleTimeoutMs }, log) {
+const httpSecurityOf: (settings: HttpSettings, log: Log, system: System) => Effect.Effect<HttpSecurity | undefined, TlsError, Scope.Scope> =
+  Effect.fnUntraced(function* ({ secure, idleTimeoutMs }, log, system) {
     if (secure === null) return undefined
-    const renewals = yield* openRenewals(secure.tls, "ssl.quorum.", log)
-    const tls = yield* readTls(secure.tls, "ssl.quorum.")
-    const checkRevocation = revocationCheckOf(secure.tls, tls, renewals)
+    const renewals = yield* openRenewals(secure.tls, "ssl.quorum.", log, system)
+    const tls = yield* readTls(secure.tls, "ssl.quorum.", system)
+    const checkRevocation = revocationCheckOf(secure.tls, tls, renewals, system)
     const refused = logRejections(log, "AdminServer")
     return (add) => {
       const pending = new Set<Socket>()
       const arrivals = secureArrivals({
+        system,
         tls,
         renewals,
         checkRevocation,
@@ -66,8 +66,6 @@ const httpSecurityOf: (settings: HttpSettings, log: Log) => Effect.Effect<HttpSe
       }
     }
   })
-
-// The AdminServer: runs administration commands over HTTP. (Apache: JettyAdminServer.)
 
 const listText = (path: string, names: readonly string[]): string =>
   names.map((name) => `<a href="${path}/${name}">${name}</a>\n<br/>\n`).join("")
@@ -105,8 +103,6 @@ const adminAnswers = (
   }
 }
 
-// Opens the ports.
-
 /** The addresses on which the endpoints listen; null for an endpoint that is not open. */
 export type Administration = { readonly admin: Address | null; readonly metrics: Address | null }
 
@@ -136,9 +132,10 @@ const openAdminServer = Effect.fnUntraced(function* (
   const { http } = status.config.settings.service.administration
   if (http === null) return null
   const { host, port, path, idleTimeoutMs } = http
-  const secure = yield* httpSecurityOf(http, log)
+  const secure = yield* httpSecurityOf(http, log, status.system)
   const nameIn = ({ pathname }: URL): string => pathname.split("/").at(-1) ?? ""
   return yield* openHttpPort({
+    system: status.system,
     key: "admin.serverPort",
     address: { host, port },
     otherwise: "admin.enableServer=false",
@@ -171,6 +168,7 @@ const openMetrics = Effect.fnUntraced(function* (
   const { host, port, processInfo } = prometheus
   if (processInfo) observeCollections()
   const address = yield* openHttpPort({
+    system: status.system,
     key: "metricsProvider.httpPort",
     address: { host, port },
     otherwise: "remove metricsProvider.className",

@@ -250,7 +250,7 @@ const commands: readonly Command[] = [
       }
     },
   },
-  { names: ["environment", "env", "envi"], run: environment, always: true },
+  { names: ["environment", "env", "envi"], run: ({ system }) => environment(system.machine), always: true },
   { names: ["get_trace_mask", "gtmk"], run: ({ stats }) => ({ tracemask: stats.traceMask }), always: true },
   {
     names: ["hash"],
@@ -291,7 +291,7 @@ const commands: readonly Command[] = [
   },
   {
     names: ["system_properties", "sysp"],
-    run: () => new Map(Array.from(environment()).sort(([one], [other]) => (one < other ? -1 : 1))),
+    run: ({ system }) => new Map(Array.from(environment(system.machine)).sort(([one], [other]) => (one < other ? -1 : 1))),
     always: true,
   },
   { names: ["voting_view"], run: membersOf },

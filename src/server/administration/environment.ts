@@ -1,35 +1,25 @@
 /** Information about the process and its machine. (Apache: Environment, OSMXBean.) */
-import { readdirSync, readFileSync, statSync } from "node:fs"
-import { arch, homedir, hostname, release, type, userInfo } from "node:os"
-import { constants, PerformanceObserver } from "node:perf_hooks"
-import { getHeapSpaceStatistics, getHeapStatistics } from "node:v8"
+import { arch, homedir, release, type } from "node:os"
 import { versionText } from "./version.ts"
+import type { Files } from "../../platform/files.ts"
+import type { Machine } from "../../platform/machine.ts"
 
 const megabytes = (bytes: number): string => `${Math.floor(bytes / 2 ** 20)}MB`
-
-const userName = (): string => {
-  try {
-    return userInfo().username
-  } catch {
-    // In a container, the user's id may have no name.
-    return "?"
-  }
-}
 
 /**
  * Properties of the process and its machine, with ZooKeeper's names. `node.version` replaces ZooKeeper's properties about Java. As in
  * ZooKeeper, the `os.memory` properties describe the heap.
  */
-export const environment = (): ReadonlyMap<string, string> => {
-  const { used_heap_size: used, total_heap_size: total, heap_size_limit: max } = getHeapStatistics()
+export const environment = (machine: Machine): ReadonlyMap<string, string> => {
+  const { used_heap_size: used, total_heap_size: total, heap_size_limit: max } = machine.heap()
   return new Map([
     ["zookeeper.version", versionText],
-    ["host.name", hostname()],
+    ["host.name", machine.hostName()],
     ["node.version", process.version],
     ["os.name", type()],
     ["os.arch", arch()],
     ["os.version", release()],
-    ["user.name", userName()],
+    ["user.name", machine.userName() ?? "?"],
     ["user.home", homedir()],
     ["user.dir", process.cwd()],
     ["os.memory.free", megabytes(total - used)],
@@ -39,137 +29,15 @@ export const environment = (): ReadonlyMap<string, string> => {
 }
 
 /** The number of open file descriptors of the process, and the limit for this number. Undefined on other systems than Linux. */
-export const fileDescriptors = (): { readonly open: number; readonly max: number } | undefined => {
+export const fileDescriptors = ({ fs }: Files): { readonly open: number; readonly max: number } | undefined => {
   try {
-    const [, max] = /^Max open files\s+(\d+)/m.exec(readFileSync("/proc/self/limits", "latin1")) ?? []
+    const [, max] = /^Max open files\s+(\d+)/m.exec(fs.readFileSync("/proc/self/limits", "latin1")) ?? []
     if (max === undefined) return undefined
     // Since Linux 6.2, the size of the folder is the number of descriptors. On older systems the size is 0, and the descriptors must be
     // listed. Reading the list opens one more descriptor, which does not count.
-    const open = statSync("/proc/self/fd").size || readdirSync("/proc/self/fd").length - 1
+    const open = fs.statSync("/proc/self/fd").size || fs.readdirSync("/proc/self/fd").length - 1
     return { open, max: Number(max) }
   } catch {
     return undefined
   }
-}
-
-// Metrics of the JavaScript engine under the names of ZooKeeper's metrics of the Java VM, so that dashboards and alerts for ZooKeeper have data.
-// (Apache: the collectors of simpleclient_hotspot, JvmPauseMonitor.)
-
-/** A metric: its type, name, description and samples. The name of a sample begins with the name of the metric. */
-type VmMetric = readonly [
-  kind: "gauge" | "counter" | "summary",
-  name: string,
-  help: string,
-  samples: readonly (readonly [string, number])[],
-]
-
-/** The kinds of garbage collections. */
-const collectors = new Map([
-  [constants.NODE_PERFORMANCE_GC_MINOR, "minor"],
-  [constants.NODE_PERFORMANCE_GC_MAJOR, "major"],
-  [constants.NODE_PERFORMANCE_GC_INCREMENTAL, "incremental"],
-  [constants.NODE_PERFORMANCE_GC_WEAKCB, "weak callbacks"],
-])
-
-const collections = new Map(Array.from(collectors.values(), (name) => [name, { count: 0, ms: 0 }]))
-
-/** For each heap space, its size when it was last read, and the sum of all growth until then. */
-const growth = new Map<string, { size: number; sum: number }>()
-
-/** Adds the growth of all heap spaces since the last call. */
-const measureGrowth = (): void => {
-  for (const { space_name: name, space_used_size: size } of getHeapSpaceStatistics()) {
-    const space = growth.get(name) ?? { size: 0, sum: 0 }
-    space.sum += Math.max(0, size - space.size)
-    space.size = size
-    growth.set(name, space)
-  }
-}
-
-let isObserved = false
-
-/** Begins to count garbage collections, unless that has already happened. */
-export const observeCollections = (): void => {
-  if (isObserved) return
-  isObserved = true
-  new PerformanceObserver((list) => {
-    measureGrowth()
-    for (const { duration, detail } of list.getEntries() as readonly {
-      readonly duration: number
-      readonly detail?: { readonly kind?: number }
-    }[]) {
-      const counted = collections.get(collectors.get(detail?.kind ?? 0) ?? "")
-      if (counted === undefined) continue
-      counted.count += 1
-      counted.ms += duration
-    }
-  }).observe({ entryTypes: ["gc"] })
-}
-
-/** The number of threads of this process; undefined if the system does not tell. */
-const threadCount = (): number | undefined => {
-  try {
-    return readdirSync("/proc/self/task").length
-  } catch {
-    return undefined
-  }
-}
-
-/** Reads all metrics. */
-export const vmMetrics = (): readonly VmMetric[] => {
-  const { used_heap_size: used, heap_size_limit: max } = getHeapStatistics()
-  // V8 does not count the rows of a large tree as external memory.
-  const outside = Math.max(0, process.memoryUsage.rss() - used)
-  const pools = getHeapSpaceStatistics()
-  measureGrowth()
-  const threads = threadCount()
-  const all = [...collections.values()]
-  const pauses = { count: all.reduce((sum, { count }) => sum + count, 0), ms: all.reduce((sum, { ms }) => sum + ms, 0) }
-  return [
-    ...(threads === undefined ? [] : [["gauge", "jvm_threads_current", "Threads of the process.", [["", threads]]] as const]),
-    ...(threads === undefined
-      ? []
-      : [["gauge", "jvm_threads_state", "Threads of the process, without their states.", [['{state="UNKNOWN"}', threads]]] as const]),
-    ["gauge", "jvm_threads_deadlocked", "The value is always 0.", [["", 0]]],
-    [
-      "gauge",
-      "jvm_memory_bytes_used",
-      "The memory of JavaScript objects (heap), and the other resident memory, which includes the tree (nonheap), in bytes.",
-      [
-        ['{area="heap"}', used],
-        ['{area="nonheap"}', outside],
-      ],
-    ],
-    ["gauge", "jvm_memory_bytes_max", "The limit for the memory of JavaScript objects, in bytes.", [['{area="heap"}', max]]],
-    [
-      "gauge",
-      "jvm_memory_pool_bytes_used",
-      "The used memory of each heap space, in bytes.",
-      pools.map(({ space_name: name, space_used_size: size }) => [`{pool="${name}"}`, size]),
-    ],
-    [
-      "counter",
-      "jvm_memory_pool_allocated_bytes_total",
-      "The growth of each heap space, in bytes. Memory that is freed again before the next reading does not count.",
-      Array.from(growth, ([name, { sum }]) => [`{pool="${name}"}`, sum]),
-    ],
-    [
-      "summary",
-      "jvm_gc_collection_seconds",
-      "Time of garbage collections, in seconds.",
-      Array.from(collections).flatMap(([name, { count, ms }]) => [
-        [`_count{gc="${name}"}`, count],
-        [`_sum{gc="${name}"}`, ms / 1000],
-      ]),
-    ],
-    [
-      "summary",
-      "jvm_pause_time_ms",
-      "Pauses for garbage collections, in ms.",
-      [
-        ["_count", pauses.count],
-        ["_sum", pauses.ms],
-      ],
-    ],
-  ]
 }

@@ -136,7 +136,7 @@ const words: Readonly<Record<string, Word>> = {
     },
   },
   dump: { answer: dumpLines },
-  envi: { answer: () => `Environment:\n${lines(environment())}`, always: true },
+  envi: { answer: ({ system }) => `Environment:\n${lines(environment(system.machine))}`, always: true },
   dirs: {
     answer: ({ disk }) => `datadir_size: ${disk.sizes().data}\nlogdir_size: ${disk.sizes().log}\n`,
     measures: true,

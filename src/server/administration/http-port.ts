@@ -4,7 +4,7 @@
  */
 import type { X509Certificate } from "node:crypto"
 import { createServer as createHttpServer, type IncomingMessage, type ServerResponse } from "node:http"
-import { type AddressInfo, createServer, type Socket } from "node:net"
+import type { AddressInfo, Socket } from "node:net"
 import type { Duplex } from "node:stream"
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
@@ -16,8 +16,8 @@ import type { SecureArrivals } from "../client-port/secure-arrivals.ts"
 import { formatIp } from "../../platform/host-addresses.ts"
 import { jobOf, type TimeSlices, timeSlicesOf } from "../../platform/time-slices.ts"
 import { type PacedConnection, pacedConnection } from "./paced-connection.ts"
-
-// Sends HTTP responses. A long response is created in pieces while the client reads it.
+import { nodeSystem, type System } from "../system/system.ts"
+import type { ServerSizes } from "../system/sizes.ts"
 
 /** An HTTP response. */
 export type HttpAnswer = {
@@ -39,9 +39,6 @@ const plainText = (status: number, body: string, headers: HttpAnswer["headers"] 
 /** Creates the response to a request that has failed. */
 const failure = (error: unknown): HttpAnswer =>
   plainText(500, `The request has failed: ${error instanceof Error ? error.message : String(error)}`)
-
-/** The number of characters that are sent together. A shorter response has a Content-Length header. */
-const blockLength = 65_536
 
 const sendWhole = (response: ServerResponse, { status, headers }: HttpAnswer, text: string): void => {
   response.writeHead(status, { "Content-Length": Buffer.byteLength(text), ...headers })
@@ -70,8 +67,8 @@ const sendBytes = (response: ServerResponse, { status, headers }: HttpAnswer, by
   slices.later(sending)
 }
 
-/** Sends a response. Other events are handled between its parts. */
-const sendAnswer = (response: ServerResponse, answer: HttpAnswer, slices: TimeSlices): void => {
+/** Sends a response. A long one is created in pieces while the client reads it, and other events are handled between them. */
+const sendAnswer = (response: ServerResponse, answer: HttpAnswer, slices: TimeSlices, sizes: ServerSizes): void => {
   const { body, bytes } = answer
   if (bytes !== undefined) return sendBytes(response, answer, bytes, slices)
   if (typeof body === "string") return sendWhole(response, answer, body)
@@ -89,7 +86,7 @@ const sendAnswer = (response: ServerResponse, answer: HttpAnswer, slices: TimeSl
       return false
     }
     text += value
-    if (text.length < blockLength) return true
+    if (text.length < sizes.httpBlockLength) return true
     if (!response.headersSent) response.writeHead(answer.status, answer.headers)
     const block = text
     text = ""
@@ -100,7 +97,7 @@ const sendAnswer = (response: ServerResponse, answer: HttpAnswer, slices: TimeSl
       while (sendNext()) if (slices.isOver()) return true
     } catch (error) {
       if (response.headersSent) response.destroy()
-      else sendAnswer(response, failure(error), slices)
+      else sendAnswer(response, failure(error), slices, sizes)
     }
     return false
   })
@@ -111,8 +108,6 @@ const sendAnswer = (response: ServerResponse, answer: HttpAnswer, slices: TimeSl
   })
   slices.later(sending)
 }
-
-// The port and its connections.
 
 /** The server cannot listen on a port for administration. (Apache exits with code 4 in standalone mode.) */
 export class HttpPortError extends Data.TaggedError("HttpPortError")<{
@@ -152,6 +147,7 @@ type PostOptions = {
 export type HttpSecurity = (add: (socket: Socket, certificate?: X509Certificate) => void) => SecureArrivals
 
 export type HttpPortOptions = {
+  readonly system?: System
   readonly key: HttpPortError["key"]
   /** Port 0 selects a free port. */
   readonly address: Address
@@ -227,11 +223,17 @@ export const closing = { Connection: "close" } as const
 const accepted: HttpAnswer = plainText(100, "")
 
 /** Handles HTTP on the connections of a port. */
-const httpConnections = ({ idleTimeoutMs, answer, post, slices = timeSlicesOf({ turnMs: 5 }) }: HttpPortOptions) => {
+const httpConnections = ({
+  system: { clock, sizes } = nodeSystem,
+  idleTimeoutMs,
+  answer,
+  post,
+  slices = timeSlicesOf({ clock, turnMs: 5 }),
+}: HttpPortOptions) => {
   /** The connections in the order of their last request. */
   const connections = new Map<Duplex, Connection>()
   // The time limit is for the complete request. A client that sends it byte by byte gets no more time.
-  const silent = deadlinesOf<Duplex>(idleTimeoutMs, (stream) => void stream.destroy())
+  const silent = deadlinesOf<Duplex>(idleTimeoutMs, (stream) => void stream.destroy(), clock)
 
   /** Answers a request. Calls `awaitsBody` before it receives a body. */
   const handle = (request: IncomingMessage, response: ServerResponse, awaitsBody: () => void): void => {
@@ -250,12 +252,12 @@ const httpConnections = ({ idleTimeoutMs, answer, post, slices = timeSlicesOf({ 
     const { socket, certificate } = connection
     const send = (answered: HttpAnswer | Promise<HttpAnswer>): void => {
       connection.asked()
-      if (!(answered instanceof Promise)) return sendAnswer(response, answered, slices)
+      if (!(answered instanceof Promise)) return sendAnswer(response, answered, slices, sizes)
       // The client waits, and nothing is sent until the answer is ready.
       socket.setTimeout(0)
       void answered.catch(failure).then((later) => {
         socket.setTimeout(idleTimeoutMs)
-        sendAnswer(response, later, slices)
+        sendAnswer(response, later, slices, sizes)
       })
     }
     const url = parsed(request, post !== undefined)
@@ -293,7 +295,7 @@ const httpConnections = ({ idleTimeoutMs, answer, post, slices = timeSlicesOf({ 
       closeIdleConnection()
       // Closes a connection whose client does not read its response.
       socket.setTimeout(idleTimeoutMs, () => socket.destroy())
-      const paced = pacedConnection(socket, slices)
+      const paced = pacedConnection(socket, slices, sizes)
       const { stream } = paced
       connections.set(stream, { ...paced, isBusy: false, socket, certificate })
       silent.add(stream)
@@ -312,11 +314,14 @@ const httpConnections = ({ idleTimeoutMs, answer, post, slices = timeSlicesOf({ 
 
 /** Opens the port until the scope closes. All connections then end. Returns the address on which the port listens. */
 export const openHttpPort = (options: HttpPortOptions): Effect.Effect<Address, HttpPortError, Scope.Scope> => {
-  const { key, address, otherwise } = options
+  const { system = nodeSystem, key, address, otherwise } = options
   const listen = Effect.callback<{ readonly port: number; readonly close: Effect.Effect<void> }, HttpPortError>((resume) => {
     const connections = httpConnections(options)
     const arrivals = options.secure?.(connections.add)
-    const server = createServer({ allowHalfOpen: true, noDelay: true }, arrivals?.arrived ?? ((socket) => connections.add(socket)))
+    const server = system.network.createServer(
+      { allowHalfOpen: true, noDelay: true },
+      arrivals?.arrived ?? ((socket) => connections.add(socket)),
+    )
     const close = Effect.callback<void>((closed) => {
       server.close(() => closed(Effect.void))
       arrivals?.close()

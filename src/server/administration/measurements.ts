@@ -61,8 +61,8 @@ const leaderGauges = ({ ensemble, service, stats }: ServerStatus): GaugeValues =
   }
 }
 
-const descriptorGauges = (): GaugeValues => {
-  const descriptors = fileDescriptors()
+const descriptorGauges = ({ system }: ServerStatus): GaugeValues => {
+  const descriptors = fileDescriptors(system.files)
   return descriptors === undefined ? {} : { open_file_descriptor_count: descriptors.open, max_file_descriptor_count: descriptors.max }
 }
 
@@ -73,7 +73,7 @@ const gaugeValues = (status: ServerStatus): GaugeValues => {
   const { watches, childWatches } = service.watches()
   return {
     ...leaderGauges(status),
-    ...descriptorGauges(),
+    ...descriptorGauges(status),
     avg_latency: decimal(mean(counters.latency)),
     min_latency: counters.latency.min,
     max_latency: counters.latency.max,

@@ -6,6 +6,7 @@
 import type { Socket } from "node:net"
 import { Duplex } from "node:stream"
 import { jobOf, type TimeSlices } from "../../platform/time-slices.ts"
+import type { ServerSizes } from "../system/sizes.ts"
 
 export type PacedConnection = {
   /** The connection for the HTTP server. */
@@ -16,13 +17,10 @@ export type PacedConnection = {
   readonly answered: () => void
 }
 
-/** Reading from the socket pauses at this number of waiting bytes, until all of them are passed on. */
-const waitingBytesMax = 16_384
-
 const [lineFeed, carriageReturn] = [0x0a, 0x0d]
 
 /** Wraps a connection. Must be called before any data is read from the socket. */
-export const pacedConnection = (socket: Socket, slices: TimeSlices): PacedConnection => {
+export const pacedConnection = (socket: Socket, slices: TimeSlices, sizes: ServerSizes): PacedConnection => {
   let waiting: Buffer = Buffer.alloc(0)
   /** True while a request is being answered. */
   let isBusy = false
@@ -78,7 +76,7 @@ export const pacedConnection = (socket: Socket, slices: TimeSlices): PacedConnec
   })
   socket.on("data", (bytes: Buffer) => {
     waiting = waiting.length === 0 ? bytes : Buffer.concat([waiting, bytes])
-    if (waiting.length >= waitingBytesMax) socket.pause()
+    if (waiting.length >= sizes.waitingHttpBytesMax) socket.pause()
     if (!isBusy) slices.later(reading)
   })
   socket.on("end", () => {

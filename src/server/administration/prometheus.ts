@@ -2,11 +2,12 @@
  * Formats metrics for Prometheus. As in ZooKeeper, names have no prefix, and counters do not end in `_total`. These rules do not apply to
  * the metrics of the process. (Apache: PrometheusMetricsProvider.)
  */
-import { getHeapStatistics } from "node:v8"
-import { fileDescriptors, vmMetrics } from "./environment.ts"
+import { fileDescriptors } from "./environment.ts"
 import type { ServerStatus } from "./server-status.ts"
 import { measurementsOf } from "./measurements.ts"
 import { counters, distributions, gauges, isDistribution, quantiles, quotaGauges, summaries, trafficSummaries } from "../log/metrics.ts"
+import type { System } from "../system/system.ts"
+import { vmMetrics } from "./vm-metrics.ts"
 
 type Kind = "gauge" | "counter" | "summary"
 
@@ -22,14 +23,14 @@ const metricText = (kind: Kind, name: string, help: string, samples: readonly Sa
   [`# HELP ${name} ${help}\n# TYPE ${name} ${kind}\n`, ...samples.map(([suffix, value]) => `${name}${suffix} ${value}\n`)].join("")
 
 /** The metrics of the process. Those that begin with `process_` have the standard names of Prometheus client libraries. */
-const processText = (): string => {
-  const { user, system } = process.cpuUsage()
+const processText = (system: System): string => {
+  const cpu = process.cpuUsage()
   const { rss } = process.memoryUsage()
-  const { used_heap_size: used, heap_size_limit: max } = getHeapStatistics()
-  const descriptors = fileDescriptors()
-  const startedAtSeconds = Math.round(Date.now() / 1000 - process.uptime())
+  const { used_heap_size: used, heap_size_limit: max } = system.machine.heap()
+  const descriptors = fileDescriptors(system.files)
+  const startedAtSeconds = Math.round(system.clock.wallMs() / 1000 - process.uptime())
   return [
-    metricText("counter", "process_cpu_seconds_total", "Processor time, in seconds.", [["", (user + system) / 1_000_000]]),
+    metricText("counter", "process_cpu_seconds_total", "Processor time, in seconds.", [["", (cpu.user + cpu.system) / 1_000_000]]),
     metricText("gauge", "process_start_time_seconds", "The start time of the process, in seconds since 1970.", [["", startedAtSeconds]]),
     metricText("gauge", "process_resident_memory_bytes", "The physical memory that the process uses, in bytes.", [["", rss]]),
     ...(descriptors === undefined
@@ -39,7 +40,7 @@ const processText = (): string => {
           metricText("gauge", "process_max_fds", gauges.max_file_descriptor_count, [["", descriptors.max]]),
         ]),
     metricText("gauge", "nodejs_heap_size_used_bytes", "The memory of JavaScript objects, in bytes.", [["", used]]),
-    ...vmMetrics().map(([kind, name, help, samples]) => metricText(kind, name, help, samples)),
+    ...vmMetrics(system).map(([kind, name, help, samples]) => metricText(kind, name, help, samples)),
     metricText("gauge", "nodejs_heap_size_limit_bytes", "The limit for the memory of JavaScript objects, in bytes.", [["", max]]),
   ].join("")
 }
@@ -78,6 +79,6 @@ export const prometheusText = (status: ServerStatus, withProcess: boolean): stri
       ])
       return metricText("summary", name, trafficSummaries[name], samples.flat())
     }),
-    withProcess ? processText() : "",
+    withProcess ? processText(status.system) : "",
   ].join("")
 }

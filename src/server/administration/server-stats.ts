@@ -3,6 +3,7 @@ import type { Zxid } from "../../base/zxid.ts"
 import { type Applied, digestOf, lastZxid } from "../../store/tree/apply.ts"
 import type { Tree } from "../../store/tree/tree.ts"
 import { measure, type Metrics, newMetrics } from "../log/metrics.ts"
+import { usualServerSizes } from "../system/sizes.ts"
 
 /** The digest of the tree after the transaction with this zxid. */
 export type Digest = { readonly zxid: Zxid; readonly value: bigint }
@@ -41,7 +42,6 @@ export type ServerStats = {
  * transactions. (Apache: DataTree.)
  */
 const digestInterval = 128
-const digestsMax = 1024
 
 const slowFlushMs = 1000
 
@@ -49,8 +49,8 @@ const slowFlushMs = 1000
 const defaultTraceMask = 306n
 
 /** Creates the statistics of a server that starts now. */
-export const serverStats = (clocks: Clocks): ServerStats => {
-  const metrics = newMetrics()
+export const serverStats = (clocks: Clocks, sizes = usualServerSizes): ServerStats => {
+  const metrics = newMetrics(sizes)
   const propagation = metrics.summary("propagation_latency")
   const flushes = metrics.summary("fsynctime")
   const batches = metrics.summary("sync_processor_batch_size")
@@ -73,7 +73,7 @@ export const serverStats = (clocks: Clocks): ServerStats => {
       // are applied again, `awaited` is not null, and the digest can be wrong.
       if ((tree.zxidLow & (digestInterval - 1)) !== 0 || tree.awaited !== null) return
       digests.push({ zxid: lastZxid(tree), value: digestOf(tree) })
-      if (digests.length > digestsMax) digests.shift()
+      if (digests.length > sizes.digestsMax) digests.shift()
     },
     opened: (tookMs) => measure(metrics.summary("dbinittime"), Math.round(tookMs)),
     flushed: (tookMs, transactions) => {

@@ -9,6 +9,7 @@ import { type FileWaits, hangsAfterMs, stallText } from "../disk/file-waits.ts"
 import type { FolderMeter } from "../disk/folder-sizes.ts"
 import type { Connections } from "../quorum-port/connections.ts"
 import type { ServerStats } from "./server-stats.ts"
+import type { System } from "../system/system.ts"
 
 /** The state that only a member of an ensemble has. */
 type EnsembleStatus = {
@@ -19,6 +20,7 @@ type EnsembleStatus = {
 }
 
 export type ServerStatus = {
+  readonly system: System
   readonly config: ServerConfig | StandaloneConfig
   /** The text of zoo.cfg when the server started; null if the file could not be read. */
   readonly configurationText: string | null
@@ -46,15 +48,13 @@ export const isServing = ({ service }: ServerStatus): boolean => service.mode() 
 /** ZooKeeper's answer to most commands while the server does not serve clients. */
 export const notServing = "This ZooKeeper instance is not currently serving requests"
 
-// Lists the learners of a leader. (Apache: Leader.getForwardingFollowers, getObservingLearners.)
-
 /** A server that is connected to this leader. */
 type Learner = Pick<Member, "id" | "role"> & {
   /** True if the learner is synchronized and serves clients. */
   readonly isSynced: boolean
 }
 
-/** The learners sorted by id; empty if this server does not lead. */
+/** The learners sorted by id; empty if this server does not lead. (Apache: Leader.getForwardingFollowers, getObservingLearners.) */
 export const learnersOf = ({ state }: EnsembleStatus): readonly Learner[] => {
   const { role, learners, settings } = state().zab
   if (role !== "LEADING") return []

@@ -1,7 +1,7 @@
 /** Sends a four-letter word to a server's client port. (Apache: FourLetterWordClient.) */
-import { connect } from "node:net"
-import { type ConnectionOptions, connect as connectSecurely } from "node:tls"
+import type { ConnectionOptions } from "node:tls"
 import type { Address } from "../config/server-line.ts"
+import { nodeSystem } from "../system/system.ts"
 
 /**
  * The maximum size of an answer, in bytes. If an answer is longer, the client closes the connection, and returns the part that it has
@@ -22,15 +22,21 @@ export const reachableAddress = ({ host, port }: Address): Address => {
  * Sends the word, and returns the server's answer; empty if the server closes the connection without an answer. Uses TLS unless `tls` is
  * null. After `timeoutMs`, returns the part of the answer that has arrived, or fails if nothing has arrived.
  */
-export const askWord = (word: string, { host, port }: Address, timeoutMs: number, tls: ConnectionOptions | null = null): Promise<string> =>
+export const askWord = (
+  word: string,
+  { host, port }: Address,
+  timeoutMs: number,
+  tls: ConnectionOptions | null = null,
+  { network, clock } = nodeSystem,
+): Promise<string> =>
   new Promise((resolve, reject) => {
     const target = { host, port, autoSelectFamilyAttemptTimeout: Math.ceil(timeoutMs / addressesTried) }
-    const socket = tls === null ? connect(target) : connectSecurely({ ...tls, ...target })
+    const socket = tls === null ? network.connect(target) : network.connectTls({ ...tls, ...target })
     const pieces: Buffer[] = []
     let length = 0
-    const timer = setTimeout(() => socket.destroy(new Error(`no answer within ${timeoutMs} ms`)), timeoutMs)
+    const timer = clock.setTimeout(() => socket.destroy(new Error(`no answer within ${timeoutMs} ms`)), timeoutMs)
     const end = (): void => {
-      clearTimeout(timer)
+      clock.clearTimeout(timer)
       resolve(Buffer.concat(pieces).toString("utf8"))
     }
     socket
@@ -41,7 +47,7 @@ export const askWord = (word: string, { host, port }: Address, timeoutMs: number
         if (length > answerBytesMax) socket.destroy()
       })
       .on("error", (error) => {
-        clearTimeout(timer)
+        clock.clearTimeout(timer)
         // The connection is reset if the server closes it without reading all data. The answer may still be complete.
         if (length > 0) end()
         else reject(error)

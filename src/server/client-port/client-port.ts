@@ -4,7 +4,7 @@
  * (Apache: NIOServerCnxnFactory, NettyServerCnxnFactory.)
  */
 import type { X509Certificate } from "node:crypto"
-import { type AddressInfo, createServer, Socket } from "node:net"
+import type { AddressInfo, Socket } from "node:net"
 import type { TlsOptions } from "node:tls"
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
@@ -12,7 +12,6 @@ import type * as Scope from "effect/Scope"
 import type { Identity } from "../../store/prepare/access.ts"
 import { type Address, formatAddress, isWildcard } from "../../store/wire/address.ts"
 import { bindFailure } from "../../platform/bind-failure.ts"
-import { lastReading } from "../../platform/clock.ts"
 import type { ClientPortSettings, TlsSettings } from "../config/service-settings.ts"
 import { remoteOf } from "../../platform/host-addresses.ts"
 import { type TimeSlices, timeSlicesOf } from "../../platform/time-slices.ts"
@@ -22,8 +21,8 @@ import { type SecureArrivals, secureArrivals, type SecureOptions } from "./secur
 import type { CheckClientNames } from "../tls/client-names.ts"
 import type { Renewals } from "../tls/renewal.ts"
 import type { RevocationCheck } from "../tls/revocation.ts"
-
-// Listens on a client port. (Apache: NIOServerCnxnFactory.configure.)
+import { nodeSystem, type System } from "../system/system.ts"
+import { type Network, nodeNetwork } from "../../platform/network.ts"
 
 /** The server cannot listen on a client port. */
 export class ClientPortError extends Data.TaggedError("ClientPortError")<{
@@ -52,6 +51,7 @@ const errorOf = (key: ClientPortError["key"], address: Address, error: NodeJS.Er
 const backlogMax = 65_535
 
 type ListenerOptions = {
+  readonly network: Network
   /** The configuration key of the port. */
   readonly key: ClientPortError["key"]
   /** Port 0 selects a free port. */
@@ -72,6 +72,7 @@ type Listener = {
 
 /** Listens until `close` is called. If the effect is interrupted, the port is closed. */
 const listen = ({
+  network,
   key,
   address,
   settings: { listenBacklog, keepAlive },
@@ -79,7 +80,7 @@ const listen = ({
   accepted,
 }: ListenerOptions): Effect.Effect<Listener, ClientPortError> =>
   Effect.callback<Listener, ClientPortError>((resume) => {
-    const server = createServer({ pauseOnConnect, allowHalfOpen: true, noDelay: true, keepAlive })
+    const server = network.createServer({ pauseOnConnect, allowHalfOpen: true, noDelay: true, keepAlive })
     const close = (closed: () => void): void => void server.close(() => closed())
     const failed = (cause: NodeJS.ErrnoException): void => resume(Effect.fail(errorOf(key, address, cause)))
     server.once("error", failed)
@@ -96,11 +97,11 @@ const listen = ({
     return Effect.callback<void>((closed) => close(() => closed(Effect.void)))
   })
 
-// Reads the data of all accepted connections into one shared buffer. Node.js supports this only for outgoing connections (`onread` of
-// net.connect). For accepted connections, it allocates a buffer for each read, which takes about a third of the time of a small request. So
-// this module moves the connection's handle from Node's socket to a new socket that uses the shared buffer.
-
-/** The shared buffer for connections without TLS. */
+/**
+ * The buffer into which all connections without TLS are read. Node.js supports this only for outgoing connections (`onread` of net.connect).
+ * For accepted connections, it allocates a buffer for each read, which takes about a third of the time of a small request. So `adopt` moves
+ * the connection's handle from Node's socket to a new socket that uses this buffer.
+ */
 const readBuffer = new Uint8Array(65_536)
 
 /** The private field in which Node.js stores the handle of a connection. */
@@ -111,7 +112,7 @@ type WithHandle = { _handle: object | null }
  * with the shared buffer and the number of received bytes, and may use the buffer only during the call. If this version of Node.js stores
  * the handle elsewhere, the connection stays on its socket.
  */
-export const adopt = (accepted: Socket, receive: (bytes: Uint8Array, count: number) => void): Socket => {
+export const adopt = (accepted: Socket, receive: (bytes: Uint8Array, count: number) => void, network = nodeNetwork): Socket => {
   const withHandle = accepted as unknown as WithHandle
   const handle = withHandle._handle
   if (handle === null || typeof handle !== "object") return receiveData(accepted, receive).resume()
@@ -126,7 +127,7 @@ export const adopt = (accepted: Socket, receive: (bytes: Uint8Array, count: numb
       return true
     },
   }
-  return new Socket({ handle, onread, allowHalfOpen: true } as object)
+  return network.newSocket({ handle, onread, allowHalfOpen: true })
 }
 
 /** Calls `receive` for the data of a socket, with a new buffer each time. */
@@ -134,8 +135,6 @@ const receiveData = (socket: Socket, receive: (bytes: Uint8Array, count: number)
   // Converts the Buffer to a Uint8Array, because the service copies parts of requests with `slice`. For a Buffer, `slice` does not copy the
   // data.
   socket.on("data", ({ buffer, byteOffset, length }: Buffer) => receive(new Uint8Array(buffer, byteOffset, length), length))
-
-// Opens the ports, and hands their connections to the service.
 
 /** Settings for connections with TLS. */
 export type Security = {
@@ -152,6 +151,7 @@ export type Security = {
 }
 
 export type ClientPortOptions = {
+  readonly system?: System
   readonly settings: ClientPortSettings
   /** Null if no port accepts TLS. */
   readonly security: Security | null
@@ -185,21 +185,22 @@ const defaults = { behindBytesMax, flushTimeoutMs: 5000 }
  * `flushTimeoutMs`.
  */
 export const open: (options: ClientPortOptions) => Effect.Effect<ClientPort, ClientPortError, Scope.Scope> = Effect.fnUntraced(function* ({
+  system = nodeSystem,
   settings,
   security,
   serving,
   refused = () => undefined,
   // The service reads the clock for each request, so the last reading is recent.
-  slices = timeSlicesOf({ lastReading }),
+  slices = timeSlicesOf({ clock: system.clock, lastReading: system.clock.lastReading }),
   ...others
 }) {
-  const connections = clientConnections({ settings, serving, refused, slices, ...defaults, ...others })
+  const connections = clientConnections({ system, settings, serving, refused, slices, ...defaults, ...others })
   const { admit, keep, begin, refuse, counters } = connections
 
   const takePlain = (accepted: Socket): void => {
     const remote = admit(accepted)
     if (remote === undefined) return
-    const socket = adopt(accepted, (bytes, count) => connection.receive(bytes, count))
+    const socket = adopt(accepted, (bytes, count) => connection.receive(bytes, count), system.network)
     keep(socket, remote)
     const connection = begin(socket, remote, [])
   }
@@ -209,6 +210,7 @@ export const open: (options: ClientPortOptions) => Effect.Effect<ClientPort, Cli
     security === null
       ? null
       : secureArrivals({
+          system,
           tls: security.tls,
           renewals: security.renewals,
           checkRevocation: security.checkRevocation ?? null,
@@ -237,8 +239,7 @@ export const open: (options: ClientPortOptions) => Effect.Effect<ClientPort, Cli
   yield* Effect.addFinalizer(() =>
     Effect.callback<void>((resume) => {
       // `listener.close` calls back only after all sockets that the listener has accepted are closed. So listeners and connections are
-      // closed at the same
-      // time.
+      // closed at the same time.
       let left = listeners.length + 1
       const closed = (): void => {
         left -= 1
@@ -264,10 +265,13 @@ export const open: (options: ClientPortOptions) => Effect.Effect<ClientPort, Cli
       arrivals?.arrived(accepted)
     }
     const accepted = arrivals === null ? takePlain : takeAny
-    return Effect.map(listen({ key, address, settings, pauseOnConnect: arrivals === null, accepted }), (listener) => {
-      listeners.push(listener)
-      return listener.address
-    })
+    return Effect.map(
+      listen({ network: system.network, key, address, settings, pauseOnConnect: arrivals === null, accepted }),
+      (listener) => {
+        listeners.push(listener)
+        return listener.address
+      },
+    )
   }
   const plain = yield* listenAt("clientPort", settings.plain, acceptingBoth)
   // Without keys, this port must stay closed, because it would serve clients without TLS.

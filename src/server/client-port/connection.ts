@@ -7,12 +7,12 @@ import type { Identity } from "../../store/prepare/access.ts"
 import { opCode } from "../../store/request/request.ts"
 import type { ClientTransport } from "../../store/service/dependencies.ts"
 import { isTlsHandshake } from "../../store/wire/decoding.ts"
-import { readClock } from "../../platform/clock.ts"
 import { jobOf, type TimeSlices } from "../../platform/time-slices.ts"
 import type { Reason } from "./connections.ts"
 import { framesOf } from "./frames.ts"
 import { updateUsage, type MemoryBudget } from "./limits.ts"
 import { type Outgoing, writeBuffer } from "./write-buffer.ts"
+import type { System } from "../system/system.ts"
 
 /** The functions with which the service handles one client connection. */
 export type Client = {
@@ -44,6 +44,7 @@ export type Serving = {
 }
 
 export type ConnectionOptions = {
+  readonly system: System
   readonly socket: Socket
   readonly address: string
   readonly port: number
@@ -73,9 +74,6 @@ export type Connection = {
   readonly close: (reason?: Reason) => void
 }
 
-/** The server stops reading from a connection when its waiting requests reach this size, in bytes. */
-const waitingBytesMax = 65_536
-
 /** A connection is closed if no part of a long answer to a four-letter word can be sent for this time, in ms. */
 const answerSilenceMs = 10_000
 
@@ -96,6 +94,7 @@ const isPing = (bytes: Uint8Array, count: number): boolean => count === pingByte
 
 /** Creates a connection. The caller must pass the data of the socket to `receive`. */
 export const connectionOver = ({
+  system: { clock, sizes },
   socket,
   address,
   port,
@@ -191,7 +190,7 @@ export const connectionOver = ({
         return false
       }
       output.send(Buffer.from(value))
-      readClock()
+      clock.read()
       if (slices.isOver()) return true
     }
     return false
@@ -234,7 +233,7 @@ export const connectionOver = ({
       updateMemory()
       return isLeft && !isClosed
     },
-    () => frames.length() / waitingBytesMax,
+    () => frames.length() / sizes.waitingRequestBytesMax,
   )
 
   /**
@@ -249,7 +248,7 @@ export const connectionOver = ({
   const keep = (bytes: Uint8Array, count: number): void => {
     if (frames.keep(bytes, count)) client?.heard()
     // For short waits, the socket is not paused, because pausing and resuming it are system calls.
-    if (frames.length() >= waitingBytesMax && !isSocketPaused) {
+    if (frames.length() >= sizes.waitingRequestBytesMax && !isSocketPaused) {
       isSocketPaused = true
       socket.pause()
     }

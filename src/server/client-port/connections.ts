@@ -7,6 +7,7 @@ import type { TimeSlices } from "../../platform/time-slices.ts"
 import { type Connection, connectionOver, type Serving } from "./connection.ts"
 import { admissionOf, deadlinesOf, memoryBudget } from "./limits.ts"
 import { sharedOutgoing } from "./write-buffer.ts"
+import type { System } from "../system/system.ts"
 
 /** The reasons for which the port closes a connection. The service has reasons and counters of its own. */
 export type Reason =
@@ -58,6 +59,7 @@ export const newCounters = (): Counters => ({
 })
 
 type ConnectionsOptions = {
+  readonly system: System
   readonly settings: ClientPortSettings
   readonly serving: Serving
   /** Called each time the port closes a connection for one of the reasons in `Reason`. `why` contains details, and may be empty. */
@@ -92,6 +94,7 @@ const lingerTimeoutMs = 1000
 
 /** Creates a tracker without connections. */
 export const clientConnections = ({
+  system,
   settings,
   serving,
   refused,
@@ -99,9 +102,10 @@ export const clientConnections = ({
   flushTimeoutMs,
   slices,
 }: ConnectionsOptions): Connections => {
+  const { clock, sizes } = system
   const counters = newCounters()
   const admission = admissionOf(settings)
-  const outgoing = sharedOutgoing(behindBytesMax)
+  const outgoing = sharedOutgoing(behindBytesMax, sizes)
   const incoming = memoryBudget(behindBytesMax)
   /** The open sockets. Each has a function that removes its connection from the counts in `admission`. */
   const sockets = new Map<Socket, () => void>()
@@ -109,9 +113,9 @@ export const clientConnections = ({
   let emptied = (): void => undefined
 
   const destroy = (socket: Socket): void => void socket.destroy()
-  const flushing = deadlinesOf(flushTimeoutMs, destroy)
-  const lingering = deadlinesOf(lingerTimeoutMs, destroy)
-  const sessionless = deadlinesOf<Connection>(settings.sessionlessTimeoutMs, (connection) => connection.close("no_session_in_time"))
+  const flushing = deadlinesOf(flushTimeoutMs, destroy, clock)
+  const lingering = deadlinesOf(lingerTimeoutMs, destroy, clock)
+  const sessionless = deadlinesOf<Connection>(settings.sessionlessTimeoutMs, (connection) => connection.close("no_session_in_time"), clock)
 
   const count = (address: string, reason: Reason, why: string): void => {
     counters.closed[reason] += 1
@@ -145,6 +149,7 @@ export const clientConnections = ({
     },
     begin: (socket, { address, port }, identities, kept = socket) => {
       const connection = connectionOver({
+        system,
         socket,
         address,
         port,

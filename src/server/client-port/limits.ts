@@ -1,9 +1,9 @@
 /** Limits that all connections of a port share: their number, their memory, and the time that each may take. */
 import type { ClientPortSettings } from "../config/service-settings.ts"
 import type { Reason } from "./connections.ts"
+import type { Clock } from "../../platform/clock.ts"
 
-// Limits the number of client connections, in total and from one address. (Apache: maxCnxns, maxClientCnxns.)
-
+/** Limits the number of client connections, in total and from one address. (Apache: maxCnxns, maxClientCnxns.) */
 type Admission = {
   /** Counts a new connection from this address. If a limit is reached, returns the reason instead. */
   readonly enter: (address: string) => Reason | undefined
@@ -36,8 +36,7 @@ export const admissionOf = ({
   }
 }
 
-// A memory budget that all clients share. If it is exceeded, a client that uses at least the average is disconnected.
-
+/** A memory budget that all clients share. If it is exceeded, a client that uses at least the average is disconnected. */
 export type MemoryBudget = {
   readonly bytesMax: number
   /** The memory that all clients use. */
@@ -59,8 +58,7 @@ export const updateUsage = (budget: MemoryBudget, before: number, after: number)
   return after > before && budget.bytes > budget.bytesMax && after * budget.clients >= budget.bytes
 }
 
-// Many deadlines with the same timeout, which share one timer.
-
+/** Many deadlines with the same timeout, which share one timer. */
 type Deadlines<A> = {
   /** Starts the deadline of an item. */
   readonly add: (one: A) => void
@@ -71,17 +69,17 @@ type Deadlines<A> = {
 }
 
 /** Calls `passed` for each item that was not removed within `timeoutMs` after it was added. */
-export const deadlinesOf = <A>(timeoutMs: number, passed: (one: A) => void): Deadlines<A> => {
+export const deadlinesOf = <A>(timeoutMs: number, passed: (one: A) => void, clock: Clock): Deadlines<A> => {
   // The items and the times at which their timeouts end, the earliest first. New items come last, because all timeouts are equal.
   const waiting = new Map<A, number>()
   let timer: NodeJS.Timeout | null = null
 
   const check = (): void => {
     timer = null
-    const now = performance.now()
+    const now = clock.now()
     for (const [one, endsAt] of waiting) {
       if (endsAt > now) {
-        timer = setTimeout(check, Math.ceil(endsAt - now))
+        timer = clock.setTimeout(check, Math.ceil(endsAt - now))
         return
       }
       waiting.delete(one)
@@ -91,12 +89,12 @@ export const deadlinesOf = <A>(timeoutMs: number, passed: (one: A) => void): Dea
 
   return {
     add: (one) => {
-      waiting.set(one, performance.now() + timeoutMs)
-      timer ??= setTimeout(check, timeoutMs)
+      waiting.set(one, clock.now() + timeoutMs)
+      timer ??= clock.setTimeout(check, timeoutMs)
     },
     remove: (one) => void waiting.delete(one),
     stop: () => {
-      if (timer !== null) clearTimeout(timer)
+      if (timer !== null) clock.clearTimeout(timer)
       waiting.clear()
     },
   }

@@ -3,12 +3,13 @@
  */
 import type { X509Certificate } from "node:crypto"
 import type { Socket } from "node:net"
-import { createServer, type SecureContext, type Server, type TlsOptions, type TLSSocket } from "node:tls"
+import type { SecureContext, Server, TlsOptions, TLSSocket } from "node:tls"
 import { type Counters, newCounters, type Reason } from "./connections.ts"
 import { deadlinesOf } from "./limits.ts"
 import type { CheckClientNames } from "../tls/client-names.ts"
 import type { Renewals } from "../tls/renewal.ts"
 import type { RevocationCheck } from "../tls/revocation.ts"
+import { nodeSystem, type System } from "../system/system.ts"
 
 /** The reason in a few words. The message of an OpenSSL error also contains a thread, a source file and a line break. */
 export const handshakeFailure = (error: Error): string =>
@@ -21,6 +22,7 @@ export const handshakeFailure = (error: Error): string =>
 const handshakeRecord = 0x16
 
 export type SecureOptions = {
+  readonly system?: System
   /** Keys and trusted certificates. */
   readonly tls: TlsOptions
   /** Reports new keys and certificates. */
@@ -73,6 +75,7 @@ const allowPartialChains = (server: Server, { allowPartialTrustChain }: TlsOptio
 
 /** Creates the handler of new connections. */
 export const secureArrivals = ({
+  system = nodeSystem,
   tls,
   renewals,
   checkRevocation = null,
@@ -83,7 +86,7 @@ export const secureArrivals = ({
   plain,
   refuse,
   counters = newCounters(),
-  nextTurn = setImmediate,
+  nextTurn = system.clock.setImmediate,
 }: SecureOptions): SecureArrivals => {
   /** The connections whose handshake is incomplete, by origin. */
   const pending = new Map<string, Socket>()
@@ -92,7 +95,7 @@ export const secureArrivals = ({
   }
   // This server does not listen on a port. It gets its connections from `beginNext`.
   // Node.js would close a connection without a trusted certificate itself, and not report the reason.
-  const handshakes = createServer({ ...tls, rejectUnauthorized: false, handshakeTimeout: handshakeTimeoutMs })
+  const handshakes = system.network.createTlsServer({ ...tls, rejectUnauthorized: false, handshakeTimeout: handshakeTimeoutMs })
   allowPartialChains(handshakes, tls)
   renewals?.((renewed) => {
     handshakes.setSecureContext(renewed)
@@ -136,8 +139,10 @@ export const secureArrivals = ({
       else refuse(socket, ...refusal)
     })
   })
-  const silent = deadlinesOf<Socket>(plain === null ? handshakeTimeoutMs : detectionTimeoutMs, (socket) =>
-    refuse(socket, "tls_handshake", "received nothing"),
+  const silent = deadlinesOf<Socket>(
+    plain === null ? handshakeTimeoutMs : detectionTimeoutMs,
+    (socket) => refuse(socket, "tls_handshake", "received nothing"),
+    system.clock,
   )
 
   /** The connections whose handshake can begin. */

@@ -4,9 +4,9 @@
  * use too much memory, the server disconnects the clients whose unsent answers have at least the average size.
  */
 import type { Socket } from "node:net"
+import { usualServerSizes, type ServerSizes } from "../system/sizes.ts"
 
-// A pool of buffers for answers that wait to be written. Reusing buffers is faster than allocating new ones.
-
+/** A pool of buffers for answers that wait to be written. Reusing buffers is faster than allocating new ones. */
 type BufferPool = {
   /** Returns an unused buffer. */
   readonly take: () => Buffer
@@ -25,8 +25,7 @@ const bufferPool = (bytes: number, keptMax: number): BufferPool => {
   }
 }
 
-// Delays writes to the end of a turn of the event loop, so that all answers that a client gets in this turn are sent with one write.
-
+/** Delays writes to the end of a turn of the event loop, so that all answers that a client gets in this turn are sent with one write. */
 type Turn = {
   /** Calls `flush` at the end of the current turn. */
   readonly atEnd: (flush: () => void) => void
@@ -67,10 +66,9 @@ export const newTurn = (): Turn => {
   }
 }
 
-// The buffer of one client, and the memory that all buffers share.
-
 /** The data that the write buffers of all clients share. */
 export type Outgoing = {
+  readonly sizes: ServerSizes
   readonly turn: Turn
   readonly small: BufferPool
   readonly large: BufferPool
@@ -82,17 +80,12 @@ export type Outgoing = {
   behindBytes: number
 }
 
-const smallBytes = 2048
-const largeBytes = 65_536
-
-/** Longer data is written in pieces of this size, in bytes, because each completed write shows that the client is alive. */
-const pieceBytes = 65_536
-
 /** Creates the shared data, without unsent bytes. */
-export const sharedOutgoing = (behindBytesMax: number): Outgoing => ({
+export const sharedOutgoing = (behindBytesMax: number, sizes = usualServerSizes): Outgoing => ({
+  sizes,
   turn: newTurn(),
-  small: bufferPool(smallBytes, 2048),
-  large: bufferPool(largeBytes, 64),
+  small: bufferPool(sizes.smallAnswerBytes, 2048),
+  large: bufferPool(sizes.largeAnswerBytes, 64),
   behindBytesMax,
   behind: 0,
   behindBytes: 0,
@@ -123,6 +116,7 @@ type WriteBufferOptions = {
 /** Creates the write buffer of an open socket. */
 export const writeBuffer = (socket: Socket, outgoing: Outgoing, { caughtUp, progressed, tooSlow }: WriteBufferOptions): WriteBuffer => {
   const { turn, small, large } = outgoing
+  const { smallAnswerBytes: smallBytes, largeAnswerBytes: largeBytes, answerPieceBytes: pieceBytes } = outgoing.sizes
   /** The buffer with the answers of this turn, and the number of its used bytes. */
   let block: Buffer | null = null
   let end = 0

@@ -1,5 +1,4 @@
 /** Reads the paths of the data folders from a configuration, and identifies the server that they belong to. */
-import { existsSync } from "node:fs"
 import { join } from "node:path"
 import { readBytes, textOf } from "../../platform/small-files.ts"
 import type { Membership } from "./membership.ts"
@@ -7,6 +6,7 @@ import { parseProperties } from "./properties.ts"
 import type { ServerLine } from "./server-line.ts"
 import { type Problem, serverId } from "./settings-reader.ts"
 import type { ZooCfg } from "./zoo-cfg.ts"
+import { nodeFiles } from "../../platform/files.ts"
 
 /** The paths in `dataDir` and `dataLogDir`, which may be the same. */
 export type DataFolders = { readonly dataDir: string; readonly dataLogDir: string }
@@ -32,13 +32,14 @@ export const refusalFile = "hand-over.refused"
 export const withMisnamedFolders = <Settings extends DataFolders>(
   settings: Settings,
   byBytes: string,
+  files = nodeFiles,
 ): { readonly settings: Settings; readonly warnings: readonly string[] } => {
   const entries = parseProperties(byBytes).entries
   const warnings: string[] = []
   const folderOf = (key: "dataDir" | "dataLogDir"): string => {
     const folder = settings[key]
     const misnamed = entries.findLast((entry) => entry.key === key)?.value ?? (key === "dataLogDir" ? settings.dataDir : folder)
-    const hasData = (path: string): boolean => existsSync(join(path, "version-2"))
+    const hasData = (path: string): boolean => files.fs.existsSync(join(path, "version-2"))
     if (misnamed === folder || /^[\0-\x7f]*$/.test(folder) || hasData(folder) || !hasData(misnamed)) return folder
     warnings.push(
       `${key}: using ${misnamed}, because ZooKeeper decodes the configured name as ISO-8859-1 and has stored the data there; rename this folder to ${folder}`,
@@ -66,8 +67,6 @@ export const readDataFolders = (file: string): DataFolders | { readonly wrong: s
   return withMisnamedFolders({ dataDir, dataLogDir: valueOf("dataLogDir") || dataDir }, found.toString("latin1")).settings
 }
 
-// Finds this server's own `server.N` line. The file `myid` in dataDir contains N. (Apache: QuorumPeerConfig.setupMyId.)
-
 /** The path and the content of a file. `text` is null if the file does not exist. */
 export type FoundFile = { readonly path: string; readonly text: string | null }
 
@@ -77,7 +76,7 @@ type ReadResult<A> = { readonly value: A | undefined; readonly problems: readonl
 /** The first line of a text. As in ZooKeeper, the rest of `myid` is ignored. */
 const firstLine = (text: string): string => (/^[^\r\n]*/.exec(text)?.[0] ?? "").trim()
 
-/** Finds the `server.N` line for the id in `myid`. */
+/** Finds the `server.N` line for the id in `myid`. (Apache: QuorumPeerConfig.setupMyId.) */
 export const readMyId = (
   { path, text }: FoundFile,
   { servers, file: configFile }: Pick<Membership, "servers" | "file">,

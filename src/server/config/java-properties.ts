@@ -2,11 +2,11 @@
  * Reads the settings in ZooKeeper's environment variables. For example, `-Dzookeeper.x=y` in JVMFLAGS or SERVER_JVMFLAGS sets the Java
  * property `zookeeper.x`, which has the same effect as the configuration key `x`. (Apache: zkServer.sh, java.lang.System.getProperty.)
  */
-import { existsSync } from "node:fs"
 import { dirname, join, resolve } from "node:path"
 import { shown } from "../../base/printable.ts"
 import { keyOfProperty, knownKeys, suggestedKey } from "./keys.ts"
 import type { Setting } from "./settings-reader.ts"
+import { nodeFiles } from "../../platform/files.ts"
 
 /** The variables with Java flags for servers. If both set a property, the value in JVMFLAGS takes effect. */
 const serverVariables: readonly string[] = ["SERVER_JVMFLAGS", "JVMFLAGS"]
@@ -61,9 +61,6 @@ export const propertiesOf = (environment: Environment, variables: readonly strin
   return { given, all, warnings }
 }
 
-// Warns about settings of Java and of its logging libraries. They have no effect here, but operators rely on them: on a port for JMX, on an agent
-// that exports metrics, or on a log level. Nobody relies on other flags, such as those for Java's memory.
-
 const noJmx = "there is no JMX; monitor the server with four-letter words, the AdminServer or metrics"
 const noAgents = "there is no Java VM; metricsProvider.className serves metrics for Prometheus"
 const logging = "root.logger, console.threshold, log.dir and similar keys configure the log"
@@ -77,8 +74,11 @@ const flags: readonly (readonly [beginning: RegExp, because: string])[] = [
 
 const loggingFiles = ["logback.xml", "log4j.properties", "log4j2.xml", "log4j2.properties"]
 
-/** The warnings for a server with this configuration file, one line each. */
-export const javaWarnings = (file: string, environment: Environment): readonly string[] => {
+/**
+ * Warns about settings of Java and of its logging libraries, with one line each. They have no effect here, but operators rely on them: on a port
+ * for JMX, on an agent that exports metrics, or on a log level. Nobody relies on other flags, such as those for Java's memory.
+ */
+export const javaWarnings = (file: string, environment: Environment, { fs } = nodeFiles): readonly string[] => {
   const valueOf = (name: string): string => environment[name] ?? ""
   const folders = [dirname(file), ...(valueOf("ZOOCFGDIR") === "" ? [] : [valueOf("ZOOCFGDIR")])]
   const files = folders.flatMap((folder) => loggingFiles.map((name) => join(folder, name)))
@@ -92,7 +92,7 @@ export const javaWarnings = (file: string, environment: Environment): readonly s
         ),
     ),
     ...files
-      .filter((path, at) => files.findIndex((other) => resolve(other) === resolve(path)) === at && existsSync(path))
+      .filter((path, at) => files.findIndex((other) => resolve(other) === resolve(path)) === at && fs.existsSync(path))
       .map((path) => `${path}: has no effect; ${logging}`),
   ]
 }

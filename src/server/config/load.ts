@@ -1,17 +1,18 @@
 /** Loads a server's configuration: zoo.cfg, other files whose paths are in zoo.cfg, and `myid`. */
-import { existsSync, readdirSync } from "node:fs"
 import { join } from "node:path"
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import type { Folders } from "../disk/file-steps.ts"
 import { foldersOf } from "../disk/folders.ts"
 import { type FoundFile, initialize, readMyId, roleWarning, withMisnamedFolders } from "./data-folders.ts"
-import { readBytes, readNamed, textOf } from "../../platform/small-files.ts"
+import { readBytes, textOf, textReaderOf } from "../../platform/small-files.ts"
 import { type Environment, javaWarnings, propertiesOf } from "./java-properties.ts"
 import type { Address, ServerLine } from "./server-line.ts"
 import type { ServiceSettings } from "./service-settings.ts"
 import { type Problem, problemLine } from "./settings-reader.ts"
 import { parseZooCfg, type ServerSettings, type ZooCfg } from "./zoo-cfg.ts"
+import { nodeSystem, type System } from "../system/system.ts"
+import type { Files } from "../../platform/files.ts"
 
 /** The configuration of an ensemble member. */
 export type ServerConfig = {
@@ -78,11 +79,11 @@ const missingClientPort = (file: string): Problem => ({
 /**
  * Returns a problem for each missing data folder if `datadir.autocreate` is false. A folder can be missing because its disk is not mounted.
  */
-const missingFolders = (file: string, { createsFolders }: ServerSettings, folders: Folders): readonly Problem[] =>
+const missingFolders = (file: string, { createsFolders }: ServerSettings, folders: Folders, files: Files): readonly Problem[] =>
   createsFolders
     ? []
     : Object.values(folders)
-        .filter((folder, at, all) => all.indexOf(folder) === at && !existsSync(folder))
+        .filter((folder, at, all) => all.indexOf(folder) === at && !files.fs.existsSync(folder))
         .map((folder) => ({
           file,
           line: null,
@@ -91,9 +92,9 @@ const missingFolders = (file: string, { createsFolders }: ServerSettings, folder
           right: "create it, or mount its disk",
         }))
 
-const containsFile = (folder: string, name: RegExp): boolean => {
+const containsFile = (folder: string, name: RegExp, files: Files): boolean => {
   try {
-    return readdirSync(folder).some((one) => name.test(one))
+    return files.fs.readdirSync(folder).some((one) => name.test(one))
   } catch {
     return false
   }
@@ -103,8 +104,18 @@ const containsFile = (folder: string, name: RegExp): boolean => {
  * Returns a problem if there is no data and `db.autocreate` is false. For example, the data is missing if the wrong disk is mounted.
  * (Apache: FileTxnSnapLog.restore.)
  */
-const missingDatabase = (file: string, { createsDatabase, dataDir }: ServerSettings, { data, log }: Folders): readonly Problem[] => {
-  if (createsDatabase || containsFile(data, /^snapshot\./) || containsFile(log, /^log\./) || existsSync(join(dataDir, initialize)))
+const missingDatabase = (
+  file: string,
+  { createsDatabase, dataDir }: ServerSettings,
+  { data, log }: Folders,
+  files: Files,
+): readonly Problem[] => {
+  if (
+    createsDatabase ||
+    containsFile(data, /^snapshot\./, files) ||
+    containsFile(log, /^log\./, files) ||
+    files.fs.existsSync(join(dataDir, initialize))
+  )
     return []
   return [
     {
@@ -118,9 +129,12 @@ const missingDatabase = (file: string, { createsDatabase, dataDir }: ServerSetti
 }
 
 /** Reads the configuration file. `byBytes` is its content decoded as ISO-8859-1, as in ZooKeeper. */
-const readConfiguration = (file: string): Effect.Effect<{ readonly text: string; readonly byBytes: string }, ConfigurationRefused> =>
+const readConfiguration = (
+  file: string,
+  system: System,
+): Effect.Effect<{ readonly text: string; readonly byBytes: string }, ConfigurationRefused> =>
   Effect.suspend(() => {
-    const found = readBytes(file)
+    const found = readBytes(file, system)
     if (!("wrong" in found)) return Effect.succeed({ text: textOf(found), byBytes: found.toString("latin1") })
     const right = found.isAbsent
       ? "give the path of a server's configuration, like zoo.cfg; conf/zoo_sample.cfg is a template"
@@ -135,17 +149,18 @@ const readConfiguration = (file: string): Effect.Effect<{ readonly text: string;
 export const loadServerConfig = Effect.fnUntraced(function* (
   file: string,
   environment: Environment = {},
+  system: System = nodeSystem,
 ): Effect.fn.Return<ServerConfig | StandaloneConfig, ConfigurationRefused> {
-  const { text, byBytes } = yield* readConfiguration(file)
+  const { text, byBytes } = yield* readConfiguration(file, system)
   const { given: properties, all: systemProperties, warnings: aboutProperties } = propertiesOf(environment)
-  const parsed = parseZooCfg(file, text, { properties, readFile: readNamed, systemProperties })
+  const parsed = parseZooCfg(file, text, { properties, readFile: textReaderOf(system), systemProperties })
   if (parsed.config === undefined) return yield* refusedFor(parsed.problems)
-  const { settings, warnings: aboutFolders } = withMisnamedFolders(parsed.config, byBytes)
-  const warnings = [...aboutProperties, ...javaWarnings(file, environment), ...parsed.warnings, ...aboutFolders]
+  const { settings, warnings: aboutFolders } = withMisnamedFolders(parsed.config, byBytes, system.files)
+  const warnings = [...aboutProperties, ...javaWarnings(file, environment, system.files), ...parsed.warnings, ...aboutFolders]
   const folders = foldersOf(settings.dataDir, settings.dataLogDir)
-  const missing = missingFolders(file, settings, folders)
+  const missing = missingFolders(file, settings, folders, system.files)
   if (missing.length > 0) return yield* refusedFor(missing)
-  const missingData = missingDatabase(file, settings, folders)
+  const missingData = missingDatabase(file, settings, folders, system.files)
   if (missingData.length > 0) return yield* refusedFor(missingData)
 
   const path = join(settings.dataDir, "myid")
@@ -153,7 +168,7 @@ export const loadServerConfig = Effect.fnUntraced(function* (
     const [only] = settings.servers
     // As in ZooKeeper, the client address in the `server.N` line takes effect if `myid` contains N. It also takes effect if clientPort is
     // not set.
-    const myid = readBytes(path)
+    const myid = readBytes(path, system)
     const isOwn = only !== undefined && !("wrong" in myid) && readMyId({ path, text: textOf(myid) }, settings).value === only
     const clients = only === undefined ? null : clientProblem(settings, only)
     if (clients !== null && isOwn && !clients.isWarning) return yield* refusedFor([clients])
@@ -166,7 +181,7 @@ export const loadServerConfig = Effect.fnUntraced(function* (
     return { file, settings: { ...settings, service }, own: null, warnings: [...warnings, ...aboutClients] }
   }
 
-  const found = readBytes(path)
+  const found = readBytes(path, system)
   const right = "make it a text file that this user can read"
   if ("wrong" in found && !found.isAbsent) return yield* refusedFor([{ file: path, line: null, key: null, wrong: found.wrong, right }])
   const myid: FoundFile = { path, text: "wrong" in found ? null : textOf(found) }

@@ -2,6 +2,7 @@
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type { Database } from "./database.ts"
+import { nodeClock } from "../../platform/clock.ts"
 
 /** The longest delay of a Node.js timer, in ms. */
 const timerMax = 2 ** 31 - 1
@@ -14,6 +15,7 @@ export const openAutopurge = (
   { retained, intervalMs }: PurgeSettings,
   { purge }: Pick<Database, "purge">,
   log: (level: "INFO" | "WARN", text: string) => void,
+  clock = nodeClock,
 ): Effect.Effect<void, never, Scope.Scope> => {
   if (intervalMs === 0) return Effect.void
   let timer: NodeJS.Timeout | undefined
@@ -22,7 +24,7 @@ export const openAutopurge = (
   const wait = (leftMs: number): void => {
     if (closed) return
     const delayMs = Math.min(leftMs, timerMax)
-    timer = setTimeout(() => (leftMs > delayMs ? wait(leftMs - delayMs) : run()), delayMs)
+    timer = clock.setTimeout(() => (leftMs > delayMs ? wait(leftMs - delayMs) : run()), delayMs)
   }
   const run = (): void => {
     purge(retained).then(
@@ -39,7 +41,7 @@ export const openAutopurge = (
   return Effect.acquireRelease(Effect.sync(run), () =>
     Effect.sync(() => {
       closed = true
-      clearTimeout(timer)
+      clock.clearTimeout(timer)
     }),
   )
 }

@@ -4,7 +4,6 @@
  */
 import { crc32 } from "node:zlib"
 import { assert } from "../../base/assert.ts"
-import { type Sizes, usualSizes } from "../../base/sizes.ts"
 import * as Zxid from "../../base/zxid.ts"
 import type { RepairResult, RepairTask } from "../../protocol/machine/repair.ts"
 import type { Recovered } from "../../protocol/machine/state.ts"
@@ -36,13 +35,15 @@ import { purgeFolders } from "./purging.ts"
 import type { ScrubbedFiles } from "./scrubbing.ts"
 import { certainDefect, defectIn, repairOf, saveDiscarded, usableData } from "./repair.ts"
 import { isFull, type SnapshotInterval, snapshotsOf } from "./snapshots.ts"
+import { nodeSystem, type System } from "../system/system.ts"
+import type { Clock } from "../../platform/clock.ts"
 
 export type DatabaseOptions = {
+  readonly system?: System
   readonly folders: Folders
   /** The number of recent transactions that stay in memory, so that a leader can send them to learners. */
   readonly windowSize: number
   readonly logSettings?: LogSettings
-  readonly sizes?: Sizes
   /** True for a standalone server. */
   readonly alone?: boolean
   /** True if other servers can replace damaged files and missing logs. Otherwise, such files are refused. */
@@ -125,7 +126,7 @@ export type Database = {
 export class FilesRefused extends Error {}
 
 /** Resolves in the next turn of the event loop, after all events that have already arrived were handled. */
-const endOfTurn = (): Promise<void> => new Promise((resolve) => void setImmediate(resolve))
+const endOfTurn = (clock: Clock): Promise<void> => new Promise((resolve) => void clock.setImmediate(resolve))
 
 /** The bytes of a transaction. Zab does not know their type, because it never reads them. */
 const bytesOf = (txn: Txn): Uint8Array => txn.payload as Uint8Array
@@ -140,9 +141,6 @@ const asTxn = ({ zxid, bytes }: LoggedTxn): Txn => ({ zxid, payload: bytes })
  */
 const snapshotSizeFactor = 0.33
 
-/** The transactions that a learner lacks are sent in one turn of the event loop, so their size is limited. A snapshot is sent in parts. */
-const missingBytesMax = 64 * 1024 * 1024
-
 const windowOf = ({ recent }: Found<ReplayedTree>): readonly Txn[] => recent.map(asTxn)
 
 type RecoveryOptions = Pick<DatabaseOptions, "windowSize" | "alone" | "repairs" | "trustsEmpty">
@@ -151,14 +149,15 @@ type RecoveryOptions = Pick<DatabaseOptions, "windowSize" | "alone" | "repairs" 
 const recoverFolders = async (
   folders: Folders,
   waits: FileWaits,
-  sizes: Sizes,
+  system: System,
   { windowSize, alone = false, repairs = false, trustsEmpty = false }: RecoveryOptions,
 ) => {
-  const disk = diskOver(folders, waits)
-  const names = (): Promise<FileNames> => readFolders(folders, waits)
+  const sizes = system.sizes.store
+  const disk = diskOver(folders, waits, system)
+  const names = (): Promise<FileNames> => readFolders(folders, waits, system.files)
   /** Runs a function of src/store/storage on the files that exist now. */
   const readFiles = async <A>(reading: (names: FileNames) => FileReading<A>): Promise<A> =>
-    readInParts(folders, reading(await names()), { waits })
+    readInParts(folders, reading(await names()), { waits, system })
 
   const refusedFor = (refusal: Refusal): FilesRefused => new FilesRefused(`${defectIn(folders, refusal)}; ${refusal.remedy}`)
   const rules = recoveryRulesOf({ trustsEmpty, firstCounter: sizes.protocol.firstCounter })
@@ -170,7 +169,7 @@ const recoverFolders = async (
     return found
   }
 
-  for (const folder of [folders.data, folders.log]) makeFolder(folder)
+  for (const folder of [folders.data, folders.log]) makeFolder(folder, system.files)
   const onDisk = await recover()
   const defect = certainDefect(onDisk)
   if (defect !== undefined && (alone || !repairs || defect.isMistake === true)) throw refusedFor(defect)
@@ -185,11 +184,11 @@ const recoverFolders = async (
  * @throws FilesRefused if the files cannot be used or repaired, or the system's error if they cannot be read or written
  */
 export const openDatabase = async ({
+  system = nodeSystem,
   folders,
   logSettings = defaultLogSettings,
   snapshotInterval = () => ({ txns: Infinity, bytes: Infinity }),
-  sizes = usualSizes,
-  snapshotPartBytes = sizes.storage.snapshotPartBytes,
+  snapshotPartBytes = system.sizes.store.storage.snapshotPartBytes,
   logSizeLimitBytes = 0,
   snapshotTaken = () => undefined,
   snapshotOmitted = () => undefined,
@@ -201,9 +200,11 @@ export const openDatabase = async ({
   ...options
 }: DatabaseOptions): Promise<Database> => {
   useNativeCrc(crc32)
+  const { clock } = system
+  const sizes = system.sizes.store
   const replica = treeReplica({ sizes })
   const applied = emptyApplied()
-  const { disk, names, readFiles, refusedFor, read, repair, first } = await recoverFolders(folders, waits, sizes, options)
+  const { disk, names, readFiles, refusedFor, read, repair, first } = await recoverFolders(folders, waits, system, options)
   let { state, epochs } = first
   let writer = logWriter(first.last, logSettings, sizes)
   let lastSnapshot = first.snapshot
@@ -267,10 +268,10 @@ export const openDatabase = async ({
     if (repair.isUntouched()) await repair.begin()
     const plan = flush(appendAll(writer, txns.map(bytesOf)))
     const bytes = txns.reduce((sum, txn) => sum + bytesOf(txn).length, 0)
-    const begunAtMs = performance.now()
+    const begunAtMs = clock.now()
     await write(plan.steps)
     if (writer.open === undefined) await record((present) => recordLog(present, txns[0]?.zxid))
-    flushed(performance.now() - begunAtMs, txns.length)
+    flushed(clock.now() - begunAtMs, txns.length)
     writer = plan.writer
     waitingBytes -= bytes
     snapshots.flushed()
@@ -400,7 +401,7 @@ export const openDatabase = async ({
   const push = (task: (typeof tasks)[number]): void => {
     tasks.push(task)
     // Starts only in the next turn of the event loop, so that all transactions of this turn are logged together.
-    processing ??= endOfTurn().then(processQueue)
+    processing ??= endOfTurn(clock).then(processQueue)
   }
 
   const exclusively = <A>(work: () => Promise<A>): Promise<A> =>
@@ -409,11 +410,11 @@ export const openDatabase = async ({
     })
 
   const snapshots = snapshotsOf({
+    system,
     folders,
     waits,
     interval: snapshotInterval,
     partBytes: snapshotPartBytes,
-    sizes: sizes.storage,
     tree: () => state.tree,
     roll: (rolled) => push({ _tag: "Roll", rolled }),
     log: () => writer,
@@ -450,8 +451,11 @@ export const openDatabase = async ({
       push(task)
     },
     purge: (retained) =>
-      closed || hasFailed || repair.hasDamagedFiles() ? Promise.resolve([]) : exclusively(() => purgeFolders(folders, retained, waits)),
+      closed || hasFailed || repair.hasDamagedFiles()
+        ? Promise.resolve([])
+        : exclusively(() => purgeFolders(folders, retained, waits, system)),
     scrubbed: {
+      system,
       folders,
       waits,
       tree: () => state.tree,
@@ -479,7 +483,7 @@ export const openDatabase = async ({
         if (!closed && !hasFailed) push({ _tag: "PlanTruncation", zxid, planned })
       }),
     missingTxns: async (learner) => {
-      const bytesMax = Math.min(nodeBytesOf(state.tree) * snapshotSizeFactor, missingBytesMax)
+      const bytesMax = Math.min(nodeBytesOf(state.tree) * snapshotSizeFactor, system.sizes.missingBytesMax)
       if (waits.stall() !== undefined || repair.hasDamagedFiles()) return undefined
       try {
         const txns = await waits.unlessStalled(readFiles((files) => missingTxns(files, learner, bytesMax, sizes.protocol.firstCounter)))

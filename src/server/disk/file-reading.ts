@@ -2,21 +2,14 @@
  * Reads files for the functions of src/store/storage. Reads them in parts, so that little memory is needed, and other events, such as heartbeats,
  * are handled between two parts.
  */
-import { createReadStream } from "node:fs"
-import { type FileHandle, open } from "node:fs/promises"
+import type { FileHandle } from "node:fs/promises"
 import { join } from "node:path"
 import { createGunzip } from "node:zlib"
 import { type FileReading, type FileRequest, Incomplete, notGzip, unreadable, Unreadable } from "../../store/storage/directory.ts"
 import { plain } from "../../store/wire/quorum-packet-reading.ts"
 import type { Folders } from "./file-steps.ts"
 import { fileWaits, type FileWaits } from "./file-waits.ts"
-
-/** The maximum size of a part, in bytes. Processing a part takes a few milliseconds. */
-const partBytes = 1024 * 1024
-/** The size of the first part. Many files are small, and allocating memory for a larger part takes longer than reading such a file. */
-const firstPartBytes = 64 * 1024
-/** The number of bytes to request when the file has probably ended. The part is then usually empty. */
-const lastPartBytes = 4096
+import { nodeSystem, type System } from "../system/system.ts"
 
 /** Reads a file from its beginning to its end. An empty part marks the end. */
 type Source = { readonly next: () => Promise<Uint8Array>; readonly close: () => Promise<void> }
@@ -32,15 +25,15 @@ const readPart = async (handle: FileHandle, size: number): Promise<Uint8Array> =
   return part.subarray(0, bytesRead)
 }
 
-const plainSource = async (path: string): Promise<Source> => {
-  const handle = await open(path, "r")
+const plainSource = async (path: string, { files, sizes }: System): Promise<Source> => {
+  const handle = await files.promises.open(path, "r")
   // The next part is already being read while the current one is processed.
-  let size = firstPartBytes
+  let size = sizes.firstReadPartBytes
   let ahead = readPart(handle, size)
   return {
     next: async () => {
       const part = await ahead
-      size = part.length < size ? lastPartBytes : Math.min(partBytes, 4 * size)
+      size = part.length < size ? sizes.lastReadPartBytes : Math.min(sizes.readPartBytes, 4 * size)
       ahead = part.length === 0 ? Promise.resolve(part) : readPart(handle, size)
       ahead.catch(() => undefined)
       return part
@@ -52,9 +45,9 @@ const plainSource = async (path: string): Promise<Source> => {
   }
 }
 
-const gzipSource = (path: string): Source => {
-  const file = createReadStream(path, { highWaterMark: partBytes })
-  const unpacked = createGunzip({ chunkSize: partBytes })
+const gzipSource = (path: string, { files, sizes }: System): Source => {
+  const file = files.fs.createReadStream(path, { highWaterMark: sizes.readPartBytes })
+  const unpacked = createGunzip({ chunkSize: sizes.readPartBytes })
   file.on("error", (error) => unpacked.destroy(unreadable(codeOf(error))))
   const parts = file.pipe(unpacked)[Symbol.asyncIterator]() as AsyncIterator<Uint8Array, undefined>
   return {
@@ -75,6 +68,8 @@ const gzipSource = (path: string): Source => {
   }
 }
 
+type ReadingOptions = { readonly before?: (request: FileRequest) => Promise<void>; readonly waits?: FileWaits; readonly system?: System }
+
 /**
  * Runs a function of src/store/storage that requests parts of files, and returns its result. Calls `before` with each request, waits until its
  * promise has resolved, and then reads the part. `waits` records each read while it runs.
@@ -82,7 +77,7 @@ const gzipSource = (path: string): Source => {
 export const readInParts = async <A>(
   folders: Folders,
   reading: FileReading<A>,
-  { before, waits = fileWaits() }: { readonly before?: (request: FileRequest) => Promise<void>; readonly waits?: FileWaits } = {},
+  { before, waits = fileWaits(), system = nodeSystem }: ReadingOptions = {},
 ): Promise<A> => {
   let source: (Source & { readonly path: string }) | undefined
   const close = async (): Promise<void> => {
@@ -97,7 +92,7 @@ export const readInParts = async <A>(
     try {
       if (offset === 0 || source?.path !== path) {
         await close()
-        source = { path, ...(isGzip ? gzipSource(path) : await plainSource(path)) }
+        source = { path, ...(isGzip ? gzipSource(path, system) : await plainSource(path, system)) }
       }
       return await source.next()
     } catch (error) {

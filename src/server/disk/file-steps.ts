@@ -2,14 +2,15 @@
  * Executes the file operations that src/store/storage plans as lists of steps. The last written file stays open, because the next step usually
  * writes to the same file. Worker threads make all system calls, so that a server continues while its disk hangs.
  */
-import { fdatasync, write } from "node:fs"
-import { open, rename, truncate, unlink, type FileHandle } from "node:fs/promises"
+import type { FileHandle } from "node:fs/promises"
 import { constants } from "node:os"
 import { join, sep } from "node:path"
 import type { FileName, FileStep, Folder } from "../../store/storage/file-step.ts"
 import { sectorBytes } from "../../store/storage/torn-tail.ts"
 import { fileWaits, type FileWaits } from "./file-waits.ts"
 import { syncFolder } from "./folders.ts"
+import { nodeSystem, type System } from "../system/system.ts"
+import type { Files } from "../../platform/files.ts"
 
 /** The paths of the folder for snapshots (`data`) and of the folder for logs (`log`). */
 export type Folders = Readonly<Record<Folder, string>>
@@ -29,40 +30,41 @@ export const errorCodeOf = (error: unknown): string | undefined => {
 const isMissingFile = (error: unknown): boolean => (error as NodeJS.ErrnoException).code === "ENOENT"
 
 /** Writes bytes at an offset, and returns their number. Uses the callback API, like `datasync`. */
-const writeAt = ({ fd }: FileHandle, bytes: Uint8Array, from: number, length: number, offset: number): Promise<number> =>
+const writeAt = (files: Files, { fd }: FileHandle, bytes: Uint8Array, from: number, length: number, offset: number): Promise<number> =>
   new Promise((resolve, reject) =>
-    write(fd, bytes, from, length, offset, (error, count) => (error === null ? resolve(count) : reject(error))),
+    files.fs.write(fd, bytes, from, length, offset, (error, count) => (error === null ? resolve(count) : reject(error))),
   )
 
 /** Syncs a file. Uses the callback API, because the promise of `FileHandle.datasync` resolves 10 µs later, which adds to each write. */
-const datasync = ({ fd }: FileHandle): Promise<void> =>
-  new Promise((resolve, reject) => fdatasync(fd, (error) => (error === null ? resolve() : reject(error))))
+const datasync = (files: Files, { fd }: FileHandle): Promise<void> =>
+  new Promise((resolve, reject) => files.fs.fdatasync(fd, (error) => (error === null ? resolve() : reject(error))))
 
 /**
  * Writes all bytes, because one system call may write only a part. If that part ends within a sector, the rest of the sector is synced before
  * later sectors are written. Otherwise, a power loss could take only the end of this sector, and the next start would report damage: see
  * `isTorn`.
  */
-const writeAll = async (handle: FileHandle, bytes: Uint8Array, offset: number): Promise<void> => {
+const writeAll = async (files: Files, handle: FileHandle, bytes: Uint8Array, offset: number): Promise<void> => {
   let written = 0
   while (written < bytes.length) {
     const filled = written === 0 ? 0 : (offset + written) % sectorBytes
     const left = Math.min(bytes.length - written, filled === 0 ? Number.POSITIVE_INFINITY : sectorBytes - filled)
-    written += await writeAt(handle, bytes, written, left, offset + written)
-    if (filled !== 0 && written < bytes.length) await datasync(handle)
+    written += await writeAt(files, handle, bytes, written, left, offset + written)
+    if (filled !== 0 && written < bytes.length) await datasync(files, handle)
   }
 }
 
-/** The size of the parts in which a file is read and written again, in bytes. */
-const rewrittenBytes = 1024 * 1024
-
 /** Reads the bytes from `from` up to `to`, and writes the same bytes again, because their last sync may have failed. */
-const writeAgain = async (handle: FileHandle, { from, to }: { readonly from: number; readonly to: number }): Promise<void> => {
-  const part = new Uint8Array(Math.min(rewrittenBytes, to - from))
+const writeAgain = async (
+  { files, sizes }: System,
+  handle: FileHandle,
+  { from, to }: { readonly from: number; readonly to: number },
+): Promise<void> => {
+  const part = new Uint8Array(Math.min(sizes.rewrittenBytes, to - from))
   for (let at = from; at < to;) {
     const { bytesRead } = await handle.read(part, 0, Math.min(part.length, to - at), at)
     if (bytesRead === 0) return
-    await writeAll(handle, part.subarray(0, bytesRead), at)
+    await writeAll(files, handle, part.subarray(0, bytesRead), at)
     at += bytesRead
   }
 }
@@ -79,7 +81,8 @@ const operations: Readonly<Record<FileStep["_tag"], string>> = {
 }
 
 /** Creates an executor for these folders. `waits` records each step while it runs. (Spec: Proceed in module Recovery.) */
-export const diskOver = (folders: Folders, waits: FileWaits = fileWaits()): Disk => {
+export const diskOver = (folders: Folders, waits: FileWaits = fileWaits(), system = nodeSystem): Disk => {
+  const { files } = system
   /** The bytes that the next sync has to write. */
   let unsyncedBytes = 0
   let opened: { readonly file: FileName; readonly handle: FileHandle } | undefined
@@ -95,7 +98,7 @@ export const diskOver = (folders: Folders, waits: FileWaits = fileWaits()): Disk
   }
   const openAs = async (file: FileName, flags: "r+" | "wx+"): Promise<FileHandle> => {
     await close()
-    opened = { file, handle: await open(pathOf(file), flags) }
+    opened = { file, handle: await files.promises.open(pathOf(file), flags) }
     return opened.handle
   }
   const closeIfOpen = async (file: FileName): Promise<void> => {
@@ -104,7 +107,7 @@ export const diskOver = (folders: Folders, waits: FileWaits = fileWaits()): Disk
 
   const create = async (file: FileName): Promise<void> => {
     await closeIfOpen(file)
-    await unlink(pathOf(file)).catch((error: unknown) => {
+    await files.promises.unlink(pathOf(file)).catch((error: unknown) => {
       if (!isMissingFile(error)) throw error
     })
     await openAs(file, "wx+")
@@ -115,22 +118,22 @@ export const diskOver = (folders: Folders, waits: FileWaits = fileWaits()): Disk
       case "Create":
         return create(step.file)
       case "WriteAt":
-        return writeAll(openHandleOf(step.file) ?? (await openAs(step.file, "r+")), step.bytes, step.offset)
+        return writeAll(files, openHandleOf(step.file) ?? (await openAs(step.file, "r+")), step.bytes, step.offset)
       case "Truncate":
-        return truncate(pathOf(step.file), step.size)
+        return files.promises.truncate(pathOf(step.file), step.size)
       case "Datasync": {
         const handle = openHandleOf(step.file) ?? (await openAs(step.file, "r+"))
-        if (step.unsure !== undefined) await writeAgain(handle, step.unsure)
-        return datasync(handle)
+        if (step.unsure !== undefined) await writeAgain(system, handle, step.unsure)
+        return datasync(files, handle)
       }
       case "Rename":
         await closeIfOpen(step.file)
-        return rename(pathOf(step.file), pathOf({ ...step.file, name: step.to }))
+        return files.promises.rename(pathOf(step.file), pathOf({ ...step.file, name: step.to }))
       case "Unlink":
         await closeIfOpen(step.file)
-        return unlink(pathOf(step.file))
+        return files.promises.unlink(pathOf(step.file))
       case "SyncDirectory":
-        return syncFolder(folders[step.folder])
+        return syncFolder(folders[step.folder], files)
     }
   }
 

@@ -1,10 +1,10 @@
 /** Measures the data folders of a running server for reports such as `dirs`. */
-import { readdir, stat } from "node:fs/promises"
 import { join } from "node:path"
 import type { Zxid } from "../../base/zxid.ts"
 import { snapshotsIn } from "../../store/storage/directory.ts"
 import type { Folders } from "./file-steps.ts"
 import type { FileWaits } from "./file-waits.ts"
+import { nodeFiles } from "../../platform/files.ts"
 
 export type FolderSizes = {
   /** The total sizes of the files in the two folders, in bytes, including preallocated space. */
@@ -21,16 +21,16 @@ export type FolderMeter = {
 }
 
 /** Creates the meter. Reports at the same time share one measurement, so that they occupy only one thread. */
-export const folderMeter = (folders: Folders, waits: FileWaits): FolderMeter => {
+export const folderMeter = (folders: Folders, waits: FileWaits, { promises } = nodeFiles): FolderMeter => {
   let sizes: FolderSizes = { data: 0, log: 0, newestSnapshot: undefined }
   let measuring: Promise<void> | undefined
 
   /** The files of a folder by name. A folder that cannot be read counts as empty, and a file can be removed in the meantime. */
   const filesIn = async (folder: string) => {
     const files = new Map<string, { readonly size: number; readonly mtimeMs: number }>()
-    for (const name of await waits.during("listing", folder, readdir(folder)).catch(() => [])) {
+    for (const name of await waits.during("listing", folder, promises.readdir(folder)).catch(() => [])) {
       const path = join(folder, name)
-      const found = await waits.during("stat", path, stat(path)).catch(() => undefined)
+      const found = await waits.during("stat", path, promises.stat(path)).catch(() => undefined)
       if (found !== undefined) files.set(name, found)
     }
     return { files, bytes: [...files.values()].reduce((sum, { size }) => sum + size, 0) }

@@ -1,63 +1,58 @@
 /** Creates and syncs folders, and finds and lists the data folders of a server. */
-import { closeSync, type Dirent, fsync, fsyncSync, mkdirSync, openSync, readdirSync, statSync } from "node:fs"
-import { open, readdir } from "node:fs/promises"
+import type { Dirent } from "node:fs"
 import { dirname, join } from "node:path"
 import type { FileNames } from "../../store/storage/directory.ts"
 import type { Folders } from "./file-steps.ts"
 import { fileWaits, type FileWaits } from "./file-waits.ts"
+import { type Files, nodeFiles } from "../../platform/files.ts"
 
-// Creates folders. Used instead of `mkdirSync` with the option `recursive`, which never returns if the system refuses to create a folder,
-// as in /proc.
-
-const isFolder = (path: string): boolean => {
+const isFolder = (path: string, files: Files): boolean => {
   try {
-    return statSync(path).isDirectory()
+    return files.fs.statSync(path).isDirectory()
   } catch {
     return false
   }
 }
 
 /** Syncs a folder, so that the names in it survive a power loss. Ignores errors, because some file systems do not support this. */
-const trySyncFolder = (path: string): void => {
+const trySyncFolder = (path: string, files: Files): void => {
   try {
-    const folder = openSync(path, "r")
+    const folder = files.fs.openSync(path, "r")
     try {
-      fsyncSync(folder)
+      files.fs.fsyncSync(folder)
     } finally {
-      closeSync(folder)
+      files.fs.closeSync(folder)
     }
   } catch {}
 }
 
 /**
  * Creates a folder and its parents unless they exist. Syncs the parent of each new folder. Otherwise, the folder could disappear in a power
- * loss, with all synced files in it.
+ * loss, with all synced files in it. The option `recursive` of `mkdirSync` would never return if the system refuses a folder, as in /proc.
  * @throws the system's error
  */
-export const makeFolder = (path: string): void => {
-  if (isFolder(path)) return
+export const makeFolder = (path: string, files = nodeFiles): void => {
+  if (isFolder(path, files)) return
   const parent = dirname(path)
-  if (parent !== path) makeFolder(parent)
+  if (parent !== path) makeFolder(parent, files)
   try {
-    mkdirSync(path)
+    files.fs.mkdirSync(path)
   } catch (error) {
     // Another process may have created it in the meantime.
-    if (!isFolder(path)) throw error
+    if (!isFolder(path, files)) throw error
   }
-  trySyncFolder(parent)
+  trySyncFolder(parent, files)
 }
 
 /** Syncs a folder. Uses the callback API, because a `FileHandle` has no `sync` under Yarn's Plug'n'Play. */
-export const syncFolder = async (path: string): Promise<void> => {
-  const folder = await open(path, "r")
+export const syncFolder = async (path: string, files: Files): Promise<void> => {
+  const folder = await files.promises.open(path, "r")
   try {
-    await new Promise<void>((resolve, reject) => fsync(folder.fd, (error) => (error === null ? resolve() : reject(error))))
+    await new Promise<void>((resolve, reject) => files.fs.fsync(folder.fd, (error) => (error === null ? resolve() : reject(error))))
   } finally {
     await folder.close()
   }
 }
-
-// The data folders.
 
 /** The paths of `version-2` in dataDir and in dataLogDir, which may be the same folder. */
 export const foldersOf = (dataDir: string, dataLogDir: string): Folders => ({
@@ -70,12 +65,12 @@ const filesAmong = (entries: readonly Dirent[]): FileNames["data"] => ({
 })
 
 /** Lists the files in a folder. @throws the system's error */
-export const namesIn = (path: string): FileNames["data"] => filesAmong(readdirSync(path, { withFileTypes: true }))
+export const namesIn = (path: string): FileNames["data"] => filesAmong(nodeFiles.fs.readdirSync(path, { withFileTypes: true }))
 
 /** Lists the files in the folders without blocking. Rejects with the system's error. */
-export const readFolders = async (folders: Folders, waits: FileWaits = fileWaits()): Promise<FileNames> => {
+export const readFolders = async (folders: Folders, waits: FileWaits = fileWaits(), files = nodeFiles): Promise<FileNames> => {
   const list = async (path: string): Promise<FileNames["data"]> =>
-    filesAmong(await waits.during("listing", path, readdir(path, { withFileTypes: true })))
+    filesAmong(await waits.during("listing", path, files.promises.readdir(path, { withFileTypes: true })))
   const data = await list(folders.data)
   return { data, log: folders.log === folders.data ? data : await list(folders.log) }
 }

@@ -1,5 +1,5 @@
 /** Removes old snapshots and logs, also while the server runs. (Apache: PurgeTxnLog.) */
-import { type FileHandle, open } from "node:fs/promises"
+import type { FileHandle } from "node:fs/promises"
 import { join } from "node:path"
 import { snapshotsIn } from "../../store/storage/directory.ts"
 import type { FileStep } from "../../store/storage/file-step.ts"
@@ -8,6 +8,8 @@ import { diskOver, type Folders } from "./file-steps.ts"
 import { readInParts } from "./file-reading.ts"
 import { fileWaits, type FileWaits } from "./file-waits.ts"
 import { readFolders } from "./folders.ts"
+import type { Files } from "../../platform/files.ts"
+import { nodeSystem } from "../system/system.ts"
 
 /** A snapshot begins with the text "ZKSN". It ends with the text "/", preceded by the length of this text in 4 bytes. */
 const beginning = Buffer.from("ZKSN")
@@ -17,10 +19,10 @@ const ending = Buffer.from([0, 0, 0, 1, 0x2f])
  * True if the first and the last bytes of a snapshot are valid. For a compressed snapshot, true if the file is not empty. Only recovery
  * checks the complete file, because that would take too long while the server runs. (Apache: SnapStream.isValidSnapshot.)
  */
-const isUsable = async (path: string): Promise<boolean> => {
+const isUsable = async (path: string, files: Files): Promise<boolean> => {
   let file: FileHandle | undefined
   try {
-    file = await open(path, "r")
+    file = await files.promises.open(path, "r")
     const { size } = await file.stat()
     if (/\.(?:gz|snappy)$/.test(path)) return size > 0
     const bytes = Buffer.alloc(beginning.length + ending.length)
@@ -39,17 +41,22 @@ const isUsable = async (path: string): Promise<boolean> => {
  * Removes old snapshots and logs. Keeps the newest `retained` snapshots, and all logs that these snapshots need. Returns the names of the
  * removed files. Rejects with the system's error if a file cannot be removed.
  */
-export const purgeFolders = async (folders: Folders, retained: number, waits: FileWaits = fileWaits()): Promise<readonly string[]> => {
-  const { data, log } = await readFolders(folders, waits)
+export const purgeFolders = async (
+  folders: Folders,
+  retained: number,
+  waits: FileWaits = fileWaits(),
+  system = nodeSystem,
+): Promise<readonly string[]> => {
+  const { data, log } = await readFolders(folders, waits, system.files)
   const names = { data: data.names, log: log.names }
   const usable = new Set<string>()
   for (const { name } of snapshotsIn(names.data)) {
     const path = join(folders.data, name)
-    if (usable.size < retained && (await waits.during("read", path, isUsable(path)))) usable.add(name)
+    if (usable.size < retained && (await waits.during("read", path, isUsable(path, system.files)))) usable.add(name)
   }
   const plan = (kept?: ReadonlySet<string>): readonly FileStep[] => purge(names, retained, (name) => usable.has(name), kept)
-  const steps = plan(await readInParts(folders, neededLogs(names, plan()), { waits }))
-  const disk = diskOver(folders, waits)
+  const steps = plan(await readInParts(folders, neededLogs(names, plan()), { waits, system }))
+  const disk = diskOver(folders, waits, system)
   try {
     await disk.run(steps)
   } finally {

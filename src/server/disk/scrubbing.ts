@@ -2,7 +2,6 @@
  * Scrubbing: a running server reads the files that its next start needs, and replaces damaged ones by a snapshot of its tree. Without
  * this, damage shows only at the next start, when the tree in memory is gone. Apache ZooKeeper has no such check.
  */
-import { copyFile, link, rename } from "node:fs/promises"
 import { join } from "node:path"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
@@ -30,9 +29,11 @@ import { readInParts } from "./file-reading.ts"
 import type { Folders } from "./file-steps.ts"
 import type { FileWaits } from "./file-waits.ts"
 import { readFolders, syncFolder } from "./folders.ts"
+import type { System } from "../system/system.ts"
 
 /** The parts of a database that scrubbing uses. */
 export type ScrubbedFiles = {
+  readonly system: System
   readonly folders: Folders
   readonly waits: FileWaits
   /** The current tree. A truncation or an installation replaces this object. */
@@ -121,7 +122,7 @@ class Interrupted extends Error {}
 
 /** Creates the function for one pass. `sleep` waits for a time in ms. The pass rejects if it must be repeated. */
 const passOf = ({ files, isActive, metrics, log }: ScrubbingOptions, sleep: (ms: number) => Promise<void>): (() => Promise<void>) => {
-  const { folders, waits } = files
+  const { system, folders, waits } = files
   const pathOf = ({ folder, name }: FileName): string => join(folders[folder], name)
   /** The last damage, until it is repaired. A repeated pass does not report it or keep its file again. */
   let known: { readonly text: string; isKept: boolean } | undefined
@@ -135,7 +136,7 @@ const passOf = ({ files, isActive, metrics, log }: ScrubbingOptions, sleep: (ms:
       if (endsLog) await files.roll()
       // A snapshot can be completed during the listing, so the expected one is noted first.
       const state = { tree: files.tree(), flushed: files.flushed(), snapshot: files.snapshot() }
-      return { ...state, names: await readFolders(folders, waits) }
+      return { ...state, names: await readFolders(folders, waits, system.files) }
     })
 
   const readSlowly = <A>(view: View, reading: FileReading<A>): Promise<A> => {
@@ -145,16 +146,17 @@ const passOf = ({ files, isActive, metrics, log }: ScrubbingOptions, sleep: (ms:
       previous = offset
       requireUnchanged(view)
     }
-    return readInParts(folders, reading, { before, waits })
+    return readInParts(folders, reading, { before, waits, system })
   }
 
   /** Gives a snapshot a second name. Renaming it would leave a server that crashes now without any snapshot. */
   const keepSnapshot = async (name: string, { names }: View): Promise<void> => {
     const [from, to] = [pathOf(inData(name)), pathOf(inData(keptName(name, names.data.names)))]
-    const kept = link(from, to)
+    const kept = system.files.promises
+      .link(from, to)
       // Some file systems have no hard links.
-      .catch(() => copyFile(from, to))
-      .then(() => syncFolder(folders.data))
+      .catch(() => system.files.promises.copyFile(from, to))
+      .then(() => syncFolder(folders.data, system.files))
     // A missing or unreadable file must not prevent the repair.
     await waits.during("copying", from, kept).catch(() => undefined)
   }
@@ -177,15 +179,15 @@ const passOf = ({ files, isActive, metrics, log }: ScrubbingOptions, sleep: (ms:
   /** Renames the newest logs of `view` while they are damaged: recovery also reads the last log that begins before its snapshot. */
   const setLogsAside = async (view: View): Promise<void> => {
     for (const { name } of logsIn(view.names.log.names).toReversed()) {
-      if (!(await readInParts(folders, isDamagedLog(name), { waits }))) return
+      if (!(await readInParts(folders, isDamagedLog(name), { waits, system }))) return
       await files.exclusively(async () => {
         requireUnchanged(view)
-        const { names } = (await readFolders(folders, waits)).log
+        const { names } = (await readFolders(folders, waits, system.files)).log
         // A purge may have removed the log.
         if (!names.includes(name)) return
         const [from, to] = [pathOf(inLog(name)), keptName(name, names)]
-        await waits.during("renaming", from, rename(from, pathOf(inLog(to))))
-        await waits.during("fsync", folders.log, syncFolder(folders.log))
+        await waits.during("renaming", from, system.files.promises.rename(from, pathOf(inLog(to))))
+        await waits.during("fsync", folders.log, syncFolder(folders.log, system.files))
         log("INFO", `renamed ${name} to ${to}`)
       })
     }
@@ -235,6 +237,7 @@ const passOf = ({ files, isActive, metrics, log }: ScrubbingOptions, sleep: (ms:
 /** Checks the files soon after the start, and then every `intervalMs` until the scope closes. */
 export const openScrubbing = (options: ScrubbingOptions): Effect.Effect<void, never, Scope.Scope> => {
   const { intervalMs, isActive, log } = options
+  const { clock } = options.files.system
   if (intervalMs === 0) return Effect.void
   let closed = false
   let wake = (): void => undefined
@@ -242,9 +245,9 @@ export const openScrubbing = (options: ScrubbingOptions): Effect.Effect<void, ne
   const sleep = (ms: number): Promise<void> =>
     new Promise((resolve) => {
       if (closed) return resolve()
-      const timer = setTimeout(resolve, ms)
+      const timer = clock.setTimeout(resolve, ms)
       wake = () => {
-        clearTimeout(timer)
+        clock.clearTimeout(timer)
         resolve()
       }
     })

@@ -2,7 +2,6 @@
  * Writes periodic snapshots of the tree, one at a time. Meanwhile, the server continues to log and apply transactions. (Apache:
  * SyncRequestProcessor, which starts the snapshots, and ZooKeeperServer.takeSnapshot.)
  */
-import type { Sizes } from "../../base/sizes.ts"
 import * as Zxid from "../../base/zxid.ts"
 import { snapshotName, temporaryName } from "../../store/storage/directory.ts"
 import { inData, unlink } from "../../store/storage/file-step.ts"
@@ -15,18 +14,19 @@ import type { Tree } from "../../store/tree/tree.ts"
 import { digestVersion } from "../../store/tree/txn.ts"
 import { diskOver, errorCodeOf, type Folders } from "./file-steps.ts"
 import type { FileWaits } from "./file-waits.ts"
+import type { System } from "../system/system.ts"
 
 /** The distance to the next snapshot, which starts after this number of transactions or after this number of logged bytes. */
 export type SnapshotInterval = { readonly txns: number; readonly bytes: number }
 
 export type SnapshotsOptions = {
+  readonly system: System
   readonly folders: Folders
   readonly waits: FileWaits
   /** Returns the distance to the next snapshot. Called once for each snapshot. */
   readonly interval: () => SnapshotInterval
   /** The approximate size of the parts in which a snapshot is written, in bytes. */
   readonly partBytes: number
-  readonly sizes: Sizes["storage"]
   readonly tree: () => Tree
   /** Waits for the disk tasks in the queue, starts a new log file, and then calls `rolled`. */
   readonly roll: (rolled: () => void) => void
@@ -76,11 +76,11 @@ type Current = {
 
 /** Creates the writer of periodic snapshots. (Spec: TakeSnapshot in module Recovery.) */
 export const snapshotsOf = ({
+  system,
   folders,
   waits,
   interval,
   partBytes,
-  sizes,
   tree,
   roll,
   log,
@@ -88,7 +88,7 @@ export const snapshotsOf = ({
   omitted,
   failed,
 }: SnapshotsOptions): Snapshots => {
-  const disk = diskOver(folders, waits)
+  const disk = diskOver(folders, waits, system)
   let { txns: txnsLeft, bytes: bytesLeft } = interval()
   let closed = false
   let current: (Current & { readonly ended: Promise<Zxid.Zxid | undefined> }) | undefined
@@ -111,7 +111,7 @@ export const snapshotsOf = ({
     let { writer } = begun
     await disk.run(begun.steps)
     for (let part = isAbandoned() ? undefined : chunks.next(); part?.done === false; part = isAbandoned() ? undefined : chunks.next()) {
-      const plan = continueSnapshot(writer, part.value, sizes)
+      const plan = continueSnapshot(writer, part.value, system.sizes.store.storage)
       await disk.run(plan.steps)
       writer = plan.writer
     }
@@ -158,10 +158,10 @@ export const snapshotsOf = ({
   const begin = (): void => {
     ;({ txns: txnsLeft, bytes: bytesLeft } = interval())
     const one: Current = { abandoned: false, full: undefined }
-    const begunAtMs = performance.now()
+    const begunAtMs = system.clock.now()
     const ended = write(one)
       .then((label) => {
-        if (label !== undefined) taken(label, performance.now() - begunAtMs)
+        if (label !== undefined) taken(label, system.clock.now() - begunAtMs)
         else if (one.full !== undefined) omitted(one.full)
         return label
       })

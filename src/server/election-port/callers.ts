@@ -19,11 +19,12 @@ export type CallersOptions = {
 
 /** Creates the function that handles new connections. */
 export const callers = ({ settings, introduced, reject }: CallersOptions): ((connection: Connection) => void) => {
+  const { clock, randomness } = settings.system
   /** The connections without a complete handshake, in order of arrival, with their timeouts. */
   const waiting = new Map<Connection, NodeJS.Timeout>()
 
   const stopWaiting = (connection: Connection): void => {
-    clearTimeout(waiting.get(connection))
+    clock.clearTimeout(waiting.get(connection))
     waiting.delete(connection)
   }
 
@@ -36,7 +37,7 @@ export const callers = ({ settings, introduced, reject }: CallersOptions): ((con
 
   /** Lets the caller log in after its handshake. If no login is required, a caller without one may also remain silent, or end the connection. */
   const acceptLogin = (connection: Connection, handshake: Handshake, accepted: AcceptedLogins): void => {
-    const next = loginExchange(accepted)
+    const next = loginExchange(accepted, randomness)
     const admit = (): void => {
       stopWaiting(connection)
       introduced(connection, handshake)
@@ -51,10 +52,10 @@ export const callers = ({ settings, introduced, reject }: CallersOptions): ((con
       if (outcome === isAccepted) admit()
       else if (outcome !== undefined) rejectWaiting(connection, "security", outcome)
     }
-    clearTimeout(waiting.get(connection))
+    clock.clearTimeout(waiting.get(connection))
     waiting.set(
       connection,
-      setTimeout(() => missing(`no SASL login within ${settings.handshakeTimeoutMs} ms`), settings.handshakeTimeoutMs),
+      clock.setTimeout(() => missing(`no SASL login within ${settings.handshakeTimeoutMs} ms`), settings.handshakeTimeoutMs),
     )
     connection.enter({
       take: (bytes) => {
@@ -81,7 +82,7 @@ export const callers = ({ settings, introduced, reject }: CallersOptions): ((con
     }
     const expire = (): void =>
       rejectWaiting(connection, "handshake-timeout", `no complete handshake within ${settings.handshakeTimeoutMs} ms`)
-    waiting.set(connection, setTimeout(expire, settings.handshakeTimeoutMs))
+    waiting.set(connection, clock.setTimeout(expire, settings.handshakeTimeoutMs))
     connection.enter({
       take: (bytes) => {
         const taking = takeHandshake(bytes)

@@ -1,5 +1,5 @@
 /** The election port of one server: exchanges notifications with other servers. (Apache: QuorumCnxManager. Spec: module Links.) */
-import { type AddressInfo, createServer, type Server, type Socket } from "node:net"
+import type { AddressInfo, Server, Socket } from "node:net"
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import * as Schedule from "effect/Schedule"
@@ -15,8 +15,10 @@ import { callers } from "./callers.ts"
 import { type Connection, connectionOver } from "./connection.ts"
 import { type Counters, type ElectionPortEvent, newCounters, type Rejection } from "./events.ts"
 import { peersOf } from "./peers.ts"
+import { nodeSystem, type System } from "../system/system.ts"
 
 export type Settings = {
+  readonly system: System
   /** True if the server listens on all addresses of the machine (`quorumListenOnAllIPs`). */
   readonly listenOnAllAddresses: boolean
   /** The number of attempts to listen on the port; 0 for no limit (`electionPortBindRetry`). */
@@ -44,6 +46,7 @@ export type Settings = {
  * The defaults. They are the same as in ZooKeeper, for all settings that ZooKeeper also has. `handshakeTimeoutMs` is 5 ticks of 2 seconds.
  */
 export const defaultSettings: Settings = {
+  system: nodeSystem,
   listenOnAllAddresses: false,
   bindAttempts: 3,
   bindPauseMs: 1000,
@@ -55,9 +58,7 @@ export const defaultSettings: Settings = {
   security: null,
 }
 
-// Tracks the open sockets of an election port, so that all can be closed with the port.
-
-/** A set of open sockets. A socket leaves the set when it is closed. */
+/** The open sockets of a port, which end with it. A socket leaves the set when it is closed. */
 type Sockets = {
   readonly add: (socket: Socket) => void
   /** Closes all sockets. Calls `closed` when the last one is closed. */
@@ -83,8 +84,6 @@ const socketSet = (): Sockets => {
     },
   }
 }
-
-// Listens on an election port. (Apache: QuorumCnxManager.Listener.)
 
 /**
  * An attempt to listen on the election port has failed. `listen` fails with this error only after the last attempt. (Apache exits with code
@@ -127,7 +126,7 @@ type Listener = {
   readonly close: (closed: () => void) => void
 }
 
-/** Creates a listener. */
+/** Creates a listener. (Apache: QuorumCnxManager.Listener.) */
 const listenerOf = ({ self, own, settings, retrying, bound, accepted, acceptFailed }: ListenerOptions): Listener => {
   let server: Server | null = null
   let failedBefore = settings.bindAttempts === 1
@@ -139,7 +138,7 @@ const listenerOf = ({ self, own, settings, retrying, bound, accepted, acceptFail
     return new ElectionPortError({ serverId: self, key: `server.${self}`, ...own, code, wrong, right })
   }
   const attempt = Effect.callback<void, ElectionPortError>((resume) => {
-    const candidate = createServer({ noDelay: true, keepAlive: settings.keepAlive })
+    const candidate = settings.system.network.createServer({ noDelay: true, keepAlive: settings.keepAlive })
     server = candidate
     const failed = (cause: NodeJS.ErrnoException): void => {
       const error = errorOf(cause)
@@ -168,8 +167,6 @@ const listenerOf = ({ self, own, settings, retrying, bound, accepted, acceptFail
     },
   }
 }
-
-// The port as a whole.
 
 /** A server with its election address. */
 type Elector = { readonly id: ServerId; readonly host: string; readonly electionPort: number }
@@ -233,11 +230,12 @@ const addressesOf = (members: readonly Elector[]): ReadonlyMap<ServerId, Address
  * the reason. The data has no other effect.
  */
 export const open: (options: ElectionPortOptions) => Effect.Effect<ElectionPort, ElectionPortError, Scope.Scope> = Effect.fnUntraced(
-  function* ({ self, members, onNotification, onHeartbeat, onEvent = () => undefined, settings: given = {}, slices = timeSlicesOf() }) {
+  function* ({ self, members, onNotification, onHeartbeat, onEvent = () => undefined, settings: given = {}, ...others }) {
     const addresses = addressesOf(members)
     const own = addresses.get(self)
     assert(own !== undefined, "a server is a member of its own configuration")
     const settings = { ...defaultSettings, ...given }
+    const { slices = timeSlicesOf({ clock: settings.system.clock }) } = others
     const counters = newCounters()
     const sockets = socketSet()
     let address = own

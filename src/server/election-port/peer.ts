@@ -15,7 +15,8 @@ import { decodeNotification, encodeNotification, frame, takeFrame } from "../../
 import { encodeHandshake } from "../../store/wire/handshake.ts"
 import { decodeHeartbeat, encodeHeartbeat, isHeartbeat } from "../../store/wire/heartbeat.ts"
 import type { TimeSlices } from "../../platform/time-slices.ts"
-import { type Connection, connectionOver, dial, type Dialing } from "./connection.ts"
+import { type Connection, connectionOver } from "./connection.ts"
+import { dial, type Dialing } from "./dialing.ts"
 import type { Settings } from "./election-port.ts"
 import type { CountersInUse, ElectionPortEvent, Rejection } from "./events.ts"
 
@@ -77,6 +78,7 @@ const unansweredMax = { count: 3, ms: 5000 }
 /** Creates a peer without a connection. */
 export const peerOf = (id: ServerId, configured: Address | null, dependencies: PeerDependencies): Peer => {
   const { self, ownAddress, settings, slices, counters, onNotification, onHeartbeat, onEvent, reject, opened, unused } = dependencies
+  const { clock } = settings.system
   let connection: Connection | null = null
   /** A second connection, on which no notification has arrived yet. */
   let claimant: { readonly connection: Connection; readonly openedBy: "us" | "peer" } | null = null
@@ -107,7 +109,7 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
       last = queued
       queued = null
       counters.sent += 1
-      unansweredSinceMs ??= performance.now()
+      unansweredSinceMs ??= clock.now()
       connection.write(last.bytes, flush)
     } else if (heartbeat !== null && connection === announced) {
       const bytes = frame(encodeHeartbeat(heartbeat))
@@ -140,7 +142,7 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
    * for a leader. A new round does not restart the wait: the others can begin one every second while this server cannot hear them.
    */
   const disconnectIfSilent = (): void => {
-    if (unansweredSinceMs !== null && performance.now() - unansweredSinceMs >= settings.connectTimeoutMs) disconnect()
+    if (unansweredSinceMs !== null && clock.now() - unansweredSinceMs >= settings.connectTimeoutMs) disconnect()
   }
 
   const isUsed = (): boolean => connection !== null || dialing !== null
@@ -237,12 +239,12 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
 
   /** Sends the handshake to a peer with a larger id. That peer then closes this connection, and connects to this server. */
   const askForCall = (current: Connection, handshake: Uint8Array): void => {
-    const deadline = setTimeout(current.close, settings.connectTimeoutMs)
+    const deadline = clock.setTimeout(current.close, settings.connectTimeoutMs)
     dialing = { cancel: current.close }
     current.enter({
       take: () => 0,
       closed: () => {
-        clearTimeout(deadline)
+        clock.clearTimeout(deadline)
         dialing = null
         checkUnused()
       },
@@ -291,6 +293,7 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
     if (closed || dialing !== null) return
     counters.dialed += 1
     dialing = dial({
+      system: settings.system,
       addresses,
       timeoutMs: settings.connectTimeoutMs,
       keepAlive: settings.keepAlive,
@@ -317,12 +320,12 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
       disconnectIfSilent()
       flush()
       // While the system accepts no data, the notification waits, and cannot be answered either.
-      if (connection !== null) unansweredSinceMs ??= performance.now()
+      if (connection !== null) unansweredSinceMs ??= clock.now()
       callMember()
     },
     sendHeartbeat: (next) => {
       if (connection === null) return
-      const nowMs = performance.now()
+      const nowMs = clock.now()
       unanswered = { count: (unanswered?.count ?? 0) + 1, sinceMs: unanswered?.sinceMs ?? nowMs }
       if (unanswered.count > unansweredMax.count && nowMs - unanswered.sinceMs > unansweredMax.ms) return disconnect()
       heartbeat = next

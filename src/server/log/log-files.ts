@@ -2,9 +2,11 @@
  * Writes log lines to files and to the standard output. Lines wait in memory for a worker thread, so that a hanging volume or a pipe that nobody
  * reads stops no server. Lines that cannot be written are counted, and reported when the output works again.
  */
-import { write as writeBytes } from "node:fs"
-import { type FileHandle, mkdir, open, rename, rm, stat } from "node:fs/promises"
+import type { FileHandle } from "node:fs/promises"
 import { dirname } from "node:path"
+import { nodeSystem, type System } from "../system/system.ts"
+import type { ServerSizes } from "../system/sizes.ts"
+import type { Files } from "../../platform/files.ts"
 
 export type LogWriter = {
   /** Adds text that ends with a line end. Never waits, and never throws. */
@@ -13,21 +15,15 @@ export type LogWriter = {
   readonly flush: () => Promise<void>
 }
 
-/** The limit for lines that wait, in characters. The audit log of a busy server fills it within seconds. */
-const waitingMax = 16 * 1024 * 1024
-
-/** The limit for the lines of one system call, in characters. */
-const batchMax = 64 * 1024
-
 /** The pause before the next attempt to write to a full pipe, in ms. */
 const retryMs = 5
 
 /** Writes all bytes, because one system call may write only a part. */
-const writeAll = (descriptor: number, bytes: Buffer): Promise<void> =>
+const writeAll = (descriptor: number, bytes: Buffer, { files, clock }: System): Promise<void> =>
   new Promise((resolve, reject) => {
     const from = (at: number): void =>
-      writeBytes(descriptor, bytes, at, bytes.length - at, null, (error, written) => {
-        if (error?.code === "EAGAIN") setTimeout(from, retryMs, at).unref()
+      files.fs.write(descriptor, bytes, at, bytes.length - at, null, (error, written) => {
+        if (error?.code === "EAGAIN") clock.setTimeout(() => from(at), retryMs).unref()
         else if (error !== null) reject(error)
         else if (at + written < bytes.length) from(at + written)
         else resolve()
@@ -36,7 +32,11 @@ const writeAll = (descriptor: number, bytes: Buffer): Promise<void> =>
   })
 
 /** Creates a writer that calls `append` with one batch of lines at a time. `room` is the length up to which lines may share a batch. */
-const writerOver = (append: (bytes: Buffer) => Promise<void>, room: () => number = () => batchMax): LogWriter => {
+const writerOver = (
+  sizes: ServerSizes,
+  append: (bytes: Buffer) => Promise<void>,
+  room: () => number = () => sizes.logBatchLengthMax,
+): LogWriter => {
   /** A report of lost lines counts as these lines. */
   const waiting: { readonly text: string; readonly lines: number }[] = []
   let waitingLength = 0
@@ -50,7 +50,7 @@ const writerOver = (append: (bytes: Buffer) => Promise<void>, room: () => number
   }
   const writeWaiting = async (): Promise<void> => {
     while (waiting.length > 0) {
-      let left = Math.min(room(), batchMax)
+      let left = Math.min(room(), sizes.logBatchLengthMax)
       const end = waiting.findIndex(({ text }) => (left -= text.length) < 0)
       const batch = waiting.splice(0, end === -1 ? waiting.length : Math.max(1, end))
       const text = batch.map((one) => one.text).join("")
@@ -66,7 +66,7 @@ const writerOver = (append: (bytes: Buffer) => Promise<void>, room: () => number
   }
   return {
     write: (line) => {
-      if (waitingLength > waitingMax) return lose(1, "the output has taken nothing for too long")
+      if (waitingLength > sizes.waitingLogLengthMax) return lose(1, "the output has taken nothing for too long")
       const text = lost === 0 ? line : `${lost} lines of this log are lost: ${reason}\n${line}`
       waiting.push({ text, lines: lost + 1 })
       waitingLength += text.length
@@ -78,10 +78,11 @@ const writerOver = (append: (bytes: Buffer) => Promise<void>, room: () => number
 }
 
 /** Creates a writer for an open descriptor, such as that of the standard output. */
-export const descriptorWriter = (descriptor: number): LogWriter => writerOver((bytes) => writeAll(descriptor, bytes))
+export const descriptorWriter = (descriptor: number, system = nodeSystem): LogWriter =>
+  writerOver(system.sizes, (bytes) => writeAll(descriptor, bytes, system))
 
-const exists = (path: string): Promise<boolean> =>
-  stat(path).then(
+const exists = (path: string, files: Files): Promise<boolean> =>
+  files.promises.stat(path).then(
     () => true,
     () => false,
   )
@@ -90,20 +91,20 @@ const exists = (path: string): Promise<boolean> =>
  * Renames the log file to `.1`, `.1` to `.2` and so on. Keeps `kept` renamed files. Has no effect if an operator or another program has
  * deleted or renamed the log file.
  */
-const shift = async (path: string, kept: number): Promise<void> => {
-  if (!(await exists(path))) return
-  if (kept === 0) return rm(path, { force: true })
+const shift = async (path: string, kept: number, files: Files): Promise<void> => {
+  if (!(await exists(path, files))) return
+  if (kept === 0) return files.promises.rm(path, { force: true })
   for (let number = kept - 1; number >= 1; number -= 1)
-    if (await exists(`${path}.${number}`)) await rename(`${path}.${number}`, `${path}.${number + 1}`)
-  await rename(path, `${path}.1`)
+    if (await exists(`${path}.${number}`, files)) await files.promises.rename(`${path}.${number}`, `${path}.${number + 1}`)
+  await files.promises.rename(path, `${path}.1`)
 }
 
 /** Creates a folder and its parents. The option `recursive` never returns if the system refuses, as in /proc. */
-const createFolder = async (path: string): Promise<void> => {
-  if (await exists(path)) return
-  if (dirname(path) !== path) await createFolder(dirname(path))
+const createFolder = async (path: string, files: Files): Promise<void> => {
+  if (await exists(path, files)) return
+  if (dirname(path) !== path) await createFolder(dirname(path), files)
   // Servers that start together can share this folder.
-  await mkdir(path).catch((error: NodeJS.ErrnoException) => (error.code === "EEXIST" ? undefined : Promise.reject(error)))
+  await files.promises.mkdir(path).catch((error: NodeJS.ErrnoException) => (error.code === "EEXIST" ? undefined : Promise.reject(error)))
 }
 
 /**
@@ -114,10 +115,12 @@ const createFolder = async (path: string): Promise<void> => {
 export const openLogFile = async (
   path: string,
   { bytesMax, keptFiles }: { readonly bytesMax: number; readonly keptFiles: number },
+  system = nodeSystem,
 ): Promise<LogWriter & { readonly close: () => Promise<void> }> => {
+  const { files } = system
   const openFile = async (): Promise<FileHandle> => {
-    await createFolder(dirname(path))
-    return open(path, "a")
+    await createFolder(dirname(path), files)
+    return files.promises.open(path, "a")
   }
   let file = await openFile()
   let { size } = await file.stat()
@@ -128,7 +131,7 @@ export const openLogFile = async (
     ;({ size } = await file.stat())
     if (size === 0) return
     try {
-      await shift(path, keptFiles)
+      await shift(path, keptFiles, files)
       const former = file
       file = await openFile()
       await former.close()
@@ -138,9 +141,10 @@ export const openLogFile = async (
     }
   }
   const writer = writerOver(
+    system.sizes,
     async (bytes) => {
       if (size + bytes.length > bytesMax) await rotate()
-      await writeAll(file.fd, bytes)
+      await writeAll(file.fd, bytes, system)
       size += bytes.length
     },
     () => bytesMax - size,

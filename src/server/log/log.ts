@@ -1,6 +1,7 @@
 /** Log lines in ZooKeeper's format. */
 import type { ServerId } from "../../base/ensemble.ts"
 import { printable } from "../../base/printable.ts"
+import { nodeClock } from "../../platform/clock.ts"
 
 export type LogLevel = "DEBUG" | "INFO" | "WARN" | "ERROR"
 
@@ -46,22 +47,20 @@ const callerOf = (callee: Log): string => {
 export const auditPart = "audit.Slf4jAuditLogger"
 
 /** Creates a log that writes each line to the outputs that accept its level. The lines of `auditPart` have an output of their own. */
-export const logTo = (outputs: readonly Output[], self: ServerId | null, audit?: Output): Log => {
+export const logTo = (outputs: readonly Output[], self: ServerId | null, audit?: Output, clock = nodeClock): Log => {
   const log: Log = (level, text, part = "Server") => {
     if (part === auditPart) {
       const isAccepted = audit !== undefined && logLevels.indexOf(audit.threshold) <= logLevels.indexOf(level)
-      if (isAccepted) audit.write(`${timeText(new Date())} ${level} ${part}: ${text}\n`)
+      if (isAccepted) audit.write(`${timeText(new Date(clock.wallMs()))} ${level} ${part}: ${text}\n`)
       return
     }
     const chosen = outputs.filter(({ threshold }) => logLevels.indexOf(threshold) <= logLevels.indexOf(level))
     if (chosen.length === 0) return
-    const line = logLine(new Date(), self, level, text, { part, line: callerOf(log) })
+    const line = logLine(new Date(clock.wallMs()), self, level, text, { part, line: callerOf(log) })
     for (const { write } of chosen) write(line)
   }
   return log
 }
-
-// Logs closed connections, but not each of them, so that a flood of connections does not flood the log.
 
 /** True for 1, 10, 100 and so on. */
 export const isPowerOfTen = (n: number): boolean => /^10*$/.test(String(n))
@@ -78,7 +77,7 @@ const alwaysLogged: ReadonlySet<string> = new Set(["certificate_name"])
 /** Above this number of different details, only the reasons count. */
 const detailsMax = 20
 
-/** Logs the first, tenth, hundredth … closed connection for each reason and detail. `detail` and `remote` may be empty. */
+/** Logs the first, tenth, hundredth … closed connection for each reason and detail, so that a flood of connections does not flood the log. `detail` and `remote` may be empty. */
 export const logRejections = (log: Log, port: string): ((reason: string, detail: string, remote: string) => void) => {
   const counts = new Map<string, number>()
   return (reason, detail, remote) => {

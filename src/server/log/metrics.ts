@@ -1,5 +1,6 @@
 /** The names of all metrics, and the registry of those that the disk and the protocol measure. */
 import { countLatency, type Latency, noLatency } from "../../store/service/statistics.ts"
+import { usualServerSizes } from "../system/sizes.ts"
 
 // The names and descriptions of all metrics, in the order of ZooKeeper's mntr. The metrics have the same names and meanings as in
 // ZooKeeper. (Apache: ServerMetrics, ZooKeeperServer.registerMetrics, LeaderZooKeeperServer.registerMetrics.)
@@ -131,14 +132,11 @@ export type Metrics = {
   readonly summaries: ReadonlyMap<SummaryName, Summary>
 }
 
-/** The number of latest measurements that are kept for quantiles. */
-const recentMax = 1024
-
 /** Records a measurement. */
 export const measure: (summary: Summary, value: number) => void = countLatency
 
 /** Creates an empty registry. */
-export const newMetrics = (): Metrics => {
+export const newMetrics = (sizes = usualServerSizes): Metrics => {
   const counted = new Map<CounterName, Counter>()
   const measured = new Map<SummaryName, Summary>()
   const getOrCreate = <Name, A>(all: Map<Name, A>, name: Name, create: () => A): A => {
@@ -148,7 +146,7 @@ export const newMetrics = (): Metrics => {
   }
   return {
     counter: (name) => getOrCreate(counted, name, () => ({ value: 0 })),
-    summary: (name) => getOrCreate(measured, name, () => noLatency(recentMax)),
+    summary: (name) => getOrCreate(measured, name, () => noLatency(sizes.measurementsMax)),
     counters: counted,
     summaries: measured,
   }

@@ -1,4 +1,7 @@
-/** Logins between servers by SASL, with a password or with Kerberos, before a connection is used. */
+/**
+ * Logins between servers by SASL, with a password or with Kerberos, before a connection is used. Their packets have no length in front. (Apache:
+ * QuorumAuth, QuorumAuthPacket, SaslQuorumAuthServer, SaslQuorumAuthLearner.)
+ */
 import type { Socket } from "node:net"
 import {
   challengeOf,
@@ -13,9 +16,9 @@ import {
 import type { ClientLogin } from "../config/login-config.ts"
 import type { AcceptorExchange, InitiatorExchange, InitiatorStep } from "../../platform/kerberos/exchange.ts"
 import type { AcceptedLogins } from "../config/security-keys.ts"
-
-// The SASL exchange between servers, for the side that is called. Its packets have no length in front. (Apache: QuorumAuth, QuorumAuthPacket,
-// SaslQuorumAuthServer.)
+import type { Clock } from "../../platform/clock.ts"
+import { nodeRandomness, type Randomness } from "../../platform/randomness.ts"
+import { nodeSystem } from "../system/system.ts"
 
 /** The beginning of each packet. No other message between servers begins with it. */
 const magic = Uint8Array.of(0x5f, 0x24, 0x35, 0x01, 0x35, 0x01, 0xed, 0xcc)
@@ -96,7 +99,7 @@ const refusing = (outcome: string): LoginAnswer => ({
 })
 
 /** Creates the function that handles the bytes of one caller. Its first token decides the mechanism. */
-export const loginExchange = ({ users, kerberos, isRequired }: AcceptedLogins): Step => {
+export const loginExchange = ({ users, kerberos, isRequired }: AcceptedLogins, randomness = nodeRandomness): Step => {
   let nonce: string | undefined
   let withKerberos: AcceptorExchange | undefined
   return inTurns((bytes) => {
@@ -120,15 +123,13 @@ export const loginExchange = ({ users, kerberos, isRequired }: AcceptedLogins): 
     }
     if (nonce === undefined) {
       if (kerberos !== undefined && users.size === 0) return { taken, ...refusing(`SASL login: ${passwordRefusal}`) }
-      nonce = newNonce()
+      nonce = newNonce(randomness)
       return { taken, ...sending(challengeOf(nonce, realms.servers)) }
     }
     const verified = verifyResponse(token, nonce, users, realms.servers)
     return { taken, ...(verified === undefined ? refusing("the SASL login has a wrong user or password") : admitting(verified.proof)) }
   })
 }
-
-// Logs in to another server, and lets others log in, before a connection is used. (Apache: SaslQuorumAuthLearner.)
 
 /** Called once: with null if the connection can be used, or with the reason why it was closed. */
 export type LoggedIn = (wrong: string | null) => void
@@ -137,12 +138,12 @@ export type LoggedIn = (wrong: string | null) => void
 type Side = { readonly step: Step; readonly delay?: () => string }
 
 /** Reads from a socket until `step` has an outcome. The socket keeps the bytes after the exchange for its next reader, and is paused. */
-const exchange = (socket: Socket, timeoutMs: number, { step, delay }: Side, done: LoggedIn): void => {
+const exchange = (socket: Socket, timeoutMs: number, { step, delay }: Side, done: LoggedIn, clock: Clock): void => {
   let pending = Buffer.alloc(0)
   let isOver = false
   const end = (outcome: string): void => {
     isOver = true
-    clearTimeout(deadline)
+    clock.clearTimeout(deadline)
     socket.off("data", received)
     socket.off("close", closed)
     if (outcome !== accepted) {
@@ -168,7 +169,7 @@ const exchange = (socket: Socket, timeoutMs: number, { step, delay }: Side, done
     }
   }
   const closed = (): void => end(`the connection was closed during the SASL login${delay?.() ?? ""}`)
-  const deadline = setTimeout(() => end(`the SASL login has taken longer than ${timeoutMs} ms${delay?.() ?? ""}`), timeoutMs)
+  const deadline = clock.setTimeout(() => end(`the SASL login has taken longer than ${timeoutMs} ms${delay?.() ?? ""}`), timeoutMs)
   socket.on("error", () => undefined)
   socket.once("close", closed)
   socket.on("data", received)
@@ -191,12 +192,12 @@ const callerSteps = (first: () => Omit<LoginStep, "taken">, next: (packet: Login
   })
 }
 
-const withPassword = ({ username, password }: ClientLogin): Side => {
+const withPassword = ({ username, password }: ClientLogin, randomness: Randomness): Side => {
   let expected: Uint8Array | undefined
   const next = ({ status, token }: LoginPacket): LoginAnswer => {
     if (status === statuses.failure) return { outcome: `the other server refuses the SASL login of ${username}` }
     if (expected === undefined) {
-      const answer = respondTo(token, username, password, realms.servers)
+      const answer = respondTo(token, username, password, realms.servers, randomness)
       if (typeof answer === "string") return { outcome: answer }
       expected = answer.expected
       return sending(answer.response)
@@ -233,9 +234,19 @@ const withTicket = (login: InitiatorExchange): Side => {
 export type OwnLogin = ClientLogin | ((host: string) => InitiatorExchange)
 
 /** Logs in to the server on the other side. */
-export const logIn = (socket: Socket, own: ClientLogin | InitiatorExchange, timeoutMs: number, done: LoggedIn): void =>
-  exchange(socket, timeoutMs, "password" in own ? withPassword(own) : withTicket(own), done)
+export const logIn = (
+  socket: Socket,
+  own: ClientLogin | InitiatorExchange,
+  timeoutMs: number,
+  done: LoggedIn,
+  { clock, randomness } = nodeSystem,
+): void => exchange(socket, timeoutMs, "password" in own ? withPassword(own, randomness) : withTicket(own), done, clock)
 
 /** Lets the server on the other side log in. */
-export const acceptLogin = (socket: Socket, logins: AcceptedLogins, timeoutMs: number, done: LoggedIn): void =>
-  exchange(socket, timeoutMs, { step: loginExchange(logins) }, done)
+export const acceptLogin = (
+  socket: Socket,
+  logins: AcceptedLogins,
+  timeoutMs: number,
+  done: LoggedIn,
+  { clock, randomness } = nodeSystem,
+): void => exchange(socket, timeoutMs, { step: loginExchange(logins, randomness) }, done, clock)

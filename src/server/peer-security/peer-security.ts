@@ -3,7 +3,7 @@
  * UnifiedServerSocket, ZKTrustManager, QuorumAuth.)
  */
 import { isIP, type Socket } from "node:net"
-import { connect, type ConnectionOptions, type TlsOptions, type TLSSocket } from "node:tls"
+import type { ConnectionOptions, TlsOptions, TLSSocket } from "node:tls"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import { handshakeFailure, type SecureArrivals, secureArrivals } from "../client-port/secure-arrivals.ts"
@@ -15,6 +15,8 @@ import type { AcceptedLogins, PeerTlsSettings } from "../config/security-keys.ts
 import { formatIp, withoutFinalDot } from "../../platform/host-addresses.ts"
 import type { Log } from "../log/log.ts"
 import { acceptLogin, type LoggedIn, logIn, type OwnLogin } from "./login.ts"
+import { nodeSystem, type System } from "../system/system.ts"
+import type { Network } from "../../platform/network.ts"
 
 type TlsOfPeers = {
   /** Keys and trusted certificates, for accepted connections. */
@@ -79,14 +81,14 @@ const remoteOf = ({ remoteAddress, remotePort }: Socket): string => `${remoteAdd
 const ignore = (): void => undefined
 
 /** The check for the certificate of a server that was called by its name or address. */
-const serverNamesCheck = (host: string, names: "address" | "host"): CheckClientNames =>
-  clientNamesCheck(isIP(host) === 0 ? null : nameServiceFor(names), () => [host])
+const serverNamesCheck = (host: string, names: "address" | "host", network: Network): CheckClientNames =>
+  clientNamesCheck(isIP(host) === 0 ? null : nameServiceFor(names, network), () => [host])
 
 const dialer =
-  (client: ConnectionOptions, names: "address" | "host" | undefined, checkRevocation: RevocationCheck | null = null) =>
+  (network: Network, client: ConnectionOptions, names: "address" | "host" | undefined, checkRevocation: RevocationCheck | null = null) =>
   (raw: Socket, host: string, secured: Secured): void => {
     // Without a name, the other server would not know which certificate to send if it had several. An address is not allowed as a name.
-    const socket = connect({
+    const socket = network.connectTls({
       ...client,
       socket: raw,
       ...(isIP(host) === 0 ? { servername: withoutFinalDot(host) } : {}),
@@ -108,7 +110,7 @@ const dialer =
       const check = async (): Promise<string | undefined> => {
         const revoked = await checkRevocation?.(certificate)
         if (revoked !== undefined || names === undefined) return revoked
-        return serverNamesCheck(host, names)(certificate, formatIp(socket.remoteAddress ?? host), () => !socket.destroyed)
+        return serverNamesCheck(host, names, network)(certificate, formatIp(socket.remoteAddress ?? host), () => !socket.destroyed)
       }
       check().then(
         (wrong) => done(wrong ?? socket),
@@ -123,12 +125,14 @@ const acceptTls = (
   handshakeTimeoutMs: number,
   accepted: (socket: Socket) => void,
   refuse: (remote: string, why: string) => void,
+  system: System,
 ): SecureArrivals =>
   secureArrivals({
+    system,
     tls: server,
     renewals,
     checkRevocation,
-    checkNames: names.ofCallers === undefined ? null : clientNamesCheck(nameServiceFor(names.ofCallers), members),
+    checkNames: names.ofCallers === undefined ? null : clientNamesCheck(nameServiceFor(names.ofCallers, system.network), members),
     handshakeTimeoutMs,
     detectionTimeoutMs,
     secured: accepted,
@@ -147,10 +151,12 @@ const acceptTls = (
   })
 
 /** Creates the security of all connections between servers. */
-export const peerSecurityOf = ({ tls, logins, own }: PeerSecurityOptions): PeerSecurity => ({
-  dial: tls === null || tls.client === null ? null : dialer(tls.client, tls.names.ofServers, tls.checkRevocation),
+export const peerSecurityOf = ({ tls, logins, own }: PeerSecurityOptions, system = nodeSystem): PeerSecurity => ({
+  dial: tls === null || tls.client === null ? null : dialer(system.network, tls.client, tls.names.ofServers, tls.checkRevocation),
   logIn:
-    own === null ? null : (socket, host, timeoutMs, done) => logIn(socket, typeof own === "function" ? own(host) : own, timeoutMs, done),
+    own === null
+      ? null
+      : (socket, host, timeoutMs, done) => logIn(socket, typeof own === "function" ? own(host) : own, timeoutMs, done, system),
   logins,
   accept: ({ handshakeTimeoutMs, pendingMax, beginsWithLogin, accepted, refused }) => {
     /** The connections that cannot be used yet, by the address of the caller, which a TLS socket shares with the original socket. */
@@ -170,9 +176,9 @@ export const peerSecurityOf = ({ tls, logins, own }: PeerSecurityOptions): PeerS
     const secured = (socket: Socket): void => {
       const remote = remoteOf(socket)
       if (logins === null || !beginsWithLogin) return finish(socket, remote)
-      acceptLogin(socket, logins, handshakeTimeoutMs, (wrong) => (wrong === null ? finish(socket, remote) : refuse(remote, wrong)))
+      acceptLogin(socket, logins, handshakeTimeoutMs, (wrong) => (wrong === null ? finish(socket, remote) : refuse(remote, wrong)), system)
     }
-    const arrivals = tls === null ? null : acceptTls(tls, handshakeTimeoutMs, secured, refuse)
+    const arrivals = tls === null ? null : acceptTls(tls, handshakeTimeoutMs, secured, refuse, system)
     return {
       arrived: (socket) => {
         const [oldest] = pending.keys()
@@ -198,8 +204,6 @@ export const peerSecurityOf = ({ tls, logins, own }: PeerSecurityOptions): PeerS
   },
 })
 
-// Reads the keys and certificates for the connections between servers.
-
 /** The options that are the same for both directions. */
 const clientOptions = ({
   key,
@@ -221,13 +225,14 @@ const readPeerTls = Effect.fnUntraced(function* (
   { isCalling, acceptsPlain, tls }: PeerTlsSettings,
   members: () => readonly string[],
   log: Log,
+  system: System,
 ): Effect.fn.Return<TlsOfPeers, TlsError, Scope.Scope> {
-  const renewals = yield* openRenewals(tls, "ssl.quorum.", log)
-  const server = yield* readTls(tls, "ssl.quorum.")
+  const renewals = yield* openRenewals(tls, "ssl.quorum.", log, system)
+  const server = yield* readTls(tls, "ssl.quorum.", system)
   const client = isCalling ? clientOptions(server) : null
   if (client !== null) renewals?.((renewed) => void Object.assign(client, clientOptions(renewed)))
   const names = { ofServers: tls.serverNames, ofCallers: tls.clientNames }
-  const checkRevocation = revocationCheckOf(tls, server, renewals)
+  const checkRevocation = revocationCheckOf(tls, server, renewals, system)
   return { server, client, renewals, checkRevocation, acceptsPlain, names, members, detectionTimeoutMs: tls.detectionTimeoutMs }
 })
 
@@ -237,8 +242,15 @@ export const openPeerSecurity: (
   logins: PeerLogins | null,
   members: () => readonly string[],
   log: Log,
-) => Effect.Effect<PeerSecurity | null, TlsError, Scope.Scope> = Effect.fnUntraced(function* (peerTls, logins, members, log) {
+  system?: System,
+) => Effect.Effect<PeerSecurity | null, TlsError, Scope.Scope> = Effect.fnUntraced(function* (
+  peerTls,
+  logins,
+  members,
+  log,
+  system = nodeSystem,
+) {
   if (peerTls === null && logins === null) return null
-  const tls = peerTls === null ? null : yield* readPeerTls(peerTls, members, log)
-  return peerSecurityOf({ tls, logins: null, own: null, ...logins })
+  const tls = peerTls === null ? null : yield* readPeerTls(peerTls, members, log, system)
+  return peerSecurityOf({ tls, logins: null, own: null, ...logins }, system)
 })

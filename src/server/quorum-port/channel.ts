@@ -3,7 +3,6 @@
  * src/protocol/zab checks the order of the packets. (Apache: LearnerHandler, Learner.readPacket, writePacket.)
  */
 import type { Socket } from "node:net"
-import type { Sizes } from "../../base/sizes.ts"
 import { writerOf } from "../../store/wire/jute-writer.ts"
 import { type Arrival, packetStream } from "../../store/wire/packet-stream.ts"
 import { isSentBy, type PacketLimits, type PacketSender } from "../../store/wire/quorum-packet.ts"
@@ -13,13 +12,14 @@ import { assert } from "../../base/assert.ts"
 import { diskBytesPerMs } from "../disk/file-waits.ts"
 import type { ChannelCounters, Ending, EndingReason, Traffic } from "./connection.ts"
 import { sendQueue, type SnapshotPieces } from "./send-queue.ts"
+import type { System } from "../system/system.ts"
 
 export type ChannelOptions = {
+  readonly system: System
   readonly socket: Socket
   /** The role of the other side. */
   readonly from: PacketSender
   readonly limits: PacketLimits
-  readonly sizes?: Sizes | undefined
   /** Limit for the bytes that wait to be sent. The synchronization of a learner does not count. */
   readonly queueBytesMax: number
   /**
@@ -58,11 +58,6 @@ export type Channel = {
   readonly close: (ending: Ending) => void
 }
 
-/**
- * A learner has caught up when at most this many bytes wait to be sent. The limit is not 0, because the queue is never empty under load.
- */
-const caughtUpBytes = 65_536
-
 /** The last packet that a channel has sent, and its bytes. A leader sends the same packet to several learners, and encodes it once. */
 const last: { packet: WirePacket | undefined; bytes: Uint8Array } = { packet: undefined, bytes: new Uint8Array(0) }
 const encoded = writerOf(1024)
@@ -81,10 +76,10 @@ export const remoteOf = ({ remoteAddress, remotePort }: Socket): string => `${re
 
 /** Creates a channel on a connected socket. The caller must not have read data from the socket. */
 export const channelOver = ({
+  system,
   socket,
   from,
   limits,
-  sizes,
   queueBytesMax,
   treeBytes,
   silenceMs,
@@ -92,9 +87,10 @@ export const channelOver = ({
   receive,
   ended,
 }: ChannelOptions): Channel => {
-  const stream = packetStream({ from, ...limits }, sizes?.wire)
+  const { clock, sizes } = system
+  const stream = packetStream({ from, ...limits }, sizes.store.wire)
   const speaker = from === "leader" ? "learner" : "leader"
-  const traffic: Traffic = { establishedAtMs: Date.now(), packetsReceived: 0, packetsSent: 0, requests: 0 }
+  const traffic: Traffic = { establishedAtMs: clock.wallMs(), packetsReceived: 0, packetsSent: 0, requests: 0 }
   let allowedMs = silenceMs
   let closed = false
   let paused = false
@@ -121,7 +117,7 @@ export const channelOver = ({
   let isSynchronized = false
 
   const stopSilenceTimer = (): void => {
-    clearTimeout(silence)
+    clock.clearTimeout(silence)
     silence = undefined
   }
   const stop = (reason: EndingReason): void => {
@@ -135,17 +131,18 @@ export const channelOver = ({
   const end = (reason: EndingReason, detail: string): void => {
     if (closed) return
     stop(reason)
-    setImmediate(() => ended({ reason, detail }))
+    clock.setImmediate(() => ended({ reason, detail }))
   }
 
   const queue = sendQueue({
+    system,
     socket,
     progressed: (snapshotBytes, hasMore) => {
       synchronizationBytes += snapshotBytes
       // The system takes a few new transactions at once, also if the connection is broken. So they count only if the queue is longer.
       if (isCatchingUp && (isSendingSynchronization || hasMore)) recordSign()
       if (!isSynchronizing && !hasMore) isSendingSynchronization = false
-      if (!isSynchronized || queue.length() > caughtUpBytes) return
+      if (!isSynchronized || queue.length() > sizes.caughtUpBytes) return
       isCatchingUp = false
       synchronizationBytes = 0
     },
@@ -159,10 +156,10 @@ export const channelOver = ({
     // A learner is silent while it writes the leader's snapshot, or while it reads its own files again after TRUNC.
     const limitMs = isSynchronized ? allowedMs : allowedMs + Math.ceil(synchronizationBytes / diskBytesPerMs)
     const why = (): string => `received nothing for ${limitMs} ms${paused ? ", because the disk is behind" : ""}`
-    silence = setTimeout(() => {
+    silence = clock.setTimeout(() => {
       // If this process was suspended, data from the other side may still be unread. So the event loop reads the socket once more.
       const before = signs
-      setImmediate(() => {
+      clock.setImmediate(() => {
         if (signs === before && silence !== undefined) end("silent", why())
       })
     }, limitMs)
@@ -258,7 +255,7 @@ export const channelOver = ({
       paused = false
       signs += 1
       startSilenceTimer()
-      setImmediate(deliver)
+      clock.setImmediate(deliver)
     },
     close: ({ reason }) => {
       if (!closed) stop(reason)

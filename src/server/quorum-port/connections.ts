@@ -2,7 +2,7 @@
  * The quorum port of one server: accepts learners while the server leads, and connects to the leader while it follows. (Apache:
  * Leader.lead, Learner.connectToLeader.)
  */
-import { type AddressInfo, createServer, type Server, type Socket } from "node:net"
+import type { AddressInfo, Server, Socket } from "node:net"
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import * as Schedule from "effect/Schedule"
@@ -15,8 +15,6 @@ import { type ChannelCounters, type Connection, type ConnectionEvent, newChannel
 import { connectToLeader } from "./leader-connection.ts"
 import { learnerConnections } from "./learner-connections.ts"
 import { defaultSettings, type Settings, tcpOptions } from "./settings.ts"
-
-// Listens on a quorum port. (Apache: Leader.createServerSocket.)
 
 /** An attempt to listen on the quorum port has failed. `listen` fails with this error only after the last attempt. */
 export class QuorumPortError extends Data.TaggedError("QuorumPortError")<{
@@ -43,14 +41,14 @@ type ListenerOptions = {
   readonly self: ServerId
   /** The quorum address of this server. Port 0 selects a free port. */
   readonly own: Address
-  readonly settings: Pick<Settings, "listenOnAllAddresses" | "bindAttempts" | "bindPauseMs" | "idleMs">
+  readonly settings: Pick<Settings, "system" | "listenOnAllAddresses" | "bindAttempts" | "bindPauseMs" | "idleMs">
   /** Called once, if the first attempt fails and another one follows. */
   readonly retrying: (error: QuorumPortError) => void
   /** Called for each new connection. The socket is paused, and no data has been read from it. */
   readonly accepted: (socket: Socket) => void
 }
 
-/** Listens until the returned server is closed. Also returns the number of the port. If the effect is interrupted, the port is closed. */
+/** Listens until the returned server is closed. Also returns the number of the port. If the effect is interrupted, the port is closed. (Apache: Leader.createServerSocket.) */
 const listen = ({
   self,
   own,
@@ -61,7 +59,7 @@ const listen = ({
   const address = settings.listenOnAllAddresses ? { host: "*", port: own.port } : own
   let failedBefore = settings.bindAttempts === 1
   const attempt = Effect.callback<{ readonly server: Server; readonly port: number }, QuorumPortError>((resume) => {
-    const server = createServer({ pauseOnConnect: true, ...tcpOptions(settings) })
+    const server = settings.system.network.createServer({ pauseOnConnect: true, ...tcpOptions(settings) })
     const failed = (cause: NodeJS.ErrnoException): void => {
       const error = errorOf(self, address, cause)
       if (!failedBefore) retrying(error)
@@ -82,8 +80,6 @@ const listen = ({
   const pauses = Schedule.spaced(settings.bindPauseMs)
   return Effect.retry(attempt, settings.bindAttempts === 0 ? pauses : Schedule.upTo(pauses, { times: settings.bindAttempts - 1 }))
 }
-
-// The port as a whole.
 
 /** A server with its quorum address. */
 type QuorumServer = { readonly id: ServerId; readonly host: string; readonly quorumPort: number }

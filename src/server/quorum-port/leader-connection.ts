@@ -1,5 +1,5 @@
 /** The connection of a learner to its leader. Packets wait until the leader is reached. (Apache: Learner.connectToLeader.) */
-import { connect, type Socket } from "node:net"
+import type { Socket } from "node:net"
 import type { ServerId } from "../../base/ensemble.ts"
 import { type Address, formatAddress } from "../../store/wire/address.ts"
 import { findAddresses } from "../../platform/host-addresses.ts"
@@ -19,6 +19,8 @@ export type LeaderConnectionOptions = {
 
 /** Connects to the leader. `on` is called only after this function has returned. */
 export const connectToLeader = ({ leader, address, settings, counters, id, on }: LeaderConnectionOptions): Connection => {
+  const { system } = settings
+  const { clock, network } = system
   const place = formatAddress(address)
   let over = false
   let attempts = 0
@@ -31,9 +33,9 @@ export const connectToLeader = ({ leader, address, settings, counters, id, on }:
   let shareEnds: NodeJS.Timeout | undefined
 
   const stopDialing = (): void => {
-    clearTimeout(deadline)
-    clearTimeout(nextAttempt)
-    clearTimeout(shareEnds)
+    clock.clearTimeout(deadline)
+    clock.clearTimeout(nextAttempt)
+    clock.clearTimeout(shareEnds)
   }
   const unreachable = (detail: string): void => {
     if (over) return
@@ -48,10 +50,10 @@ export const connectToLeader = ({ leader, address, settings, counters, id, on }:
   const reached = (connected: Socket): void => {
     stopDialing()
     channel = channelOver({
+      system,
       socket: connected,
       from: "leader",
       limits: settings.limits,
-      sizes: settings.sizes,
       queueBytesMax: settings.queueBytesMax,
       treeBytes: settings.treeBytes,
       silenceMs: synchronized ? settings.syncLimitMs : settings.initLimitMs,
@@ -81,7 +83,7 @@ export const connectToLeader = ({ leader, address, settings, counters, id, on }:
   const failed = (why: string): void => {
     counters.dialFailed += 1
     if (attempts >= settings.connectAttempts) return unreachable(`${place} cannot be reached in ${attempts} attempts (${why})`)
-    nextAttempt = setTimeout(attempt, settings.connectPauseMs)
+    nextAttempt = clock.setTimeout(attempt, settings.connectPauseMs)
   }
   /**
    * Tries the addresses of the leader's host. If there are several, each has a time limit, so that all attempts with all addresses take at most
@@ -90,16 +92,16 @@ export const connectToLeader = ({ leader, address, settings, counters, id, on }:
   const open = ([host, ...others]: readonly string[], reason: string, count = others.length + 1): void => {
     if (over) return
     if (host === undefined) return failed(reason)
-    const dialed = connect({ host, port: address.port, ...tcpOptions(settings) })
+    const dialed = network.connect({ host, port: address.port, ...tcpOptions(settings) })
     let why = "the connection was closed"
     socket = dialed
     const shareMs = settings.initLimitMs / settings.connectAttempts / count
-    if (count > 1) shareEnds = setTimeout(() => dialed.destroy(new Error(`no answer within ${Math.round(shareMs)} ms`)), shareMs)
+    if (count > 1) shareEnds = clock.setTimeout(() => dialed.destroy(new Error(`no answer within ${Math.round(shareMs)} ms`)), shareMs)
     const noted = (error: NodeJS.ErrnoException): void => {
       why = error.code ?? error.message
     }
     const closed = (): void => {
-      clearTimeout(shareEnds)
+      clock.clearTimeout(shareEnds)
       if (over) return
       if (others.length > 0) open(others, why, count)
       else failed(why)
@@ -125,7 +127,7 @@ export const connectToLeader = ({ leader, address, settings, counters, id, on }:
         })
     }
     dialed.once("connect", () => {
-      clearTimeout(shareEnds)
+      clock.clearTimeout(shareEnds)
       if (over) return
       if (dial === null) secured(dialed)
       else dial(dialed, address.host, secured)
@@ -134,10 +136,10 @@ export const connectToLeader = ({ leader, address, settings, counters, id, on }:
   const attempt = (): void => {
     attempts += 1
     counters.dialed += 1
-    findAddresses(address.host, undefined, (addresses, reason) => open(addresses, reason))
+    findAddresses(address.host, network.lookup, (addresses, reason) => open(addresses, reason))
   }
 
-  const deadline = setTimeout(
+  const deadline = clock.setTimeout(
     () => unreachable(`${place} did not answer within initLimit, ${settings.initLimitMs} ms`),
     settings.initLimitMs,
   )

@@ -66,6 +66,8 @@ const introductionLimits = { dataBytesMax: learnerInfoBytesMax, authinfoBytesMax
 
 /** Creates the learner connections of a server that looks for a leader. */
 export const learnerConnections = ({ self, isMember, settings, counters, newId, on }: LearnerConnectionsOptions): LearnerConnections => {
+  const { system } = settings
+  const { clock } = system
   let role: PortRole = "looking"
   let callerWaitMs = settings.firstCallerWaitMs
   /** The callers in order of arrival. */
@@ -74,7 +76,7 @@ export const learnerConnections = ({ self, isMember, settings, counters, newId, 
 
   const reject = (caller: Caller, reason: EndingReason, detail: string): void => {
     callers.delete(caller)
-    clearTimeout(caller.deadline)
+    clock.clearTimeout(caller.deadline)
     const ending: Ending = { reason, detail }
     const remote = caller.channel?.remote ?? remoteOf(caller.socket)
     if (caller.channel !== undefined) caller.channel.close(ending)
@@ -83,13 +85,13 @@ export const learnerConnections = ({ self, isMember, settings, counters, newId, 
       caller.socket.destroy()
     }
     // Reported later, because `setRole` may call this function, and events must not be reported during a call.
-    setImmediate(() => on({ _tag: "Rejected", ending, remote }))
+    clock.setImmediate(() => on({ _tag: "Rejected", ending, remote }))
   }
 
   const claimantsOf = (sid: ServerId): readonly Caller[] => [...callers].filter(({ claim }) => claim?.serverId === sid)
 
   const forget = (learner: Learner): void => {
-    clearTimeout(learner.probe)
+    clock.clearTimeout(learner.probe)
     learners.delete(learner.connection.peer)
   }
 
@@ -134,7 +136,7 @@ export const learnerConnections = ({ self, isMember, settings, counters, newId, 
       for (const claimant of claimantsOf(peer)) reject(claimant, "duplicate-id", detail)
     }
     // If this process was suspended, the answer may still be unread. So the event loop reads the sockets once more.
-    learner.probe = setTimeout(() => setImmediate(decide), settings.answerMs)
+    learner.probe = clock.setTimeout(() => clock.setImmediate(decide), settings.answerMs)
   }
 
   const learnerOver = (channel: Channel, peer: ServerId): Learner => {
@@ -156,7 +158,7 @@ export const learnerConnections = ({ self, isMember, settings, counters, newId, 
         channel.close(ending)
         if (learners.get(peer) !== learner) return
         forget(learner)
-        setImmediate(admitNext, peer)
+        clock.setImmediate(() => admitNext(peer))
       },
     }
     const learner: Learner = { connection, channel, probe: undefined }
@@ -166,7 +168,7 @@ export const learnerConnections = ({ self, isMember, settings, counters, newId, 
   /** Accepts the caller as a learner. */
   const admit = (caller: Caller, channel: Channel, packet: Introduction): void => {
     callers.delete(caller)
-    clearTimeout(caller.deadline)
+    clock.clearTimeout(caller.deadline)
     counters.introduced += 1
     channel.limit(settings.limits)
     const learner = learnerOver(channel, packet.serverId)
@@ -190,7 +192,7 @@ export const learnerConnections = ({ self, isMember, settings, counters, newId, 
     }
     const present = learners.get(sid)
     if (present === undefined) return admit(caller, channel, packet)
-    clearTimeout(caller.deadline)
+    clock.clearTimeout(caller.deadline)
     caller.claim = packet
     // A learner that has sent only its first packet is probed now. Any other learner may be busy with its synchronization, and is probed
     // with the next PING.
@@ -200,10 +202,10 @@ export const learnerConnections = ({ self, isMember, settings, counters, newId, 
   /** Starts to read from a caller. */
   const readIntroduction = (caller: Caller): void => {
     const channel = channelOver({
+      system,
       socket: caller.socket,
       from: "learner",
       limits: introductionLimits,
-      sizes: settings.sizes,
       queueBytesMax: settings.queueBytesMax,
       treeBytes: settings.treeBytes,
       silenceMs: settings.initLimitMs,
@@ -227,14 +229,14 @@ export const learnerConnections = ({ self, isMember, settings, counters, newId, 
         if (learner !== undefined) {
           if (learners.get(learner.connection.peer) === learner) leave(learner, ending)
         } else if (callers.delete(caller)) {
-          clearTimeout(caller.deadline)
+          clock.clearTimeout(caller.deadline)
           on({ _tag: "Rejected", ending, remote: channel.remote })
         }
       },
     })
     caller.channel = channel
     // Without this deadline, a caller could keep its connection by sending the first packet byte by byte.
-    caller.deadline = setTimeout(
+    caller.deadline = clock.setTimeout(
       () => reject(caller, "unintroduced", `no FOLLOWERINFO or OBSERVERINFO within initLimit, ${settings.initLimitMs} ms`),
       settings.initLimitMs,
     )
@@ -243,7 +245,7 @@ export const learnerConnections = ({ self, isMember, settings, counters, newId, 
   /** Lets a caller wait until this server leads. */
   const wait = (caller: Caller): void => {
     const detail = `this server did not become leader within ${callerWaitMs} ms`
-    caller.deadline = setTimeout(() => reject(caller, "not-leading", detail), callerWaitMs)
+    caller.deadline = clock.setTimeout(() => reject(caller, "not-leading", detail), callerWaitMs)
   }
 
   const accept = (socket: Socket): void => {
@@ -272,7 +274,7 @@ export const learnerConnections = ({ self, isMember, settings, counters, newId, 
     // If the role stays the same, callers continue to wait until their deadlines.
     if (next === before) return
     for (const caller of callers) {
-      clearTimeout(caller.deadline)
+      clock.clearTimeout(caller.deadline)
       if (next === "learning") reject(caller, "not-leading", "this server follows another leader")
       else if (before === "leading") reject(caller, "not-leading", "this server no longer leads")
       else if (next === "leading") readIntroduction(caller)

@@ -4,11 +4,13 @@
  * is unbounded.)
  */
 import type { Socket } from "node:net"
+import type { System } from "../system/system.ts"
 
 /** The pieces of a snapshot in order. A piece must not change after it was yielded. `return` is called if not all pieces are sent. */
 export type SnapshotPieces = (Iterable<Uint8Array> | AsyncIterable<Uint8Array>) & { readonly return?: (value: undefined) => unknown }
 
 export type SendQueueOptions = {
+  readonly system: System
   readonly socket: Socket
   /**
    * Called when the socket has taken a block of packets or a piece of a snapshot. `snapshotBytes` is the length of the piece, and 0 for a
@@ -35,15 +37,11 @@ export type SendQueue = {
 
 type Item = { readonly _tag: "Bytes"; readonly bytes: Uint8Array } | { readonly _tag: "Snapshot"; readonly pieces: SnapshotPieces }
 
-/** The size of a block, in bytes. A larger packet is a block of its own. */
-const blockBytes = 16_384
-/** The first size of a block if the queue is empty, in bytes. Such a block often contains only one packet of 20 bytes. */
-const firstBlockBytes = 512
-
 const noBlock = Buffer.alloc(0)
 
 /** Creates an empty queue. */
-export const sendQueue = ({ socket, progressed, failed }: SendQueueOptions): SendQueue => {
+export const sendQueue = ({ system: { clock, sizes }, socket, progressed, failed }: SendQueueOptions): SendQueue => {
+  const { packetBlockBytes: blockBytes, firstPacketBlockBytes: firstBlockBytes } = sizes
   const items: Item[] = []
   /** The block being filled, which is not in `items` yet. */
   let block: Uint8Array = noBlock
@@ -105,7 +103,7 @@ export const sendQueue = ({ socket, progressed, failed }: SendQueueOptions): Sen
   const schedule = (): void => {
     if (scheduled || sending || closed) return
     scheduled = true
-    setImmediate(() => {
+    clock.setImmediate(() => {
       scheduled = false
       if (!sending && !closed) void send()
     })

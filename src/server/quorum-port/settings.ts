@@ -1,10 +1,10 @@
 /** Timeouts and limits of a quorum port. */
-import type { Sizes } from "../../base/sizes.ts"
 import { defaultLimits, type PacketLimits } from "../../store/wire/quorum-packet.ts"
 import type { PeerSecurity } from "../peer-security/peer-security.ts"
+import { nodeSystem, type System } from "../system/system.ts"
 
 export type Settings = {
-  readonly sizes?: Sizes
+  readonly system: System
   /** True if the server listens on all addresses of the machine (`quorumListenOnAllIPs`). */
   readonly listenOnAllAddresses: boolean
   /** The number of attempts to listen on the port; 0 for no limit. */
@@ -66,6 +66,7 @@ const queueBytesMax = 256 * 1024 * 1024
  * Learner.connectToLeader.)
  */
 export const defaultSettings = {
+  system: nodeSystem,
   listenOnAllAddresses: false,
   bindAttempts: 3,
   bindPauseMs: 1000,

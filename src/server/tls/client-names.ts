@@ -3,9 +3,9 @@
  * ZKHostnameVerifier.)
  */
 import type { X509Certificate } from "node:crypto"
-import { lookup, lookupService } from "node:dns/promises"
 import { isIP } from "node:net"
 import { formatIp, withoutFinalDot } from "../../platform/host-addresses.ts"
+import { type NameService, nodeNetwork } from "../../platform/network.ts"
 
 /**
  * Returns the reason why the certificate does not belong to the other side, which has this IP address; undefined if it does. Looks up no name if
@@ -13,20 +13,9 @@ import { formatIp, withoutFinalDot } from "../../platform/host-addresses.ts"
  */
 export type CheckClientNames = (certificate: X509Certificate, address: string, isWaiting: () => boolean) => Promise<string | undefined>
 
-/** The name service. Its functions fail if it has no answer. */
-export type NameService = {
-  /** The host name of an address. The owner of an address can give it any name. */
-  readonly nameOf: (address: string) => Promise<string>
-  readonly addressesOf: (host: string) => Promise<readonly string[]>
-}
-
-const system: NameService = {
-  nameOf: async (address) => (await lookupService(address, 0)).hostname,
-  addressesOf: async (host) => (await lookup(host, { all: true })).map(({ address }) => address),
-}
-
 /** The name service for a setting: null if only addresses count. */
-export const nameServiceFor = (names: "address" | "host"): NameService | null => (names === "address" ? null : system)
+export const nameServiceFor = (names: "address" | "host", service: NameService = nodeNetwork): NameService | null =>
+  names === "address" ? null : service
 
 /** The most host names in a certificate that are looked up. */
 const namesMax = 10

@@ -37,11 +37,12 @@ const storeOf = (keys: readonly KeyObject[], certificates: readonly X509Certific
   return { keys: own, trusted: certificates.filter((one) => marked.includes(one) || !isAmong(taken, one)) }
 }
 
-// Reads PEM files, which may contain several keys and certificates. (Apache: common.PEMFileLoader, util.PemReader.)
-
 const pemPart = /-----BEGIN ([A-Z0-9 ]+)-----[\s\S]+?-----END \1-----/g
 
-/** Reads a PEM file. `password` decrypts its private key, if that is encrypted. */
+/**
+ * Reads a PEM file, which may contain several keys and certificates. `password` decrypts its private key, if that is encrypted. (Apache:
+ * common.PEMFileLoader, util.PemReader.)
+ */
 export const readPem = (bytes: Uint8Array, password: string): Parsed<KeyStore> => {
   const parts = [...Buffer.from(bytes).toString("latin1").matchAll(pemPart)].map(([text, kind = ""]) => ({ text, kind }))
   const certificates = parts.filter(({ kind }) => kind.endsWith("CERTIFICATE")).map(({ text }) => new X509Certificate(text))
@@ -59,15 +60,13 @@ export const readPem = (bytes: Uint8Array, password: string): Parsed<KeyStore> =
   }
 }
 
-// Reads PKCS#12 key stores, the default format of keytool. Uses node-forge, because Node.js cannot read certificates from this format.
-
 /** Loads node-forge, which is slow to load, and which few servers need. */
 export const loadPkcs12 = async () => (await import("node-forge")).default
 
 /** The attribute with which keytool marks a trusted entry. */
 const trustedUsage = "2.16.840.1.113894.746875.1.1"
 
-/** Reads a PKCS#12 file. */
+/** Reads a PKCS#12 file, the default format of keytool. Uses node-forge, because Node.js cannot read certificates from this format. */
 export const readPkcs12 = async (bytes: Uint8Array, password: string): Promise<Parsed<KeyStore>> => {
   const { asn1, pki, pkcs12 } = await loadPkcs12()
   // node-forge drops the attributes that have no name.
@@ -94,13 +93,10 @@ export const readPkcs12 = async (bytes: Uint8Array, password: string): Promise<P
   return value(storeOf(keys, certificates, marked))
 }
 
-// Reads key stores in the format JKS, which keytool creates with `-storetype JKS`. (Java: sun.security.provider.JavaKeyStore,
-// KeyProtector.)
-
 const magic = 0xfeedfeed
 const hashBytes = 20
 
-/** True if the content of a file has the format JKS. */
+/** True if the content of a file has the format JKS. (Java: sun.security.provider.JavaKeyStore, KeyProtector.) */
 export const isJavaKeyStore = (bytes: Uint8Array): boolean =>
   bytes.length > 4 && new DataView(bytes.buffer, bytes.byteOffset).getUint32(0) === magic
 

@@ -2,7 +2,6 @@
  * Reads keys, certificates and revocation lists again when their files change. Open connections continue. (Apache: X509Util.enableCertFileReloading,
  * FileChangeWatcher.)
  */
-import { stat } from "node:fs/promises"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type { TlsPrefix } from "../config/keys.ts"
@@ -10,6 +9,8 @@ import type { TlsSettings } from "../config/service-settings.ts"
 import type { Log } from "../log/log.ts"
 import { loadPkcs12 } from "./key-store.ts"
 import { readTls, type ServerTls } from "./security.ts"
+import type { Files } from "../../platform/files.ts"
+import { nodeSystem } from "../system/system.ts"
 
 /** Calls the listener with the new options each time the files have changed. */
 export type Renewals = (listener: (tls: ServerTls) => void) => void
@@ -18,11 +19,11 @@ export type Renewals = (listener: (tls: ServerTls) => void) => void
 const intervalMs = 5000
 
 /** The sizes and times of the files; empty for a missing file, which may be about to be replaced. */
-const stateOf = async (paths: readonly string[]): Promise<string> => {
+const stateOf = async (paths: readonly string[], files: Files): Promise<string> => {
   const states: string[] = []
   for (const path of paths)
     states.push(
-      await stat(path).then(
+      await files.promises.stat(path).then(
         ({ mtimeMs, size, ino }) => `${mtimeMs} ${size} ${ino}`,
         () => "",
       ),
@@ -44,6 +45,7 @@ export const openRenewals = (
   settings: TlsSettings,
   prefix: TlsPrefix,
   log: Log,
+  system = nodeSystem,
   everyMs = intervalMs,
 ): Effect.Effect<Renewals | undefined, never, Scope.Scope> =>
   Effect.gen(function* () {
@@ -53,14 +55,14 @@ export const openRenewals = (
     // A Java key store can be replaced by a PKCS#12 file. Loading its reader only then would block the running server.
     if (files.some(({ format }) => format !== "PEM")) yield* Effect.promise(loadPkcs12)
     const listeners: ((tls: ServerTls) => void)[] = []
-    let known = yield* Effect.promise(() => stateOf(paths))
+    let known = yield* Effect.promise(() => stateOf(paths, system.files))
     const run = Effect.runPromiseWith(yield* Effect.context())
     let latest: ServerTls | undefined
     let warning = ""
     const check = async (): Promise<void> => {
-      const now = await stateOf(paths)
+      const now = await stateOf(paths, system.files)
       if (now === known) return
-      const read = await run(Effect.result(readTls(settings, prefix)))
+      const read = await run(Effect.result(readTls(settings, prefix, system)))
       if (read._tag === "Success") {
         known = now
         latest = read.success
@@ -73,7 +75,7 @@ export const openRenewals = (
     }
     /** The number of intervals since the last check began; undefined if it has ended. */
     let intervals: number | undefined
-    const timer = setInterval(() => {
+    const timer = system.clock.setInterval(() => {
       if (intervals !== undefined) {
         intervals += 1
         if (intervals === Math.ceil(intervalMs / everyMs))
@@ -86,7 +88,7 @@ export const openRenewals = (
       void checked.finally(() => void (intervals = undefined))
     }, everyMs)
     timer.unref()
-    yield* Effect.addFinalizer(() => Effect.sync(() => clearInterval(timer)))
+    yield* Effect.addFinalizer(() => Effect.sync(() => system.clock.clearInterval(timer)))
     return (listener) => {
       listeners.push(listener)
       // A port can open long after the files were read, for example if its address was in use.

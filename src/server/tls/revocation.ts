@@ -4,12 +4,14 @@
  * is a minute ahead. (Java: PKIXRevocationChecker.)
  */
 import { X509Certificate } from "node:crypto"
-import { lookup } from "node:dns/promises"
 import { isIP } from "node:net"
 import type { TlsSettings } from "../config/service-settings.ts"
 import type { Renewals } from "./renewal.ts"
 import type { Point, RevocationList, Subject, Validity } from "./revocation-data.ts"
 import type { ServerTls } from "./security.ts"
+import type { Clock } from "../../platform/clock.ts"
+import type { Network } from "../../platform/network.ts"
+import { nodeSystem } from "../system/system.ts"
 
 /** The decoder is large, and few servers need it. The simulation cannot wait for a real import, and replaces `load`. */
 export const decoder = { load: () => import("./revocation-data.ts") }
@@ -33,9 +35,9 @@ const lookups = new Map<string, Promise<unknown>>()
  * Waits until the name service knows the host. A lookup cannot be cancelled, and occupies a thread. If each request began its own while the name
  * service hangs, the lookups of the other servers would wait behind them all.
  */
-const untilKnown = (host: string, signal: AbortSignal): Promise<unknown> => {
+const untilKnown = (host: string, signal: AbortSignal, network: Network): Promise<unknown> => {
   if (isIP(host.replace(/^\[(.*)\]$/, "$1")) !== 0) return Promise.resolve()
-  const found = lookups.get(host) ?? lookup(host).finally(() => lookups.delete(host))
+  const found = lookups.get(host) ?? network.addressesOf(host).finally(() => lookups.delete(host))
   lookups.set(host, found)
   return new Promise((resolve, reject) => {
     signal.addEventListener("abort", () => reject(new Error("the name service does not answer")))
@@ -44,12 +46,12 @@ const untilKnown = (host: string, signal: AbortSignal): Promise<unknown> => {
 }
 
 /** Sends an HTTP request. Authorities do not use HTTPS, because their answers are signed. */
-const fetchBytes = async (address: string, body?: Uint8Array<ArrayBuffer>): Promise<Uint8Array> => {
+const fetchBytes = async (network: Network, address: string, body?: Uint8Array<ArrayBuffer>): Promise<Uint8Array> => {
   const posted = body === undefined ? {} : { method: "POST", headers: { "Content-Type": "application/ocsp-request" }, body }
   try {
     const signal = AbortSignal.timeout(timeoutMs)
-    await untilKnown(new URL(address).hostname, signal)
-    const response = await fetch(address, { ...posted, signal })
+    await untilKnown(new URL(address).hostname, signal, network)
+    const response = await network.fetch(address, { ...posted, signal })
     if (!response.ok) throw new Error(`status ${response.status}`)
     const parts: Uint8Array[] = []
     let length = 0
@@ -77,20 +79,24 @@ const firstOf = <A>(attempts: readonly Promise<A>[], missing: string): Promise<A
 /** An answer is asked for again after `freshUntilMs`. If no authority answers then, it still counts while it is valid. */
 type Answer = Validity & { readonly freshUntilMs: number }
 
-const answerOf = ({ fromMs, untilMs }: Validity): Answer => ({ fromMs, untilMs, freshUntilMs: Math.min(untilMs, Date.now() + keptMs) })
+const answerOf = ({ fromMs, untilMs }: Validity, clock: Clock): Answer => ({
+  fromMs,
+  untilMs,
+  freshUntilMs: Math.min(untilMs, clock.wallMs() + keptMs),
+})
 
 /** The time between two attempts to replace a valid answer while no authority answers. */
 const retryMs = 60_000
 
 /** Keeps answers until they are outdated. Several callers wait for the same request. */
-const answersBy = <A extends Answer>() => {
+const answersBy = <A extends Answer>(clock: Clock) => {
   const kept = new Map<string, A>()
   const asking = new Map<string, Promise<A>>()
   const renew = async (key: string, ask: () => Promise<A>): Promise<A> => {
     const known = kept.get(key)
     const stillValid = (): A | undefined =>
-      known !== undefined && Date.now() < known.untilMs
-        ? { ...known, freshUntilMs: Math.min(known.untilMs, Date.now() + retryMs) }
+      known !== undefined && clock.wallMs() < known.untilMs
+        ? { ...known, freshUntilMs: Math.min(known.untilMs, clock.wallMs() + retryMs) }
         : undefined
     const answer = await ask().then(
       // An older answer, from a cache or an attacker, lacks later revocations.
@@ -105,7 +111,7 @@ const answersBy = <A extends Answer>() => {
   }
   return async (key: string, ask: () => Promise<A>): Promise<A> => {
     const known = kept.get(key)
-    if (known !== undefined && Date.now() < known.freshUntilMs) return known
+    if (known !== undefined && clock.wallMs() < known.freshUntilMs) return known
     const asked = asking.get(key) ?? renew(key, ask).finally(() => asking.delete(key))
     asking.set(key, asked)
     return asked
@@ -117,12 +123,12 @@ type Result = Answer & { readonly isRevoked: boolean }
 const isRevocation = (answer: Answer | Result): boolean => "isRevoked" in answer && answer.isRevoked
 
 /** Collects the statements of lists about a certificate. Returns the result once a list revokes it, or the lists cover all reasons. */
-const statementsAbout = (subject: Subject, { allReasons, isValid, statementOf }: Decoder) => {
+const statementsAbout = (subject: Subject, { allReasons, isValid, statementOf }: Decoder, clock: Clock) => {
   let covered = 0
   const used: Answer[] = []
   return (list: RevocationList, answer: Answer, source?: Point): Result | undefined => {
     const { fromMs, untilMs, freshUntilMs } = answer
-    const statement = isValid(list, Date.now()) ? statementOf(list, subject, source) : 0
+    const statement = isValid(list, clock.wallMs()) ? statementOf(list, subject, source) : 0
     if (statement === "revoked") return { fromMs, untilMs, freshUntilMs, isRevoked: true }
     if ((statement & ~covered) !== 0) used.push(answer)
     covered |= statement
@@ -140,11 +146,11 @@ export type Trusted = { readonly authorities: readonly X509Certificate[]; readon
 export type RevocationCheck = (certificate: X509Certificate) => Promise<string | undefined>
 
 /** Creates the check. If neither a list nor an authority has an answer, the certificate is refused. */
-export const revocationCheck = (asksStatus: boolean, { authorities, lists }: Trusted): RevocationCheck => {
+export const revocationCheck = (asksStatus: boolean, { authorities, lists }: Trusted, { clock, network } = nodeSystem): RevocationCheck => {
   const loaded = decoder.load()
   /** The results by certificate, so that a caller whose time limit was too short for the answers can soon connect. */
-  const results = answersBy<Result>()
-  const downloads = answersBy<Answer & { readonly list: RevocationList }>()
+  const results = answersBy<Result>(clock)
+  const downloads = answersBy<Answer & { readonly list: RevocationList }>(clock)
   /** The lists in the trust store by the certificate of their authority. */
   const own = new Map<string, readonly RevocationList[]>()
 
@@ -159,35 +165,35 @@ export const revocationCheck = (asksStatus: boolean, { authorities, lists }: Tru
   const askStatus = (certificate: X509Certificate, issuer: X509Certificate, { readStatus, statusRequest }: Decoder): Promise<Result> => {
     const addresses = [...(certificate.infoAccess ?? "").matchAll(/^OCSP - URI:(.*)$/gm)].map(([, address = ""]) => address)
     const answers = addresses.filter(isHttp).map(async (address) => {
-      const found = readStatus(await fetchBytes(address, statusRequest(certificate, issuer)), certificate, issuer, Date.now())
+      const found = readStatus(await fetchBytes(network, address, statusRequest(certificate, issuer)), certificate, issuer, clock.wallMs())
       if (found === undefined) throw new Error(`${address} has given no valid answer`)
-      return { ...answerOf(found), isRevoked: found.isRevoked }
+      return { ...answerOf(found, clock), isRevoked: found.isRevoked }
     })
     return firstOf(answers, "the certificate names no server for its status")
   }
 
   const findInLists = async (certificate: X509Certificate, issuer: X509Certificate, data: Decoder): Promise<Result> => {
     const subject = data.subjectOf(certificate)
-    const add = statementsAbout(subject, data)
+    const add = statementsAbout(subject, data, clock)
     // Operators append new lists. An older one can still be valid, but lacks later revocations.
     const stored = ownLists(issuer, data)
-    const answers = stored.map((list) => add(list, answerOf(list)))
+    const answers = stored.map((list) => add(list, answerOf(list, clock)))
     const found = answers.find((result) => result?.isRevoked) ?? answers.findLast((result) => result !== undefined)
     if (found !== undefined) return found
     const fromPoints = subject.points.flatMap((point) =>
       point.names.filter(isHttp).map(async (address) => {
         const download = await downloads(`${address} ${issuer.fingerprint256}`, async () => {
-          const list = data.readList(await fetchBytes(address), issuer)
+          const list = data.readList(await fetchBytes(network, address), issuer)
           if (list === undefined) throw new Error(`${address} is no revocation list of the authority`)
-          if (!data.isValid(list, Date.now())) throw new Error(`${address} is no valid revocation list now`)
-          return { ...answerOf(list), list }
+          if (!data.isValid(list, clock.wallMs())) throw new Error(`${address} is no valid revocation list now`)
+          return { ...answerOf(list, clock), list }
         })
         const result = add(download.list, download, point)
         if (result === undefined) throw new Error(`${address} is no valid revocation list for this certificate`)
         return result
       }),
     )
-    const problem = stored.some((list) => data.isValid(list, Date.now())) ? "does not cover this certificate" : "is not valid now"
+    const problem = stored.some((list) => data.isValid(list, clock.wallMs())) ? "does not cover this certificate" : "is not valid now"
     return firstOf(fromPoints, stored.length > 0 ? `the revocation list in the trust store ${problem}` : "there is no revocation list")
   }
 
@@ -233,10 +239,11 @@ export const revocationCheckOf = (
   { checksLists, asksStatus }: Pick<TlsSettings, "checksLists" | "asksStatus">,
   tls: ServerTls,
   renewals: Renewals | undefined,
+  system = nodeSystem,
 ): RevocationCheck | null => {
   if (!checksLists && !asksStatus) return null
   const checkWith = ({ ca = [], lists = [] }: ServerTls): RevocationCheck =>
-    revocationCheck(asksStatus, { authorities: [ca].flat().map((one) => new X509Certificate(one)), lists })
+    revocationCheck(asksStatus, { authorities: [ca].flat().map((one) => new X509Certificate(one)), lists }, system)
   let check = checkWith(tls)
   renewals?.((renewed) => {
     check = checkWith(renewed)

@@ -8,11 +8,10 @@ import type { TlsPrefix } from "../config/keys.ts"
 import type { KeyFile, TlsSettings } from "../config/service-settings.ts"
 import { type Parsed, wrong } from "../config/settings-reader.ts"
 import { isJavaKeyStore, type KeyStore, locked, readJavaKeyStore, readPem, readPkcs12 } from "./key-store.ts"
-
-// Converts the names of cipher suites. Java uses the names of the TLS standard, and Node.js those of OpenSSL.
+import { nodeSystem, type System } from "../system/system.ts"
 
 /**
- * Returns OpenSSL's name of a cipher suite. `name` may be the standard name or OpenSSL's. Undefined if OpenSSL does not support the suite.
+ * Returns OpenSSL's name of a cipher suite. `name` may be the standard name, which Java uses, or OpenSSL's. Undefined if OpenSSL does not support the suite.
  */
 export const cipherSuite = (name: string): string | undefined => {
   const translated = name
@@ -24,8 +23,6 @@ export const cipherSuite = (name: string): string | undefined => {
   const known = getCiphers()
   return [name, translated].find((one) => known.includes(one.toLowerCase()))
 }
-
-// The options for a server and for a client.
 
 /** The TLS settings or key files are invalid. */
 export class TlsError extends Data.TaggedError("TlsError")<{
@@ -52,9 +49,9 @@ const read = async ({ format, password }: KeyFile, bytes: Buffer): Promise<Parse
 
 const kinds = { PEM: "PEM", PKCS12: "a PKCS#12 file", JKS: "a Java key store" }
 
-const readStore = (store: Store, file: KeyFile): Effect.Effect<KeyStore, TlsError> =>
+const readStore = (store: Store, file: KeyFile, system: System): Effect.Effect<KeyStore, TlsError> =>
   Effect.gen(function* () {
-    const bytes = yield* Effect.promise(() => readBytesLater(file.path, storeBytesMax))
+    const bytes = yield* Effect.promise(() => readBytesLater(file.path, system, storeBytesMax))
     const found = !("wrong" in bytes)
       ? yield* Effect.promise(() =>
           read(file, bytes).catch((error: unknown) =>
@@ -79,9 +76,9 @@ const validityProblem = ({ validFrom, validTo }: X509Certificate, nowMs: number)
 
 const pemOf = (certificates: readonly X509Certificate[]): string => certificates.map(String).join("")
 
-const readOwnKey = (file: KeyFile, prefix: TlsPrefix): Effect.Effect<Pick<TlsOptions, "key" | "cert">, TlsError> =>
+const readOwnKey = (file: KeyFile, prefix: TlsPrefix, system: System): Effect.Effect<Pick<TlsOptions, "key" | "cert">, TlsError> =>
   Effect.gen(function* () {
-    const { keys, trusted } = yield* readStore(`${prefix}keyStore`, file)
+    const { keys, trusted } = yield* readStore(`${prefix}keyStore`, file, system)
     const refuse = (what: string, right: string): TlsError =>
       new TlsError({ key: `${prefix}keyStore.location`, wrong: `${file.path}: ${what}`, right })
     const [own] = keys
@@ -91,7 +88,7 @@ const readOwnKey = (file: KeyFile, prefix: TlsPrefix): Effect.Effect<Pick<TlsOpt
         trusted.length === 0 ? "it contains no certificate" : "it contains no private key that belongs to a certificate",
         "put the private key and its certificate into one file",
       )
-    const why = validityProblem(certificate, Date.now())
+    const why = validityProblem(certificate, system.clock.wallMs())
     if (why !== undefined) return yield* refuse(`the certificate ${why}`, "install a valid one, or correct the clock")
     return { key: own.key.export({ format: "pem", type: "pkcs8" }), cert: pemOf(own.chain) }
   })
@@ -99,9 +96,9 @@ const readOwnKey = (file: KeyFile, prefix: TlsPrefix): Effect.Effect<Pick<TlsOpt
 /** The options of Node.js, and the revocation lists in the trust store. */
 export type ServerTls = TlsOptions & { readonly lists?: readonly string[] }
 
-const readTrusted = (file: KeyFile, prefix: TlsPrefix): Effect.Effect<Pick<ServerTls, "ca" | "lists">, TlsError> =>
+const readTrusted = (file: KeyFile, prefix: TlsPrefix, system: System): Effect.Effect<Pick<ServerTls, "ca" | "lists">, TlsError> =>
   Effect.gen(function* () {
-    const { trusted, lists = [] } = yield* readStore(`${prefix}trustStore`, file)
+    const { trusted, lists = [] } = yield* readStore(`${prefix}trustStore`, file, system)
     if (trusted.length > 0) return { ca: trusted.map(String), lists }
     return yield* new TlsError({
       key: `${prefix}trustStore.location`,
@@ -152,37 +149,35 @@ const readAllowed = (
 const withoutTrusted: Readonly<Record<TlsPrefix, Pick<TlsOptions, "ca">>> = { "ssl.": { ca: [] }, "ssl.quorum.": {} }
 
 /** Reads the keys, and creates the options of Node.js for the server. */
-export const readTls: (settings: TlsSettings, prefix?: TlsPrefix) => Effect.Effect<ServerTls, TlsError> = Effect.fnUntraced(function* (
-  settings,
-  prefix = "ssl.",
-) {
-  const { keys, trusted, clientCertificate, checksLists, asksStatus } = settings
-  if (keys === null)
-    return yield* new TlsError({
-      key: `${prefix}keyStore.location`,
-      wrong: "is not set",
-      right: "name the file with the server's key and certificate",
-    })
-  if ((checksLists || asksStatus) && trusted === null)
-    return yield* new TlsError({
-      key: `${prefix}${checksLists ? "crl" : "ocsp"}`,
-      wrong: `needs ${prefix}trustStore.location`,
-      right: "add this key with the file of the trusted certificates",
-    })
-  const allowed = yield* readAllowed(settings, prefix)
-  return {
-    ...(yield* readOwnKey(keys, prefix)),
-    ...(trusted === null ? withoutTrusted[prefix] : yield* readTrusted(trusted, prefix)),
-    ...allowed,
-    // With "want", Node.js also accepts untrusted certificates. secure-arrivals.ts then refuses the client.
-    requestCert: clientCertificate !== "none",
-    rejectUnauthorized: clientCertificate === "need",
-    // A resumed session has only the certificate of the caller, not those of its authorities, which can be revoked as well.
-    ...(checksLists || asksStatus ? { secureOptions: allowed.secureOptions | constants.SSL_OP_NO_TICKET } : {}),
-    // As in Java, every certificate in the trust store is trusted, even if the certificate of its issuer is missing.
-    allowPartialTrustChain: true,
-  }
-})
+export const readTls: (settings: TlsSettings, prefix?: TlsPrefix, system?: System) => Effect.Effect<ServerTls, TlsError> =
+  Effect.fnUntraced(function* (settings, prefix = "ssl.", system = nodeSystem) {
+    const { keys, trusted, clientCertificate, checksLists, asksStatus } = settings
+    if (keys === null)
+      return yield* new TlsError({
+        key: `${prefix}keyStore.location`,
+        wrong: "is not set",
+        right: "name the file with the server's key and certificate",
+      })
+    if ((checksLists || asksStatus) && trusted === null)
+      return yield* new TlsError({
+        key: `${prefix}${checksLists ? "crl" : "ocsp"}`,
+        wrong: `needs ${prefix}trustStore.location`,
+        right: "add this key with the file of the trusted certificates",
+      })
+    const allowed = yield* readAllowed(settings, prefix)
+    return {
+      ...(yield* readOwnKey(keys, prefix, system)),
+      ...(trusted === null ? withoutTrusted[prefix] : yield* readTrusted(trusted, prefix, system)),
+      ...allowed,
+      // With "want", Node.js also accepts untrusted certificates. secure-arrivals.ts then refuses the client.
+      requestCert: clientCertificate !== "none",
+      rejectUnauthorized: clientCertificate === "need",
+      // A resumed session has only the certificate of the caller, not those of its authorities, which can be revoked as well.
+      ...(checksLists || asksStatus ? { secureOptions: allowed.secureOptions | constants.SSL_OP_NO_TICKET } : {}),
+      // As in Java, every certificate in the trust store is trusted, even if the certificate of its issuer is missing.
+      allowPartialTrustChain: true,
+    }
+  })
 
 /**
  * Reads the keys and trusted certificates of a client. If they are not set, the defaults of Node.js apply: the client sends no certificate,
@@ -192,8 +187,8 @@ export const readClientTls: (settings: TlsSettings) => Effect.Effect<ConnectionO
   const { keys, trusted } = settings
   return {
     ...(yield* readAllowed(settings, "ssl.")),
-    ...(keys === null ? {} : yield* readOwnKey(keys, "ssl.")),
-    ...(trusted === null ? {} : { ca: (yield* readTrusted(trusted, "ssl.")).ca }),
+    ...(keys === null ? {} : yield* readOwnKey(keys, "ssl.", nodeSystem)),
+    ...(trusted === null ? {} : { ca: (yield* readTrusted(trusted, "ssl.", nodeSystem)).ca }),
     allowPartialTrustChain: true,
   }
 })

@@ -2,8 +2,9 @@
 import { readdirSync, readFileSync } from "node:fs"
 import { sep } from "node:path"
 import { describe, expect, it } from "vitest"
-import { constantsIn, lowValues, notLowered, withVariables } from "../../../properties/server/system/constants.ts"
-import { usualClientSizes, usualSizes } from "../../../src/base/sizes.ts"
+import { lowValues, notLowered, sharedValues } from "../../../properties/server/system/constants.ts"
+import { usualClientSizes } from "../../../src/base/sizes.ts"
+import { usualServerSizes } from "../../../src/server/system/sizes.ts"
 
 const sources = new URL("../../../src/", import.meta.url)
 
@@ -14,20 +15,31 @@ const numberOf = (text: string): number => {
   return exponent === undefined ? product : text.includes("<<") ? product * 2 ** Number(exponent) : product ** Number(exponent)
 }
 
+/** The constants of a source file that consist of numbers, by part and name. `file` is relative to `src`. */
+const constantsIn = (file: string, source: string) => {
+  const [part] = file
+    .replace(/^(?:protocol|store)\//, "")
+    .replace(/^platform\//, "server/")
+    .split("/", 1)
+  const definitions = source.matchAll(/^(?:export )?const (\w+) = (\d[\d_a-fx *<+]*)$/gm)
+  return Array.from(definitions, ([, name = "", value = ""]) => ({ key: `${part}/${name}`, value }))
+}
+
 const constants = readdirSync(sources, { recursive: true, encoding: "utf8" })
   .filter((file) => file.endsWith(".ts"))
   .map((file) => file.replaceAll(sep, "/"))
   .flatMap((file) => constantsIn(file, readFileSync(new URL(file, sources), "utf8")))
   .map(({ key, value }) => ({ key, value: numberOf(value) }))
 
-const sizes = Object.entries({ ...usualSizes, client: usualClientSizes }).flatMap(([part, table]) =>
+const { store, ...server } = usualServerSizes
+const sizes = Object.entries({ ...store, server, client: usualClientSizes }).flatMap(([part, table]) =>
   Object.entries(table).map(([name, value]) => ({ key: `${part}/${name}`, value })),
 )
 
 describe("the constants of simulated runs", () => {
   it("exist in the code, with higher values", () => {
     const isLowered = ([key, values]: readonly [string, readonly number[]]): boolean => {
-      const found = [...sizes, ...constants.filter((one) => one.key.startsWith("server/"))].filter((one) => one.key === key)
+      const found = sizes.filter((one) => (sharedValues[one.key] ?? one.key) === key)
       return found.length > 0 && found.every(({ value }) => value > Math.max(...values))
     }
     expect(
@@ -38,7 +50,7 @@ describe("the constants of simulated runs", () => {
   })
 
   it("include each size of the tables, except the counter that the condition `counters` raises", () => {
-    expect(sizes.map(({ key }) => key).filter((key) => !(key in lowValues))).toEqual(["protocol/firstCounter"])
+    expect(sizes.map(({ key }) => sharedValues[key] ?? key).filter((key) => !(key in lowValues))).toEqual(["protocol/firstCounter"])
   })
 
   it("include each large amount of the server and the client, or a reason to leave it out", () => {
@@ -50,16 +62,6 @@ describe("the constants of simulated runs", () => {
     )
     const reasonsFor = (key: string): number => Object.values(notLowered).filter((pattern) => pattern.test(key)).length
     expect(large.length).toBeGreaterThan(40)
-    expect(large.filter(({ key }) => reasonsFor(key) !== (key in lowValues ? 0 : 1))).toEqual([])
-  })
-
-  it("become variables without moving a line, and only in their folder", () => {
-    const source = "const blockBytes = 16 * 1024\nconst other = 5\n"
-    expect(withVariables("server/any.ts", source).split("\n")).toEqual([
-      expect.stringMatching(/^let blockBytes = 16 \* 1024; .*"server\/blockBytes"/),
-      "const other = 5",
-      "",
-    ])
-    expect(withVariables("audit/any.ts", source)).toBe(source)
+    expect(large.filter(({ key }) => reasonsFor(key) !== ((sharedValues[key] ?? key) in lowValues ? 0 : 1))).toEqual([])
   })
 })

@@ -4,6 +4,7 @@ import { functionsOf as runsOf } from "../../../properties/server/runs.ts"
 import type { EnterWorld } from "../../../properties/server/system/install.ts"
 import type { World } from "../../../properties/server/system/world.ts"
 import { usualClientSizes, usualSizes } from "../../../src/base/sizes.ts"
+import { usualServerSizes } from "../../../src/server/system/sizes.ts"
 
 /** `defaultsIn` returns the keys of the sizes that servers and clients have read, and the problems of the run. */
 export type DefaultSizes = {
@@ -15,9 +16,9 @@ export const functionsOf = (enterWorld: EnterWorld): DefaultSizes => {
   const read = new Set<string>()
   // The checks of a run read trees and packets with the usual sizes. So the servers' sizes count only on the servers' machines.
   const hostOf = (part: string): RegExp => (part === "client" ? /^clients$/ : /^10\./)
-  for (const [part, table] of Object.entries({ ...usualSizes, client: usualClientSizes }))
+  for (const [part, table] of Object.entries({ ...usualSizes, server: usualServerSizes, client: usualClientSizes }))
     for (const [name, value] of Object.entries(table)) {
-      const get = (): number => {
+      const get = (): unknown => {
         if (hostOf(part).test(world?.current()?.machine.host ?? "")) read.add(`${part}/${name}`)
         return value
       }
@@ -25,7 +26,7 @@ export const functionsOf = (enterWorld: EnterWorld): DefaultSizes => {
     }
   const { play } = runsOf((entered, ...rest) => {
     world = entered
-    enterWorld(entered, ...rest)
+    return enterWorld(entered, ...rest)
   })
   return {
     defaultsIn: async (plan) => {

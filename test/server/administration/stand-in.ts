@@ -25,6 +25,7 @@ import { applyBytes } from "../../../src/store/tree/apply.ts"
 import { emptyTree, type Tree } from "../../../src/store/tree/tree.ts"
 import type { Txn } from "../../../src/store/tree/txn.ts"
 import { encodeTxn } from "../../../src/store/tree/txn-codec.ts"
+import { nodeSystem } from "../../../src/server/system/system.ts"
 
 const { start } = protocolServer
 
@@ -164,6 +165,7 @@ export const standIn = (given: Given): StandIn => {
   const state = config.own === null ? undefined : stateOf(config, mode)
   const asked: string[] = []
   return {
+    system: nodeSystem,
     config,
     configurationText: null,
     clientPort: newCounters,

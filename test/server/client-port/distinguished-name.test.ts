@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs"
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { nameOf, subjectOf } from "../../../src/server/client-port/authentication.ts"
+import { nameOf, subjectOf } from "../../../src/server/tls/certificate-names.ts"
 import { elementsIn } from "../../../src/platform/der.ts"
 
 /** Names in DER, with the results of `X500Principal.getName()` in OpenJDK 17. */

@@ -16,6 +16,7 @@ import { defaultServiceSettings } from "../../../src/server/config/service-setti
 import { journal } from "../election-port/journal.ts"
 import { newAuthority } from "./authority.ts"
 import { type Caller, callerOver, framed, openPort } from "./harness.ts"
+import { nodeSystem } from "../../../src/server/system/system.ts"
 
 const scopes: Scope.Closeable[] = []
 afterEach(async () => {
@@ -33,7 +34,7 @@ it("a revoked certificate and a new key of the server count for new connections,
   const log = journal<string>()
   const renewals = await Effect.runPromise(
     Scope.provide(
-      openRenewals(settings, "ssl.", (level, text) => log.add(`${level} ${text}`), 10),
+      openRenewals(settings, "ssl.", (level, text) => log.add(`${level} ${text}`), nodeSystem, 10),
       scope,
     ),
   )
@@ -92,7 +93,7 @@ it("a file that hangs stops neither the main thread nor other reads, and the log
   const content = readFileSync(paths[0] ?? "")
   for (const path of paths) {
     const settings = { ...defaultServiceSettings(2000).tls, keys: file(path), renews: true }
-    await Effect.runPromise(Scope.provide(openRenewals(settings, "ssl.", log, 100), scope))
+    await Effect.runPromise(Scope.provide(openRenewals(settings, "ssl.", log, nodeSystem, 100), scope))
   }
   for (const path of paths) {
     execFileSync("mkfifo", [`${path}.pipe`])

@@ -22,7 +22,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest"
 import { configurationText, isMembershipKey, type Membership, readMembership } from "../../../src/server/config/membership.ts"
 import { loadServerConfig, type ServerConfig } from "../../../src/server/config/load.ts"
 import { parseProperties } from "../../../src/server/config/properties.ts"
-import { writeMembers } from "../../../src/server/config/reconfiguring.ts"
+import { writeMembers } from "../../../src/server/config/member-files.ts"
 
 let folder = ""
 let file = ""

@@ -212,7 +212,7 @@ export const gssOver = (c: Binding): Gss => {
   return {
     inspect: ({ keytab }) =>
       operation(() => {
-        const file = keytab === undefined ? undefined : readBytes(keytab, 2 ** 26)
+        const file = keytab === undefined ? undefined : readBytes(keytab, undefined, 2 ** 26)
         const keys = file === undefined ? [] : "wrong" in file ? file.wrong : (keytabLabels(file) ?? "is not a keytab")
         return { realm: defaultRealm(), keys }
       }),

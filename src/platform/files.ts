@@ -1,0 +1,68 @@
+/** The file system of a server, and that of Node.js. */
+import fs from "node:fs"
+
+/** The part of `node:sqlite` with which a server locks files. */
+export type Sqlite = { readonly DatabaseSync: new (file: string, options: { readonly timeout: number }) => SqliteDatabase }
+export type SqliteDatabase = { readonly exec: (sql: string) => void; readonly close: () => void }
+
+export type Files = {
+  /** The functions of `node:fs`. Those that end in `Sync` block the process, so a member calls them only while it starts or stops. */
+  readonly fs: Pick<
+    typeof fs,
+    | "accessSync"
+    | "closeSync"
+    | "createReadStream"
+    | "existsSync"
+    | "fdatasync"
+    | "fstatSync"
+    | "fsync"
+    | "fsyncSync"
+    | "ftruncateSync"
+    | "mkdirSync"
+    | "openSync"
+    | "readdirSync"
+    | "readFileSync"
+    | "readSync"
+    | "rmSync"
+    | "statSync"
+    | "unwatchFile"
+    | "watch"
+    | "watchFile"
+    | "write"
+    | "writeFileSync"
+    | "writeSync"
+  >
+  /** The functions of `node:fs/promises`. */
+  readonly promises: Pick<
+    typeof fs.promises,
+    | "chmod"
+    | "copyFile"
+    | "link"
+    | "mkdir"
+    | "open"
+    | "readdir"
+    | "readFile"
+    | "realpath"
+    | "rename"
+    | "rm"
+    | "stat"
+    | "truncate"
+    | "unlink"
+    | "writeFile"
+  >
+  /** Returns undefined in Node.js 20, and in builds of Node.js without SQLite. */
+  readonly loadSqlite: () => Sqlite | undefined
+}
+
+const loadSqlite = (): Sqlite | undefined => {
+  // Suppresses the warning of Node.js 22 that the module is experimental. No other warning can be lost, because the call is synchronous.
+  const emitWarning: unknown = Reflect.get(process, "emitWarning")
+  process.emitWarning = () => undefined
+  try {
+    return process.getBuiltinModule("node:sqlite") as Sqlite | undefined
+  } finally {
+    Reflect.set(process, "emitWarning", emitWarning)
+  }
+}
+
+export const nodeFiles: Files = { fs, promises: fs.promises, loadSqlite }
