@@ -7,22 +7,20 @@ import { readFileSync, renameSync } from "node:fs"
 import { createRequire } from "node:module"
 import { promisify } from "node:util"
 import { defineConfig, type Plugin } from "rolldown"
-import { builtins, lateBuiltins, others, own, references, view } from "./rolldown.plugins.ts"
+import { builtins, commandNames, others, references, view } from "./rolldown.plugins.ts"
 import { simulation } from "./rolldown.simulation.ts"
 
 const { resolve: find } = createRequire(import.meta.url)
 const root = import.meta.dirname
+
 /** The package has no npm scripts. Its messages name the commands that do the same. */
-const commands: Plugin = {
-  name: "commands",
-  transform: {
-    filter: { id: own, code: /npm run|\b(?:check|setup):/ },
-    handler: (code) =>
-      code
-        .replaceAll(/npm run (campaign|explore|check:model|check:trace|setup:apache|setup:tlc)( --)?/g, "npx zoocheck $1")
-        .replaceAll(/\b(check|setup):(apache|model|trace|tlc)\b/g, "$1-$2"),
-  },
-}
+const commands = commandNames(
+  ["campaign", "explore", "check:model", "check:trace", "setup:apache", "setup:tlc"].flatMap((script) => {
+    const command = script.replace(":", "-")
+    const calls = [`npm run ${script} --`, `npm run ${script}`].map((call) => [call, `npx zoocheck ${command}`] as const)
+    return command === script ? calls : [...calls, [script, command] as const]
+  }),
+)
 
 /** Entry points of the library, with the folders of their types. */
 const library = { index: "", client: "client/", testing: "testing/", audit: "audit/", protocol: "protocol/", tla: "tla/" }
@@ -105,7 +103,7 @@ export default defineConfig([
     // web-tree-sitter calls `eval`, and a plugin waits for the compiler. Users can change neither.
     checks: { bundlerTimings: false },
     onLog: (level, log, print) => (log.code === "EVAL" && log.message.includes("web-tree-sitter") ? undefined : print(level, log)),
-    plugins: [types, references(root, find, "zoocheck"), commands, others(find), modules, builtins, lateBuiltins],
+    plugins: [types, references(root, find, "zoocheck"), commands, others(find), modules, builtins],
     output: {
       dir: "dist",
       format: "cjs",

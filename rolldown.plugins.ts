@@ -4,6 +4,7 @@ import { builtinModules } from "node:module"
 import { basename, dirname, relative, resolve } from "node:path"
 import { brotliCompressSync, constants } from "node:zlib"
 import type { Plugin, RolldownOptions } from "rolldown"
+import { type ESTree, parseSync, Visitor, type VisitorObject } from "rolldown/utils"
 
 type Find = (path: string) => string
 
@@ -11,7 +12,62 @@ type Find = (path: string) => string
 const compressed = (source: Uint8Array): Uint8Array => brotliCompressSync(source, { params: { [constants.BROTLI_PARAM_QUALITY]: 9 } })
 
 /** Selects the modules of this repository. Without this filter, the text of all packages would be passed to the plugins. */
-export const own = { exclude: /\/node_modules\// }
+const own = { exclude: /\/node_modules\// }
+
+/** Replaces a node of the syntax tree by a text. */
+type Replace = (node: ESTree.Span, text: string) => void
+
+/** Parses a module, and returns its code with the replacements that the visitor makes. If replaced nodes are nested, the outer one counts. */
+const edited = (file: string, code: string, visitorOf: (replace: Replace) => VisitorObject): string => {
+  const { program, errors } = parseSync(file, code)
+  if (errors[0] !== undefined) throw new Error(`${file}: ${errors[0].message}`)
+  const edits: (ESTree.Span & { readonly text: string })[] = []
+  new Visitor(visitorOf(({ start, end }, text) => void edits.push({ start, end, text }))).visit(program)
+  let [result, at] = ["", 0]
+  for (const { start, end, text } of edits.toSorted((one, other) => one.start - other.start)) {
+    if (start < at) continue
+    result += code.slice(at, start) + text
+    at = end
+  }
+  return result + code.slice(at)
+}
+
+const stringIn = (node: ESTree.Node | undefined): string | undefined =>
+  node?.type === "Literal" && typeof node.value === "string" ? node.value : undefined
+
+const isNamed = (node: ESTree.Node, name: string): boolean => node.type === "Identifier" && node.name === name
+
+/** True for `import.meta.url`. */
+const isOwnUrl = (node: ESTree.Node | undefined): boolean =>
+  node?.type === "MemberExpression" && node.object.type === "MetaProperty" && isNamed(node.property, "url")
+
+/** True for `createRequire(import.meta.url).resolve`. */
+const isResolve = (node: ESTree.Node): boolean =>
+  node.type === "MemberExpression" &&
+  isNamed(node.property, "resolve") &&
+  node.object.type === "CallExpression" &&
+  isNamed(node.object.callee, "createRequire") &&
+  isOwnUrl(node.object.arguments[0])
+
+/**
+ * Messages name the commands of the repository. This plugin gives them the names that they have in a package. It changes only the texts of strings
+ * and templates, and applies the pairs in their order.
+ */
+export const commandNames = (names: readonly (readonly [inRepository: string, inPackage: string])[]): Plugin => ({
+  name: "command-names",
+  transform: {
+    filter: { id: own, code: names.map(([name]) => name) },
+    handler: (code, id) =>
+      edited(id, code, (replace) => {
+        const rename = (node: ESTree.Span): void =>
+          replace(
+            node,
+            names.reduce((text, [from, to]) => text.replaceAll(from, to), code.slice(node.start, node.end)),
+          )
+        return { Literal: (node) => (typeof node.value === "string" ? rename(node) : undefined), TemplateElement: rename }
+      }),
+  },
+})
 
 /**
  * The module that finds the files of a package. If a program was bundled with the package, they are not beside the program, but where the
@@ -48,23 +104,30 @@ export const references = (root: string, find: Find, name: string): Plugin => ({
     filter: { id: own, code: "import.meta.url" },
     handler(code, id) {
       /** Another module, such as a worker, becomes a file of its own. */
-      const moduleAt = (_: string, path: string): string => {
+      const moduleAt = (path: string): string => {
         const module = resolve(dirname(id), path)
         const chunk = relative(root, module).replace(/\.ts$/, "").replaceAll("/", "-")
         this.emitFile({ type: "chunk", id: module, fileName: `${chunk}.js` })
         return `inPackage("dist/${chunk}.js")`
       }
       /** A file of another package. The grammar of TLA+ is 40 times as large as its compressed form. */
-      const fileOfPackage = (_: string, path: string): string => {
+      const fileOfPackage = (path: string): string => {
         const source = readFileSync(find(path))
         const fileName = path.endsWith(".wasm") ? `${basename(path)}.br` : basename(path)
         this.emitFile({ type: "asset", fileName, source: fileName.endsWith(".br") ? compressed(source) : source })
         return `fileURLToPathOf(inPackage("dist/${fileName}"))`
       }
-      const text = code
-        .replaceAll(/createRequire\(import\.meta\.url\)\.resolve\("([^"]+)"\)/g, fileOfPackage)
-        .replaceAll(/new URL\("([^"]+\.ts)", import\.meta\.url\)/g, moduleAt)
-        .replaceAll("import.meta.url", `inPackage("${relative(root, id)}").href`)
+      const text = edited(id, code, (replace) => ({
+        CallExpression: (node) => {
+          const path = stringIn(node.arguments[0])
+          if (path !== undefined && isResolve(node.callee)) replace(node, fileOfPackage(path))
+        },
+        NewExpression: (node) => {
+          const path = stringIn(node.arguments[0])
+          if (path?.endsWith(".ts") === true && isNamed(node.callee, "URL") && isOwnUrl(node.arguments[1])) replace(node, moduleAt(path))
+        },
+        MemberExpression: (node) => (isOwnUrl(node) ? replace(node, `inPackage("${relative(root, id)}").href`) : undefined),
+      }))
       return `import { fileURLToPath as fileURLToPathOf } from "node:url"
 import { inPackage } from "${locationId}"
 ${text}`
@@ -78,27 +141,13 @@ ${text}`
  */
 export const builtins: Plugin = {
   name: "builtins",
-  renderChunk: (code) =>
-    code.replaceAll(/\brequire\("(?:node:)?([\w/]+)"\)/g, (whole, name: string) =>
-      builtinModules.includes(name) ? `process.getBuiltinModule("node:${name}")` : whole,
-    ),
-}
-
-/** Modules of Node.js that most starts do not need. Loading all of them takes 10 ms. */
-const rare = ["child_process", "dns", "dns/promises", "http", "https", "readline", "stream/consumers", "tls", "worker_threads"]
-
-/** Loads these modules when they are used for the first time. Runs after `builtins`. */
-export const lateBuiltins: Plugin = {
-  name: "late-builtins",
-  renderChunk: (code) =>
-    rare.reduce((text, name) => {
-      const variable = `node_${name.replace("/", "_")}`
-      const load = `process.getBuiltinModule("node:${name}")`
-      const [before, after, ...others] = text.split(`let ${variable} = ${load};`)
-      // The default export would need a conversion. The parentheses keep the meaning of `new node_worker_threads.Worker`.
-      if (before === undefined || after === undefined || others.length > 0 || after.includes(`__toESM(${variable}`)) return text
-      return `${before}const ${variable} = () => ${load};${after.replaceAll(new RegExp(`\\b${variable}\\b`, "g"), `(${variable}())`)}`
-    }, code),
+  renderChunk: (code, { fileName }) =>
+    edited(fileName, code, (replace) => ({
+      CallExpression: (node) => {
+        const name = isNamed(node.callee, "require") ? stringIn(node.arguments[0])?.replace("node:", "") : undefined
+        if (name !== undefined && builtinModules.includes(name)) replace(node, `process.getBuiltinModule("node:${name}")`)
+      },
+    })),
 }
 
 /** Files of other projects, and the licenses of all code that comes from them. */

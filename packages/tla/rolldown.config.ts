@@ -3,16 +3,13 @@ import { readFileSync } from "node:fs"
 import { createRequire } from "node:module"
 import { resolve } from "node:path"
 import { defineConfig, type Plugin } from "rolldown"
-import { builtins, others, own, references, view } from "../../rolldown.plugins.ts"
+import { builtins, commandNames, others, references, view } from "../../rolldown.plugins.ts"
 
 const { resolve: find } = createRequire(import.meta.url)
 const root = resolve(import.meta.dirname, "../..")
 
 /** The command of this package is `zoocheck-tla`. */
-const command: Plugin = {
-  name: "command",
-  transform: { filter: { id: own, code: "zoocheck tla" }, handler: (code) => code.replaceAll("zoocheck tla", "zoocheck-tla") },
-}
+const command = commandNames([["zoocheck tla", "zoocheck-tla"]])
 
 /** `import` gets a module with the same names, because a CommonJS file would also have a default export. */
 const library: Plugin = {
