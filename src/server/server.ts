@@ -7,6 +7,10 @@
  *    *parts* of a member, passes the plain values to them, and connects them to the state machine of src/protocol/machine. standalone.ts
  *    does the same with fewer parts.
  *
+ *     election port ──┐                   ┌── database: tree, log and snapshots
+ *     quorum port ────┼── state machine ──┤
+ *     timers, beats ──┘                   └── service for clients ── client port, administration
+ *
  * (Apache: QuorumPeer.)
  */
 import * as Cause from "effect/Cause"
@@ -49,18 +53,24 @@ import { reconfigurationOf } from "./reconfiguration.ts"
 import type { ServerError } from "./server-error.ts"
 import { openShortage } from "./shortage.ts"
 import { clientAddress, standaloneMembers } from "./standalone-members.ts"
+import { usualServerSizes } from "./system/sizes.ts"
+import type { System } from "./system/system.ts"
 import { timersOf } from "./timers.ts"
 import { openTraceFile } from "./trace-file.ts"
 import { tracingOf, zabTracingOf } from "./tracing.ts"
 import { openZabHost } from "./zab-host.ts"
-import type { System } from "./system/system.ts"
-import { usualServerSizes } from "./system/sizes.ts"
 
+/** Files and folders, and their locks. */
 export class Files extends Context.Service<Files, System["files"]>()("zoocheck/Files") {}
+/** TCP, TLS, the name service and Kerberos. */
 export class Network extends Context.Service<Network, System["network"]>()("zoocheck/Network") {}
+/** Clocks and timers. */
 export class Clock extends Context.Service<Clock, System["clock"]>()("zoocheck/Clock") {}
+/** Random pauses, intervals and nonces. */
 export class Randomness extends Context.Service<Randomness, System["randomness"]>()("zoocheck/Randomness") {}
+/** The names of host and user, the memory, and signals. */
 export class Machine extends Context.Service<Machine, System["machine"]>()("zoocheck/Machine") {}
+/** The sizes of buffers and blocks, also those of the store. */
 export class Sizes extends Context.Service<Sizes, System["sizes"]>()("zoocheck/Sizes") {}
 
 export type Services = Files | Network | Clock | Randomness | Machine | Sizes
