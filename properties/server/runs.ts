@@ -50,8 +50,8 @@ import { wireChecks } from "./checks/wire-checks.ts"
 import { timeLimitsOf } from "./settings.ts"
 import { flipName, shapeOf } from "./shape.ts"
 import { shortagesOf } from "./faults/shortages.ts"
-import { type SimulatedProcess, worldOf } from "./system/world.ts"
 import { simulatedSystem } from "./system/services.ts"
+import { type SimulatedProcess, worldOf } from "./system/world.ts"
 
 /** A run, and a counter that increases while the run continues. The memory of the counter is shared between threads. */
 export type PlayedRun = { readonly plan: Plan; readonly signs: Int32Array }

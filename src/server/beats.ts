@@ -1,7 +1,7 @@
 /** The clock of the heartbeats (src/protocol/machine/heartbeats.ts), and the estimate of the longest step of this process. */
+import type { Clock } from "../platform/clock.ts"
 import { beatMs } from "../protocol/machine/heartbeats.ts"
 import type { Input } from "../protocol/machine/state.ts"
-import type { Clock } from "../platform/clock.ts"
 
 /** The time for each node in a step that visits the whole tree, such as a list of a million children, in ms, with a margin. */
 const nodeMs = 0.002

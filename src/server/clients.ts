@@ -1,6 +1,7 @@
 /** Runs the service for clients (src/store/service): derives its settings from the configuration, and gives it clocks and a timer. */
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
+import type { Machine } from "../platform/machine.ts"
 import type { AccessSettings } from "../store/prepare/access.ts"
 import { errorCode } from "../store/request/error-code.ts"
 import { type Audit, auditLine } from "../store/service/auditing.ts"
@@ -15,9 +16,8 @@ import type { Clock } from "../platform/clock.ts"
 import type { LogSettings } from "./config/log-keys.ts"
 import type { ServiceSettings } from "./config/service-settings.ts"
 import { auditPart, type Log, warnOnce } from "./log/log.ts"
-import { logRefusals, treeLimits } from "./tree-limits.ts"
 import { nodeSystem, type System } from "./system/system.ts"
-import type { Machine } from "../platform/machine.ts"
+import { logRefusals, treeLimits } from "./tree-limits.ts"
 
 /** The server id that a standalone server puts into its session ids. */
 export const standaloneId = 1

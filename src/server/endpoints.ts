@@ -11,6 +11,7 @@ import type { HttpPortError } from "./administration/http-port.ts"
 import { authenticationOf, identitiesOf } from "./client-port/authentication.ts"
 import * as ClientPort from "./client-port/client-port.ts"
 import type { ClientPortError } from "./client-port/client-port.ts"
+import type { System } from "./system/system.ts"
 import { clientNamesCheck, nameServiceFor } from "./tls/client-names.ts"
 import { openRenewals } from "./tls/renewal.ts"
 import { revocationCheckOf } from "./tls/revocation.ts"
@@ -25,7 +26,6 @@ import { openScrubbing } from "./disk/scrubbing.ts"
 import { backupsOf } from "./administration/backups.ts"
 import { accessSettingsOf } from "./clients.ts"
 import { type Log, logRejections } from "./log/log.ts"
-import type { System } from "./system/system.ts"
 
 /** A port cannot be opened, or its TLS keys cannot be read. The message is one line that begins with the configuration key. */
 export type EndpointError = ClientPortError | HttpPortError | TlsError

@@ -1,4 +1,5 @@
 /** Logs the steps of a server and the events of its election port and quorum port. */
+import type { Clock } from "../platform/clock.ts"
 import type { Step } from "../protocol/machine/state.ts"
 import { stepText } from "../protocol/machine/step-text.ts"
 import type { ServerConfig } from "./config/load.ts"
@@ -8,7 +9,6 @@ import type { EndingReason } from "./quorum-port/connection.ts"
 import type { Connections } from "./quorum-port/connections.ts"
 import { isPowerOfTen, type Log, logRejections, rejectionsText } from "./log/log.ts"
 import type { ZabHostOptions } from "./zab-host.ts"
-import type { Clock } from "../platform/clock.ts"
 
 export type EventLog = {
   /** Logs changes of the server's role with their reasons, its synchronization with a leader, and established epochs. */

@@ -3,6 +3,8 @@ import { join } from "node:path"
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
+import type { Clock } from "../platform/clock.ts"
+import type { Files } from "../platform/files.ts"
 import { defaultLogSettings } from "../store/storage/log-writer.ts"
 import type { ServerStats } from "./administration/server-stats.ts"
 import { initialize } from "./config/data-folders.ts"
@@ -14,8 +16,6 @@ import { foldersOf } from "./disk/folders.ts"
 import type { Log } from "./log/log.ts"
 import { ownFolders } from "./ownership.ts"
 import type { System } from "./system/system.ts"
-import type { Clock } from "../platform/clock.ts"
-import type { Files } from "../platform/files.ts"
 
 /** The server's files cannot be opened, or a disk operation has failed. The message is one line. */
 export class DiskError extends Data.TaggedError("DiskError")<{ readonly message: string }> {}

@@ -1,6 +1,7 @@
 /** Prepares the logins of clients and of other servers when a server starts. Loads the code for Kerberos only if the JAAS file needs it. */
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
+import type { Network } from "../platform/network.ts"
 import type { Authentication } from "../store/service/dependencies.ts"
 import { authenticationOf } from "./client-port/authentication.ts"
 import type { PeerLoginSettings } from "./config/security-keys.ts"
@@ -10,7 +11,6 @@ import { kerberosCode } from "../platform/kerberos/load.ts"
 import type { PeerLogins } from "./peer-security/peer-security.ts"
 import { type Log, warnOnce } from "./log/log.ts"
 import type { System } from "./system/system.ts"
-import type { Network } from "../platform/network.ts"
 
 /** A keytab or the library for Kerberos cannot be used. The message is one line. */
 export class KerberosError extends Data.TaggedError("KerberosError")<{ readonly message: string }> {}

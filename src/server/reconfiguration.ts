@@ -3,6 +3,7 @@
  * PrepRequestProcessor, case reconfig; QuorumPeer.processReconfig.)
  */
 import type { Zxid } from "../base/zxid.ts"
+import { type Files, nodeFiles } from "../platform/files.ts"
 import type { ReconfigRequest, Reconfigure } from "../store/prepare/draft.ts"
 import { isStep } from "../store/prepare/reconfiguring.ts"
 import { errorCode } from "../store/request/error-code.ts"
@@ -36,7 +37,6 @@ import {
   hasWildcard,
   withVersion,
 } from "./members.ts"
-import { type Files, nodeFiles } from "../platform/files.ts"
 
 export type ReconfigurationOptions = {
   readonly files?: Files

@@ -1,7 +1,7 @@
 /** The timers of the state machine. Its outputs contain their lengths. */
+import { nodeClock } from "../platform/clock.ts"
 import { type Host, type Timer as Name, timerEnd } from "../protocol/machine/executor.ts"
 import { type Input, timerNames } from "../protocol/machine/state.ts"
-import { nodeClock } from "../platform/clock.ts"
 
 type Timer = {
   /** Starts or restarts the timer. */

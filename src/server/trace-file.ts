@@ -2,11 +2,11 @@
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
+import type { Files } from "../platform/files.ts"
 import type { TraceEvent, TraceHeader, ZabEvent, ZabTraceHeader } from "../protocol/trace/event.ts"
 import { traceLine } from "../protocol/trace/writing.ts"
 import type { Log } from "./log/log.ts"
 import type { System } from "./system/system.ts"
-import type { Files } from "../platform/files.ts"
 
 /** The trace file cannot be written or continued. */
 export class TraceFileError extends Data.TaggedError("TraceFileError")<{

@@ -1,7 +1,7 @@
 /** Derives the size limits of the tree from the memory of the machine or container. */
+import { nodeMachine } from "../platform/machine.ts"
 import { largestTree, nodesInPlaceMax, type TreeLimits } from "../store/tree/limits.ts"
 import type { Log } from "./log/log.ts"
-import { nodeMachine } from "../platform/machine.ts"
 
 const mebibyte = 2 ** 20
 

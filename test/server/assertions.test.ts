@@ -6,8 +6,8 @@ import { expect, it, vi } from "vitest"
 import { freePorts } from "../../properties/processes/real/ports.ts"
 import { startServer } from "../../src/cli/zk-server/start.ts"
 import type * as Rules from "../../src/protocol/machine/rules.ts"
-import { newFolder } from "./disk/folder.ts"
 import { nodeLayer } from "../../src/server/server.ts"
+import { newFolder } from "./disk/folder.ts"
 
 vi.mock("../../src/protocol/machine/rules.ts", async (original) => ({
   rules: { ...(await original<typeof Rules>()).rules, finishedTaskCount: () => 1 },

@@ -15,13 +15,13 @@ import { foldersOf } from "../../src/server/disk/folders.ts"
 import { open, type Server } from "../../src/server/server.ts"
 import type { ServerError } from "../../src/server/server-error.ts"
 import type { State } from "../../src/protocol/machine/state.ts"
+import { nodeSystem } from "../../src/server/system/system.ts"
 import { openAcl } from "../../src/store/tree/acl.ts"
 import { encodeTxn } from "../../src/store/tree/txn-codec.ts"
 import type { RepairTask } from "../../src/protocol/machine/repair.ts"
 import type { DiskTask } from "../../src/protocol/zab/disk-task.ts"
 import { freePorts } from "../../properties/processes/real/ports.ts"
 import { journal } from "./election-port/journal.ts"
-import { nodeSystem } from "../../src/server/system/system.ts"
 
 const cleanUps: (() => Promise<void> | void)[] = []
 

@@ -12,8 +12,8 @@ import { openDatabase } from "../../src/server/disk/database.ts"
 import { foldersOf } from "../../src/server/disk/folders.ts"
 import { openStandalone, type StandaloneServer } from "../../src/server/standalone.ts"
 import { emptySnapshot } from "../../src/protocol/zab/learner.ts"
-import { folder } from "./running.ts"
 import { nodeSystem } from "../../src/server/system/system.ts"
+import { folder } from "./running.ts"
 
 const closers: (() => Promise<void>)[] = []
 afterEach(async () => {

@@ -4,6 +4,7 @@
  */
 import type * as Zxid from "../../../src/base/zxid.ts"
 import { openDatabase } from "../../../src/server/disk/database.ts"
+import type { System } from "../../../src/server/system/system.ts"
 import { retainedMin } from "../../../src/store/storage/purge.ts"
 import type { ReplayedTree } from "../../../src/store/storage/replica.ts"
 import { openAcl } from "../../../src/store/tree/acl.ts"
@@ -20,7 +21,6 @@ import { apacheRun } from "./apache.ts"
 import { databaseOptions, type Directory, pathOf, type Started, startOn } from "./directory.ts"
 import { type DirectoryHistory, type Release, type Run, usesDigests } from "./histories.ts"
 import { restored } from "./restoring.ts"
-import type { System } from "../../../src/server/system/system.ts"
 
 export type Task = {
   readonly system: System

@@ -1,18 +1,18 @@
 /** Audits a healthy simulated ensemble whose clients hear one lie. Runs in threads in which functions of Node.js are simulated. */
 import { Random } from "../../../src/base/random.ts"
+import { usualServerSizes } from "../../../src/server/system/sizes.ts"
 import { threadCpuMs } from "../../campaign/processor-time.ts"
 import { hostOf, openSimulated, routeIn, type SimulatedEnsemble } from "../../server/ensemble.ts"
 import { fileTree } from "../../server/system/file-tree.ts"
 import type { EnterWorld } from "../../server/system/install.ts"
 import { networkOf } from "../../server/system/network.ts"
+import { simulatedSystem } from "../../server/system/services.ts"
 import { worldOf } from "../../server/system/world.ts"
 import type { Sides } from "./conversation.ts"
 import { interrupted } from "./interrupted.ts"
 import { type LieName, lies } from "./lies.ts"
 import { openLyingProxies } from "./proxy.ts"
 import { playProxied } from "./round.ts"
-import { usualServerSizes } from "../../../src/server/system/sizes.ts"
-import { simulatedSystem } from "../../server/system/services.ts"
 
 export type LieRun = {
   /** Without a name, the proxies tell the truth. */

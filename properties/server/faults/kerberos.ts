@@ -8,13 +8,13 @@ import type { Random } from "../../../src/base/random.ts"
 import { type Client, connect } from "../../../src/client/index.ts"
 import * as code from "../../../src/platform/kerberos/kerberos.ts"
 import { kerberosCode } from "../../../src/platform/kerberos/load.ts"
+import { nodeNetwork } from "../../../src/platform/network.ts"
 import { logIn } from "../../../src/server/peer-security/login.ts"
 import { pick } from "../../campaign/ensembles.ts"
 import { quorumPort, type SimulatedEnsemble, type SimulatedMember, type Simulation } from "../ensemble.ts"
 import type { SimulatedFault } from "./faults.ts"
 import { frauds, realm, simulatedKerberos } from "../system/gss.ts"
 import { visitorHost } from "./visits.ts"
-import { nodeNetwork } from "../../../src/platform/network.ts"
 
 /** The time limit for a visit, in ms. */
 const visitMs = 3000

@@ -5,8 +5,8 @@
 import { getDefaultHighWaterMark, setDefaultHighWaterMark } from "node:stream"
 import type { Random } from "../../../src/base/random.ts"
 import { type ClientSizes, type Sizes, usualClientSizes, usualSizes } from "../../../src/base/sizes.ts"
-import { pick } from "../../campaign/ensembles.ts"
 import { type ServerSizes, usualServerSizes } from "../../../src/server/system/sizes.ts"
+import { pick } from "../../campaign/ensembles.ts"
 
 /** The key of Node's limit for the unsent bytes of a socket, above which a writer should wait. */
 const socketKey = "node/highWaterMark"

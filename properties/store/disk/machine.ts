@@ -3,9 +3,9 @@ import { serverSizesOf } from "../../server/system/constants.ts"
 import { fileTree } from "../../server/system/file-tree.ts"
 import type { EnterWorld } from "../../server/system/install.ts"
 import { networkOf } from "../../server/system/network.ts"
+import { simulatedSystem } from "../../server/system/services.ts"
 import { Aborted, type World, worldOf } from "../../server/system/world.ts"
 import { copyOf, type Image } from "./images.ts"
-import { simulatedSystem } from "../../server/system/services.ts"
 
 const host = "disk"
 

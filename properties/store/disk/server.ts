@@ -4,6 +4,7 @@ import * as Zxid from "../../../src/base/zxid.ts"
 import { type Database, FilesRefused, openDatabase } from "../../../src/server/disk/database.ts"
 import { diskOver, type Folders } from "../../../src/server/disk/file-steps.ts"
 import type { RepairTask } from "../../../src/protocol/machine/repair.ts"
+import type { System } from "../../../src/server/system/system.ts"
 import { readFiles, snapshotsIn } from "../../../src/store/storage/directory.ts"
 import type { FileStep } from "../../../src/store/storage/file-step.ts"
 import { type ReplayedTree, treeReplica } from "../../../src/store/storage/replica.ts"
@@ -31,7 +32,6 @@ import { directoriesOf } from "./images.ts"
 import type { Machine } from "./machine.ts"
 import { type Harm, type Operation, txnsUntilSnapshot } from "./script.ts"
 import { txnAfter } from "./transactions.ts"
-import type { System } from "../../../src/server/system/system.ts"
 
 /** The folders of the server, on the machine `disk`. */
 export const folders: Folders = { data: "/disk/data", log: "/disk/log" }

@@ -14,12 +14,12 @@ import { readNamed } from "../../platform/small-files.ts"
 import type { Environment } from "../../server/config/java-properties.ts"
 import { clientKeysIn } from "../../server/config/security-keys.ts"
 import type { TlsSettings } from "../../server/config/service-settings.ts"
+import { nodeLayer } from "../../server/server.ts"
 import { requestContinue } from "./continue.ts"
 import { type CommandContext, commandLine, startInBackground, stopInBackground } from "./control.ts"
 import { requestHandOver } from "./hand-over.ts"
 import { configFileOf } from "./script-paths.ts"
 import { startServer } from "./start.ts"
-import { nodeLayer } from "../../server/server.ts"
 
 const config = Argument.String("zoo.cfg").pipe(
   Argument.withDescription("Configuration file of the server (default: $ZOOCFG, or else zoo.cfg)"),
@@ -135,9 +135,6 @@ export const serverCommand = (context: CommandContext, finish: (exitCode: number
   )
 }
 
-// Prints the mode of a server, with the messages and exit codes of ZooKeeper's script. Also prints its last zxid, which shows if it has caught up.
-// (Apache: zkServer.sh status.)
-
 const failed = 1
 const statusTimeoutMs = 5000
 
@@ -159,7 +156,10 @@ const askServer = ({ address, tls }: ClientAddress, environment: Environment): P
     .then((options) => askWord("srvr", reachableAddress(address), statusTimeoutMs, options))
     .catch(() => "")
 
-/** Asks a server for its mode, and prints it. */
+/**
+ * Asks a server for its mode, and prints it with the messages and exit codes of ZooKeeper's script. Also prints its last zxid, which shows if it
+ * has caught up. (Apache: zkServer.sh status.)
+ */
 const queryStatus = async ({ address, tls }: ClientAddress, { out, err, environment }: CommandContext): Promise<number> => {
   const isSecure = tls !== null
   const name = address.host === "0.0.0.0" || address.host === "::" ? "localhost" : address.host

@@ -3,13 +3,13 @@
  * replaces the console.
  */
 import { isAbsolute, join } from "node:path"
+import type { Clock } from "../../platform/clock.ts"
 import type { Environment } from "../../server/config/java-properties.ts"
 import type { ServerSettings } from "../../server/config/zoo-cfg.ts"
 import type { Output } from "../../server/log/log.ts"
 import { type LogWriter, openLogFile } from "../../server/log/log-files.ts"
-import { logFolderOf, logNameOf } from "./script-paths.ts"
 import { nodeSystem, type System } from "../../server/system/system.ts"
-import type { Clock } from "../../platform/clock.ts"
+import { logFolderOf, logNameOf } from "./script-paths.ts"
 
 /**
  * Environment variable with the path of the file that replaces the console. The server itself opens this file, because the server also

@@ -2,9 +2,9 @@
 import { constants } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
-import type { Environment } from "../../server/config/java-properties.ts"
 import { nodeFiles } from "../../platform/files.ts"
 import { nodeMachine } from "../../platform/machine.ts"
+import type { Environment } from "../../server/config/java-properties.ts"
 
 /**
  * The path of a configuration. A name without a folder is looked up in the folder ZOOCFGDIR, if that is set, and then in the working

@@ -4,6 +4,7 @@ import { memoryUsage, resourceUsage, uptime, version } from "node:process"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import { InvariantViolation } from "../../base/assert.ts"
+import type { Machine } from "../../platform/machine.ts"
 import type { Environment } from "../../server/config/java-properties.ts"
 import { loadServerConfig } from "../../server/config/load.ts"
 import { type Log, logTo } from "../../server/log/log.ts"
@@ -14,7 +15,6 @@ import { openStandalone } from "../../server/standalone.ts"
 import type { StopPolicy } from "../process.ts"
 import { openLogOutputs } from "./log-output.ts"
 import { configFileOf } from "./script-paths.ts"
-import type { Machine } from "../../platform/machine.ts"
 
 /** `err` gets the reasons why a server cannot run. `console` gets the log, or else `out`. */
 export type Streams = { readonly out: (text: string) => void; readonly err: (text: string) => void; readonly console?: LogWriter }

@@ -4,6 +4,7 @@ import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import { type Address, formatAddress } from "../../store/wire/address.ts"
 import { secureArrivals } from "../client-port/secure-arrivals.ts"
+import type { System } from "../system/system.ts"
 import { openRenewals } from "../tls/renewal.ts"
 import { revocationCheckOf } from "../tls/revocation.ts"
 import { readTls, type TlsError } from "../tls/security.ts"
@@ -16,7 +17,6 @@ import { observeCollections } from "./vm-metrics.ts"
 import { type HttpAnswer, type HttpPortError, type HttpRequest, type HttpSecurity, notFound, openHttpPort } from "./http-port.ts"
 import { prometheusText } from "./prometheus.ts"
 import type { ServerStatus } from "./server-status.ts"
-import type { System } from "../system/system.ts"
 
 /** Limit for connections whose handshake is incomplete. Above it, the oldest one is closed. */
 const pendingMax = 64

@@ -13,8 +13,6 @@ import { configurationOf, connectionObject, ephemeralsBySession, lastSnapshot, w
 import { diskFailure, isServing, learnersOf, notServing, type ServerStatus } from "./server-status.ts"
 import { versionText } from "./version.ts"
 
-// The commands of the AdminServer about the ensemble: `leader`, `voting_view`, `observers` and `zabstate`.
-
 type View = { readonly [name: string]: Json }
 
 /**
@@ -119,8 +117,6 @@ const zabState = (status: ServerStatus): View => {
     zabstate: phaseOf(ensemble),
   }
 }
-
-// All commands by name, and their execution.
 
 type Fields = { readonly [name: string]: FieldValue }
 

@@ -1,8 +1,8 @@
 /** Information about the process and its machine. (Apache: Environment, OSMXBean.) */
 import { arch, homedir, release, type } from "node:os"
-import { versionText } from "./version.ts"
 import type { Files } from "../../platform/files.ts"
 import type { Machine } from "../../platform/machine.ts"
+import { versionText } from "./version.ts"
 
 const megabytes = (bytes: number): string => `${Math.floor(bytes / 2 ** 20)}MB`
 

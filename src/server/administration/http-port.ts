@@ -15,9 +15,9 @@ import { deadlinesOf } from "../client-port/limits.ts"
 import type { SecureArrivals } from "../client-port/secure-arrivals.ts"
 import { formatIp } from "../../platform/host-addresses.ts"
 import { jobOf, type TimeSlices, timeSlicesOf } from "../../platform/time-slices.ts"
-import { type PacedConnection, pacedConnection } from "./paced-connection.ts"
-import { nodeSystem, type System } from "../system/system.ts"
 import type { ServerSizes } from "../system/sizes.ts"
+import { nodeSystem, type System } from "../system/system.ts"
+import { type PacedConnection, pacedConnection } from "./paced-connection.ts"
 
 /** An HTTP response. */
 export type HttpAnswer = {

@@ -155,9 +155,6 @@ export const measurementsOf = (status: ServerStatus): Measurements => {
   }
 }
 
-// The metrics for the four-letter word `mntr` and the command `monitor` of the AdminServer. Each value of a summary has a name of its own,
-// such as `p99_readlatency`. (Apache: DefaultMetricsProvider, MonitorCommand.)
-
 type Entry = readonly [name: string, value: string | number | Decimal]
 
 const roles = { LEADING: "leading", FOLLOWING: "following", OBSERVING: "observing", LOOKING: "looking" } as const
@@ -191,7 +188,10 @@ const summaryEntries = ([name, summary]: readonly [SummaryName, Latency]): reado
   return [...entries, [`p50_${name}`, p50], [`p95_${name}`, p95], [`p99_${name}`, p99], [`p999_${name}`, p999]]
 }
 
-/** All metrics in ZooKeeper's order. */
+/**
+ * All metrics in ZooKeeper's order, for the four-letter word `mntr` and the command `monitor`. Each value of a summary has a name of its own,
+ * such as `p99_readlatency`. (Apache: DefaultMetricsProvider, MonitorCommand.)
+ */
 export const monitorEntries = (status: ServerStatus): readonly Entry[] => {
   const { ensemble, service } = status
   const mode = service.mode() ?? "none"

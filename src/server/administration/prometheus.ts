@@ -2,11 +2,11 @@
  * Formats metrics for Prometheus. As in ZooKeeper, names have no prefix, and counters do not end in `_total`. These rules do not apply to
  * the metrics of the process. (Apache: PrometheusMetricsProvider.)
  */
+import type { System } from "../system/system.ts"
 import { fileDescriptors } from "./environment.ts"
 import type { ServerStatus } from "./server-status.ts"
 import { measurementsOf } from "./measurements.ts"
 import { counters, distributions, gauges, isDistribution, quantiles, quotaGauges, summaries, trafficSummaries } from "../log/metrics.ts"
-import type { System } from "../system/system.ts"
 import { vmMetrics } from "./vm-metrics.ts"
 
 type Kind = "gauge" | "counter" | "summary"

@@ -1,5 +1,6 @@
 /**
  * Reports that exist both as a four-letter word and as a command of the AdminServer: data folders, configuration, connections and sessions.
+ * (Apache: ZooKeeperServerConf, ServerCnxn.dumpConnectionInfo, getConnectionInfo, DumpCommand, ExpiryQueue.dump.)
  */
 import { printable } from "../../base/printable.ts"
 import { format } from "../../base/zxid.ts"
@@ -23,8 +24,6 @@ export const lastSnapshot = ({ disk }: ServerStatus): { readonly zxid: string; r
   if (newest === undefined) return { zxid: "0", timestamp: 0 }
   return { zxid: format(newest.zxid).slice(2), timestamp: Math.floor(newest.writtenAtMs / 1000) }
 }
-
-// The content of the command `conf`: the configuration that the server uses. (Apache: ZooKeeperServerConf.)
 
 /** The fields of `conf` that every server has. A port that is not open is -1. */
 export const configurationOf = (status: Pick<ServerStatus, "config">) => {
@@ -103,8 +102,6 @@ export const withoutSecrets = (text: string): string => {
   return withoutSecretComments(lines).join("")
 }
 
-// Formats the connections of clients as text and as JSON. (Apache: ServerCnxn.dumpConnectionInfo, getConnectionInfo.)
-
 /**
  * ZooKeeper reports the operations for which Java monitors a connection. This server always reports 1, which means reading.
  * (SelectionKey.OP_READ.)
@@ -172,8 +169,6 @@ export const connectionObject = (connection: ConnectionStats, isBrief: boolean):
     max_latency: latency.max,
   }
 }
-
-// The `dump` command: sessions with their expiry times, and ephemeral nodes. (Apache: DumpCommand, ExpiryQueue.dump.)
 
 /** Sessions or connections that expire at the same time. The time is on the monotonic clock. */
 type Bucket<A> = { readonly expiresAtMs: number; readonly members: readonly A[] }

@@ -8,8 +8,8 @@ import type { ServerConfig, StandaloneConfig } from "../config/load.ts"
 import { type FileWaits, hangsAfterMs, stallText } from "../disk/file-waits.ts"
 import type { FolderMeter } from "../disk/folder-sizes.ts"
 import type { Connections } from "../quorum-port/connections.ts"
-import type { ServerStats } from "./server-stats.ts"
 import type { System } from "../system/system.ts"
+import type { ServerStats } from "./server-stats.ts"
 
 /** The state that only a member of an ensemble has. */
 type EnsembleStatus = {

@@ -4,12 +4,12 @@
  * SASLAuthenticationProvider, EnsembleAuthenticationProvider, IPAuthenticationProvider; ZooKeeperServer.processSasl.)
  */
 import { createHash, type X509Certificate } from "node:crypto"
+import type { Randomness } from "../../platform/randomness.ts"
 import type { Identity } from "../../store/prepare/access.ts"
 import type { Authentication, SaslAnswer, SaslExchange } from "../../store/service/dependencies.ts"
 import type { AuthenticationSettings } from "../config/service-settings.ts"
 import type { AcceptorExchange } from "../../platform/kerberos/exchange.ts"
 import { challengeOf, isKerberos, kerberosRefusal, newNonce, passwordRefusal, verifyResponse } from "../../platform/digest-md5.ts"
-import type { Randomness } from "../../platform/randomness.ts"
 import { subjectOf } from "../tls/certificate-names.ts"
 
 const superUser: Identity = { scheme: "super", id: "" }

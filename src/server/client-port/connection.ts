@@ -8,11 +8,11 @@ import { opCode } from "../../store/request/request.ts"
 import type { ClientTransport } from "../../store/service/dependencies.ts"
 import { isTlsHandshake } from "../../store/wire/decoding.ts"
 import { jobOf, type TimeSlices } from "../../platform/time-slices.ts"
+import type { System } from "../system/system.ts"
 import type { Reason } from "./connections.ts"
 import { framesOf } from "./frames.ts"
 import { updateUsage, type MemoryBudget } from "./limits.ts"
 import { type Outgoing, writeBuffer } from "./write-buffer.ts"
-import type { System } from "../system/system.ts"
 
 /** The functions with which the service handles one client connection. */
 export type Client = {

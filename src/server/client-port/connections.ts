@@ -4,10 +4,10 @@ import type { Identity } from "../../store/prepare/access.ts"
 import type { ClientPortSettings } from "../config/service-settings.ts"
 import { type Remote, remoteOf } from "../../platform/host-addresses.ts"
 import type { TimeSlices } from "../../platform/time-slices.ts"
+import type { System } from "../system/system.ts"
 import { type Connection, connectionOver, type Serving } from "./connection.ts"
 import { admissionOf, deadlinesOf, memoryBudget } from "./limits.ts"
 import { sharedOutgoing } from "./write-buffer.ts"
-import type { System } from "../system/system.ts"
 
 /** The reasons for which the port closes a connection. The service has reasons and counters of its own. */
 export type Reason =

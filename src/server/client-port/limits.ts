@@ -1,7 +1,7 @@
 /** Limits that all connections of a port share: their number, their memory, and the time that each may take. */
+import type { Clock } from "../../platform/clock.ts"
 import type { ClientPortSettings } from "../config/service-settings.ts"
 import type { Reason } from "./connections.ts"
-import type { Clock } from "../../platform/clock.ts"
 
 /** Limits the number of client connections, in total and from one address. (Apache: maxCnxns, maxClientCnxns.) */
 type Admission = {

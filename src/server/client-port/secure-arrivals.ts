@@ -4,12 +4,12 @@
 import type { X509Certificate } from "node:crypto"
 import type { Socket } from "node:net"
 import type { SecureContext, Server, TlsOptions, TLSSocket } from "node:tls"
+import { nodeSystem, type System } from "../system/system.ts"
 import { type Counters, newCounters, type Reason } from "./connections.ts"
 import { deadlinesOf } from "./limits.ts"
 import type { CheckClientNames } from "../tls/client-names.ts"
 import type { Renewals } from "../tls/renewal.ts"
 import type { RevocationCheck } from "../tls/revocation.ts"
-import { nodeSystem, type System } from "../system/system.ts"
 
 /** The reason in a few words. The message of an OpenSSL error also contains a thread, a source file and a line break. */
 export const handshakeFailure = (error: Error): string =>

@@ -1,12 +1,12 @@
 /** Reads the paths of the data folders from a configuration, and identifies the server that they belong to. */
 import { join } from "node:path"
+import { nodeFiles } from "../../platform/files.ts"
 import { readBytes, textOf } from "../../platform/small-files.ts"
 import type { Membership } from "./membership.ts"
 import { parseProperties } from "./properties.ts"
 import type { ServerLine } from "./server-line.ts"
 import { type Problem, serverId } from "./settings-reader.ts"
 import type { ZooCfg } from "./zoo-cfg.ts"
-import { nodeFiles } from "../../platform/files.ts"
 
 /** The paths in `dataDir` and `dataLogDir`, which may be the same. */
 export type DataFolders = { readonly dataDir: string; readonly dataLogDir: string }

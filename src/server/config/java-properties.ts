@@ -4,9 +4,9 @@
  */
 import { dirname, join, resolve } from "node:path"
 import { shown } from "../../base/printable.ts"
+import { nodeFiles } from "../../platform/files.ts"
 import { keyOfProperty, knownKeys, suggestedKey } from "./keys.ts"
 import type { Setting } from "./settings-reader.ts"
-import { nodeFiles } from "../../platform/files.ts"
 
 /** The variables with Java flags for servers. If both set a property, the value in JVMFLAGS takes effect. */
 const serverVariables: readonly string[] = ["SERVER_JVMFLAGS", "JVMFLAGS"]

@@ -357,8 +357,6 @@ export const keyOfProperty = (property: string): string | null => {
   return onlyInFile.has(key) ? null : key
 }
 
-// Suggests the nearest known key for a typo.
-
 /** There are no suggestions for longer keys, because all keys of ZooKeeper are shorter. */
 const lengthMax = 100
 

@@ -2,8 +2,10 @@
 import { join } from "node:path"
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
+import type { Files } from "../../platform/files.ts"
 import type { Folders } from "../disk/file-steps.ts"
 import { foldersOf } from "../disk/folders.ts"
+import { nodeSystem, type System } from "../system/system.ts"
 import { type FoundFile, initialize, readMyId, roleWarning, withMisnamedFolders } from "./data-folders.ts"
 import { readBytes, textOf, textReaderOf } from "../../platform/small-files.ts"
 import { type Environment, javaWarnings, propertiesOf } from "./java-properties.ts"
@@ -11,8 +13,6 @@ import type { Address, ServerLine } from "./server-line.ts"
 import type { ServiceSettings } from "./service-settings.ts"
 import { type Problem, problemLine } from "./settings-reader.ts"
 import { parseZooCfg, type ServerSettings, type ZooCfg } from "./zoo-cfg.ts"
-import { nodeSystem, type System } from "../system/system.ts"
-import type { Files } from "../../platform/files.ts"
 
 /** The configuration of an ensemble member. */
 export type ServerConfig = {

@@ -7,9 +7,6 @@ import { type Entry, parseProperties } from "./properties.ts"
 import { readServerLine, type ServerLine } from "./server-line.ts"
 import { integer, maxInt, type Parsed, type Problem, serverId, warningLine } from "./settings-reader.ts"
 
-// Reads the ensemble's members and quorums from the keys `server.N`, `group.N` and `weight.N`. (Apache: QuorumMaj,
-// QuorumHierarchical.parse, QuorumPeerConfig.parseDynamicConfig.)
-
 /** The members of an ensemble. */
 export type Membership = {
   /** Sorted by id. */
@@ -42,7 +39,10 @@ type ReadMembers = {
   readonly warnings: readonly string[]
 }
 
-/** Reads the members from these entries. Each key must satisfy `isMembershipKey`. */
+/**
+ * Reads the members and quorums from the keys `server.N`, `group.N` and `weight.N`. Each key must satisfy `isMembershipKey`. (Apache: QuorumMaj,
+ * QuorumHierarchical.parse, QuorumPeerConfig.parseDynamicConfig.)
+ */
 export const readMembership = ({ file, version, entries }: MembershipEntries): ReadMembers => {
   const problems: Problem[] = []
   const warnings: string[] = []
@@ -162,9 +162,6 @@ const readIds = (text: string): Parsed<readonly number[]> => {
   return { _tag: "Value", value: ids }
 }
 
-// Formats the ensemble's configuration as text. Notifications and NEWLEADER contain this text, and so does the node `/zookeeper/config`.
-// (Apache: QuorumMaj.toString, QuorumHierarchical.toString, QuorumServer.toString.)
-
 /** Parses the eight groups of an IPv6 address. */
 const groupsOf = (address: string): readonly number[] => {
   const plain = address.replace(/([0-9]+)\.([0-9]+)\.([0-9]+)\.([0-9]+)$/, (_all, ...bytes) => {
@@ -197,7 +194,8 @@ const serverText = ({ id, host, quorumPort, electionPort, role, client }: Server
 
 /**
  * Formats the members. A server's client address is included only if it is in the `server.N` line, not if it comes from clientPort. If
- * there are groups, the weights of all participants are included, even if they are 1.
+ * there are groups, the weights of all participants are included, even if they are 1. Notifications and NEWLEADER contain this text, and so
+ * does the node `/zookeeper/config`. (Apache: QuorumMaj.toString, QuorumHierarchical.toString, QuorumServer.toString.)
  */
 export const configurationText = ({ servers, ensemble, hierarchical, version }: Membership): string => {
   const lines = servers.map(serverText)
@@ -220,16 +218,16 @@ export const lengthProblem = (membership: Membership): string | undefined => {
   return `the list of members has ${length} bytes, but a notification can carry only ${configurationBytesMax}`
 }
 
-// Reads the dynamic configuration file, whose path is the value of `dynamicConfigFile`. The file contains only the ensemble's members. Each
-// reconfiguration writes a new file. (Apache: QuorumPeerConfig.parse, getVersionFromFilename.)
-
 /** The version of the configuration: the hexadecimal number at the end of the file's name, or 0 if there is none. */
 const versionOf = (path: string): bigint => {
   const [, digits] = /\.([0-9a-fA-F]{1,16})$/.exec(path) ?? []
   return digits === undefined ? 0n : BigInt(`0x${digits}`)
 }
 
-/** Returns the membership entries of the file. Adds a problem for every other entry. */
+/**
+ * Returns the membership entries of the dynamic configuration file (`dynamicConfigFile`), which each reconfiguration writes anew. Adds a
+ * problem for every other entry. (Apache: QuorumPeerConfig.parse, getVersionFromFilename.)
+ */
 export const membersIn = (file: string, readFile: ReadFile, problems: Problem[]): MembershipEntries => {
   const version = versionOf(file)
   const text = readFile(file)

@@ -1,4 +1,7 @@
-/** Reads the keys for TLS and authentication, for clients and between servers. */
+/**
+ * Reads the keys for TLS and authentication, for clients and between servers. (Apache: X509Util, ProviderRegistry, AuthenticationHelper,
+ * QuorumPeerConfig, QuorumX509Util, QuorumAuth.)
+ */
 import { getHashes } from "node:crypto"
 import { shown } from "../../base/printable.ts"
 import type { AcceptorExchange } from "../../platform/kerberos/exchange.ts"
@@ -23,8 +26,6 @@ import {
   words,
   wrong,
 } from "./settings-reader.ts"
-
-// The keys for clients. (Apache: X509Util, ProviderRegistry, AuthenticationHelper.)
 
 /** The formats of key stores, with their names and file extensions in Java. */
 const formats: readonly { readonly format: KeyFile["format"]; readonly names: readonly string[]; readonly ending: string }[] = [
@@ -271,8 +272,6 @@ export const readAuthentication = (
     keyEnabled,
   }
 }
-
-// Reads the keys for TLS and SASL between servers. (Apache: QuorumPeerConfig, QuorumX509Util, QuorumAuth.)
 
 /** Settings of TLS between servers. */
 export type PeerTlsSettings = {

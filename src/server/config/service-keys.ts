@@ -36,14 +36,12 @@ import {
   wrong,
 } from "./settings-reader.ts"
 
-// Reads the keys that limit the rate of new connections. (Apache: BlueThrottle.)
-
 const share = (text: string): Parsed<number> =>
   /^\d*\.?\d+$/.test(text) && Number(text) <= 1
     ? value(Number(text))
     : wrong(`${shown(text)} is not a share`, "write a number from 0 to 1, such as 0.02")
 
-/** Reads the settings. */
+/** Reads the keys that limit the rate of new connections. (Apache: BlueThrottle.) */
 const readThrottle = ({ get }: SettingsReader, defaults: ThrottleSettings): ThrottleSettings => {
   const number = (key: ReadKey, what: string, from: number, fallback: number): number =>
     get(key, (text) => clamped(text, { what, from, to: maxInt }), fallback)
@@ -66,8 +64,6 @@ const readThrottle = ({ get }: SettingsReader, defaults: ThrottleSettings): Thro
     weights: isWeighted ? { global, local, renewed } : defaults.weights,
   }
 }
-
-// The other keys, grouped by the part of the server that they configure.
 
 const int = (range: Range) => (given: string) => integer(given, range)
 const property = (range: Range) => (given: string) => clamped(given, range)

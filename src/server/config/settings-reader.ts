@@ -4,8 +4,6 @@ import { shown } from "../../base/printable.ts"
 import type { ReadFile } from "../../platform/small-files.ts"
 import { isProperty, type ReadKey } from "./keys.ts"
 
-// Problems in a configuration, and their format in messages.
-
 export type Problem = {
   readonly file: string
   /** Line number, starting at 1; null if the problem concerns the whole file or something that is missing. */
@@ -27,8 +25,6 @@ const shownKey = (key: string | null): string => {
 /** Formats a problem as one line: `FILE:LINE: key: mistake; remedy`. Omits the line number and the key if they are null. */
 export const problemLine = ({ file, line, key, wrong, right }: Problem): string =>
   `${file}${line === null ? "" : `:${line}`}: ${shownKey(key)}${wrong}; ${right}`
-
-// Parses configuration values such as numbers, booleans and hosts.
 
 /** A parsed value with an optional warning, or a problem (`wrong`) with its remedy (`right`). */
 export type Parsed<A> =
@@ -187,8 +183,6 @@ export const words = (text: string): Parsed<readonly string[]> =>
       .map((word) => word.trim())
       .filter((word) => word !== ""),
   )
-
-// The reader, which collects the problems of all keys.
 
 /** A setting, with the file or environment variable that contains it. */
 export type Setting = {

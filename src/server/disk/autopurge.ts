@@ -1,8 +1,8 @@
 /** Regularly removes old snapshots and logs while the server runs. (Apache: DatadirCleanupManager.) */
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
-import type { Database } from "./database.ts"
 import { nodeClock } from "../../platform/clock.ts"
+import type { Database } from "./database.ts"
 
 /** The longest delay of a Node.js timer, in ms. */
 const timerMax = 2 ** 31 - 1

@@ -7,9 +7,9 @@ import { join } from "node:path"
 import { createGunzip } from "node:zlib"
 import { type FileReading, type FileRequest, Incomplete, notGzip, unreadable, Unreadable } from "../../store/storage/directory.ts"
 import { plain } from "../../store/wire/quorum-packet-reading.ts"
+import { nodeSystem, type System } from "../system/system.ts"
 import type { Folders } from "./file-steps.ts"
 import { fileWaits, type FileWaits } from "./file-waits.ts"
-import { nodeSystem, type System } from "../system/system.ts"
 
 /** Reads a file from its beginning to its end. An empty part marks the end. */
 type Source = { readonly next: () => Promise<Uint8Array>; readonly close: () => Promise<void> }

@@ -5,12 +5,12 @@
 import type { FileHandle } from "node:fs/promises"
 import { constants } from "node:os"
 import { join, sep } from "node:path"
+import type { Files } from "../../platform/files.ts"
 import type { FileName, FileStep, Folder } from "../../store/storage/file-step.ts"
 import { sectorBytes } from "../../store/storage/torn-tail.ts"
+import { nodeSystem, type System } from "../system/system.ts"
 import { fileWaits, type FileWaits } from "./file-waits.ts"
 import { syncFolder } from "./folders.ts"
-import { nodeSystem, type System } from "../system/system.ts"
-import type { Files } from "../../platform/files.ts"
 
 /** The paths of the folder for snapshots (`data`) and of the folder for logs (`log`). */
 export type Folders = Readonly<Record<Folder, string>>

@@ -4,10 +4,10 @@
  */
 import type { FSWatcher } from "node:fs"
 import { join } from "node:path"
-import { makeFolder } from "./folders.ts"
-import { lockFile } from "./file-locks.ts"
-import { nodeSystem, type System } from "../system/system.ts"
 import type { Files } from "../../platform/files.ts"
+import { nodeSystem, type System } from "../system/system.ts"
+import { lockFile } from "./file-locks.ts"
+import { makeFolder } from "./folders.ts"
 
 const lockName = "zoocheck.lock"
 const ownerName = "zoocheck.pid"

@@ -1,10 +1,10 @@
 /** Measures the data folders of a running server for reports such as `dirs`. */
 import { join } from "node:path"
 import type { Zxid } from "../../base/zxid.ts"
+import { nodeFiles } from "../../platform/files.ts"
 import { snapshotsIn } from "../../store/storage/directory.ts"
 import type { Folders } from "./file-steps.ts"
 import type { FileWaits } from "./file-waits.ts"
-import { nodeFiles } from "../../platform/files.ts"
 
 export type FolderSizes = {
   /** The total sizes of the files in the two folders, in bytes, including preallocated space. */

@@ -1,10 +1,10 @@
 /** Creates and syncs folders, and finds and lists the data folders of a server. */
 import type { Dirent } from "node:fs"
 import { dirname, join } from "node:path"
+import { type Files, nodeFiles } from "../../platform/files.ts"
 import type { FileNames } from "../../store/storage/directory.ts"
 import type { Folders } from "./file-steps.ts"
 import { fileWaits, type FileWaits } from "./file-waits.ts"
-import { type Files, nodeFiles } from "../../platform/files.ts"
 
 const isFolder = (path: string, files: Files): boolean => {
   try {

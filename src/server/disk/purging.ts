@@ -1,15 +1,15 @@
 /** Removes old snapshots and logs, also while the server runs. (Apache: PurgeTxnLog.) */
 import type { FileHandle } from "node:fs/promises"
 import { join } from "node:path"
+import type { Files } from "../../platform/files.ts"
 import { snapshotsIn } from "../../store/storage/directory.ts"
 import type { FileStep } from "../../store/storage/file-step.ts"
 import { neededLogs, purge } from "../../store/storage/purge.ts"
+import { nodeSystem } from "../system/system.ts"
 import { diskOver, type Folders } from "./file-steps.ts"
 import { readInParts } from "./file-reading.ts"
 import { fileWaits, type FileWaits } from "./file-waits.ts"
 import { readFolders } from "./folders.ts"
-import type { Files } from "../../platform/files.ts"
-import { nodeSystem } from "../system/system.ts"
 
 /** A snapshot begins with the text "ZKSN". It ends with the text "/", preceded by the length of this text in 4 bytes. */
 const beginning = Buffer.from("ZKSN")

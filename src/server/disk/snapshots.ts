@@ -12,9 +12,9 @@ import { digestOf, lastZxid } from "../../store/tree/apply.ts"
 import { beginSnapshot as beginTree, type Snapshot } from "../../store/tree/snapshot.ts"
 import type { Tree } from "../../store/tree/tree.ts"
 import { digestVersion } from "../../store/tree/txn.ts"
+import type { System } from "../system/system.ts"
 import { diskOver, errorCodeOf, type Folders } from "./file-steps.ts"
 import type { FileWaits } from "./file-waits.ts"
-import type { System } from "../system/system.ts"
 
 /** The distance to the next snapshot, which starts after this number of transactions or after this number of logged bytes. */
 export type SnapshotInterval = { readonly txns: number; readonly bytes: number }

@@ -11,11 +11,11 @@ import { type Address, formatAddress, isWildcard } from "../../store/wire/addres
 import { bindFailure } from "../../platform/bind-failure.ts"
 import type { PeerSecurity } from "../peer-security/peer-security.ts"
 import { type TimeSlices, timeSlicesOf } from "../../platform/time-slices.ts"
+import { nodeSystem, type System } from "../system/system.ts"
 import { callers } from "./callers.ts"
 import { type Connection, connectionOver } from "./connection.ts"
 import { type Counters, type ElectionPortEvent, newCounters, type Rejection } from "./events.ts"
 import { peersOf } from "./peers.ts"
-import { nodeSystem, type System } from "../system/system.ts"
 
 export type Settings = {
   readonly system: System

@@ -1,4 +1,4 @@
-/** The events and counters of an election port, for logs, metrics, traces and tests. */
+/** The events and counters of an election port, for logs, metrics, traces and tests. The counters only grow. */
 import type { ServerId } from "../../base/ensemble.ts"
 import type { Notification } from "../../protocol/election/notification.ts"
 import { type Refusal, refusals } from "../../store/wire/decoding.ts"
@@ -25,8 +25,6 @@ export type ElectionPortEvent =
       readonly remote: string
       readonly peer: ServerId | undefined
     }
-
-// Counters of an election port, for logs, metrics and tests. They only grow.
 
 /** The reasons for which the port closes a connection, in addition to invalid data. */
 const transportRejections = [

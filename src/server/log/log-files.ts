@@ -4,9 +4,9 @@
  */
 import type { FileHandle } from "node:fs/promises"
 import { dirname } from "node:path"
-import { nodeSystem, type System } from "../system/system.ts"
-import type { ServerSizes } from "../system/sizes.ts"
 import type { Files } from "../../platform/files.ts"
+import type { ServerSizes } from "../system/sizes.ts"
+import { nodeSystem, type System } from "../system/system.ts"
 
 export type LogWriter = {
   /** Adds text that ends with a line end. Never waits, and never throws. */

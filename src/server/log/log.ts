@@ -77,7 +77,10 @@ const alwaysLogged: ReadonlySet<string> = new Set(["certificate_name"])
 /** Above this number of different details, only the reasons count. */
 const detailsMax = 20
 
-/** Logs the first, tenth, hundredth … closed connection for each reason and detail, so that a flood of connections does not flood the log. `detail` and `remote` may be empty. */
+/**
+ * Logs the first, tenth, hundredth … closed connection for each reason and detail, so that a flood of connections does not flood the log.
+ * `detail` and `remote` may be empty.
+ */
 export const logRejections = (log: Log, port: string): ((reason: string, detail: string, remote: string) => void) => {
   const counts = new Map<string, number>()
   return (reason, detail, remote) => {

@@ -1,9 +1,9 @@
-/** The names of all metrics, and the registry of those that the disk and the protocol measure. */
+/**
+ * The names and descriptions of all metrics, and the registry of those that the disk and the protocol measure. Names, meanings and order are
+ * those of ZooKeeper's mntr. (Apache: ServerMetrics, ZooKeeperServer.registerMetrics, LeaderZooKeeperServer.registerMetrics.)
+ */
 import { countLatency, type Latency, noLatency } from "../../store/service/statistics.ts"
 import { usualServerSizes } from "../system/sizes.ts"
-
-// The names and descriptions of all metrics, in the order of ZooKeeper's mntr. The metrics have the same names and meanings as in
-// ZooKeeper. (Apache: ServerMetrics, ZooKeeperServer.registerMetrics, LeaderZooKeeperServer.registerMetrics.)
 
 /** Metrics whose values are computed each time the metrics are read. */
 export const gauges = {
@@ -110,8 +110,6 @@ export type GaugeName = keyof typeof gauges
 export type QuotaGaugeName = keyof typeof quotaGauges
 export type CounterName = keyof typeof counters
 export type SummaryName = keyof typeof summaries | keyof typeof distributions
-
-// The registry for metrics of the disk and of the protocol between servers. A metric is registered when it is first used.
 
 type Counter = { value: number }
 

@@ -3,6 +3,7 @@
  * QuorumAuth, QuorumAuthPacket, SaslQuorumAuthServer, SaslQuorumAuthLearner.)
  */
 import type { Socket } from "node:net"
+import type { Clock } from "../../platform/clock.ts"
 import {
   challengeOf,
   isKerberos,
@@ -13,11 +14,10 @@ import {
   respondTo,
   verifyResponse,
 } from "../../platform/digest-md5.ts"
+import { nodeRandomness, type Randomness } from "../../platform/randomness.ts"
 import type { ClientLogin } from "../config/login-config.ts"
 import type { AcceptorExchange, InitiatorExchange, InitiatorStep } from "../../platform/kerberos/exchange.ts"
 import type { AcceptedLogins } from "../config/security-keys.ts"
-import type { Clock } from "../../platform/clock.ts"
-import { nodeRandomness, type Randomness } from "../../platform/randomness.ts"
 import { nodeSystem } from "../system/system.ts"
 
 /** The beginning of each packet. No other message between servers begins with it. */

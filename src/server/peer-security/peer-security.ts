@@ -6,7 +6,9 @@ import { isIP, type Socket } from "node:net"
 import type { ConnectionOptions, TlsOptions, TLSSocket } from "node:tls"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
+import type { Network } from "../../platform/network.ts"
 import { handshakeFailure, type SecureArrivals, secureArrivals } from "../client-port/secure-arrivals.ts"
+import { nodeSystem, type System } from "../system/system.ts"
 import { type CheckClientNames, clientNamesCheck, nameServiceFor } from "../tls/client-names.ts"
 import { openRenewals, type Renewals } from "../tls/renewal.ts"
 import { type RevocationCheck, revocationCheckOf } from "../tls/revocation.ts"
@@ -15,8 +17,6 @@ import type { AcceptedLogins, PeerTlsSettings } from "../config/security-keys.ts
 import { formatIp, withoutFinalDot } from "../../platform/host-addresses.ts"
 import type { Log } from "../log/log.ts"
 import { acceptLogin, type LoggedIn, logIn, type OwnLogin } from "./login.ts"
-import { nodeSystem, type System } from "../system/system.ts"
-import type { Network } from "../../platform/network.ts"
 
 type TlsOfPeers = {
   /** Keys and trusted certificates, for accepted connections. */

@@ -10,9 +10,9 @@ import { encodePacket, type WirePacket } from "../../store/wire/quorum-packet-co
 import { plain } from "../../store/wire/quorum-packet-reading.ts"
 import { assert } from "../../base/assert.ts"
 import { diskBytesPerMs } from "../disk/file-waits.ts"
+import type { System } from "../system/system.ts"
 import type { ChannelCounters, Ending, EndingReason, Traffic } from "./connection.ts"
 import { sendQueue, type SnapshotPieces } from "./send-queue.ts"
-import type { System } from "../system/system.ts"
 
 export type ChannelOptions = {
   readonly system: System

@@ -52,8 +52,7 @@ export const endingReasons: readonly EndingReason[] = [...packetViolations, ...o
 /** The end of a connection. `detail` is a clause for the log. */
 export type Ending = { readonly reason: EndingReason; readonly detail: string }
 
-// Traffic counters of a quorum port, for logs, metrics and tests. They only grow.
-
+/** Traffic counters of a quorum port, for logs, metrics and tests. They only grow. */
 export type ChannelCounters = {
   /** Incoming connections. */
   accepted: number
@@ -93,8 +92,6 @@ export const newChannelCounters = (): ChannelCounters => ({
   bytesSent: 0,
   ended: Object.fromEntries(endingReasons.map((reason) => [reason, 0])) as Record<EndingReason, number>,
 })
-
-// The connection and its events.
 
 /** A connection between leader and learner. Calls after its end have no effect. */
 export type Connection = {

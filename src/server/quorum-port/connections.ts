@@ -48,7 +48,10 @@ type ListenerOptions = {
   readonly accepted: (socket: Socket) => void
 }
 
-/** Listens until the returned server is closed. Also returns the number of the port. If the effect is interrupted, the port is closed. (Apache: Leader.createServerSocket.) */
+/**
+ * Listens until the returned server is closed. Also returns the number of the port. If the effect is interrupted, the port is closed.
+ * (Apache: Leader.createServerSocket.)
+ */
 const listen = ({
   self,
   own,

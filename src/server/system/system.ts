@@ -4,7 +4,7 @@ import { type Files, nodeFiles } from "../../platform/files.ts"
 import { type Machine, nodeMachine } from "../../platform/machine.ts"
 import { type Network, nodeNetwork } from "../../platform/network.ts"
 import { nodeRandomness, type Randomness } from "../../platform/randomness.ts"
-import { usualServerSizes, type ServerSizes } from "./sizes.ts"
+import { type ServerSizes, usualServerSizes } from "./sizes.ts"
 
 export type System = {
   readonly files: Files

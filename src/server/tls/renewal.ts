@@ -4,13 +4,13 @@
  */
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
+import type { Files } from "../../platform/files.ts"
 import type { TlsPrefix } from "../config/keys.ts"
 import type { TlsSettings } from "../config/service-settings.ts"
 import type { Log } from "../log/log.ts"
+import { nodeSystem } from "../system/system.ts"
 import { loadPkcs12 } from "./key-store.ts"
 import { readTls, type ServerTls } from "./security.ts"
-import type { Files } from "../../platform/files.ts"
-import { nodeSystem } from "../system/system.ts"
 
 /** Calls the listener with the new options each time the files have changed. */
 export type Renewals = (listener: (tls: ServerTls) => void) => void

@@ -5,13 +5,13 @@
  */
 import { X509Certificate } from "node:crypto"
 import { isIP } from "node:net"
+import type { Clock } from "../../platform/clock.ts"
+import type { Network } from "../../platform/network.ts"
 import type { TlsSettings } from "../config/service-settings.ts"
+import { nodeSystem } from "../system/system.ts"
 import type { Renewals } from "./renewal.ts"
 import type { Point, RevocationList, Subject, Validity } from "./revocation-data.ts"
 import type { ServerTls } from "./security.ts"
-import type { Clock } from "../../platform/clock.ts"
-import type { Network } from "../../platform/network.ts"
-import { nodeSystem } from "../system/system.ts"
 
 /** The decoder is large, and few servers need it. The simulation cannot wait for a real import, and replaces `load`. */
 export const decoder = { load: () => import("./revocation-data.ts") }

@@ -7,11 +7,12 @@ import { readBytesLater } from "../../platform/small-files.ts"
 import type { TlsPrefix } from "../config/keys.ts"
 import type { KeyFile, TlsSettings } from "../config/service-settings.ts"
 import { type Parsed, wrong } from "../config/settings-reader.ts"
-import { isJavaKeyStore, type KeyStore, locked, readJavaKeyStore, readPem, readPkcs12 } from "./key-store.ts"
 import { nodeSystem, type System } from "../system/system.ts"
+import { isJavaKeyStore, type KeyStore, locked, readJavaKeyStore, readPem, readPkcs12 } from "./key-store.ts"
 
 /**
- * Returns OpenSSL's name of a cipher suite. `name` may be the standard name, which Java uses, or OpenSSL's. Undefined if OpenSSL does not support the suite.
+ * Returns OpenSSL's name of a cipher suite. `name` may be the standard name, which Java uses, or OpenSSL's. Undefined if OpenSSL does not
+ * support the suite.
  */
 export const cipherSuite = (name: string): string | undefined => {
   const translated = name

@@ -18,6 +18,7 @@ import { fileWaits } from "../../../src/server/disk/file-waits.ts"
 import type { Connection } from "../../../src/server/quorum-port/connection.ts"
 import { server as protocolServer } from "../../../src/protocol/machine/server.ts"
 import type { State } from "../../../src/protocol/machine/state.ts"
+import { nodeSystem } from "../../../src/server/system/system.ts"
 import { type ConnectionStats, type Mode, noCounters, noLatency, type ServiceStatus } from "../../../src/store/service/statistics.ts"
 import { openAcl } from "../../../src/store/tree/acl.ts"
 import { roleSettings } from "../../protocol/machine/role-settings.ts"
@@ -25,7 +26,6 @@ import { applyBytes } from "../../../src/store/tree/apply.ts"
 import { emptyTree, type Tree } from "../../../src/store/tree/tree.ts"
 import type { Txn } from "../../../src/store/tree/txn.ts"
 import { encodeTxn } from "../../../src/store/tree/txn-codec.ts"
-import { nodeSystem } from "../../../src/server/system/system.ts"
 
 const { start } = protocolServer
 

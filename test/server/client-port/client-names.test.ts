@@ -8,11 +8,11 @@ import { fileURLToPath } from "node:url"
 import * as Effect from "effect/Effect"
 import forge from "node-forge"
 import { afterAll, expect, it } from "vitest"
+import type { NameService } from "../../../src/platform/network.ts"
 import { clientNamesCheck, nameServiceFor } from "../../../src/server/tls/client-names.ts"
 import { readTls } from "../../../src/server/tls/security.ts"
 import { defaultServiceSettings } from "../../../src/server/config/service-settings.ts"
 import { callerOver, framed, openPort } from "./harness.ts"
-import type { NameService } from "../../../src/platform/network.ts"
 
 const server = fileURLToPath(new URL("fixtures/server.pem", import.meta.url))
 const pem = readFileSync(server, "utf8")

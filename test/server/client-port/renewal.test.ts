@@ -9,6 +9,7 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Scope from "effect/Scope"
 import { afterEach, expect, it } from "vitest"
+import { nodeSystem } from "../../../src/server/system/system.ts"
 import { openRenewals } from "../../../src/server/tls/renewal.ts"
 import { revocationCheckOf } from "../../../src/server/tls/revocation.ts"
 import { readTls } from "../../../src/server/tls/security.ts"
@@ -16,7 +17,6 @@ import { defaultServiceSettings } from "../../../src/server/config/service-setti
 import { journal } from "../election-port/journal.ts"
 import { newAuthority } from "./authority.ts"
 import { type Caller, callerOver, framed, openPort } from "./harness.ts"
-import { nodeSystem } from "../../../src/server/system/system.ts"
 
 const scopes: Scope.Closeable[] = []
 afterEach(async () => {

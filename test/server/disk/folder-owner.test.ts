@@ -6,9 +6,9 @@ import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { afterEach, describe, expect, it } from "vitest"
 import { deferred } from "../../../src/base/deferred.ts"
+import { lockFile } from "../../../src/server/disk/file-locks.ts"
 import { type Owned, type OwnerEvents, takeFolder, takeFolders, type Taken } from "../../../src/server/disk/folder-owner.ts"
 import { newFolder } from "./folder.ts"
-import { lockFile } from "../../../src/server/disk/file-locks.ts"
 
 const silent: OwnerEvents = { renewed: () => undefined, lost: () => undefined }
 
