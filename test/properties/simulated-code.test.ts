@@ -53,6 +53,7 @@ const instruments = new Set([
   // Only for stored runs of earlier versions.
   "src/protocol/adapter.ts: createServer",
   "src/base/ensemble.ts: majority",
+  "src/base/plural.ts: counted",
   "src/protocol/machine/state.ts: actions",
   "src/store/storage/log-scan.ts: scanLog",
   "src/store/tree/content.ts: childrenOf",
