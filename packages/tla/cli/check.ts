@@ -159,7 +159,8 @@ export const runCheck = async (words: readonly string[]): Promise<number> => {
     printer.message(codes.computingInitialStates, "Computing initial states...")
     return end((given.simulation === null ? checkSpec : simulateSpec)(spec, given, printer))
   } catch (error) {
-    if (error instanceof LoadingError) return end(printLoadingError(error, given, printer))
-    throw error
+    if (!(error instanceof LoadingError)) throw error
+    // There is no page that could show this error.
+    return end(printLoadingError(error, given, given.isHtml ? printerTo(standardError(), false) : printer))
   }
 }

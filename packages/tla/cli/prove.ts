@@ -153,7 +153,9 @@ export const runProof = async (given: CheckArguments, module: string): Promise<n
       return exitCodes.general
     }
     if (!(error instanceof TlaError)) throw error
-    printer.message(codes.configuration, errorText(error, given.isTool), severities.error)
+    // There is no page that could show this error.
+    const errors = given.isHtml ? printerTo(standardError(), false) : printer
+    errors.message(codes.configuration, errorText(error, given.isTool), severities.error)
     if (given.isJson) standardOutput().write(`${JSON.stringify({ ...errorJson(error), exitCode: loadingExitCode(error) })}\n`)
     return loadingExitCode(error)
   }

@@ -214,3 +214,10 @@ describe("a mistake", () => {
     expect(run.stdout + run.stderr).not.toContain("    at ")
   })
 })
+
+it.each(["-html", "-html -prove"])("names a specification that cannot be loaded, with %s", async (options) => {
+  const { code, stdout, stderr } = await zoocheckTla([...options.split(" "), "Missing.tla"])
+  expect(stderr).toContain("Missing.tla")
+  expect(stdout).toBe("")
+  expect(code).not.toBe(0)
+})
