@@ -41,6 +41,9 @@ export type EnterWorld = (world: World, tree: FileTree, network: Network) => Sce
  */
 const calledByNode = "timers.setImmediate"
 
+/** True if Effect wants a random hash for an object, as it does to compare two errors. The value has no effect on a run. */
+const isHashing = (): boolean => /effect.dist.Hash\./.test(new Error("caller").stack ?? "")
+
 const replace = (object: object, name: string, value: unknown): void => {
   Object.defineProperty(object, name, { value, configurable: true, enumerable: true, writable: true })
 }
@@ -99,7 +102,10 @@ export const install = (): EnterWorld => {
   const tls = process.getBuiltinModule("node:tls")
   const simulatedTls = simulateTls(tls, isSimulated, inside)
   replaceIn("tls", tls, () => simulatedTls, ["connect", "createServer"])
+  const { random: realRandom } = Math
   replaceIn("Math", Math, ({ world }) => ({ random: () => world.random.fraction() }), ["random"])
+  const { random: guardedRandom } = Math
+  replace(Math, "random", () => (scene?.world.current()?.isServer === true && isHashing() ? realRandom() : guardedRandom()))
   replaceIn("crypto", crypto, (now) => now, ["randomBytes", "randomUUID"])
   replaceIn("os", os, ({ world }) => ({ hostname: () => world.current()?.machine.host }), ["hostname", "totalmem", "userInfo"])
   replaceIn("v8", v8, none, ["getHeapStatistics"])
