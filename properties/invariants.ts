@@ -1,7 +1,8 @@
 /**
- * The three promises of zoocheck, as properties for fast-check. Each one runs an ensemble of complete servers: the state machine of src/protocol/machine, which
- * real processes run. fast-check draws the ensemble (one to seven servers, observers, weights) and the schedule (writes, packets, timeouts, flushes,
- * crashes, power losses, partitions). The judge is the formula with the same name in the specification, which packages/tla evaluates.
+ * The three promises of zoocheck, as properties for fast-check. Each one runs an ensemble of the state machines of src/protocol/machine,
+ * which real processes also run. fast-check draws the ensemble (one to seven servers, observers, weights) and the schedule (writes, packets,
+ * timeouts, flushes, crashes, power losses, partitions). The judge is the formula with the same name in spec/SyncProperties.tla or
+ * spec/RecoveryProperties.tla, which packages/tla evaluates.
  *
  * `npm test` runs them briefly, also with mutants (test/properties/invariants.test.ts). `npm run campaign -- invariants --seconds 600` runs them for longer.
  */

@@ -1,4 +1,7 @@
-/** Faults of real servers and their links. The random choices come from a seed. The start of a fault returns a function that ends it. */
+/**
+ * Faults of servers and their links that work with real processes and in the simulation. The random choices come from a seed. The start of a
+ * fault returns a function that ends it.
+ */
 import { existsSync, readdirSync, statSync } from "node:fs"
 import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"

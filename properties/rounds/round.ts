@@ -1,6 +1,6 @@
 /**
- * Runs one ensemble of real processes. Phases with faults and clients alternate with phases in which the ensemble must converge. At the
- * end, the histories of the clients and the disks of the servers are checked.
+ * Runs one ensemble of real or simulated servers. Phases with faults and clients alternate with phases in which the ensemble must converge.
+ * At the end, the histories of the clients and the disks of the servers are checked.
  */
 import { mkdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"

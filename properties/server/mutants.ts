@@ -47,7 +47,7 @@ type Family = {
   readonly file?: string
 }
 
-/** All families by name. The clients of the campaigns `server` and `service` find different faults of the runtime. */
+/** All families by name. The clients of the campaigns `server` and `service` find different faults of the server process. */
 export const families = {
   server: { mutants: runtimeMutants, about: "src/server", campaigns: ["server", "service"], file: "runtime" },
   service: { mutants: serviceMutants, about: "src/store/service", campaigns: ["service"] },

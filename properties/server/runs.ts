@@ -1,4 +1,4 @@
-/** Plays simulated runs, in threads in which functions of Node.js are simulated. */
+/** Plays a simulated run: puts together the servers, clients, faults and checks that its shape (shape.ts) asks for. */
 import { nodeTransport, type Transport } from "../../src/client/transport.ts"
 import { changingKinds, faultKinds, faultsOf } from "../rounds/faults.ts"
 import { playRound, type Round } from "../rounds/round.ts"

@@ -1,4 +1,4 @@
-/** Runs complete servers for the properties of properties/invariants.ts, and evaluates formulas of the specification in their states. */
+/** Runs the state machines of an ensemble for properties/invariants.ts, and evaluates formulas of the specification in their states. */
 import { stateOf } from "../../campaign/formulas.ts"
 import type { Scenario } from "../../campaign/walk/scenarios.ts"
 import { type Run, runScenario, type Step } from "../../campaign/walk/walk.ts"
@@ -13,7 +13,7 @@ import { variables } from "../zab/world/abstraction.ts"
 /** The options of a run in which the checks of the campaign `machine` are off. */
 const unchecked = { mutant: undefined, only: "none", validate: 0 }
 
-/** An ensemble, and a schedule with writes and faults. With this seed no server loses files, which the formulas do not allow. */
+/** An ensemble, and a schedule with writes and faults. The formulas do not hold if a server loses files, and with the seed 1 none does. */
 export const scenarios = machineWalk.scenarios(unchecked, 1)
 
 export type EnsembleRun = Run<Event, Bound> & { readonly first: World; readonly steps: readonly Step<World, Event>[] }

@@ -1,6 +1,6 @@
 /**
  * Faults that only a simulation can cause: errors of single system calls, a kill in the middle of a callback, clocks that jump, and connections
- * that lose or delay data.
+ * that lose or delay data. Kills, pauses and partitions are in properties/rounds/faults.ts. docs/contributing.md lists the steps to add a fault.
  */
 import type { Random } from "../../../src/base/random.ts"
 import { pick } from "../../campaign/ensembles.ts"
@@ -120,7 +120,7 @@ export const lateData = (tickTimeMs: number): SimulatedFault => ({
   },
 })
 
-/** Creates the faults of all campaigns. */
+/** Creates the faults that need no condition. Their names matter: `weightOf` and `isOfOneServer` match them against patterns. */
 export const simulatedFaults = ({ world, tree }: Simulation, tickTimeMs: number): readonly SimulatedFault[] => [
   ofServer("disk error", (victim, options) => {
     const { random } = options

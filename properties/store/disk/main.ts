@@ -24,7 +24,7 @@ const strideRandom = 13
 export const testers = (threads: number, mutant?: string): Threads<Tests> =>
   simulationThreads(new URL("damage.ts", import.meta.url), threads, mutant)
 
-/** The mutants that this campaign tests: those of the storage, and those of the runtime that concern files, unless only a hang shows them. */
+/** The mutants that this campaign tests: those of the storage, and those of the server process that concern files, unless only a hang shows them. */
 const diskMutants: SourceMutants = {
   ...storageMutants,
   ...Object.fromEntries(

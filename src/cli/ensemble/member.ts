@@ -48,7 +48,7 @@ export const memberOf = (layout: ServerLayout, onExit: (exit: MemberExit) => voi
     // The server has its own process group, so that Ctrl-C reaches only this command, which then stops the servers.
     const child = spawnServer(layout.configFile, { detached: true, stdio: ["ignore", log, log, "ipc"], trace })
     closeSync(log)
-    // Once the server has received a message, it ends when this process ends; see `endWithParent` in server/start.ts.
+    // Once the server has received a message, it ends when this process ends; see `endWithParent` in src/cli/zk-server/start.ts.
     child.send("end with the parent", () => undefined)
     const ended = new Promise<void>((done) => {
       const end = (how: MemberExit["how"], reason: string): void => {

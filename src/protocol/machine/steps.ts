@@ -301,13 +301,16 @@ export const startReadOnlyTimer = (step: Draft): void => {
   if (readOnlyAfterMs !== null) step.outputs.push(setTimer("readOnly", readOnlyAfterMs))
 }
 
-/** Ends the service for clients with the role. The disk may hang, while the others elect a leader that expires the sessions of these clients. */
+/**
+ * Stops serving clients as soon as the role ends, without waiting for the disk. The disk may hang, while the others elect a leader that expires
+ * the sessions of these clients.
+ */
 const endRole = (step: Draft, why: string): void => {
   step.outputs.push({ _tag: "RoleEnds", why })
   if (isEstablished(step.state.zab)) step.outputs.push({ _tag: "StopServing" })
 }
 
-/** Leaves the role: applies all logged transactions to the tree, and starts an election round. It ends at once if the next leader is known. */
+/** Leaves the role: applies all logged transactions to the tree, and starts an election round. The round ends at once if the next leader is known. */
 const leave = (step: Draft): void => {
   const { zab: before, end, next, peers, confirmation } = step.state
   assert(before.role !== "LOOKING", "a server leaves only a role that it has")

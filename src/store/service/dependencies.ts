@@ -1,5 +1,5 @@
 /**
- * Everything that the service needs: its settings, the surrounding server, and the transport to a client. The runtime implements the
+ * Everything that the service needs: its settings, the surrounding server, and the transport to a client. src/server implements the
  * interfaces with sockets, clocks and Zab. Simulations implement them as well.
  */
 import type { Zxid } from "../../base/zxid.ts"

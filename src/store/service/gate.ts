@@ -1,5 +1,5 @@
 /**
- * Withholds the output to a client while the server cannot stand for it. A client takes each packet as the sign that it has its session for
+ * Withholds the output to a client while the server cannot guarantee its session. A client takes each packet as the sign that it has its session for
  * another two thirds of the timeout. So the output needs a *lease*: within the last third of the timeout, a leader has renewed the session, and
  * has then confirmed that it still leads. No leader, old or new, can then expire the session while the client believes in it.
  *

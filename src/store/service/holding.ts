@@ -4,9 +4,11 @@
  *     role ends ──► hold: read nothing, send nothing ──► next epoch: send what was withheld, repeat the unanswered requests
  *                          └──► too late, or the tree was replaced ──► close all connections
  *
- * Meanwhile the server applies the rest of its log and the transactions of the new leader. Their answers and events wait behind the gate. If the
- * log was neither truncated nor replaced, they are all committed when the epoch is established. A write without a transaction by then is in no
- * history, and never will be.
+ * In service.ts, `suspend` begins a hold, `serve` ends it, and `releaseUnreported` and `treeReplaced` give it up.
+ *
+ * During a hold, the server applies the rest of its log and the transactions of the new leader. Their answers and events wait behind the gate
+ * (gate.ts). If the log was neither truncated nor replaced, all these transactions are committed when the epoch is established. A write that
+ * has no transaction by then can never be committed, so it is safe to repeat.
  *
  * A client may have moved to another server unnoticed, and a write of its former connection must not overtake its later requests. A new leader
  * does not know the owners of sessions. So leaders record each move as a transaction, and a server holds only if it has seen all of them.

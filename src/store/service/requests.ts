@@ -1,6 +1,7 @@
 /**
  * The order of requests. Each connection gets its responses in the order of its requests. A write waits for its
- * transaction, and requests after it wait for the write. (Apache: FollowerRequestProcessor, CommitProcessor.)
+ * transaction, and requests after it wait for the write. After a fail-over, `repeatRequests` submits the unanswered ones again.
+ * (Apache: FollowerRequestProcessor, CommitProcessor.)
  */
 import { errorCode } from "../request/error-code.ts"
 import { create2Parts, noParts, readRequest } from "../request/reading.ts"

@@ -5,6 +5,8 @@
  *
  *     frame ──► read ────────────────────────────► response
  *           └─► write ──► propose or forward … applied ──► watch events, response, reads queued behind the write
+ *
+ * Between two roles, holding.ts keeps the connections and their unanswered requests.
  */
 import { usualSizes } from "../../base/sizes.ts"
 import * as Zxid from "../../base/zxid.ts"

@@ -171,8 +171,8 @@ export const notGzip = (): Unreadable => new Unreadable("the file is not valid g
 export const fileInput = (file: FileName): Input<FileRequest> => inputFrom((offset) => ({ file, offset, isGzip: false }))
 
 /**
- * Decompresses gzip; returns undefined for invalid input. The caller provides this function, because the core (the code without Node.js
- * modules) cannot decompress gzip.
+ * Decompresses gzip; returns undefined for invalid input. The caller provides this function, because src/store uses no modules of
+ * Node.js.
  */
 export type Gunzip = (bytes: Uint8Array) => Uint8Array | undefined
 

@@ -1,5 +1,5 @@
 /**
- * Disk operations as data. A storage operation is a list of steps that the runtime carries out in order. A crash can happen
+ * Disk operations as data. A storage operation is a list of steps that src/server/disk carries out in order. A crash can happen
  * between any two steps, or within one.
  *
  * The order of the steps relies on these assumptions: a sector of 512 bytes is written completely or not at all; a rename is atomic; fdatasync makes the

@@ -114,7 +114,7 @@ describe("the seeded faults of the server", () => {
     expect(names).toEqual(expect.arrayContaining(Object.keys(kills)))
     // An outdated mutant fails before it has shown its fault.
     expect(Object.values(kills).filter((kill) => /^(?:ReferenceError|SyntaxError|Error: src)/.test(kill?.what ?? ""))).toEqual([])
-    // Some mutants of the runtime are not found. All others are.
+    // Some mutants of the server process are not found. All others are.
     if (family !== "server") expect(Object.keys(kills).toSorted()).toEqual(names.toSorted())
   })
 })

@@ -48,7 +48,7 @@ const inSpecAlone = [
   "UptodateEarly",
   // The learner is synchronized after its next connection.
   "RejoinersWait",
-  // The runtime holds these acknowledgements back. Its mutant is EarlyAckLost.
+  // In the code, the step HearUptodate sends these acknowledgements, and has no rule for them that a mutant could replace.
   "ForgetsHeldAcks",
   // These violate only liveness, which exploration does not check.
   "FollowsOnlyNewEpochs",
