@@ -10,6 +10,8 @@ export const notSimulated: Readonly<Record<string, string>> = {
   "src/client/effect.ts": "only wraps the functions of the client, which the simulation calls directly",
   "src/server/administration/environment.ts": "reports on the real process, so a repeated run would differ",
   "src/server/administration/vm-metrics.ts": "reports on the real process, so a repeated run would differ",
+  "src/store/storage/after-damage.ts": "only the audit reads behind damage in a log",
+  "src/store/storage/snappy.ts": "only Apache ZooKeeper writes snapshots in this format",
   "src/platform/clock.ts": ofNode,
   "src/platform/files.ts": ofNode,
   "src/platform/machine.ts": ofNode,

@@ -61,7 +61,7 @@ store/prepare/access.ts
 -list?.some(gives) === true
 +list?.slice(0, 1).some(gives) === true`,
   LastLoginOnly: deviation("permissions/logins", "a login replaces the earlier ones")`
-store/service/connecting.ts
+store/service/authenticating.ts
 -  connection.identities = all
 +  connection.identities = [...identities, ...connection.identities.filter(({ scheme }) => scheme !== "digest")]`,
   PasswordIgnored: deviation("permissions/wrong-password", "the scheme digest compares only the user")`
