@@ -101,7 +101,7 @@ store/service/watching.ts
 -  for (let index = 0; index < changeCount
 +  for (const path of txn.failed ? (globalThis.lastSet ?? []) : []) context.watches.dataChanged(path, (one, type) => sendEvent(context, one, type, path))
 +  for (let index = 0; index < changeCount
-store/prepare/prepare.ts
+store/prepare/multi.ts
 -  let failed = -1
 +  globalThis.lastSet = operations.flatMap(({ _tag, path }) => (_tag === "setData" ? [path] : []))
 +  let failed = -1`,
@@ -178,7 +178,7 @@ store/service/reads.ts
 -          : errorCode.noAuth
 +          : errorCode.ok`,
   LaterPartsSucceed: deviation("errors/failed-multi", "the parts after a failed one have the error code 0")`
-store/prepare/prepare.ts
+store/prepare/multi.ts
 -err : errorCode.runtimeInconsistency
 +err : errorCode.ok`,
   ShortSequenceNumbers: deviation("nodes/sequential", "sequence numbers have nine digits")`
