@@ -10,7 +10,7 @@ import { differencesOf } from "../../src/store/tree/difference.ts"
 import { freeze } from "../../src/store/tree/snapshot.ts"
 import { emptyTree, type Tree } from "../../src/store/tree/tree.ts"
 import { runs } from "../deep.ts"
-import { type Servers, serversOf } from "../properties/traces/sessions/servers.ts"
+import { type Servers, serversOf } from "../traces/sessions/servers.ts"
 import { arbitraryChoices, historyOf } from "../store/tree/histories.ts"
 
 const partBytes = 1000

@@ -10,7 +10,7 @@ import { rules } from "../../../../src/protocol/machine/rules.ts"
 import { createServer } from "../../../../src/protocol/machine/server.ts"
 import type { Recovered, Server, Settings, Step } from "../../../../src/protocol/machine/state.ts"
 import { createZab } from "../../../../src/protocol/zab/zab.ts"
-import type { Loose } from "../../traces/traces.ts"
+import type { Loose } from "../../../traces/traces.ts"
 
 /** The lines of both traces of a server. */
 export type Traces = { readonly election: Loose[]; readonly zab: Loose[] }

@@ -1,17 +1,17 @@
 /** Traces for the tests: a hand-written one, and those of random runs. */
 import { readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
-import { checkEmbedded, type Outcome } from "../../../properties/traces/embedded.ts"
-import { eventOfRun, headerOfRun } from "../../../properties/traces/recording.ts"
-import type { TraceFile } from "../../../properties/traces/reading.ts"
-import { openTrace } from "../../../properties/traces/trace-file.ts"
-import { enabled, variantsOf } from "../../../properties/protocol/elections/world/enabled.ts"
-import { applyEvent } from "../../../properties/protocol/elections/world/step.ts"
-import { dark, protocol, type Setting, type Stage, stageOf, unbounded } from "../../../properties/protocol/elections/world/world.ts"
-import { type Ensemble, majority } from "../../../src/base/ensemble.ts"
-import type { Rules } from "../../../properties/protocol/elections/world/quorum-peer.ts"
-import type { TraceEvent } from "../../../src/protocol/trace/event.ts"
-import { traceLine } from "../../../src/protocol/trace/writing.ts"
+import { checkEmbedded, type Outcome } from "../../properties/traces/embedded.ts"
+import { eventOfRun, headerOfRun } from "../../properties/traces/recording.ts"
+import type { TraceFile } from "../../properties/traces/reading.ts"
+import { openTrace } from "../../properties/traces/trace-file.ts"
+import { enabled, variantsOf } from "../../properties/protocol/elections/world/enabled.ts"
+import { applyEvent } from "../../properties/protocol/elections/world/step.ts"
+import { dark, protocol, type Setting, type Stage, stageOf, unbounded } from "../../properties/protocol/elections/world/world.ts"
+import { type Ensemble, majority } from "../../src/base/ensemble.ts"
+import type { Rules } from "../../properties/protocol/elections/world/quorum-peer.ts"
+import type { TraceEvent } from "../../src/protocol/trace/event.ts"
+import { traceLine } from "../../src/protocol/trace/writing.ts"
 
 /**
  * The hand-written trace: 1 and 2 elect 2, 3 starts later and joins, then two servers are disconnected and connected again, and one

@@ -2,14 +2,14 @@
 // events remain possible, and the checker must allow exactly these.
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { TraceError } from "../../../properties/traces/lines.ts"
-import { eventOfRun } from "../../../properties/traces/recording.ts"
-import { enabled, variantsOf } from "../../../properties/protocol/elections/world/enabled.ts"
-import { type Event, applyEvent } from "../../../properties/protocol/elections/world/step.ts"
-import { dark, protocol, type Stage } from "../../../properties/protocol/elections/world/world.ts"
-import { majority } from "../../../src/base/ensemble.ts"
-import type { TraceEvent } from "../../../src/protocol/trace/event.ts"
-import { isDeep } from "../../deep.ts"
+import { TraceError } from "../../properties/traces/lines.ts"
+import { eventOfRun } from "../../properties/traces/recording.ts"
+import { enabled, variantsOf } from "../../properties/protocol/elections/world/enabled.ts"
+import { type Event, applyEvent } from "../../properties/protocol/elections/world/step.ts"
+import { dark, protocol, type Stage } from "../../properties/protocol/elections/world/world.ts"
+import { majority } from "../../src/base/ensemble.ts"
+import type { TraceEvent } from "../../src/protocol/trace/event.ts"
+import { isDeep } from "../deep.ts"
 import { check, type Loose, stageFor, textOf, traceOf } from "./traces.ts"
 
 /** Tries one of this number of changes. The deep suite tries all. */

@@ -2,14 +2,14 @@
  * Simulates the servers of module Sessions. Each one has the real service and a real tree. Zab is replaced by one list of transactions for
  * all servers. Each server applies them in order, at its own speed.
  */
-import * as Zxid from "../../../../src/base/zxid.ts"
-import { opCode } from "../../../../src/store/request/request.ts"
-import { type Service, serviceOf } from "../../../../src/store/service/service.ts"
-import type { ServiceDependencies, Settings } from "../../../../src/store/service/dependencies.ts"
-import { type Applied, applyBytes } from "../../../../src/store/tree/apply.ts"
-import { emptyTree, type Tree } from "../../../../src/store/tree/tree.ts"
-import type { ForwardedRequest, SessionTimeout } from "../../../../src/store/wire/quorum-packet-data.ts"
-import { settings } from "../../../store/service/alone.ts"
+import * as Zxid from "../../../src/base/zxid.ts"
+import { opCode } from "../../../src/store/request/request.ts"
+import { type Service, serviceOf } from "../../../src/store/service/service.ts"
+import type { ServiceDependencies, Settings } from "../../../src/store/service/dependencies.ts"
+import { type Applied, applyBytes } from "../../../src/store/tree/apply.ts"
+import { emptyTree, type Tree } from "../../../src/store/tree/tree.ts"
+import type { ForwardedRequest, SessionTimeout } from "../../../src/store/wire/quorum-packet-data.ts"
+import { settings } from "../../store/service/alone.ts"
 
 type Make = (zxid: Zxid.Zxid) => Uint8Array
 

@@ -1,10 +1,10 @@
 /** Traces of random Zab runs for the tests. */
-import { checkEmbedded, type Outcome } from "../../../../properties/traces/embedded.ts"
-import type { TraceFile } from "../../../../properties/traces/reading.ts"
-import { openZabTrace } from "../../../../properties/traces/zab/trace-file.ts"
-import { traceOfRun } from "../../../../properties/traces/zab/recording.ts"
-import type { Options } from "../../../../properties/protocol/zab/campaign/walk.ts"
-import { zabRun } from "../../protocol/zab/runs.ts"
+import { checkEmbedded, type Outcome } from "../../../properties/traces/embedded.ts"
+import type { TraceFile } from "../../../properties/traces/reading.ts"
+import { openZabTrace } from "../../../properties/traces/zab/trace-file.ts"
+import { traceOfRun } from "../../../properties/traces/zab/recording.ts"
+import type { Options } from "../../../properties/protocol/zab/campaign/walk.ts"
+import { zabRun } from "../../properties/protocol/zab/runs.ts"
 
 /** An event whose fields a test may change freely. */
 export type Loose = { [key: string]: unknown }

@@ -1,12 +1,12 @@
 // Correct traces are allowed: a hand-written one, random runs of simulated servers, and the same runs with fewer recorded events.
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { headerOfRun } from "../../../properties/traces/recording.ts"
-import { mutants } from "../../../properties/mutants/registry.ts"
-import { protocol } from "../../../properties/protocol/elections/world/world.ts"
-import { ensembleOf, majority } from "../../../src/base/ensemble.ts"
-import type { ServerStep } from "../../../src/protocol/trace/event.ts"
-import { isDeep, sampled } from "../../deep.ts"
+import { headerOfRun } from "../../properties/traces/recording.ts"
+import { mutants } from "../../properties/mutants/registry.ts"
+import { protocol } from "../../properties/protocol/elections/world/world.ts"
+import { ensembleOf, majority } from "../../src/base/ensemble.ts"
+import type { ServerStep } from "../../src/protocol/trace/event.ts"
+import { isDeep, sampled } from "../deep.ts"
 import { check, type Loose, newcomer, runOf, stageFor, textOf, traceOf } from "./traces.ts"
 
 const choices = fc.array(fc.nat(65_535), { minLength: 100, maxLength: 400 })

@@ -1,10 +1,10 @@
 // Each server of a simulated ensemble records its own steps, as server processes do. The specification must allow these traces.
 import { describe, expect, it } from "vitest"
-import { checkEmbedded } from "../../../../properties/traces/embedded.ts"
-import { wrongStepIn } from "../../../../properties/traces/zab/core.ts"
-import { openServerTrace } from "../../../../properties/traces/zab/server-trace.ts"
-import { recordedIn, type Traces } from "../../protocol/machine/recorded.ts"
-import { seedsWithLosses, serverRun } from "../../protocol/machine/runs.ts"
+import { checkEmbedded } from "../../../properties/traces/embedded.ts"
+import { wrongStepIn } from "../../../properties/traces/zab/core.ts"
+import { openServerTrace } from "../../../properties/traces/zab/server-trace.ts"
+import { recordedIn, type Traces } from "../../properties/protocol/machine/recorded.ts"
+import { seedsWithLosses, serverRun } from "../../properties/protocol/machine/runs.ts"
 import { check, textOf } from "../traces.ts"
 
 const expectAllowed = async (id: number, { zab }: Traces): Promise<void> => {

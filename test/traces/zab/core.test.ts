@@ -3,12 +3,12 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { expect, it, onTestFinished } from "vitest"
-import { tracesOf } from "../../../../properties/protocol/machine/campaign/traces.ts"
-import { beginningIn } from "../../../../properties/protocol/machine/exploration.ts"
-import { runCheckTrace } from "../../../../properties/traces/command.ts"
-import { wrongStepIn } from "../../../../properties/traces/zab/core.ts"
-import { zabHeader } from "../../../../src/protocol/trace/zab-steps.ts"
-import { serverRun } from "../../protocol/machine/runs.ts"
+import { tracesOf } from "../../../properties/protocol/machine/campaign/traces.ts"
+import { beginningIn } from "../../../properties/protocol/machine/exploration.ts"
+import { runCheckTrace } from "../../../properties/traces/command.ts"
+import { wrongStepIn } from "../../../properties/traces/zab/core.ts"
+import { zabHeader } from "../../../src/protocol/trace/zab-steps.ts"
+import { serverRun } from "../../properties/protocol/machine/runs.ts"
 
 /** The traces of a random run of complete servers, which continues after a violation. */
 const tracesIn = async (seed: number, mutant?: string) => {

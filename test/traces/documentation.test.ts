@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
 import { check } from "./traces.ts"
 
-const page = readFileSync(new URL("../../../spec/traces/README.md", import.meta.url), "utf8")
+const page = readFileSync(new URL("../../spec/traces/README.md", import.meta.url), "utf8")
 const example = /^```json\n(.*?)^```/ms.exec(page)?.[1] ?? ""
 
 it("the example in spec/traces/README.md is allowed", async () => {
