@@ -31,7 +31,6 @@ store/service/requests.ts
 -    answerRequest(context, connection, next, readerOfCopy(next))
 +    if (next.early) connection.transport.send(next.early)
 +    else answerRequest(context, connection, next, readerOfCopy(next))`,
-  // With keepConnections, a server waits for the transaction of a session's move, which hides this fault.
   ConnectIgnoresLastZxid: mutant("a server accepts clients that have seen a later zxid than the server", { conditions: ["settings"] })`
 store/service/connecting.ts
 -  if (isClientAhead(context, request)) return closeConnection(context, connection, "client_zxid_ahead")`,
