@@ -14,6 +14,8 @@ export const notSimulated: Readonly<Record<string, string>> = {
   "src/store/storage/snappy.ts": "only Apache ZooKeeper writes snapshots in this format",
   "src/platform/clock.ts": ofNode,
   "src/platform/files.ts": ofNode,
+  "src/platform/flush-thread.ts": ofNode,
+  "src/platform/flush-thread-program.ts": ofNode,
   "src/platform/machine.ts": ofNode,
   "src/platform/network.ts": ofNode,
   "src/platform/randomness.ts": ofNode,

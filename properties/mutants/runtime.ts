@@ -25,10 +25,8 @@ server/disk/file-steps.ts
 +        return undefined`,
   MainThreadUnsynced: mutant("a server with little to do does not sync its log", { conditions: ["amounts"] })`
 server/disk/database.ts
--    await write(plan.steps)
--    if (writer.open
-+    await write(txns.length === 1 ? plan.steps.filter(({ _tag }) => _tag !== "Datasync") : plan.steps)
-+    if (writer.open`,
+-disk.flush(plan.steps)
++disk.flush(txns.length === 1 ? plan.steps.filter(({ _tag }) => _tag !== "Datasync") : plan.steps)`,
   ErrorIgnored: mutant("an error of a sync is ignored", { kind: "damage" })`
 server/disk/file-steps.ts
 -fdatasync(fd, (error) => (error === null ? resolve() : reject(error)))
@@ -37,6 +35,10 @@ server/disk/file-steps.ts
 server/disk/file-steps.ts
 -while (written < bytes.length) {
 +for (let first = true; first; first = false) {`,
+  PartialFlush: mutant("a flush that the flush thread has left incomplete counts as durable")`
+server/disk/file-steps.ts
+-written < total ? completeFlush
++written < 0 ? completeFlush`,
   SnapshotAhead: mutant("a snapshot is completed before the log is flushed up to the snapshot's last transaction")`
 server/disk/snapshots.ts
 -if (await until(() => Zxid.compare(log().flushed, through) >= 0, isAbandoned)) {

@@ -1,5 +1,6 @@
 /** The file system of a server, and that of Node.js. */
 import fs from "node:fs"
+import { type FlushThread, startFlushThread } from "./flush-thread.ts"
 
 /** The part of `node:sqlite` with which a server locks files. */
 export type Sqlite = { readonly DatabaseSync: new (file: string, options: { readonly timeout: number }) => SqliteDatabase }
@@ -50,6 +51,7 @@ export type Files = {
     | "unlink"
     | "writeFile"
   >
+  readonly startFlushThread: (mayPoll: boolean) => FlushThread
   /** Returns undefined in Node.js 20, and in builds of Node.js without SQLite. */
   readonly loadSqlite: () => Sqlite | undefined
 }
@@ -65,4 +67,4 @@ const loadSqlite = (): Sqlite | undefined => {
   }
 }
 
-export const nodeFiles: Files = { fs, promises: fs.promises, loadSqlite }
+export const nodeFiles: Files = { fs, promises: fs.promises, startFlushThread, loadSqlite }

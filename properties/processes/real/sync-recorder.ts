@@ -3,13 +3,14 @@
  * writes the flushed length to a journal, before the server learns that the flush is complete. A simulated power loss can remove everything
  * beyond this length. With ZOOCHECK_LYING_SYNC, flushes are reported as successful without being done. A power loss must then cause errors.
  */
-import fs, { fdatasync, openSync, readFileSync, readlinkSync, writeSync } from "node:fs"
+import fs, { fdatasync, fdatasyncSync, openSync, readFileSync, readlinkSync, writeSync } from "node:fs"
 import { syncBuiltinESMExports } from "node:module"
 import { basename } from "node:path"
 
 const journal = process.env["ZOOCHECK_SYNC_JOURNAL"]
 const lies = process.env["ZOOCHECK_LYING_SYNC"] !== undefined
 const datasync = fdatasync
+const datasyncSync = fdatasyncSync
 
 type Done = (error: Error | null) => void
 
@@ -41,6 +42,13 @@ if (journal !== undefined) {
     })
   }
   fs.fdatasync = recordedSync as typeof fdatasync
+  // The flush thread loads this file, too.
+  fs.fdatasyncSync = (file) => {
+    if (lies) return
+    const flushed = recorderOf(file)
+    datasyncSync(file)
+    flushed()
+  }
   const { open, truncate } = fs.promises
   fs.promises.open = async (path, flags, mode) => {
     const file = await open(path, flags, mode)

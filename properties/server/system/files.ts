@@ -1,5 +1,6 @@
 /** The functions of `node:fs` and `node:fs/promises` that servers use, on simulated disks. */
 import { EventEmitter } from "node:events"
+import { fitsFlushThread, type FlushThread, type Write } from "../../../src/platform/flush-thread.ts"
 import { beginSync, bytesOf, type File, forgetData, indivisibleBytes, type Node, truncate, write } from "./disk.ts"
 import { phases } from "./event-queue.ts"
 import { type FileTree, systemError } from "./file-tree.ts"
@@ -14,6 +15,7 @@ type StatOptions = { readonly bigint?: boolean; readonly throwIfNoEntry?: boolea
 /** The longest time of a call, in ms. Most are much shorter. */
 const callMs = 0.5
 const syncMs = 6
+const threadStartMs = 50
 
 /** The calls that need free space, and therefore fail on a full disk. */
 const growing: ReadonlySet<string> = new Set(["write", "mkdir", "ftruncate"])
@@ -242,7 +244,28 @@ export const filesOf = (world: World, tree: FileTree) => {
     watched.set(changed, new SimulatedTimer(world, process, interval, true, poll))
   }
 
+  /** The thread makes the same calls as the thread pool. Like the real one, it refuses its first flushes, and large ones. */
+  const startFlushThread = (): FlushThread => {
+    const process = world.enterCall()
+    const runsAtMs = world.now() + threadStartMs
+    const flush = async (descriptor: number, writes: readonly Write[]): Promise<number> => {
+      let written = 0
+      for (const { bytes, offset } of writes) {
+        const count = await later("write", descriptor, () => writeTo(process, descriptor, bytes, 0, bytes.length, offset))
+        written += count
+        if (count < bytes.length) return written
+      }
+      await later("fdatasync", descriptor, sync(world.enterCall(), descriptor, "fdatasync"), syncMs)
+      return written
+    }
+    return {
+      flush: (descriptor, writes) => (world.now() < runsAtMs || !fitsFlushThread(writes) ? undefined : flush(descriptor, writes)),
+      close: () => Promise.resolve(),
+    }
+  }
+
   return {
+    startFlushThread,
     sync: {
       accessSync: blocking("stat", (path: string) => void stat(path)),
       existsSync: blocking("stat", (path: string) => world.enterCall() !== undefined && tree.find(path) !== undefined),

@@ -21,7 +21,12 @@ export const simulatedSystem = (scene: Scene, sizes: ServerSizes, gss?: Gss): Sy
   const { world, files, sockets, tls, timers } = scene
   const { setTimeout, clearTimeout, setInterval, clearInterval, setImmediate, clearImmediate } = timers as unknown as Clock
   return {
-    files: { fs: files.sync, promises: files.promises, loadSqlite: () => scene.sqlite } as unknown as Files,
+    files: {
+      fs: files.sync,
+      promises: files.promises,
+      startFlushThread: files.startFlushThread,
+      loadSqlite: () => scene.sqlite,
+    } as unknown as Files,
     network: {
       ...({ connect: sockets.connect, createServer: sockets.createServer, newSocket: sockets.Socket } as unknown as Pick<
         Network,

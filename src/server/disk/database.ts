@@ -153,7 +153,7 @@ const recoverFolders = async (
   { windowSize, alone = false, repairs = false, trustsEmpty = false }: RecoveryOptions,
 ) => {
   const sizes = system.sizes.store
-  const disk = diskOver(folders, waits, system)
+  const disk = diskOver(folders, waits, system, alone)
   const names = (): Promise<FileNames> => readFolders(folders, waits, system.files)
   /** Runs a function of src/store/storage on the files that exist now. */
   const readFiles = async <A>(reading: (names: FileNames) => FileReading<A>): Promise<A> =>
@@ -269,7 +269,7 @@ export const openDatabase = async ({
     const plan = flush(appendAll(writer, txns.map(bytesOf)))
     const bytes = txns.reduce((sum, txn) => sum + bytesOf(txn).length, 0)
     const begunAtMs = clock.now()
-    await write(plan.steps)
+    await withSpace(() => disk.flush(plan.steps))
     if (writer.open === undefined) await record((present) => recordLog(present, txns[0]?.zxid))
     flushed(clock.now() - begunAtMs, txns.length)
     writer = plan.writer

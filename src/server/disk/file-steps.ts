@@ -6,6 +6,7 @@ import type { FileHandle } from "node:fs/promises"
 import { constants } from "node:os"
 import { join, sep } from "node:path"
 import type { Files } from "../../platform/files.ts"
+import type { FlushThread, Write } from "../../platform/flush-thread.ts"
 import type { FileName, FileStep, Folder } from "../../store/storage/file-step.ts"
 import { sectorBytes } from "../../store/storage/torn-tail.ts"
 import { nodeSystem, type System } from "../system/system.ts"
@@ -18,6 +19,8 @@ export type Folders = Readonly<Record<Folder, string>>
 export type Disk = {
   /** Executes the steps in order. If one fails, rejects with the system's error, and does not execute the later ones. */
   readonly run: (steps: Iterable<FileStep>) => Promise<void>
+  /** Does the same as `run`, but sooner if the steps write to the open file and then sync it. */
+  readonly flush: (steps: readonly FileStep[]) => Promise<void>
   readonly close: () => Promise<void>
 }
 
@@ -42,10 +45,10 @@ const datasync = (files: Files, { fd }: FileHandle): Promise<void> =>
 /**
  * Writes all bytes, because one system call may write only a part. If that part ends within a sector, the rest of the sector is synced before
  * later sectors are written. Otherwise, a power loss could take only the end of this sector, and the next start would report damage: see
- * `isTorn`.
+ * `isTorn`. The first `done` bytes are written already.
  */
-const writeAll = async (files: Files, handle: FileHandle, bytes: Uint8Array, offset: number): Promise<void> => {
-  let written = 0
+const writeAll = async (files: Files, handle: FileHandle, bytes: Uint8Array, offset: number, done = 0): Promise<void> => {
+  let written = done
   while (written < bytes.length) {
     const filled = written === 0 ? 0 : (offset + written) % sectorBytes
     const left = Math.min(bytes.length - written, filled === 0 ? Number.POSITIVE_INFINITY : sectorBytes - filled)
@@ -69,6 +72,19 @@ const writeAgain = async (
   }
 }
 
+/** Completes a flush of which the flush thread has written only this many bytes. */
+const completeFlush = async (files: Files, handle: FileHandle, writes: readonly Write[], written: number): Promise<void> => {
+  let done = written
+  for (const { bytes, offset } of writes) {
+    await writeAll(files, handle, bytes, offset, Math.min(done, bytes.length))
+    done = Math.max(0, done - bytes.length)
+  }
+  await datasync(files, handle)
+}
+
+/** A thread costs memory, and time for its start. So only a log gets one, after this many flushes. */
+const flushesBeforeThread = 50
+
 /** The names of the steps for operators. */
 const operations: Readonly<Record<FileStep["_tag"], string>> = {
   Create: "creation",
@@ -80,13 +96,20 @@ const operations: Readonly<Record<FileStep["_tag"], string>> = {
   SyncDirectory: "fsync",
 }
 
-/** Creates an executor for these folders. `waits` records each step while it runs. (Spec: Proceed in module Recovery.) */
-export const diskOver = (folders: Folders, waits: FileWaits = fileWaits(), system = nodeSystem): Disk => {
+/**
+ * Creates an executor for these folders. `waits` records each step while it runs. Only a server that `isAlone` polls for the end of a flush: members
+ * that share a machine would take the processors from each other. (Spec: Proceed in module Recovery.)
+ */
+export const diskOver = (folders: Folders, waits: FileWaits = fileWaits(), system = nodeSystem, isAlone = false): Disk => {
   const { files } = system
   /** The bytes that the next sync has to write. */
   let unsyncedBytes = 0
   let opened: { readonly file: FileName; readonly handle: FileHandle } | undefined
+  let flushes = 0
+  let thread: FlushThread | undefined
   const pathOf = ({ folder, name }: FileName): string => join(folders[folder], name)
+  /** Every flush needs the path for messages, and `join` is slow. */
+  const shownPathOf = ({ folder, name }: FileName): string => `${folders[folder]}${sep}${name}`
   /** The handle of the file if it is open. Both folders can be the same. */
   const openHandleOf = ({ folder, name }: FileName): FileHandle | undefined =>
     opened?.file.name === name && folders[opened.file.folder] === folders[folder] ? opened.handle : undefined
@@ -137,15 +160,35 @@ export const diskOver = (folders: Folders, waits: FileWaits = fileWaits(), syste
     }
   }
 
+  const run = async (steps: Iterable<FileStep>): Promise<void> => {
+    for (const step of steps) {
+      const path = step._tag === "SyncDirectory" ? folders[step.folder] : shownPathOf(step.file)
+      if (step._tag === "WriteAt") unsyncedBytes += step.bytes.length
+      await waits.during(operations[step._tag], path, execute(step), unsyncedBytes)
+      if (step._tag === "Datasync" || step._tag === "Create") unsyncedBytes = 0
+    }
+  }
+
+  const flush = async (steps: readonly FileStep[]): Promise<void> => {
+    flushes += 1
+    if (flushes === flushesBeforeThread) thread = files.startFlushThread(isAlone)
+    const last = steps.at(-1)
+    if (thread === undefined || last?._tag !== "Datasync" || last.unsure !== undefined) return run(steps)
+    const handle = openHandleOf(last.file)
+    const writes = steps.filter((step) => step._tag === "WriteAt").filter(({ file }) => openHandleOf(file) === handle)
+    const flushed = handle === undefined || writes.length < steps.length - 1 ? undefined : thread.flush(handle.fd, writes)
+    if (handle === undefined || flushed === undefined) return run(steps)
+    const total = writes.reduce((sum, { bytes }) => sum + bytes.length, 0)
+    const completed = flushed.then((written) => (written < total ? completeFlush(files, handle, writes, written) : undefined))
+    await waits.during("write or fdatasync", shownPathOf(last.file), completed, total)
+  }
+
   return {
-    run: async (steps) => {
-      for (const step of steps) {
-        const path = step._tag === "SyncDirectory" ? folders[step.folder] : `${folders[step.file.folder]}${sep}${step.file.name}`
-        if (step._tag === "WriteAt") unsyncedBytes += step.bytes.length
-        await waits.during(operations[step._tag], path, execute(step), unsyncedBytes)
-        if (step._tag === "Datasync" || step._tag === "Create") unsyncedBytes = 0
-      }
+    run,
+    flush,
+    close: async () => {
+      await thread?.close()
+      await close()
     },
-    close,
   }
 }
