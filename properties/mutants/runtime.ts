@@ -30,7 +30,10 @@ server/disk/database.ts
   ErrorIgnored: mutant("an error of a sync is ignored", { kind: "damage" })`
 server/disk/file-steps.ts
 -fdatasync(fd, (error) => (error === null ? resolve() : reject(error)))
-+fdatasync(fd, () => resolve())`,
++fdatasync(fd, () => resolve())
+server/disk/file-steps.ts
+-flushed.then((written)
++flushed.catch((error) => (error.syscall === "fdatasync" ? total : Promise.reject(error))).then((written)`,
   PartialWrite: mutant("the rest of a partial write is missing")`
 server/disk/file-steps.ts
 -while (written < bytes.length) {

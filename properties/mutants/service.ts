@@ -1,6 +1,9 @@
 /** The mutants of the service for clients. Each one changes passages of `src/store/service` or `src/store/prepare`. */
 import { mutant, type SourceMutants } from "./edit.ts"
 
+/** Leases and recorded moves hide some faults, and a third of the runs with `settings` have neither. */
+const withoutLeases = { conditions: ["settings"] } as const
+
 export const serviceMutants: SourceMutants = {
   WatchAfterReply: mutant("watch events are sent after the next reply")`
 store/service/watching.ts
@@ -31,7 +34,7 @@ store/service/requests.ts
 -    answerRequest(context, connection, next, readerOfCopy(next))
 +    if (next.early) connection.transport.send(next.early)
 +    else answerRequest(context, connection, next, readerOfCopy(next))`,
-  ConnectIgnoresLastZxid: mutant("a server accepts clients that have seen a later zxid than the server", { conditions: ["settings"] })`
+  ConnectIgnoresLastZxid: mutant("a server accepts clients that have seen a later zxid than the server", withoutLeases)`
 store/service/connecting.ts
 -  if (isClientAhead(context, request)) return closeConnection(context, connection, "client_zxid_ahead")`,
   MovedSessionNotRefused: mutant("the former server of a session may still write for it")`
@@ -93,7 +96,7 @@ store/service/service.ts
 -closeConnection(context, connection, "client_closed_session")
 -    else answerReady(context, connection)
 +closeConnection(context, connection, "client_closed_session")`,
-  TouchesForgotten: mutant("learners do not report active sessions to the leader")`
+  TouchesForgotten: mutant("learners do not report active sessions to the leader", withoutLeases)`
 store/service/service.ts
 -return sessions.takeTouched()
 +return []`,
@@ -131,6 +134,7 @@ store/service/service.ts
 +      removeContainers()`,
   RevalidatedForgetsZxid: mutant(
     "after a client has moved, its new server answers requests with the results of older requests with the same number",
+    withoutLeases,
   )`
 store/service/service.ts
 -revalidated(context, session, isValid, proposed)

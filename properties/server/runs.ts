@@ -8,6 +8,7 @@ import { populate, type Population } from "../../src/audit/live/clients/populati
 import { Random } from "../../src/base/random.ts"
 import { apacheAcknowledgements } from "./faults/acknowledgements.ts"
 import { administrationLines, operatorOf } from "./faults/administration.ts"
+import { isTroubled } from "./troubles.ts"
 import { claimsOf } from "./checks/claims.ts"
 import { clientSizesOf, serverSizesOf, setSocketBytes } from "./system/constants.ts"
 import { compareWithCore } from "./checks/core-steps.ts"
@@ -176,7 +177,14 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
   const participants = shape.reconfigures || standalone !== undefined ? undefined : shape.participants
   const hasLocalSessions = shape.settings.includes("localSessionsEnabled=true")
   const hasLeases = !shape.settings.includes("keepConnections=false")
-  const claims = claimsOf(world, { ...timeLimits, participants, hasLocalSessions, hasLeases, ensemble: () => ensemble })
+  let lastingFaults = 0
+  let lastFaultAtMs = 0
+  const isCalmSince = (atMs: number): boolean => {
+    const fromMs = atMs - roleEffectTicks * tickTimeMs
+    const ids = ensemble?.members.map(({ id }) => id) ?? []
+    return lastingFaults === 0 && lastFaultAtMs < fromMs && !isTroubled(ensemble?.troubles.all ?? [], ids, fromMs, world.now())
+  }
+  const claims = claimsOf(world, { ...timeLimits, participants, hasLocalSessions, hasLeases, isCalmSince, ensemble: () => ensemble })
   const probe = hasHangs && participants !== undefined ? writeProbe(world, timeLimits, participants) : undefined
   const followers = stalledFollowers(world, timeLimits)
   const network = networkOf(world, routeIn(world.machineAt), {
@@ -238,7 +246,6 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
   const losses = hasLosses && !sparesQuorum ? lossFaults({ ...shape, lose, repairs: () => repairs!, tickTimeMs, others: faults }) : []
   const shortages = hasShortages ? shortagesOf(simulation, { ...shape, lose, continues: packets.acceptLostCommits }) : undefined
   const operator = hasOperator ? operatorOf(new Random(seed * 10_000 + 9200)) : undefined
-  let lastingFaults = 0
   const clientMachine = world.machineAt("clients")
   const processes: ClientProcesses = {
     start: (run) => {
@@ -295,6 +302,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
         phase?.(true)
         ensemble?.note(line)
         lastingFaults += line.startsWith("end of ") ? -1 : 1
+        lastFaultAtMs = world.now()
         probe?.setActive(lastingFaults > 0)
       },
       started: (clients) => (population = clients),

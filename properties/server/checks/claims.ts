@@ -17,6 +17,8 @@ export type ClaimsOptions = TimeLimits & {
   readonly hasLocalSessions: boolean
   /** False with `keepConnections=false`. */
   readonly hasLeases: boolean
+  /** True if nothing has disturbed the servers or the connections of clients since this time, and earlier faults had no more effect. */
+  readonly isCalmSince: (atMs: number) => boolean
   readonly ensemble: () => SimulatedEnsemble | undefined
 }
 
@@ -43,6 +45,9 @@ type Conversation = {
   isReadOnly: boolean
 }
 
+/** A healthy ensemble answers each request within this time, in ms. A client that has waited longer moves, which would hide a forgotten request. */
+const answerMaxMs = 900
+
 /** The beginning of a frame that has all fields for this check, in bytes. */
 const headBytes = 48
 
@@ -65,7 +70,10 @@ const frameHeads = (head: (bytes: Buffer) => void): ((bytes: Uint8Array) => void
 }
 
 /** Creates the checks of one ensemble. */
-export const claimsOf = (world: World, { tickMs, syncLimitMs, participants, hasLocalSessions, hasLeases, ensemble }: ClaimsOptions) => {
+export const claimsOf = (
+  world: World,
+  { tickMs, syncLimitMs, participants, hasLocalSessions, hasLeases, isCalmSince, ensemble }: ClaimsOptions,
+) => {
   const wrong: string[] = []
   const servers = new Map<number, Server>()
   const serverOf = (id: number): Server => {
@@ -129,7 +137,12 @@ export const claimsOf = (world: World, { tickMs, syncLimitMs, participants, hasL
 
   const leases = leaseCheck(world.now, found)
 
-  const asked = (conversation: Conversation, head: Buffer): void => {
+  const asked = (id: number, conversation: Conversation, head: Buffer): void => {
+    const [oldest] = conversation.unanswered
+    if (oldest !== undefined && world.now() - oldest.sentAt > answerMaxMs && isCalmSince(oldest.sentAt))
+      found(
+        `EverybodyIsServed: server ${id} does not answer a request of ${seconds(oldest.sentAt)} (operation ${oldest.type}), without a fault`,
+      )
     const isHandshake = !conversation.hasBegun || head.length < 8
     conversation.hasBegun = true
     const [xid, type] = isHandshake ? [0, opCode.createSession] : [head.readInt32BE(0), head.readInt32BE(4)]
@@ -160,9 +173,9 @@ export const claimsOf = (world: World, { tickMs, syncLimitMs, participants, hasL
   /** The client sends first, so its side creates the readers of both. */
   const readerOf = (client: Endpoint, server: Endpoint): ((bytes: Uint8Array) => void) => {
     const conversation: Conversation = { unanswered: [], hasBegun: false, timeoutMs: undefined, session: 0n, isReadOnly: false }
-    const reader = frameHeads((head) => asked(conversation, head))
-    readers.set(client, reader)
     const id = idOf(server.process.machine.host)
+    const reader = frameHeads((head) => asked(id, conversation, head))
+    readers.set(client, reader)
     // The length of a four-letter word is too large for a frame, and its answer is text.
     const ofServer = frameHeads((head) => answered(id, conversation, head))
     readers.set(server, (bytes) => (conversation.hasBegun ? ofServer(bytes) : undefined))
