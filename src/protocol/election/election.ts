@@ -175,11 +175,14 @@ const discard = (state: State, from: ServerId, arrived: Notification): StepResul
 /**
  * True if this server answers a sender that does not vote. The sender must be looking for a leader. If this server is LOOKING as well, it
  * must be a voter, and the sender must be a member in the same round or an earlier one. Otherwise two servers that ignore each other's
- * votes would reply to each other endlessly, as Apache's do.
+ * votes would reply to each other endlessly, as Apache's do. For the same reason, a guest that proposes nobody does not answer a vote: its
+ * sender may be a voter in another configuration, and would reply in `hearUnawareVoter`.
  */
-const answersNonVoter = ({ settings: { ensemble, self }, state, clock }: State, from: ServerId, arrived: Notification): boolean => {
+const answersNonVoter = ({ settings: { ensemble, self }, state, clock, vote }: State, from: ServerId, arrived: Notification): boolean => {
   if (arrived.state !== "LOOKING") return false
-  return state !== "LOOKING" || (isVoter(ensemble, self) && ensemble.positions.has(from) && arrived.electionEpoch <= clock)
+  if (state !== "LOOKING") return true
+  if (vote.leader === nobody && arrived.leader !== nobody) return false
+  return isVoter(ensemble, self) && ensemble.positions.has(from) && arrived.electionEpoch <= clock
 }
 
 /** Creates the reducer for a set of rules. */

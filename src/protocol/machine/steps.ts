@@ -137,6 +137,14 @@ export const hearConfiguration = (step: Draft, from: ServerId, notification: Not
   if (configuration !== undefined) changeMembers(step, { _tag: "NotificationReceived", from, state: notification.state, configuration })
 }
 
+/** True if this server and the sender take each other for observers. Within a round, each would answer the other's answers. */
+const isIgnoredBySender = ({ election, reader }: State, from: ServerId, notification: Notification): boolean => {
+  const { ensemble, self } = election.settings
+  if (election.state !== "LOOKING" || notification.electionEpoch !== election.clock || isVoter(ensemble, from)) return false
+  const senders = reader?.inText(notification.configuration)
+  return senders !== undefined && isVoter(senders.ensemble, from) && !isVoter(senders.ensemble, self)
+}
+
 /** Lets a vote for an unfit candidate wait. Its round counts at once, because the sender ignores the votes of earlier rounds. */
 const setAside = (step: Draft, from: ServerId, notification: Notification): void => {
   remember(step, from, { isWaiting: true })
@@ -158,6 +166,7 @@ export const notified = (step: Draft, from: ServerId, notification: Notification
       return startElectionTimer(step, state.election.settings.finalizeWaitMs)
     }
   }
+  if (isIgnoredBySender(state, from, notification)) return
   // An answer would name a leader, and other servers would wait for it until initLimit.
   if (state.isWithdrawn) return
   elect(step, { _tag: "Received", from, notification })

@@ -28,10 +28,16 @@ const all = [
   { ...version(0x1_0000_0000n, [1, 3]), text: "other members" },
 ]
 
+/** Servers 1 and 4 swap their roles. */
+const swapped = [
+  { ...version(5n, []), ensemble: majority([2, 3, 4], [1]) },
+  { ...version(6n, []), ensemble: majority([1, 2, 3], [4]) },
+] as const
+
 /** In this test, the payload of a reconfiguration is its configuration, and all other payloads are texts. */
 const { start, step } = createMember(createServer(rules), {
   inTxn: ({ payload }) => (typeof payload === "string" ? undefined : (payload as VersionedConfiguration)),
-  inText: (text) => all.find((one) => one.text === text),
+  inText: (text) => [...all, ...swapped].find((one) => one.text === text),
   withVersion: (configuration, number) => ({ ...configuration, version: number, text: `version=${number}` }),
   isForAll: ({ text }) => text !== "wildcard",
 })
@@ -214,6 +220,15 @@ describe("a server that looks for a leader", () => {
       }),
       { numRuns: 300 },
     )
+  })
+
+  it("does not answer an observer that takes it for an observer, because they would answer each other endlessly", () => {
+    const answersTo = (configuration: string, round: number) =>
+      take(begin(1, swapped[1]), [notified(4, { ...says("LOOKING", voteFor(3), round), configuration })]).outputs
+    const answer = [{ _tag: "Election", output: { _tag: "Send", to: 4 } }]
+    expect(answersTo("version=5", 1)).toEqual([])
+    expect(answersTo("version=5", 0)).toMatchObject(answer)
+    expect(answersTo("version=6", 1)).toMatchObject(answer)
   })
 
   it("borrows the newer configuration in a notification for a second, and then pauses", () => {
