@@ -17,9 +17,9 @@ import {
   Unreadable,
 } from "../store/storage/directory.ts"
 import { inData } from "../store/storage/file-step.ts"
-import { recordName, recordsIn } from "../store/storage/log-record.ts"
+import { recordsIn } from "../store/storage/log-record.ts"
 import { type NumberRead, numberBytesMax, readEpoch } from "../store/storage/number-file.ts"
-import { type Recovered, recovery } from "../store/storage/recovery.ts"
+import { coveredGap, type Recovered, recordNamesIn, recovery } from "../store/storage/recovery.ts"
 import { type Epochs, recoveryRules } from "../store/storage/recovery-rules.ts"
 import { type ReplayedTree, type Replica, treeReplica } from "../store/storage/replica.ts"
 import { nodeCount } from "../store/tree/content.ts"
@@ -124,7 +124,7 @@ const startAfter = (found: Found): Start => {
 }
 
 const withoutRecords = ({ data, log }: FileNames): FileNames => {
-  const records = recordsIn(data.names).map(recordName)
+  const records = recordNamesIn(data.names)
   const others = { names: data.names.filter((name) => !records.includes(name)) }
   return { data: others, log: log === data ? others : log }
 }
@@ -140,7 +140,8 @@ function* zoocheckStart(names: FileNames, isMember: boolean) {
   const [first] = recordsIn(names.data.names)
   // Earlier versions do not notice a missing newest log. For a standalone server, it looks like any other refusal.
   const mayLackLog = first !== undefined && (found._tag === "Refused" ? !isMember : found.loss?.missing !== undefined)
-  const earlier = mayLackLog ? yield* recovery(withoutRecords(names), replica, settings) : found
+  const hasGap = found._tag === "Refused" && found.what === coveredGap
+  const earlier = mayLackLog || hasGap ? yield* recovery(withoutRecords(names), replica, settings) : found
   const defect = certainDefect(found)
   const kind = isMember && defect?.isMistake !== true ? lossOf(found) : undefined
   const { last, epochs } = usableData(found)
@@ -148,7 +149,8 @@ function* zoocheckStart(names: FileNames, isMember: boolean) {
   return {
     starts: { zoocheck: defect === undefined ? startAfter(found) : refusedStart(defect), "earlier zoocheck": startAfter(earlier) },
     loss: kind && { kind, last, epochs },
-    missingLog: defect !== undefined && first !== undefined && earlier._tag === "Recovered" ? { refusal: defect, first } : undefined,
+    missingLog:
+      defect !== undefined && !hasGap && first !== undefined && earlier._tag === "Recovered" ? { refusal: defect, first } : undefined,
     state: state === undefined || earlier._tag === "Refused" ? state : { ...state, last: earlier.last },
     digests: differing === undefined ? [] : [{ first: differing, count }],
   }

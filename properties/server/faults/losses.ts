@@ -71,6 +71,14 @@ const withinLimit = (files: readonly OwnFile[], loss: Loss, isIntact: boolean): 
   return { changed, removed: removed.filter((one) => !stays(one)) }
 }
 
+/** Without both records, the loss of some logs can look like a backup. So the records stay in this case. */
+const unlikeBackup = (files: readonly OwnFile[], { removed, changed }: Loss): Loss => {
+  const isAnyRecord = (one: OwnFile): boolean => isRecord(one) || isEpochRecord(one)
+  const left = files.filter((one) => !removed.includes(one))
+  const looksLikeBackup = removed.some(isLog) && left.some(isLog) && left.some(isSnapshot) && !left.some(isAnyRecord)
+  return { changed, removed: looksLikeBackup ? removed.filter((one) => !isAnyRecord(one)) : removed }
+}
+
 /** Another limit of the repair: epoch files have no checksum, so another number is noticed only if it is below the recorded one. */
 const isUnnoticed = (name: string, bytes: Uint8Array, remaining: readonly OwnFile[]): boolean => {
   const read = readEpoch(bytes)
@@ -98,7 +106,7 @@ export const loseOf =
     tree.syncAll(victim.machine.host)
     durability.remember(victim.folder)
     const files = filesOf(tree, victim).toSorted((one, other) => other.file.number - one.file.number)
-    const { removed, changed: drawn } = withinLimit(files, kinds[kind](files, random), repairs().isIntact(victim.id))
+    const { removed, changed: drawn } = withinLimit(files, unlikeBackup(files, kinds[kind](files, random)), repairs().isIntact(victim.id))
     const changed = drawn.filter(({ file }) => bytesOf(file).length > 0)
     repairs().loses(victim, [...removed, ...changed])
     for (const { folder, name } of removed) tree.remove(`${folder}/${name}`, "unlink")

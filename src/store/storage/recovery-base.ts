@@ -40,6 +40,8 @@ export type Base<S> = Replayed & {
    * transactions with the same zxids. Otherwise, a later recovery could not distinguish these snapshots from valid ones.
    */
   readonly invalid: readonly SnapshotName[]
+  /** True if the logs lack transactions between the snapshot and `last`. The state can then lack sessions. */
+  readonly hasGap?: true
 }
 
 /** A refusal that concerns a whole file. */
@@ -229,7 +231,7 @@ function* fromBackup<S>(sources: Sources<S>, name: SnapshotName): FileReading<Ba
   }
   // Digests cover nodes, not sessions.
   const what = `the log lacks transactions after ${label}; digests show that the snapshot contains their changes to nodes, but sessions that they created can be missing`
-  return { ...found, notes: [{ file: name.name, offset: undefined, what, isAssumption: true }, ...found.notes] }
+  return { ...found, hasGap: true, notes: [{ file: name.name, offset: undefined, what, isAssumption: true }, ...found.notes] }
 }
 
 /** Recovers from logs alone: for a server that is new or has no snapshot yet. */

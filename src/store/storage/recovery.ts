@@ -13,11 +13,13 @@
  * - If epoch files are damaged, missing or contradictory, the epochs follow from the other files (recovery-rules.ts). A standalone server
  *   corrects the files. A member leaves them as they are, and reports a loss (loss.ts).
  * - If the newest log is missing (log-record.ts), a standalone server is refused, and a member reports a loss.
+ * - A gap in the logs that the snapshot covers is accepted in a backup. A member whose folder still has its records has lost a log, and is refused.
  * - An empty server of an ensemble whose epoch files show that it had data is refused. It could become leader, and the others would delete their data.
  *
  * Some losses leave files that look correct, so no server can detect them alone:
  *
  * - a newest log that is missing together with its record, and a lost or zeroed last batch;
+ * - a gap that the snapshot covers, if the records of the log and of the epochs are missing as well;
  * - a missing snapshot that is ahead of all logs, if an older one exists;
  * - a currentEpoch that has changed to a higher number, up to acceptedEpoch;
  * - in ZooKeeper's logs, damage that looks like an interrupted write;
@@ -46,9 +48,9 @@ import {
   unfinishedReplacements,
   Unreadable,
 } from "./directory.ts"
-import { loweredEpoch } from "./epoch-record.ts"
+import { epochRecordsIn, loweredEpoch } from "./epoch-record.ts"
 import { type FileStep, inData, inLog } from "./file-step.ts"
-import { missingLog, newestLogOf } from "./log-record.ts"
+import { missingLog, newestLogOf, recordName, recordsIn } from "./log-record.ts"
 import { scanEntries } from "./log-scan.ts"
 import { numberBytesMax, readEpoch } from "./number-file.ts"
 import { isPartial, newestBase, refused } from "./recovery-base.ts"
@@ -228,6 +230,15 @@ const lostReplacement = (names: readonly string[]): Refusal | undefined => {
     : refused(inData(lost), "this snapshot was replacing all other files, and is missing", restoreAdvice)
 }
 
+/** The names of the records of the newest log and of the epochs. Backups, and the folders of Apache ZooKeeper, have none. */
+export const recordNamesIn = (names: readonly string[]): readonly string[] => [
+  ...recordsIn(names).map(recordName),
+  ...epochRecordsIn(names),
+]
+
+/** The defect of a member that has lost a log whose changes to nodes are in the snapshot. */
+export const coveredGap = "the log after this snapshot is missing, so sessions can be lost"
+
 /** Recovers a server from files that are in the right folders. */
 function* fromFiles<S>(
   directories: FileNames,
@@ -247,6 +258,11 @@ function* fromFiles<S>(
   const base = yield* newestBase({ snapshots, logs, replica, rules, window: settings.window })
   if (base._tag === "Refused") return base
   const { state, snapshot, reach } = base
+  const records = recordNamesIn(data.names)
+  if (base.hasGap === true && snapshot !== undefined && records.length > 0 && !settings.alone) {
+    const remedy = `bring the log back; if you have restored a backup on purpose, delete ${records.join(" and ")} in version-2 of dataDir`
+    return refused(inData(snapshot.name), coveredGap, remedy)
+  }
   const newestLog = newestLogOf(logs, base.read, base.last)
   const missing = replacement === undefined ? missingLog(data.names, newestLog, base.last) : undefined
   if (missing !== undefined && settings.alone && !(yield* hasLeftItsLogs(directories))) return missing
@@ -277,8 +293,9 @@ function* fromFiles<S>(
   const messages = replica.finish(state)
   const leftOver = data.names.filter((name) => isTemporary(name) || unfinishedReplacements([name]).length > 0)
   // If the logs are not in the order of their names, write a snapshot, so that later starts need not search for the order again. After this
-  // server has written new logs, a search might no longer find the order.
-  const isOutdated = base.isReordered && snapshot !== undefined && !isPartial(base) && !Zxid.equal(last, snapshot.zxid)
+  // server has written new logs, a search might no longer find the order. After a gap, the records would make the next start see a loss.
+  const isOutdated =
+    (base.isReordered || base.hasGap === true) && snapshot !== undefined && !isPartial(base) && !Zxid.equal(last, snapshot.zxid)
   const checkpoint = isOutdated ? { label: last, save: () => replica.save(state) } : undefined
   const first = snapshot === undefined ? { label: Zxid.zero, save: () => replica.save(replica.empty()) } : undefined
   return {

@@ -80,6 +80,21 @@ describe("recovery from a log that lacks the transactions at the start of the ne
     expect(found.recent[0]?.zxid).toEqual({ epoch: 0, counter: 0x2bb3 - found.recent.length + 1 })
   })
 
+  it.each(["newest-log-2b5e", "epochs-0-0"])("fails for a member whose file %s shows that this is no backup", (record) => {
+    const lost = withFiles(only(files, "snapshot.2728.gz", "log.273d", "log.2b5e"), { [record]: new Uint8Array() })
+    expect(refusalOf(lost)).toBe(
+      `snapshot.2728.gz: the log after this snapshot is missing, so sessions can be lost; bring the log back; if you have restored a backup on purpose, delete ${record} in version-2 of dataDir`,
+    )
+    expect(format(started(lost, { alone: true }).last)).toBe("0x2bb3")
+  })
+
+  it("writes a snapshot, so that the records of the running server do not make the next start fail", () => {
+    const backup = only(files, "snapshot.2728.gz", "log.273d", "log.2b5e")
+    const after = afterRecovery(backup, started(backup))
+    expect([...after.keys()]).toContain("newest-log-2b5e")
+    expect(started(after)).toMatchObject({ snapshot: { epoch: 0, counter: 0x2bb3 }, notes: [] })
+  })
+
   it("fails if a newer snapshot is damaged", () => {
     const damaged = withFiles(only(files, "snapshot.16df.gz", "log.14a3", "log.195c", "log.1f3e", "log.23da"), {
       "snapshot.2b60": new Uint8Array(),
