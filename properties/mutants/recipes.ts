@@ -5,11 +5,13 @@ const inRaces = { conditions: ["races"] } as const
 const inPauses = { conditions: ["pauses"] } as const
 
 export const recipesMutants: SourceMutants = {
-  LostWriteBySync: mutant("a client that gets no reply to a transaction calls sync to find out if it was executed")`
+  // This one and the next need keepConnections=false: otherwise, the next server has committed the move of the session, and so everything before it.
+  LostWriteBySync: mutant("a client that gets no reply to a transaction calls sync to find out if it was executed", {
+    conditions: ["recipes", "settings"],
+  })`
 client/recipes/retry.ts
 -if (client.multi === undefined) return
 +if (client.sync !== undefined) return`,
-  // Only with keepConnections=false: otherwise, the next server has committed the move of the session, and so everything before it.
   LostWriteUnawaited: mutant("a client that gets no reply to a transaction asks the next server, which may not have it yet", {
     conditions: ["recipes", "settings"],
   })`
@@ -120,7 +122,10 @@ client/recipes/queue.ts
 -    reasons.push(watchLine(ahead.slice(-watchersMax)))
 -    reasons.push(untilDifferent((ahead.length - watchersMax + 1) * lookMs))
 +`,
-  TrustsAfterPause: mutant("a client that continues after a long pause takes the first reply as proof that its session exists", inPauses)`
+  // Only with keepConnections=false: a server with leases does not answer while the leader ends the session.
+  TrustsAfterPause: mutant("a client that continues after a long pause takes the first reply as proof that its session exists", {
+    conditions: ["pauses", "settings"],
+  })`
 client/protocol/liveness.ts
 -      if (sentMs < resumedAtMs + silenceMaxMs / 2) return
 +`,

@@ -27,7 +27,7 @@ server/disk/file-steps.ts
 server/disk/database.ts
 -disk.flush(plan.steps)
 +disk.flush(txns.length === 1 ? plan.steps.filter(({ _tag }) => _tag !== "Datasync") : plan.steps)`,
-  ErrorIgnored: mutant("an error of a sync is ignored", { kind: "damage" })`
+  ErrorIgnored: mutant("an error of a sync is ignored", { kind: "damage", conditions: [] })`
 server/disk/file-steps.ts
 -fdatasync(fd, (error) => (error === null ? resolve() : reject(error)))
 +fdatasync(fd, () => resolve())

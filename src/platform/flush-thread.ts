@@ -68,14 +68,15 @@ export const startFlushThread = (mayPoll: boolean): FlushThread => {
     // The thread pool does the same work.
   }
 
+  const isWorking = (): boolean => failure === undefined && Atomics.load(busy, 0) === 1
   let isQuick = false
   const result = async (): Promise<number> => {
     const endMs = performance.now() + pollMs
-    if (polls && isQuick) while (Atomics.load(busy, 0) === 1 && performance.now() < endMs) await setImmediate()
+    if (polls && isQuick) while (isWorking() && performance.now() < endMs) await setImmediate()
     // A wait for shared memory does not keep the process alive.
     worker?.ref()
     // The notification for the previous flush can come late, so one is not enough.
-    while (failure === undefined && Atomics.load(busy, 0) === 1) await Atomics.waitAsync(busy, 0, 1).value
+    while (isWorking()) await Atomics.waitAsync(busy, 0, 1).value
     worker?.unref()
     isQuick = performance.now() < endMs
     if (failure !== undefined) throw failure
