@@ -43,8 +43,11 @@ export const fitsFlushThread = (writes: readonly Write[]): boolean =>
 /** The longest time for which the main thread polls, in ms. After a flush that took longer, it does not poll. */
 const pollMs = 0.5
 
+/** Larger flushes show that many clients write, and polling would then cost more than it saves. */
+const polledBytesMax = 512
+
 /**
- * Starts a thread. If the system refuses it, the thread never takes a flush. With `mayPoll`, the event loop keeps turning during a quick flush,
+ * Starts a thread. If the system refuses it, the thread never takes a flush. With `mayPoll`, the event loop keeps turning during a small, quick flush,
  * because an idle processor needs up to 0.1 ms to wake up.
  */
 export const startFlushThread = (mayPoll: boolean): FlushThread => {
@@ -70,9 +73,9 @@ export const startFlushThread = (mayPoll: boolean): FlushThread => {
 
   const isWorking = (): boolean => failure === undefined && Atomics.load(busy, 0) === 1
   let isQuick = false
-  const result = async (): Promise<number> => {
+  const result = async (isSmall: boolean): Promise<number> => {
     const endMs = performance.now() + pollMs
-    if (polls && isQuick) while (isWorking() && performance.now() < endMs) await setImmediate()
+    if (polls && isSmall && isQuick) while (isWorking() && performance.now() < endMs) await setImmediate()
     // A wait for shared memory does not keep the process alive.
     worker?.ref()
     // The notification for the previous flush can come late, so one is not enough.
@@ -99,7 +102,7 @@ export const startFlushThread = (mayPoll: boolean): FlushThread => {
       }
       Atomics.store(busy, 0, 1)
       Atomics.notify(busy, 0)
-      return result()
+      return result(at <= polledBytesMax)
     },
     close: async () => {
       failure ??= new Error("the flush thread is closed")
