@@ -2,6 +2,7 @@
  * A thread that makes all system calls of a flush. With the thread pool of Node.js, each call would go to another thread and back, and on a quick
  * disk, the three round trips take as long as the sync. A flush passes through shared memory to flush-thread-program.ts.
  */
+/// <reference lib="es2024.sharedmemory" />
 import { availableParallelism } from "node:os"
 import { setImmediate } from "node:timers/promises"
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from "node:worker_threads"
@@ -31,14 +32,14 @@ export type Shared = {
 }
 
 /** Larger flushes take so long that the round trips do not matter. */
-const bytesMax = 256 * 1024
+const threadBytesMax = 256 * 1024
 
 /** The flush of a log has the entries, the durable mark, and sometimes the byte that extends the file. */
 const writesMax = 3
 
 /** True if the shared memory has room for these writes. */
 export const fitsFlushThread = (writes: readonly Write[]): boolean =>
-  writes.length <= writesMax && writes.reduce((sum, { bytes }) => sum + bytes.length, 0) <= bytesMax
+  writes.length <= writesMax && writes.reduce((sum, { bytes }) => sum + bytes.length, 0) <= threadBytesMax
 
 /** The longest time for which the main thread polls, in ms. After a flush that took longer, it does not poll. */
 const pollMs = 0.5
@@ -54,7 +55,7 @@ export const startFlushThread = (mayPoll: boolean): FlushThread => {
   const polls = mayPoll && availableParallelism() > 1
   const busy = new Int32Array(new SharedArrayBuffer(4)).fill(1)
   const job = new Float64Array(new SharedArrayBuffer(8 * (2 + 2 * writesMax)))
-  const bytes = new Uint8Array(new SharedArrayBuffer(bytesMax))
+  const bytes = new Uint8Array(new SharedArrayBuffer(threadBytesMax))
   const written = new Int32Array(new SharedArrayBuffer(4))
   const { port1: errors, port2 } = new MessageChannel()
   const workerData: Shared = { busy, job, bytes, written, errors: port2 }

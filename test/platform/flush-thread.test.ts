@@ -34,6 +34,13 @@ it.each([false, true])("makes the writes of each flush in order (polling: %s)", 
   }
 })
 
+it("writes the largest flush", async () => {
+  const { path, descriptor, thread } = await started(true)
+  const text = "ab".repeat(128 * 1024)
+  expect(await thread.flush(descriptor, [write(0, text)])).toBe(text.length)
+  expect(readFileSync(path, "utf8")).toBe(text)
+})
+
 it("does nothing with a flush that is too large, or after it is closed", async () => {
   const { path, descriptor, thread } = await started()
   expect(thread.flush(descriptor, [write(0, "a".repeat(256 * 1024)), write(0, "b")])).toBeUndefined()
