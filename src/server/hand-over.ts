@@ -22,6 +22,12 @@ export type HandOverOptions = {
 /** Looks for requests while this server leads. Returns the function that carries out `HandOverRefused`. */
 export const openHandOver = Effect.fnUntraced(function* ({ system: { files, clock }, dataDir, state, feed, log }: HandOverOptions) {
   const file = join(dataDir, handOverFile)
+  // A request concerns one process. Its file can outlast a crash, or return after a power loss, and would then depose a healthy leader.
+  try {
+    files.fs.rmSync(file, { force: true })
+  } catch {
+    // `take` cannot remove the file either, and so ignores it.
+  }
   let isLooking = false
 
   const refuse = (why: string): void => {

@@ -1,5 +1,6 @@
 /** Processes of an ensemble whose leader ends while the clients of the other servers write. */
-import { join } from "node:path"
+import { existsSync, writeFileSync } from "node:fs"
+import { dirname, join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { expect, it, onTestFinished } from "vitest"
 import { openEnsemble } from "../../properties/processes/real/ensemble.ts"
@@ -60,6 +61,17 @@ const expectUnnoticed = async ({ clients, states }: Awaited<ReturnType<typeof st
 it.each(["kill", "stop", "pause"] as const)("no client of another server notices a %s of the leader", async (end) => {
   const all = await started()
   await expectUnnoticed(all, () => all.leader[end]())
+})
+
+it("a server forgets a request to hand over that was made before its start", async () => {
+  const layout = { participants: 3, observers: 0, clientGroups: 0, skipsFlushes: false }
+  const ensemble = await openEnsemble(layout, { settings, recordsFlushes: false })
+  onTestFinished(() => ensemble.close(false))
+  const requests = ensemble.members.map(({ folder }) => join(dirname(folder), "hand-over"))
+  for (const request of requests) writeFileSync(request, "\n")
+  for (const { process } of ensemble.members) process.start()
+  await ensemble.untilServing([1, 2, 3])
+  expect(requests.filter((request) => existsSync(request))).toEqual([])
 })
 
 it("hand-over moves the role to the named server, and no client notices it", async () => {
