@@ -71,11 +71,13 @@ const withinLimit = (files: readonly OwnFile[], loss: Loss, isIntact: boolean): 
   return { changed, removed: removed.filter((one) => !stays(one)) }
 }
 
-/** Without both records, the loss of some logs can look like a backup. So the records stay in this case. */
+/** Without both records, the loss of an older log can look like a backup. So the records stay in this case. `files` has the newest first. */
 const unlikeBackup = (files: readonly OwnFile[], { removed, changed }: Loss): Loss => {
   const isAnyRecord = (one: OwnFile): boolean => isRecord(one) || isEpochRecord(one)
   const left = files.filter((one) => !removed.includes(one))
-  const looksLikeBackup = removed.some(isLog) && left.some(isLog) && left.some(isSnapshot) && !left.some(isAnyRecord)
+  const logs = files.filter(isLog)
+  const hasGap = logs.some((one, index) => removed.includes(one) && logs.slice(0, index).some((newer) => left.includes(newer)))
+  const looksLikeBackup = hasGap && left.some(isSnapshot) && !left.some(isAnyRecord)
   return { changed, removed: looksLikeBackup ? removed.filter((one) => !isAnyRecord(one)) : removed }
 }
 
