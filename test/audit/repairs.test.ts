@@ -181,6 +181,17 @@ describe("a single directory without its newest log", () => {
   })
 })
 
+it("a member without a log whose changes are in its snapshot awaits a repair, although earlier versions start", async () => {
+  const files = new Map([...filesIn("fuzzy-data")].filter(([name]) => ["snapshot.2728.gz", "log.273d", "log.2b5e"].includes(name)))
+  const others = { acceptedEpoch: text("1"), currentEpoch: text("1"), "newest-log-2b5e": new Uint8Array() }
+  const report = await audited([sourceOf(withFiles(files, others), 1, gunzip)])
+  expect(problemsIn(report)).toEqual(["log-gap", "start-refused"])
+  expect(rowsOf(report)).toEqual([
+    ["zoocheck", "awaits repair"],
+    ["earlier zoocheck", "at 0x2bb3, incomplete"],
+  ])
+})
+
 it("files that a repair has kept are notes", async () => {
   const names = ["damaged-1-log.100000001", "damaged-2-snapshot.0", "discarded-snapshot.200000020", "discarded-snapshot.200000020-2"]
   const report = await audited([member(2, (files) => withFiles(files, Object.fromEntries(names.map((name) => [name, text("x")]))))])
