@@ -1,43 +1,54 @@
-/** The projects of the tests. `vitest run --project sharing --project unit` leaves out most tests with ensembles and other programs. */
-import { existsSync, readdirSync, readFileSync } from "node:fs"
+/**
+ * The projects of the tests. `npm test` runs the quick ones, `npm run test:slow` the slow ones, and `npm run test:nightly`
+ * the rest. Without `--project`, vitest looks for a file in all of them.
+ */
+import { existsSync, readdirSync } from "node:fs"
 import { availableParallelism, tmpdir } from "node:os"
-import { join } from "node:path"
-import { defineConfig } from "vitest/config"
+import { join, matchesGlob } from "node:path"
+import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config"
 import { BaseSequencer, type TestSpecification } from "vitest/node"
 import { apacheFolder } from "./src/cli/setup-apache/releases.ts"
 import { isDeep } from "./test/deep.ts"
 
-/** Tests with processes and sockets wait for half of their time, so one more file than there are cores can run. */
-const maxWorkers = availableParallelism() + 1
-
 // Many tests start commands and servers. Without a cache, half of their start-up time is compilation of the same sources.
 process.env["NODE_COMPILE_CACHE"] ??= join(tmpdir(), "zoocheck-compile-cache")
 
-/** True if the command line selects tests, as in `vitest run test/x.test.ts` or `vitest run --project unit`. */
-const isSelective = process.argv.slice(2).some((argument) => argument !== "run")
+/** Long searches, and repetitions of other tests with a second solver or through another interface. */
+const nightly = ["packages/tla/test/prove/{random-modules,second-solver}.test.ts", "test/properties/protocol/*/hosted-mutants.test.ts"]
 
-const isQuick = !isDeep && !isSelective
-if (isQuick) process.env["ZOOCHECK_QUICK"] = "yes"
+/** The files that `npm test` leaves out, so that it ends in a few minutes. */
+const slow = [
+  "packages/tla/test/**",
+  "test/{apache,audit,bench,cli,client,clients,container,kerberos,page,platform,reconfiguration,server,testing,traces}/**",
+  "test/properties/{explorer,gallery,host,server}/**",
+  "test/properties/simulated-code.test.ts",
+  "test/properties/campaign/{command,mutants}.test.ts",
+  "test/properties/protocol/{elections,machine}/conformance.test.ts",
+  "test/properties/protocol/elections/explorer/{bounds,mutants,transitions}.test.ts",
+  "test/properties/protocol/machine/{campaign/run,exploration/exploration}.test.ts",
+  "test/properties/protocol/zab/{go-follower,hosting}.test.ts",
+  "test/properties/protocol/zab/campaign/{command,mutants,twins}.test.ts",
+  "test/properties/protocol/zab/explorer/{bounds,command,mutants,search}.test.ts",
+  "test/properties/store/disk/{crashes,damage,killed}.test.ts",
+  "test/spec/{proof-extensions,proof-mutants,vacuity}.test.ts",
+  "test/store/storage/backups.test.ts",
+  "test/store/wire/**",
+]
 
-/** `npm test` runs these files although test/slow.txt has them or their folder. It leaves out their rows in `slow(…)`. */
-const alsoQuick = /\/(?:graph-equality|cli\/prove)\.test\.ts$/
+/** The proof is main evidence, so it is a quick test although its folder is slow. */
+const proof = "packages/tla/test/cli/prove.test.ts"
+
+/** These files have quick rows and slow rows, and so belong to two projects. */
+const graphs = ["test/properties/protocol/**/graph-equality.test.ts"]
 
 /**
- * The files that `npm test` leaves out, so that it ends in a few minutes: those in test/slow.txt, whose lines are files, or folders with a slash at
- * the end. `npm run test:slow` runs them, and `.ci/run` runs both.
+ * These tests change no global state, so many files can share one process with its compiled modules. Most of them take
+ * less time than the start of a process that compiles the same modules again.
  */
-const slowFiles = (): string[] =>
-  readFileSync(new URL("test/slow.txt", import.meta.url), "utf8")
-    .trim()
-    .split("\n")
-    .flatMap((line) =>
-      line.endsWith("/")
-        ? readdirSync(new URL(line, import.meta.url), { recursive: true, encoding: "utf8" }).map((name) => line + name)
-        : [line],
-    )
-    .filter((file) => file.endsWith(".test.ts") && !alsoQuick.test(file))
+const sharing = ["packages/tla/test/**", "test/{audit,base,bench,cli,platform,properties/server,protocol/*,server/*,store}/**"]
 
-const slow = isQuick ? slowFiles() : []
+/** Exceptions: `log-resume` replaces a module, and `lifecycle` counts all sockets of its process. */
+const isolated = ["**/{log-resume,lifecycle}.test.ts", "**/differential/**", "test/{protocol,server}/*.test.ts"]
 
 /**
  * Files that take longest. They start first, so that all cores are busy until the end. Vitest starts with the files that took longest in the last
@@ -57,41 +68,50 @@ class LongestFirst extends BaseSequencer {
   }
 }
 
-/** The time limits are long, so that no test fails only because the machine is busy. */
-const timeouts = { testTimeout: 300_000, hookTimeout: 300_000 }
-const setupFiles = ["test/setup.ts"]
+const settings = {
+  // The time limits are long, so that no test fails only because the machine is busy.
+  testTimeout: 300_000,
+  hookTimeout: 300_000,
+  // Tests with processes and sockets wait for half of their time, so one more file than there are cores can run.
+  maxWorkers: availableParallelism() + 1,
+  setupFiles: ["test/setup.ts"],
+}
 
-/**
- * These tests change no global state, so many files can share one process with its compiled modules. Most of them take less time than the start of a
- * process that compiles the same modules again. `log-resume` replaces a module, and `lifecycle` counts all sockets of its process.
- */
-const sharing = [
-  "packages/tla/test/**/*.test.ts",
-  "test/{audit,base,bench,cli,platform,properties/server,protocol/*,server,store}/**/!(log-resume|lifecycle).test.ts",
-]
+const testFiles = ["test", "packages/tla/test"]
+  .flatMap((folder) =>
+    readdirSync(new URL(folder, import.meta.url), { recursive: true, encoding: "utf8" }).map((name) => `${folder}/${name}`),
+  )
+  .filter((file) => file.endsWith(".test.ts"))
 
-const inOtherProjects = [
-  "**/differential/**",
-  "test/tidy*.test.ts",
-  "test/server/*.test.ts",
-  "test/apache/**",
-  "test/clients/**",
-  "test/testing/**",
-  "test/client/real/**",
-  "test/reconfiguration/**",
-]
+const isIn = (patterns: readonly string[], file: string): boolean => patterns.some((pattern) => matchesGlob(file, pattern))
+
+const speedsOf = (file: string): readonly string[] => {
+  if (isIn(nightly, file)) return ["nightly"]
+  if (isIn(graphs, file)) return ["quick", "slow"]
+  return isIn(slow, file) && file !== proof ? ["slow"] : ["quick"]
+}
+
+const isShared = (file: string): boolean => isIn(sharing, file) && !isIn(isolated, file)
+
+/** Two projects for the files of one speed: `NAME` gives each file a process of its own, and `NAME-shared` does not. */
+const projects = (name: string): TestProjectInlineConfiguration[] => {
+  const files = testFiles.filter((file) => speedsOf(file).includes(name))
+  const env = { ZOOCHECK_SPEED: name }
+  return [
+    { test: { ...settings, env, name, include: files.filter((file) => !isShared(file)) } },
+    { test: { ...settings, env, name: `${name}-shared`, include: files.filter(isShared), isolate: false } },
+  ]
+}
 
 /** Repeats some tests with a later release of Apache ZooKeeper, if `npm run setup:apache` has installed it. `starts` takes several minutes. */
 const laterApache = apacheFolder(process.env)
 const repeated = ["mixed", "secured", "data-directory", "data-tools", "answers", ...(isDeep ? ["starts"] : [])]
 const withLaterApache = {
   test: {
+    ...settings,
     name: "later-apache",
     include: repeated.map((name) => `test/apache/${name}.test.ts`),
-    exclude: slow,
     env: { ZOOCHECK_APACHE_CLASSPATH: join(laterApache, "*"), ZOOCHECK_REPETITION: "yes" },
-    ...timeouts,
-    maxWorkers,
   },
 }
 
@@ -100,58 +120,6 @@ export default defineConfig({
     // Shows only failed tests, with their output.
     reporters: ["minimal"],
     sequence: { sequencer: LongestFirst },
-    projects: [
-      {
-        test: {
-          name: "sharing",
-          maxWorkers,
-          ...timeouts,
-          setupFiles,
-          isolate: false,
-          include: sharing,
-          exclude: [...slow, ...inOtherProjects],
-        },
-      },
-      {
-        test: {
-          name: "unit",
-          maxWorkers,
-          ...timeouts,
-          setupFiles,
-          include: ["test/**/*.test.ts"],
-          exclude: [...slow, ...inOtherProjects, ...sharing],
-        },
-      },
-      {
-        test: {
-          name: "differential",
-          maxWorkers,
-          include: ["{test,packages/tla/test}/**/differential/**/*.test.ts"],
-          exclude: slow,
-          ...timeouts,
-          setupFiles,
-        },
-      },
-      {
-        test: {
-          // Tests with processes and sockets.
-          name: "real",
-          include: [
-            "test/server/*.test.ts",
-            "test/apache/**/*.test.ts",
-            "test/clients/**/*.test.ts",
-            "test/testing/**/*.test.ts",
-            "test/client/real/**/*.test.ts",
-            "test/reconfiguration/**/*.test.ts",
-          ],
-          exclude: slow,
-          ...timeouts,
-          setupFiles,
-          maxWorkers,
-        },
-      },
-      ...(existsSync(laterApache) ? [withLaterApache] : []),
-      { test: { name: "tidy", ...timeouts, maxWorkers, include: ["test/tidy*.test.ts"] } },
-    ],
+    projects: [...["quick", "slow", "nightly"].flatMap(projects), ...(existsSync(laterApache) ? [withLaterApache] : [])],
   },
 })

@@ -5,8 +5,14 @@ export const isDeep = process.env["ZOOCHECK_DEEP"] === "yes"
 /** Rows that only the deep suite plays. */
 export const deep = <Row>(...rows: readonly Row[]): readonly Row[] => (isDeep ? rows : [])
 
-/** Rows that `npm test` leaves out. The file must be in test/slow.txt, so that `npm run test:slow` plays them. */
-export const slow = <Row>(...rows: readonly Row[]): readonly Row[] => (process.env["ZOOCHECK_QUICK"] === "yes" ? [] : rows)
+/** True in the projects of `npm run test:slow`. */
+export const isSlow = process.env["ZOOCHECK_SPEED"] === "slow"
+
+/** Rows for `npm test`, in a file that vitest.config.ts gives to both the quick and the slow project. */
+export const quick = <Row>(...rows: readonly Row[]): readonly Row[] => (isSlow ? [] : rows)
+
+/** Rows for `npm run test:slow`, in such a file. */
+export const slow = <Row>(...rows: readonly Row[]): readonly Row[] => (isSlow ? rows : [])
 
 /** All rows in the deep suite, otherwise every `step`th. */
 export const sampled = <Row>(rows: readonly Row[], step: number): readonly Row[] =>

@@ -19,9 +19,12 @@ jobs:
     container:
       image: node:24-bookworm
       options: --init
-    timeout-minutes: 60
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@v4
+        with:
+          # Some tests load earlier releases from the history.
+          fetch-depth: 0
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run
 
@@ -49,6 +52,30 @@ jobs:
           node-version: 24
       - run: npm ci
       - run: npm run check:model -- --engine docker
+
+  # Explorations, and the tests that .ci/run leaves out. The solver cvc5 confirms the proofs; Debian's version is too weak for them.
+  searches:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    env:
+      ZOOCHECK_CVC5: required
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      - uses: actions/setup-python@v5
+        with:
+          python-version: "3.12"
+      - run: "python3 -m pip install --only-binary :all: cvc5==1.4.2"
+      - run: npm ci
+      - run: npm run test:nightly
+      - run: npm run explore -- elections
+      - run: npm run explore -- zab --bound sync-crash
+      - run: npm run setup:tlc
+      - name: A model of each kind on TLC without Docker, and liveness
+        run: npm run check:model -- --engine tlc --model vote-order,crash,live,mutant-stale-vote-epoch,zab-cut,sync-crash,recovery-sync,session-moves
 
   # Each night has a new seed. A violation fails the job, and the output ends with the command that repeats it.
   campaigns:

@@ -6,7 +6,7 @@ import type { BoundName } from "../../../../../properties/protocol/elections/bou
 import { mutantNamed, type MutantName } from "../../../../../properties/mutants/registry.ts"
 import { protocol } from "../../../../../properties/protocol/elections/world/world.ts"
 import type { Rules } from "../../../../../properties/protocol/elections/world/quorum-peer.ts"
-import { deep, slow } from "../../../../deep.ts"
+import { deep, isSlow, quick, slow } from "../../../../deep.ts"
 import { codeGraph, missing, modelOf, numbersOf, specGraph } from "./spec-graph.ts"
 
 const compare = async (bound: BoundName, rules: Rules): Promise<number> => {
@@ -27,9 +27,8 @@ const compare = async (bound: BoundName, rules: Rules): Promise<number> => {
 
 describe("the state graph of the code", () => {
   it.each<BoundName>([
-    "weighted",
-    ...slow<BoundName>("crash", "send-queues"),
-    ...deep<BoundName>("observer", "established", "cut", "mixed-disks", "loss"),
+    ...quick<BoundName>("weighted"),
+    ...slow<BoundName>("crash", "send-queues", ...deep<BoundName>("observer", "established", "cut", "mixed-disks", "loss")),
   ])("is equal to that of the model %s", async (bound) => {
     expect(await compare(bound, protocol)).toBeGreaterThan(10_000)
   })
@@ -39,7 +38,7 @@ describe("the state graph of the code", () => {
     expect(await compare(bound, decorate(protocol))).toBeGreaterThan(10_000)
   })
 
-  it("differs from that of the model if a rule is changed", async () => {
+  it.skipIf(isSlow)("differs from that of the model if a rule is changed", async () => {
     const { decorate } = mutantNamed("StaleVoteEpoch")
     await expect(compare("weighted", decorate(protocol))).rejects.toThrow(/onlyInSpec/)
   })

@@ -15,7 +15,7 @@ import { Packing } from "../../../../../properties/protocol/machine/packing.ts"
 import { after, possible } from "../../../../../properties/protocol/machine/running.ts"
 import { partOf, type World } from "../../../../../properties/protocol/machine/world.ts"
 import { loadFiles, type Oracle } from "../../../../../packages/tla/src/index.ts"
-import { deep, slow } from "../../../../deep.ts"
+import { deep, isSlow, quick, slow } from "../../../../deep.ts"
 import { missing } from "../../zab/explorer/spec-graph.ts"
 
 const folder = fileURLToPath(new URL("../../../../../spec/", import.meta.url))
@@ -145,8 +145,7 @@ const actionsIn = ({ edges }: Graph): ReadonlySet<string | undefined> => new Set
 // The largest graphs of the deep suite take several minutes of processor time.
 describe("the state graph of complete servers", { timeout: 3_600_000 }, () => {
   it.each<[BoundName, string, string]>([
-    ["pair-crash-delays", "servers-crash", "Stop"],
-    ["pair-power", "servers-power", "LosePower"],
+    ...quick<[BoundName, string, string]>(["pair-crash-delays", "servers-crash", "Stop"], ["pair-power", "servers-power", "LosePower"]),
     ...slow<[BoundName, string, string]>(
       ["pair-rounds-delays", "servers-rounds", "LosesPeer"],
       ["pair-read-only", "servers-read-only", "ServesReaders"],
@@ -154,12 +153,12 @@ describe("the state graph of complete servers", { timeout: 3_600_000 }, () => {
       ["early-end-crash", "servers-early-end", "HoldsVote"],
       ["observer", "servers-observer", "AnswerObserver"],
       ["isolated", "servers-isolated", "Reunite"],
-    ),
-    ...deep<[BoundName, string, string]>(
-      ["start-delays", "servers", "HoldsVote"],
-      ["pair-losses-delays", "servers-losses", "LosePower"],
-      ["write-leave", "servers-leave", "Leave"],
-      ["old-leader", "servers-old-leader", "Separate"],
+      ...deep<[BoundName, string, string]>(
+        ["start-delays", "servers", "HoldsVote"],
+        ["pair-losses-delays", "servers-losses", "LosePower"],
+        ["write-leave", "servers-leave", "Leave"],
+        ["old-leader", "servers-old-leader", "Separate"],
+      ),
     ),
   ])("with the bound %s is equal to that of the model %s, and has the action %s", async (bound, model, action) => {
     const { code, spec } = await graphsOf(bound, model)
@@ -168,14 +167,14 @@ describe("the state graph of complete servers", { timeout: 3_600_000 }, () => {
   })
 
   // The specification lets a leader choose between ResignsFor and LeaderReads. The code decides by the history that the learner has reported.
-  it("with the bound promised is a part of that of the model servers-promised", async () => {
+  it.skipIf(isSlow)("with the bound promised is a part of that of the model servers-promised", async () => {
     const { code, spec } = await graphsOf("promised", "servers-promised")
     expect(onlyIn(code, spec)).toEqual([])
     expect(actionsIn(code)).toContain("ResignsFor")
     expect(onlyIn(spec, code)).not.toEqual([])
   })
 
-  it("has steps that the specification lacks if servers serve until their disks are idle", async () => {
+  it.skipIf(isSlow)("has steps that the specification lacks if servers serve until their disks are idle", async () => {
     const { code, spec } = await graphsOf("pair-read-only", "servers-read-only", "ServesUntilDiskIsIdle")
     expect(onlyIn(code, spec)).not.toEqual([])
   })

@@ -8,7 +8,7 @@ import { zabMutantNamed, type ZabMutantName } from "../../../../../properties/mu
 import { protocol, type Rules } from "../../../../../properties/protocol/zab/world/world.ts"
 import { type BoundName, boundNamed, firstWorld, isModel } from "../../../../../properties/protocol/zab/explorer/bounds.ts"
 import { specificationOf } from "../../../../../properties/protocol/zab/checks/specification.ts"
-import { deep, slow } from "../../../../deep.ts"
+import { deep, quick, slow } from "../../../../deep.ts"
 import { codeGraph, missing, modelOf, specGraph } from "./spec-graph.ts"
 
 const compare = async (bound: BoundName, rules: Rules, mutants: readonly string[] = []): Promise<{ states: number; edges: number }> => {
@@ -30,9 +30,12 @@ const compare = async (bound: BoundName, rules: Rules, mutants: readonly string[
 
 describe("the state graph of Zab's code and disks", () => {
   it.each<BoundName>([
-    "sync-power",
-    ...slow<BoundName>("sync-snap", "observer-crash"),
-    ...deep<BoundName>("sync-cut", "sync-ahead", "sync-crash", "sync-three-epochs", "write-power"),
+    ...quick<BoundName>("sync-power"),
+    ...slow<BoundName>(
+      "sync-snap",
+      "observer-crash",
+      ...deep<BoundName>("sync-cut", "sync-ahead", "sync-crash", "sync-three-epochs", "write-power"),
+    ),
   ])("is equal to that of the specification with the bound %s", async (bound) => {
     const { states, edges } = await compare(bound, protocol)
     expect(states).toBeGreaterThan(4_000)
@@ -44,13 +47,13 @@ describe("the state graph of Zab's code and disks", () => {
       ["SoftRestartKeepsTree", "lagging-leave"],
       ["EmptyWindowFromZero", "snap"],
       ["AckBeforeApply", "lagging-leave"],
-    ),
-    ...deep<[ZabMutantName, BoundName]>(
-      ["KeepPartialSnap", "snap-leave"],
-      ["SnapKeepsLogTail", "sync-ahead"],
-      ["EpochFromLog", "lagging-leave"],
-      ["SnapWhenEqual", "snap"],
-      ["AckBeforeApply", "sync-lagging"],
+      ...deep<[ZabMutantName, BoundName]>(
+        ["KeepPartialSnap", "snap-leave"],
+        ["SnapKeepsLogTail", "sync-ahead"],
+        ["EpochFromLog", "lagging-leave"],
+        ["SnapWhenEqual", "snap"],
+        ["AckBeforeApply", "sync-lagging"],
+      ),
     ),
   ])("is equal to that of the specification with the mutant %s and the bound %s", async (name, bound) => {
     const { states } = await compare(bound, zabMutantNamed(name).decorate(protocol), [name])
@@ -58,8 +61,10 @@ describe("the state graph of Zab's code and disks", () => {
   })
 
   it.each<[ZabMutantName, BoundName]>([
-    ...slow<[ZabMutantName, BoundName]>(["WindowSkipsSync", "sync-lagging"]),
-    ...deep<[ZabMutantName, BoundName]>(["KeepPartialSnap", "snap-leave"], ["RejoinersCount", "lagging-leave"]),
+    ...slow<[ZabMutantName, BoundName]>(
+      ["WindowSkipsSync", "sync-lagging"],
+      ...deep<[ZabMutantName, BoundName]>(["KeepPartialSnap", "snap-leave"], ["RejoinersCount", "lagging-leave"]),
+    ),
   ])("differs from that of the specification if only the code has the mutant %s", async (name, bound) => {
     await expect(compare(bound, zabMutantNamed(name).decorate(protocol))).rejects.toThrow(/onlyIn/)
   })
