@@ -98,6 +98,7 @@ export const serviceSettingsOf = (
     lengthMax: 2 * clientPort.frameBytesMax,
     outstandingBytesMax: sizes.outstandingBytesMax,
     answerBytesMax,
+    multiRead: requests.multiRead,
     watchBytesMax,
     identityBytesMax,
     containers,

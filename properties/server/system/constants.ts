@@ -105,7 +105,7 @@ export const notLowered: Readonly<Record<string, RegExp>> = {
   "a format or the system defines it":
     /\/(?:counterMax|numberMax|successorMax|xidMax|timerMax|backlogMax|sectorBytes|preAllocSizeMax|largeMax|pagesMax)$/,
   "larger input is refused, which tests of the limit check":
-    /^server\/(?:answer|backup|header|held|response|store|text|token)BytesMax|^service\/multiReadBytesMax$|^client\/frameBytesMax$|\/(?:entries|tries|limitsBytes)Max$/,
+    /^server\/(?:answer|backup|header|held|response|store|text|token)BytesMax|^client\/frameBytesMax$|\/(?:entries|tries|limitsBytes)Max$/,
   "only damaged files reach it, which the campaign `disk` checks":
     /^storage\/(?:(?:block|found|txn)BytesMax|runsMax)$|^tree\/recordBytesMax$/,
   "it is an estimate for the limits of a tree's memory": /^tree\/(?:nodesInPlaceMax|sessionBytes|quotaBytes)$/,

@@ -8,8 +8,9 @@
  * childrenChanged. From these events, the client derives childrenChanged for its other watches at the parent. Newer servers send no event of a
  * child that the client may not read. But they keep several registrations, so watches of children are also registered beside a recursive one.
  */
+import { PathMap } from "../../base/path-map.ts"
 import { eventType } from "../../store/request/reply.ts"
-import { parentOf, upwards } from "./path.ts"
+import { parentOf } from "./path.ts"
 
 /** A change of a node. "missed": the client may have missed changes, for example while the connection was lost, so read the nodes again. */
 export type WatchEvent = {
@@ -68,7 +69,8 @@ const oneShots: Readonly<Record<WatchEvent["type"], readonly WatchKind[]>> = {
 
 /** Creates an empty set of watches. */
 export const watchesOf = (): Watches => {
-  const tables = new Map(kinds.map((kind) => [kind, new Map<string, Map<unknown, Watcher>>()]))
+  const recursive = new PathMap<Map<unknown, Watcher>>()
+  const tables = new Map(kinds.map((kind) => [kind, kind === "recursive" ? recursive : new Map<string, Map<unknown, Watcher>>()]))
   const table = (kind: WatchKind): Map<string, Map<unknown, Watcher>> => tables.get(kind) as Map<string, Map<unknown, Watcher>>
   /**
    * One-shot watchers with the same identity are kept once. Persistent ones are kept separately, because each can be stopped
@@ -121,7 +123,7 @@ export const watchesOf = (): Watches => {
       // All watchers are collected first, because a listener may set a new watch.
       const ofNode = [...oneShots[type].flatMap((kind) => take(kind, path)), ...(isRepeated ? [] : at("persistent", path))]
       if (type !== "childrenChanged" && table("recursive").size > 0)
-        ofNode.push(...upwards(path).flatMap((above) => at("recursive", above)))
+        ofNode.push(...[...(path === "/" ? [] : recursive.keysAtOrAbove(path)), "/"].flatMap((above) => at("recursive", above)))
       const parent = parentOf(path)
       // Without a recursive watch at the parent, the server sends childrenChanged itself.
       const ofParent =

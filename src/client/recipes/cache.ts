@@ -13,7 +13,7 @@ import { clockOf, sleep, unlessAborted } from "../clock.ts"
 import { NoAuth } from "../error.ts"
 import { type EventQueue, eventQueue, listenerOf } from "../events.ts"
 import { isClientError } from "../failure.ts"
-import { childOf, parentOf } from "../protocol/path.ts"
+import { childOf, parentOf, upwards } from "../protocol/path.ts"
 import type { WatchEvent } from "../protocol/watches.ts"
 import { sizesOf } from "../sizes.ts"
 import { ifExists, untilCurrent } from "./retry.ts"
@@ -101,14 +101,16 @@ const mirror = async (client: MirrorClient, root: string, scope: Scope, changed:
   }
   const readAll = async (): Promise<void> => {
     const before = new Map([...unreadable.keys(), ...nodes.keys()].map((path) => [path, nodes.get(path)]))
-    let paths: readonly string[] = [root]
+    // A stack, whose last path is read next. A queue that is copied for each batch would take quadratic time.
+    const paths = [root]
     while (paths.length > 0 && !isStopped()) {
-      const batch = paths.slice(0, sizesOf(client).parallelReadsMax)
+      const batch = paths.splice(-sizesOf(client).parallelReadsMax).reverse()
       for (const path of batch) before.delete(path)
-      paths = [...(await Promise.all(batch.map(visit))).flat(), ...paths.slice(batch.length)]
+      for (const child of (await Promise.all(batch.map(visit))).flat().reverse()) paths.push(child)
     }
     /** True for a node below an unreadable one, whose children are unknown. */
-    const isHidden = (path: string): boolean => path !== root && (unreadable.has(parentOf(path)) || isHidden(parentOf(path)))
+    const isHidden = (path: string): boolean =>
+      path !== root && unreadable.size > 0 && upwards(parentOf(path)).some((above) => unreadable.has(above))
     // The nodes that are still in `before` were deleted while there was no connection. In reverse order, children are removed before their
     // parents.
     for (const [path, node] of [...before].toReversed())

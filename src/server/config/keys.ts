@@ -96,6 +96,8 @@ const propertyKeys = [
   "client.certReload",
   "globalOutstandingLimit",
   "request_throttle_max_requests",
+  "multiRead.maxOps",
+  "multiRead.maxResponseBytes",
   "connection_throttle_tokens",
   "connection_throttle_fill_time",
   "connection_throttle_fill_count",

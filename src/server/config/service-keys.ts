@@ -142,12 +142,22 @@ const readSessions = (reading: SettingsReader, defaults: SessionSettings): Sessi
   }
 }
 
+/** Parses a limit in a Java long, which 0 and negative values disable. */
+const limit = (what: string) => (given: string) =>
+  /^[+-]?\d+$/.test(given)
+    ? value(Math.max(Number(given), 0))
+    : property({ what: `${what}, or 0 for no limit,`, from: 0, to: maxInt })(given)
+
 const readRequests = ({ get }: SettingsReader, defaults: RequestSettings): RequestSettings => ({
   outstandingMax: Math.min(
     get("globalOutstandingLimit", property({ what: "the number of requests", from: 1, to: maxInt }), defaults.outstandingMax),
     get("request_throttle_max_requests", property({ what: "the number of requests, or 0 for no limit,", from: 0, to: maxInt }), 0) ||
       maxInt,
   ),
+  multiRead: {
+    operationsMax: get("multiRead.maxOps", limit("the number of operations"), defaults.multiRead.operationsMax),
+    bytesMax: get("multiRead.maxResponseBytes", limit("bytes"), defaults.multiRead.bytesMax),
+  },
   aclSkipped: get("skipACL", wordOr("yes", "no"), defaults.aclSkipped),
   quotaEnforced: get("enforceQuota", flag(false), defaults.quotaEnforced),
   ttlEnabled: get("extendedTypesEnabled", flag(false), defaults.ttlEnabled),

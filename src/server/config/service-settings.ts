@@ -113,6 +113,8 @@ export type SessionSettings = {
 export type RequestSettings = {
   /** Limit for unanswered requests. Above it, the server stops reading from clients that send more. */
   readonly outstandingMax: number
+  /** The limits of one multiRead: its operations, and the bytes of data and names in its results. 0 means no limit. */
+  readonly multiRead: { readonly operationsMax: number; readonly bytesMax: number }
   /** True if access control lists have no effect. */
   readonly aclSkipped: boolean
   /** True if requests that exceed a hard quota are refused. */
@@ -213,7 +215,15 @@ export const defaultServiceSettings = (tickTimeMs: number): ServiceSettings => (
     leaderServes: true,
     keepConnections: true,
   },
-  requests: { outstandingMax: 1000, aclSkipped: false, quotaEnforced: false, ttlEnabled: false, ttlOf353Enabled: false },
+  requests: {
+    outstandingMax: 1000,
+    // ZooKeeper allows 1000 operations since 3.9.7. Clients of earlier versions may send more, and the limit of bytes protects the memory.
+    multiRead: { operationsMax: 0, bytesMax: 2 ** 26 },
+    aclSkipped: false,
+    quotaEnforced: false,
+    ttlEnabled: false,
+    ttlOf353Enabled: false,
+  },
   containers: { checkIntervalMs: 60_000, perMinuteMax: 10_000, neverUsedMs: 0 },
   administration: {
     fourLetterWords: new Set(["srvr"]),

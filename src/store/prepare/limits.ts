@@ -5,7 +5,7 @@
 import { writeAcl } from "../tree/acl.ts"
 import { indexOf, type ParsedAcl, usersAt } from "../tree/acl-cache.ts"
 import { heapExceeds, nodesExceed } from "../tree/limits.ts"
-import { hardLimitsOf, quotasAbove, topNameOf } from "../tree/quota.ts"
+import { hardLimitsOf, topNameOf } from "../tree/quota.ts"
 import { findText } from "../tree/reading.ts"
 import * as Row from "../tree/row.ts"
 import { clear, writerOf } from "../wire/jute-writer.ts"
@@ -38,8 +38,13 @@ const usersAhead = ({ tree, outstanding }: Draft, acl: ParsedAcl): number => {
   return users
 }
 
+/** True if an outstanding change leaves a node with the list. The newest changes come first, because a multi mostly repeats one list. */
+const isInChange = ({ outstanding: { changes, latest } }: Draft, acl: ParsedAcl): boolean =>
+  changes.findLastIndex((change) => change.node !== undefined && isSame(change.node.acl, acl) && latest.get(change.path) === change) !== -1
+
 /** The encoded size of a list, in bytes, if no node has it yet; otherwise 0. */
-const newBytes = (draft: Draft, acl: ParsedAcl): number => (!isOpen(acl) && usersAhead(draft, acl) === 0 ? scratch.at : 0)
+const newBytes = (draft: Draft, acl: ParsedAcl): number =>
+  !isOpen(acl) && !isInChange(draft, acl) && usersAhead(draft, acl) === 0 ? scratch.at : 0
 
 /**
  * The encoded size of a list, in bytes, if only one node has it; otherwise 0. The memory of such a list is freed when this node gets
@@ -102,7 +107,7 @@ export const exceedsQuota = (
 ): boolean => {
   // Session 0 restores a backup, which can exceed a quota that was set or lowered after its nodes were written.
   if (!settings.enforceQuota || tree.quotas.size === 0 || session === 0n) return false
-  const [over] = quotasAbove(tree, path)
+  const [over] = tree.quotas.keysAtOrAbove(path)
   if (over === undefined) return false
   const limits = hardLimitsOf(tree, over)
   const isLimited = (count !== 0 && limits.count !== -1) || (bytes !== 0 && limits.bytes !== -1)

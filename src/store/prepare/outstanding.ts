@@ -2,6 +2,7 @@
  * The state of nodes after all transactions that are proposed but not applied yet. New requests are checked against this state,
  * not against the tree. (Apache: ZooKeeperServer.outstandingChanges, outstandingChangesForPath.)
  */
+import { PathMap } from "../../base/path-map.ts"
 import { digestAt, digestOfNode, type NodeState, stateAt } from "../tree/node-state.ts"
 import { ephemeralPathsOf, findText, ownerlessPathsOf } from "../tree/reading.ts"
 import { kind } from "../tree/owner.ts"
@@ -30,6 +31,8 @@ export type Outstanding = {
   readonly ephemerals: Map<bigint, Set<string>>
   /** The total size of the paths in a session's closeSession transaction, for sessions where it was computed. */
   readonly closingBytes: Map<bigint, number>
+  /** The usage of a quota after all outstanding changes, for quotas where it was computed. */
+  readonly usages: PathMap<Usage>
   /** The changes that the running call of `attempt` has recorded, so that they can be undone. Null if no call is running. */
   replaced: Replaced[] | null
   /** The digest of the tree after all outstanding transactions: a signed high half and an unsigned low half. */
@@ -44,6 +47,7 @@ export const nothingOutstanding = (): Outstanding => ({
   done: 0,
   ephemerals: new Map(),
   closingBytes: new Map(),
+  usages: new PathMap(),
   replaced: null,
   digestHigh: 0,
   digestLow: 0,
@@ -114,16 +118,26 @@ const updateClosingBytes = ({ closingBytes }: Outstanding, before: NodeState | u
   if (known !== undefined) closingBytes.set(session, known + (after === undefined ? -1 : 1) * closingPathBytes(node.path))
 }
 
-/** The usage of a quota after all outstanding changes. */
-export const usageAhead = ({ latest }: Outstanding, tree: Tree, prefix: string): Usage => {
+const addUsage = (usage: Usage, before: NodeState | undefined, after: NodeState | undefined): void => {
+  usage.count += (after === undefined ? 0 : 1) - (before === undefined ? 0 : 1)
+  usage.bytes += (after?.dataLength ?? 0) - (before?.dataLength ?? 0)
+}
+
+/** The usage of a quota after all outstanding changes. It is kept up to date, or each operation of a multi would read all earlier ones. */
+export const usageAhead = ({ latest, usages }: Outstanding, tree: Tree, prefix: string): Usage => {
+  const known = usages.get(prefix)
+  if (known !== undefined) return known
+  // Then some entries belong to deleted quotas.
+  if (usages.size >= tree.quotas.size) usages.clear()
   const usage = { count: 0, bytes: 0, ...tree.quotas.get(prefix) }
-  for (const { path, node } of latest.values()) {
-    if (path !== prefix && !path.startsWith(`${prefix}/`)) continue
-    const now = stateAt(tree, path)
-    usage.count += (node === undefined ? 0 : 1) - (now === undefined ? 0 : 1)
-    usage.bytes += (node?.dataLength ?? 0) - (now?.dataLength ?? 0)
-  }
+  for (const { path, node } of latest.values())
+    if (path === prefix || path.startsWith(`${prefix}/`)) addUsage(usage, stateAt(tree, path), node)
+  usages.set(prefix, usage)
   return usage
+}
+
+const updateUsages = ({ usages }: Outstanding, path: string, before: NodeState | undefined, after: NodeState | undefined): void => {
+  if (usages.size > 0) for (const prefix of usages.keysAtOrAbove(path)) addUsage(usages.get(prefix) as Usage, before, after)
 }
 
 const carry = 2 ** 32
@@ -135,9 +149,10 @@ const addDigest = (outstanding: Outstanding, difference: number): void => {
   outstanding.digestHigh = (outstanding.digestHigh + over) | 0
 }
 
-/** Called before each transaction. If there are no outstanding changes, copies the digest of the tree. */
+/** Called before each transaction. If there are no outstanding changes, copies the digest of the tree, and forgets the usages. */
 export const beginChanges = (outstanding: Outstanding, tree: Tree): void => {
   if (outstanding.changes.length > outstanding.done) return
+  if (outstanding.usages.size > 0) outstanding.usages.clear()
   outstanding.digestHigh = tree.digestHigh
   outstanding.digestLow = tree.digestLow
 }
@@ -156,6 +171,7 @@ export const recordChange = (
   const last = outstanding.latest.get(path)
   outstanding.replaced?.push({ change: made, last, before })
   updateClosingBytes(outstanding, before, after)
+  updateUsages(outstanding, path, before, after)
   replace(outstanding, path, last, made)
   outstanding.changes.push(made)
 }
@@ -166,6 +182,7 @@ export const recordChange = (
  */
 export const removeUntouched = (outstanding: Outstanding, tree: Tree, path: string, zxidHigh: number, zxidLow: number): void => {
   addDigest(outstanding, -digestAt(tree, findText(tree, path)))
+  if (outstanding.usages.size > 0) updateUsages(outstanding, path, stateAt(tree, path), undefined)
   const made = { path, node: undefined, zxidHigh, zxidLow }
   outstanding.latest.set(path, made)
   outstanding.changes.push(made)
@@ -182,6 +199,7 @@ export const attempt = (outstanding: Outstanding, make: () => boolean): void => 
   for (const { change: made, last, before } of replaced.reverse()) {
     replace(outstanding, made.path, made, last)
     updateClosingBytes(outstanding, made.node, before)
+    updateUsages(outstanding, made.path, made.node, before)
   }
   outstanding.changes.length -= replaced.length
   outstanding.digestHigh = digestHigh

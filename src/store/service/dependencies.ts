@@ -34,6 +34,8 @@ export type Settings = {
   readonly lengthMax: number
   /** The maximum length of a response, in bytes. */
   readonly answerBytesMax: number
+  /** The limits of one multiRead: its operations, and the bytes of data and names in its results. 0 means no limit. */
+  readonly multiRead: { readonly operationsMax: number; readonly bytesMax: number }
   /** The maximum memory for all watches, in bytes. Above it, the connection with the most watch memory is closed. */
   readonly watchBytesMax: number
   /** The maximum total length of all identities of one connection, in bytes. They are sent to the leader with every request. */

@@ -112,15 +112,17 @@ const answerPathRead = (
   if (watch) addWatch(context, connection, textBetween(reader.bytes, from, to), watchTable[type])
 }
 
-/**
- * The maximum length of a multiRead response, in bytes. Without this limit, a short request that reads the same data many times could
- * create a huge response. By default, clients accept only much shorter responses (jute.maxbuffer).
- */
-const multiReadBytesMax = 2 ** 26
+const lengthBytes = 4
+
+/** The bytes of a node's data, or of its children's names, in a result of `written` bytes. */
+const contentBytes = ({ table: { rows } }: Tree, row: number, type: PathRead, written: number): number =>
+  type === opCode.getData
+    ? Math.max(rows[row + Row.dataLength] as number, 0)
+    : written - lengthBytes * (1 + (rows[row + Row.childCount] as number))
 
 /**
- * Writes the results of a multiRead. Each part succeeds or fails separately, and none sets a watch. Returns an error
- * code if the response is too long.
+ * Writes the results of a multiRead. Each part succeeds or fails separately, and none sets a watch. Returns an error code if the request
+ * exceeds a limit. Without these limits, a short request that reads the same data many times could create a huge response.
  */
 const writeMultiRead = (
   context: ServiceContext,
@@ -129,6 +131,14 @@ const writeMultiRead = (
   writer: Writer,
   { operations }: Extract<ReadRequest, { readonly _tag: "multiRead" }>,
 ): number => {
+  const { multiRead, answerBytesMax, prepare } = context.settings
+  const refuse = (what: string, key: string): number => {
+    prepare.refused(`a multiRead has more than ${what}; divide it into several requests, or raise multiRead.${key}`)
+    return errorCode.badArguments
+  }
+  if (multiRead.operationsMax > 0 && operations.length > multiRead.operationsMax)
+    return refuse(`${multiRead.operationsMax} operations`, "maxOps")
+  let content = 0
   for (const { _tag, path } of operations) {
     const row = findText(tree, path)
     const err =
@@ -140,11 +150,13 @@ const writeMultiRead = (
     writePartHeader(writer, err === errorCode.ok ? opCode[_tag] : opCode.error, err)
     const begin = writer.at
     if (err === errorCode.ok) {
-      writeNode(writer, tree, row, opCode[_tag], multiReadBytesMax)
+      writeNode(writer, tree, row, opCode[_tag], answerBytesMax)
+      content += contentBytes(tree, row, opCode[_tag], writer.at - begin)
       const bytes = encodeUtf8(path)
       countTraffic(context.counters.readTraffic, bytes, 0, bytes.length, writer.at - begin)
     } else writeInt(writer, err)
-    if (writer.at > multiReadBytesMax) return errorCode.marshallingError
+    if (multiRead.bytesMax > 0 && content > multiRead.bytesMax) return refuse(`${multiRead.bytesMax} bytes of results`, "maxResponseBytes")
+    if (writer.at > answerBytesMax) return errorCode.marshallingError
   }
   writePartsEnd(writer)
   return errorCode.ok

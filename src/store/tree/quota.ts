@@ -61,19 +61,8 @@ const startQuota = (tree: Tree, prefix: string): void => {
   writeStats(tree, prefix, usage)
 }
 
-/** The paths whose quotas apply to this path, the longest first. */
-export const quotasAbove = ({ quotas: known }: Tree, path: string): readonly string[] => {
-  const over: string[] = []
-  if (known.size === 0) return over
-  for (let end = path.length; end > 0; end = path.lastIndexOf("/", end - 1)) {
-    const prefix = path.slice(0, end)
-    if (known.has(prefix)) over.push(prefix)
-  }
-  return over
-}
-
 const count = (tree: Tree, path: string, nodes: number, bytes: number): void => {
-  for (const over of quotasAbove(tree, path)) {
+  for (const over of tree.quotas.keysAtOrAbove(path)) {
     const usage = tree.quotas.get(over) as Usage
     usage.count += nodes
     usage.bytes += bytes

@@ -8,6 +8,7 @@
  * Unlike ZooKeeper's, it recognizes nodes with a time to live, and ephemeral nodes whose session ids look like one, whatever extendedTypesEnabled is. It
  * keeps the bytes of paths that are not valid UTF-8, and the unknown bytes at the end of a transaction.
  */
+import { PathMap } from "../../base/path-map.ts"
 import { type Sizes, usualSizes } from "../../base/sizes.ts"
 import type { Zxid } from "../../base/zxid.ts"
 import { writerOf, written } from "../wire/jute-writer.ts"
@@ -67,7 +68,7 @@ export type Tree = OwnedRows & {
   /** The number of bytes of all paths and data. */
   bytes: number
   /** The usage of each path with a quota. */
-  readonly quotas: Map<string, Usage>
+  readonly quotas: PathMap<Usage>
   /** The total length of the paths in `quotas`, in characters. */
   quotaPathsLength: number
   /** The last zxid, as two signed halves. */
@@ -290,7 +291,7 @@ export const bareTree = (sizes = usualSizes.tree): Tree => ({
   ...noOwnedRows(),
   compactionRow: 0,
   bytes: 0,
-  quotas: new Map(),
+  quotas: new PathMap(),
   quotaPathsLength: 0,
   zxidHigh: 0,
   zxidLow: 0,

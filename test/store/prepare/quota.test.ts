@@ -40,6 +40,20 @@ describe("an enforced quota", () => {
     expect(leader.ask(setData(12))._tag).toBe("setData")
   })
 
+  it("counts neither a failed multi, nor the nodes of a session that is being closed", () => {
+    const leader = limited("countHardLimit=4")
+    leader.ask({ _tag: "createSession", timeOut: 4000 })
+    leader.ask(creating("/app/owned", { flags: 1 }))
+    leader.apply()
+    leader.ask(creating("/other"))
+    leader.ask({ _tag: "multi", operations: [creating("/app/a"), creating("/app/b")] })
+    expect(leader.ask(creating("/app/c"))._tag).toBe("create")
+    expect(leader.ask(creating("/app/d"))).toEqual(refused)
+    leader.ask({ _tag: "closeSession" })
+    expect(leader.ask(creating("/app/d"), { session: 7n })._tag).toBe("create")
+    expect(leader.ask(creating("/app/e"), { session: 7n })).toEqual(refused)
+  })
+
   it("refuses less data while the usage stays above the limit, as in ZooKeeper", () => {
     const leader = limited("count=-1,bytes=-1=;byteHardLimit=5;countHardLimit=-1")
     expect(leader.ask(setData(6))).toEqual(refused)

@@ -23,6 +23,7 @@ export const settings: Settings = {
   lengthMax: 2 * 0xfffff,
   outstandingBytesMax: 2 ** 24,
   answerBytesMax: 2 ** 28,
+  multiRead: { operationsMax: 0, bytesMax: 2 ** 26 },
   watchBytesMax: 2 ** 29,
   identityBytesMax: 2 ** 16,
   containers: { checkIntervalMs: 60_000, perMinuteMax: 10_000, neverUsedMs: 0 },

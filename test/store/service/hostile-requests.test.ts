@@ -91,9 +91,25 @@ it("a multiRead whose reply would be too long is refused", () => {
   client.say(asking(3, { _tag: "multiRead", operations: operations.slice(0, 3) }))
   expect(answered(client)).toMatchObject([
     { xid: 1, err: errorCode.ok },
-    { xid: 2, err: errorCode.marshallingError },
+    { xid: 2, err: errorCode.badArguments },
     { xid: 3, err: errorCode.ok },
   ])
+})
+
+it.each([
+  ["getData", 3, { operationsMax: 3, bytesMax: 0 }, errorCode.badArguments],
+  ["getData", 2, { operationsMax: 0, bytesMax: 200 }, errorCode.badArguments],
+  ["getChildren", 4, { operationsMax: 0, bytesMax: 20 }, errorCode.badArguments],
+  ["getData", 5, { operationsMax: 0, bytesMax: 0 }, errorCode.marshallingError],
+] as const)("a multiRead may have %s %i times with the limits %j", (_tag, count, multiRead, err) => {
+  const client = alone({ settings: { multiRead, answerBytesMax: 1000 } }).connect()
+  client.say(connecting())
+  begun(client)
+  client.say(asking(1, create("/a", 0, new Uint8Array(100))))
+  client.say(asking(2, create("/a/child")))
+  for (const length of [count, count + 1])
+    client.say(asking(3, { _tag: "multiRead", operations: Array.from({ length }, () => ({ _tag, path: "/a", watch: false })) }))
+  expect(answered(client).map((answer) => answer.err)).toEqual([errorCode.ok, errorCode.ok, errorCode.ok, err])
 })
 
 it("a multi is refused if its expanded access control lists make the transaction too long for other servers", () => {

@@ -1,4 +1,5 @@
 /** A table of watches, by path and by watcher. (Apache: WatchManager, WatcherModeManager.) */
+import { PathMap } from "../../../base/path-map.ts"
 
 /**
  * `once` ends with the first event. `persistent` receives all events of its path. `recursive` receives all events of its path and
@@ -28,8 +29,8 @@ export type Table<W> = {
   readonly byWatcher: Map<W, Map<string, Watch<W>>>
   /** The number of watches. */
   count: number
-  /** The number of recursive watches. If there are none, ancestors need no lookup. */
-  recursive: number
+  /** The number of recursive watches at each path that has some. */
+  readonly recursive: PathMap<number>
   /** An estimate of the memory of all watches, in bytes. */
   bytes: number
 }
@@ -40,7 +41,13 @@ const watchBytes = 160
 const bytesOf = <W>({ path }: Watch<W>): number => watchBytes + path.length
 
 /** An empty table. */
-export const emptyTable = <W>(): Table<W> => ({ byPath: new Map(), byWatcher: new Map(), count: 0, recursive: 0, bytes: 0 })
+export const emptyTable = <W>(): Table<W> => ({ byPath: new Map(), byWatcher: new Map(), count: 0, recursive: new PathMap(), bytes: 0 })
+
+const countRecursive = <W>({ recursive }: Table<W>, path: string, change: number): void => {
+  const count = (recursive.get(path) ?? 0) + change
+  if (count === 0) recursive.delete(path)
+  else recursive.set(path, count)
+}
 
 /** Adds a watch, or adds the modes to the watcher's existing watch at this path. (Apache: WatchStats, since 3.9.) */
 export const add = <W>(table: Table<W>, watcher: W, path: string, modes: number): void => {
@@ -48,7 +55,7 @@ export const add = <W>(table: Table<W>, watcher: W, path: string, modes: number)
   let watches = byWatcher.get(watcher)
   if (watches === undefined) byWatcher.set(watcher, (watches = new Map()))
   const present = watches.get(path)
-  if ((modes & ~(present?.modes ?? 0) & mode.recursive) !== 0) table.recursive += 1
+  if ((modes & ~(present?.modes ?? 0) & mode.recursive) !== 0) countRecursive(table, path, 1)
   if (present !== undefined) {
     present.modes |= modes
     return
@@ -71,7 +78,7 @@ const unlink = <W>(table: Table<W>, watch: Watch<W>): void => {
   else table.byPath.delete(path)
   table.count -= 1
   table.bytes -= bytesOf(watch)
-  if ((watch.modes & mode.recursive) !== 0) table.recursive -= 1
+  if ((watch.modes & mode.recursive) !== 0) countRecursive(table, path, -1)
 }
 
 const removeWatch = <W>(table: Table<W>, watch: Watch<W>): void => {
@@ -86,7 +93,7 @@ const removeWatch = <W>(table: Table<W>, watch: Watch<W>): void => {
 const removeModes = <W>(table: Table<W>, watch: Watch<W>, modes: number): void => {
   const left = watch.modes & ~modes
   if (left === 0) return removeWatch(table, watch)
-  if ((watch.modes & modes & mode.recursive) !== 0) table.recursive -= 1
+  if ((watch.modes & modes & mode.recursive) !== 0) countRecursive(table, watch.path, -1)
   watch.modes = left
 }
 
@@ -142,18 +149,18 @@ export const takeForChildren = <W>(table: Table<W>, path: string): ReadonlySet<W
  */
 export const takeForNode = <W>(table: Table<W>, path: string): ReadonlySet<W> => {
   const newest = table.byPath.get(path)
-  if (newest === undefined && table.recursive === 0) return noWatchers
+  if (newest === undefined && table.recursive.size === 0) return noWatchers
   const found = new Set<W>()
   for (let watch = newest; watch !== undefined; watch = watch.older) {
     found.add(watch.watcher)
     if ((watch.modes & mode.once) !== 0) removeModes(table, watch, mode.once)
   }
-  if (table.recursive === 0 || path === "/") return found
+  if (table.recursive.size === 0 || path === "/") return found
   const above = (ancestor: string): void => {
     for (let watch = table.byPath.get(ancestor); watch !== undefined; watch = watch.older)
       if ((watch.modes & mode.recursive) !== 0) found.add(watch.watcher)
   }
-  for (let slash = path.lastIndexOf("/"); slash > 0; slash = path.lastIndexOf("/", slash - 1)) above(path.slice(0, slash))
+  for (const ancestor of table.recursive.keysAtOrAbove(path)) above(ancestor)
   above("/")
   return found
 }
