@@ -3,6 +3,7 @@ import { type Ensemble, ensembleOf } from "../../base/ensemble.ts"
 import { shown } from "../../base/printable.ts"
 import type { ReadFile } from "../../platform/small-files.ts"
 import { configurationBytesMax } from "../../store/wire/notification.ts"
+import { supportOf } from "./keys.ts"
 import { type Entry, parseProperties } from "./properties.ts"
 import { readServerLine, type ServerLine } from "./server-line.ts"
 import { integer, maxInt, type Parsed, type Problem, serverId, warningLine } from "./settings-reader.ts"
@@ -28,8 +29,8 @@ type Numbered<A> = { readonly number: number; readonly value: A; readonly entry:
 
 const numberedKey = /^(server|group|weight)\.(.*)$/s
 
-/** True for `server.N`, `group.N` and `weight.N`. */
-export const isMembershipKey = (key: string): boolean => numberedKey.test(key)
+/** True for `server.N`, `group.N` and `weight.N`, but not for other keys of ZooKeeper with such a beginning, such as `server.realm`. */
+export const isMembershipKey = (key: string): boolean => numberedKey.test(key) && supportOf(key) === null
 
 type ReadMembers = {
   /** Undefined if there are problems. */

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
-import { restrictedKeys, ignoredFamilies, ignoredKeys, readKeys, supportOf } from "../../../src/server/config/keys.ts"
+import { restrictedKeys, ignoredFamilies, ignoredKeys, knownKeys, readKeys, supportOf } from "../../../src/server/config/keys.ts"
 import { problemLine } from "../../../src/server/config/settings-reader.ts"
 import { parseZooCfg } from "../../../src/server/config/zoo-cfg.ts"
 
@@ -80,7 +80,7 @@ describe("docs/configuration.md", () => {
   })
 })
 
-/** All keys and Java properties that the documentation of ZooKeeper 3.9.4 names, one on each line. */
+/** All keys and Java properties that the documentation of ZooKeeper 3.9.4 names, and the two limits of 3.9.7, one on each line. */
 const ofZooKeeper = readFileSync(fileURLToPath(new URL("documented-keys.txt", import.meta.url)), "utf8")
   .trim()
   .split("\n")
@@ -104,6 +104,20 @@ describe("each key of ZooKeeper", () => {
       named.has(key) || key === "authProvider.X" || families.some((beginning) => key.startsWith(beginning))
     expect(ofZooKeeper.length).toBeGreaterThan(200)
     expect(ofZooKeeper.filter((key) => supportOf(key) === null || !isNamed(key))).toEqual([])
+  })
+
+  it.each([
+    ["a member", ["initLimit=10", "syncLimit=5", "server.1=a:1:2", "server.2=b:1:2"]],
+    ["a standalone server", []],
+  ])("is taken for itself in the zoo.cfg of %s", (_, lines) => {
+    // Messages about a value are right, but not those about the key.
+    const mistaken = [...new Set([...ofZooKeeper, ...knownKeys])]
+      .flatMap((key) => {
+        const { problems, warnings } = parseZooCfg("zoo.cfg", ["dataDir=/d", "clientPort=2181", ...lines, `${key}=1`].join("\n"))
+        return [...problems.map(problemLine), ...warnings]
+      })
+      .filter((message) => /its number|is not a key|unknown key/.test(message))
+    expect(mistaken).toEqual([])
   })
 
   it("that is supported is read by the code", () => {
