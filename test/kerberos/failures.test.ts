@@ -1,5 +1,5 @@
 /** Logins with Kerberos that must fail, with their explanations, and clients that must continue while tickets, keys and the KDC change. */
-import { cpSync, mkdirSync, readFileSync, rmSync } from "node:fs"
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { setTimeout as pause } from "node:timers/promises"
 import { pathToFileURL } from "node:url"
@@ -136,6 +136,30 @@ describe.skipIf(skipsKerberos())("Kerberos", () => {
     expect(await idsOf(client)).toEqual([alice])
     await expectRefused(address, old.token)
     await untilLogged(server, `has key version 2, but ${keytab} has only 3; the caller needs a new ticket`)
+  })
+
+  it("accepts keytabs as Java does: with a wrong key version, and with a principal in another case", async () => {
+    const keytab = kdc.add("lenient/localhost")
+    const bytes = readFileSync(keytab)
+    // Each entry ends with its version.
+    for (let at = 2; at < bytes.length;) bytes.writeUInt32BE(7, (at += 4 + bytes.readInt32BE(at)) - 4)
+    writeFileSync(keytab, bytes)
+    kdc.add("another/localhost")
+    kdc.addKey("another/localhost", keytab)
+    const jaas = kdc.write(section("Server", `Lenient/LOCALHOST@${realm}`, keytab))
+    const { address, process: server } = await startServer(kdc, { settings: { "java.security.auth.login.config": jaas } })
+    await untilLogged(server, `at lenient/localhost@${realm}, with key version 7`)
+    await using client = await connect(address, { sasl: loginOf(kdc, alice, { principal: "Alice", serverPrincipal: "lenient/_HOST" }) })
+    expect(await idsOf(client)).toEqual([alice])
+
+    const { token } = await ticketFor(`lenient/localhost@${realm}`)
+    const own = { principal: `lenient/localhost@${realm}`, keytab, replayCache: kdc.write("") }
+    done(await gss.accept({ ...own, token }))
+    expect(await gss.accept({ ...own, token })).toMatchObject({ cause: "replay" })
+    // The name in a ticket is not signed, so the key of another service must not count.
+    const other = Buffer.from((await ticketFor(`another/localhost@${realm}`)).token)
+    other.write("lenient", other.indexOf("another"))
+    expect(await gss.accept({ ...own, token: other })).toMatchObject({ _tag: "Failed" })
   })
 
   it("keeps a session beyond the lifetime of its tickets, and through new keys of server and client", async () => {

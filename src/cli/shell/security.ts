@@ -81,11 +81,11 @@ export const saslFrom = (file: string | undefined, environment: Environment, war
   if (config === undefined || config.value === "" || (given.get("sasl.client")?.value ?? "true").toLowerCase() !== "true") return undefined
   const section = given.get("sasl.clientconfig")?.value ?? defaultSection
   const { all } = propertiesOf(environment, clientVariables)
-  const path = loginFile(config.value)
+  const path = loginFile(config.value, (name) => all.get(name))
   const text = readNamed(path)
   const read =
     typeof text === "string"
-      ? readClientLogin(text, section, (name) => all.get(name))
+      ? readClientLogin(text, section, (name) => all.get(name), readNamed)
       : ({ _tag: "Wrong", wrong: text.wrong, right: "name a file that this user can read", fatal: false } as const)
   if (read._tag === "Value" && read.value !== null) return "password" in read.value ? read.value : kerberosOptions(read.value, given)
   const problem = read._tag === "Wrong" ? `${path}: ${read.wrong}; ${read.right}` : `${path}: has no section ${section}`

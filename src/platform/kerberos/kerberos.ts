@@ -16,7 +16,7 @@ import {
 } from "./exchange.ts"
 import { explainAccepting, explainInitiating, keytabProblem, versionsOf } from "./failures.ts"
 import type { Gss, TicketSource } from "./gss.ts"
-import { canonicalName, idOf, inRealm, principalOf, rulesOf } from "./names.ts"
+import { canonicalName, idOf, inRealm, principalOf, rulesOf, spellingIn } from "./names.ts"
 import type { KerberosKeys, KerberosLogin, KerberosSettings, PeerKerberosSettings } from "./settings.ts"
 import { type Network, nodeNetwork } from "../network.ts"
 
@@ -31,7 +31,7 @@ const checkKeys = async (gss: Gss, keys: KerberosKeys): Promise<CheckedKeys | st
   const keytab = resolve(keys.keytab)
   const found = await gss.inspect({ keytab })
   if (found._tag === "Failed") return found.text
-  const principal = inRealm(keys.principal, found.realm)
+  const principal = spellingIn(found.keys, inRealm(keys.principal, found.realm))
   if (principalOf(principal) === undefined) return `${shown(principal)} is not a principal; write it as name/host@REALM`
   const versions = typeof found.keys === "string" ? [] : versionsOf(found.keys, principal)
   const description = `${principal}, with key version ${versions.join(", ")} in ${keytab}`
@@ -78,9 +78,10 @@ export const openForClients = async (
       : idOf(principal, { ...settings, rules })
   }
   const host = principalOf(keys.principal)?.host
+  const notes = [...(host === undefined ? [] : [`they must call this server ${host}`]), ...rules.flatMap(({ mistake }) => mistake ?? [])]
   return {
     begin: acceptorOf(gss, keys, dataDir, { identify, checksName: false }),
-    line: `clients log in with Kerberos at ${keys.description}${host === undefined ? "" : `; they must call this server ${host}`}`,
+    line: [`clients log in with Kerberos at ${keys.description}`, ...notes].join("; "),
   }
 }
 

@@ -1,6 +1,8 @@
 /** Principals, and their ids in access control lists. (Apache: KerberosName, SaslServerCallbackHandler, SaslServerPrincipal.) */
 import { shown } from "../../base/printable.ts"
 import type { NameService } from "../network.ts"
+import type { KeyLabel } from "./gss.ts"
+import { translatePattern, translateReplacement } from "./java-pattern.ts"
 
 export type Principal = { readonly name: string; readonly host: string | undefined; readonly realm: string }
 
@@ -14,36 +16,45 @@ export const principalOf = (text: string): Principal | undefined => {
 export const inRealm = (principal: string, realm: string | undefined): string =>
   principal.includes("@") || realm === undefined ? principal : `${principal}@${realm}`
 
-/** A rule of `auth_to_local`. Returns the short name; undefined if the rule does not apply. */
-type Rule = (principal: Principal) => string | undefined
+/** The principal as a keytab spells it. Java ignores the case when it looks for a key, and so does Active Directory. */
+export const spellingIn = (keys: readonly KeyLabel[] | string, principal: string): string =>
+  typeof keys === "string" || keys.some((key) => key.principal === principal)
+    ? principal
+    : (keys.find((key) => key.principal.toLowerCase() === principal.toLowerCase())?.principal ?? principal)
+
+/** A rule of `auth_to_local`. */
+type Rule = {
+  /** Returns the short name; undefined if the rule does not apply, and null if it applies but fails. */
+  readonly apply: (principal: Principal) => string | null | undefined
+  /** The reason why the rule always fails. Apache's servers start with such a rule. */
+  readonly mistake?: string | undefined
+}
 
 /** Matches one rule: `DEFAULT`, or `RULE:[COUNT:FORMAT]` with an optional `(FILTER)` and an optional `s/FROM/TO/g`. */
 const ruleSyntax =
   /DEFAULT|RULE:\[(?<count>\d+):(?<format>[^\]]*)\](?:\((?<filter>[^)]*)\))?(?:s\/(?<from>[^/]*)\/(?<to>[^/]*)\/(?<all>g)?)?/y
 
-/** Converts a regular expression of Java. @throws SyntaxError also for constructs that would have another meaning here */
-const patternOf = (source: string, flags = ""): RegExp => {
-  // In this mode, unknown escapes of letters are errors. So are those of most signs, which Java allows.
-  const escaped = source.replaceAll(/\\([^a-z0-9])/gi, (_whole, sign: string) => `\\u{${sign.codePointAt(0)?.toString(16)}}`)
-  if (escaped.includes("&&")) throw new SyntaxError("&& is not supported")
-  return new RegExp(escaped, `u${flags}`)
-}
-
-/** Converts a replacement of Java, in which a backslash escapes a character, and `$0` is the match. */
-const replacementOf = (text: string): string =>
-  text.replaceAll(/\\(.)|\$0/g, (_whole, sign?: string) => (sign === undefined ? "$&" : sign === "$" ? "$$" : sign))
-
-const ruleOf = ({ count, format = "", filter, from, to = "", all = "" }: Readonly<Record<string, string | undefined>>): Rule => {
-  if ([...format.matchAll(/\$(\d*)/g)].some(([, number]) => number === "" || Number(number) > Number(count)))
-    throw new SyntaxError(`only $0 to $${count} are possible`)
-  const whole = filter === undefined ? undefined : patternOf(`^(?:${filter})$`)
-  const replaced = from === undefined ? undefined : patternOf(from, all)
-  return ({ name, host, realm }) => {
-    const parts = host === undefined ? [realm, name] : [realm, name, host]
-    if (parts.length - 1 !== Number(count)) return undefined
-    const text = format.replaceAll(/\$(\d+)/g, (_whole, number: string) => parts[Number(number)] ?? "")
-    if (whole?.test(text) === false) return undefined
-    return replaced === undefined ? text : text.replace(replaced, replacementOf(to))
+const ruleOf = (
+  text: string,
+  { count, format = "", filter, from, to = "", all = "" }: Readonly<Record<string, string | undefined>>,
+): Rule => {
+  const isFormat = [...format.matchAll(/\$(\d*)/g)].every(([, number]) => number !== "" && Number(number) <= Number(count))
+  const whole = filter === undefined ? undefined : new RegExp(`^(?:${translatePattern(filter).source})$`, "u")
+  const pattern = from === undefined ? undefined : translatePattern(from)
+  const replaced = pattern && new RegExp(pattern.source, `u${all}`)
+  const replacement = pattern === undefined ? "" : translateReplacement(to, pattern)
+  const mistake = isFormat ? replacement === undefined && "its replacement is invalid" : `only $0 to $${count} are possible`
+  return {
+    mistake: mistake === false ? undefined : `the rule ${shown(text)} of security.auth_to_local gives no short names: ${mistake}`,
+    apply: ({ name, host, realm }) => {
+      const parts = host === undefined ? [realm, name] : [realm, name, host]
+      if (parts.length - 1 !== Number(count)) return undefined
+      if (!isFormat) return null
+      const formatted = format.replaceAll(/\$(\d+)/g, (_whole, number: string) => parts[Number(number)] ?? "")
+      if (whole?.test(formatted) === false) return undefined
+      if (replaced === undefined || formatted.search(replaced) === -1) return formatted
+      return replacement === undefined ? null : formatted.replace(replaced, replacement)
+    },
   }
 }
 
@@ -55,7 +66,11 @@ export const rulesOf = (text: string, defaultRealm: string): readonly Rule[] | s
     const found = ruleSyntax.exec(rest)
     if (found === null) return `${shown(rest)} is not a rule`
     try {
-      rules.push(found[0] === "DEFAULT" ? ({ name, realm }) => (realm === defaultRealm ? name : undefined) : ruleOf(found.groups ?? {}))
+      rules.push(
+        found[0] === "DEFAULT"
+          ? { apply: ({ name, realm }) => (realm === defaultRealm ? name : undefined) }
+          : ruleOf(found[0], found.groups ?? {}),
+      )
     } catch (error) {
       return `${shown(found[0])} is invalid: ${(error as SyntaxError).message}`
     }
@@ -71,8 +86,8 @@ export type Naming = { readonly rules: readonly Rule[]; readonly removesHost: bo
  */
 export const idOf = (principal: Principal, { rules, removesHost, removesRealm }: Naming): string => {
   const [host, realm] = [principal.host === undefined ? "" : `/${principal.host}`, `@${principal.realm}`]
-  const short = rules.map((rule) => rule(principal)).find((name) => name !== undefined)
-  if (short === undefined || /[/@]/.test(short)) return `${principal.name}${host}${realm}`
+  const short = rules.map((rule) => rule.apply(principal)).find((name) => name !== undefined)
+  if (typeof short !== "string" || /[/@]/.test(short)) return `${principal.name}${host}${realm}`
   return `${short}${removesHost ? "" : host}${removesRealm ? "" : realm}`
 }
 

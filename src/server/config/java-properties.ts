@@ -23,6 +23,9 @@ const scriptVariables: Readonly<Record<string, readonly [key: string, value: (te
   ZOO_LOG_FILE: ["log.file", (text) => text],
 }
 
+/** Properties that every Java VM has, with the variables that give their values here. JAAS files can use them. */
+const builtInProperties = { "user.home": "HOME", "user.name": "USER", "user.dir": "PWD" }
+
 type JavaProperties = {
   /** The settings from the environment, by configuration key. Unknown keys are included. */
   readonly given: ReadonlyMap<string, Setting>
@@ -38,7 +41,11 @@ type JavaProperties = {
  */
 export const propertiesOf = (environment: Environment, variables: readonly string[] = serverVariables): JavaProperties => {
   const given = new Map<string, Setting>()
-  const all = new Map<string, string>()
+  const all = new Map([
+    ["file.separator", "/"],
+    ["java.io.tmpdir", "/tmp"],
+  ])
+  for (const [property, variable] of Object.entries(builtInProperties)) if (environment[variable]) all.set(property, environment[variable])
   for (const [file, [key, valueOf]] of Object.entries(scriptVariables)) {
     const text = environment[file] ?? ""
     if (text !== "") given.set(key, { file: "environment", line: null, key: file, value: valueOf(text) })

@@ -4,10 +4,22 @@
  */
 import { shown } from "../../base/printable.ts"
 import type { KerberosKeys, KerberosLogin } from "../../platform/kerberos/settings.ts"
+import type { ReadFile } from "../../platform/small-files.ts"
 import { fatal, type Parsed, value, withWarning, wrong } from "./settings-reader.ts"
 
-/** Matches blanks, a comment, a quoted string, a word, or a punctuation mark. The last group matches a quote that is not closed. */
-const token = /\s+|\/\/[^\r\n]*|\/\*[\s\S]*?\*\/|"((?:[^"\\\r\n]|\\[^\r\n])*)"|([^\s"{};=]+)|([{};=])|([\s\S])/g
+/**
+ * The parts of the text. They are those of Java, except that a value without quotes may have any signs. In Java, a single
+ * slash also begins a comment, and the end of a line closes a quote.
+ */
+const token = new RegExp(
+  [
+    String.raw`[\s\0- ]+|\/\*[\s\S]*?(?:\*\/|$)|(?:\/\/|(?<!=\s*)\/)[^\r\n]*`,
+    String.raw`"(?<quoted>(?:[^"\\\r\n]|\\[\s\S]?)*)(?<closing>"?)`,
+    String.raw`(?<word>[\w$*.-]+(?=\/[/*])|[^\s\0- "{};=]+)`,
+    "(?<sign>[{};=])",
+  ].join("|"),
+  "g",
+)
 
 type Token = { readonly text: string; readonly kind: "text" | "sign" | "end"; readonly line: number }
 
@@ -21,9 +33,15 @@ const unescaped = (text: string): string =>
 /** Returns the value of a Java property; undefined if it is not set. */
 export type Properties = (name: string) => string | undefined
 
-/** Converts the value of `java.security.auth.login.config` to a path. As in Java, it may also be a URL, and may begin with `=`. */
-export const loginFile = (given: string): string => {
-  const named = given.replace(/^=/, "")
+/**
+ * Converts the value of `java.security.auth.login.config` to a path. As in Java, it may also be a URL, may begin with `=`, and may have
+ * Java properties.
+ */
+export const loginFile = (given: string, properties: Properties): string =>
+  pathOf(given.replace(/^=/, "").replaceAll(/\$\{([^{}]*)\}/g, (whole, name: string) => (name === "/" ? "/" : (properties(name) ?? whole))))
+
+/** Converts a URL of a file to its path. */
+const pathOf = (named: string): string => {
   if (!/^file:/i.test(named)) return named
   const path = named.slice("file:".length).replace(/^\/\/(?:localhost)?(?=\/)/i, "")
   try {
@@ -39,27 +57,23 @@ type Module = { readonly name: string; readonly line: number; readonly options: 
 /** The file has a syntax error, or uses a Java property that is not set. */
 class Unreadable extends Error {}
 
-/** The line of the first `#` that is not in a value; undefined if there is none. */
-const hashLine = (text: string): number | undefined => {
+/** Describes the error. A comment with `#` is read as words, and an open quote takes the rest of its line, so the error only shows later. */
+const problemOf = ({ message }: Unreadable, text: string, right: string): Parsed<never> => {
   let isValue = false
-  for (const { 1: quoted, 2: word, 3: sign, index } of text.matchAll(token)) {
-    if (word?.startsWith("#") === true && !isValue) return text.slice(0, index).split("\n").length
+  for (const { groups: { quoted, closing, word, sign } = {}, index } of text.matchAll(token)) {
+    const line = (): number => text.slice(0, index).split("\n").length
+    if (closing === "") return wrong(`line ${line()} has a quote that is not closed`, right)
+    if (word?.startsWith("#") === true && !isValue)
+      return wrong(`line ${line()} has #, which begins no comment in this file`, "write // instead")
     if ((quoted ?? word ?? sign) !== undefined) isValue = sign === "="
   }
-  return undefined
-}
-
-/** Describes the error. A comment with `#` is read as words, so the error only shows later, and somewhere else. */
-const problemOf = ({ message }: Unreadable, text: string, right: string): Parsed<never> => {
-  const line = hashLine(text)
-  return line === undefined ? wrong(message, right) : wrong(`line ${line} has #, which begins no comment in this file`, "write // instead")
+  return wrong(message, right)
 }
 
 const tokensOf = (text: string): readonly Token[] => {
   const tokens: Token[] = []
   let line = 1
-  for (const [whole, quoted, word, sign, other] of text.matchAll(token)) {
-    if (other !== undefined) throw new Unreadable(`line ${line} has a quote that is not closed`)
+  for (const { 0: whole, groups: { quoted, word, sign } = {} } of text.matchAll(token)) {
     if (quoted !== undefined) tokens.push({ text: unescaped(quoted), kind: "text", line })
     else if (word !== undefined) tokens.push({ text: word, kind: "text", line })
     else if (sign !== undefined) tokens.push({ text: sign, kind: "sign", line })
@@ -122,21 +136,35 @@ const modulesOf = (text: string, section: string, properties: Properties): reado
 const rightServer = (section: string): string =>
   `write ${section} { org.apache.zookeeper.server.auth.DigestLoginModule required user_bob="password"; };`
 
-/** The first module for Kerberos. */
-const kerberosIn = (modules: readonly Module[]): Module | undefined => modules.find(({ name }) => name.endsWith("Krb5LoginModule"))
-
 const rightKerberos = 'write useKeyTab=true keyTab="/path/of/keytab" principal="name/host@REALM"'
 
-/** Reads the options of a module for Kerberos. */
-const kerberosLoginOf = ({ options, line }: Module): Parsed<KerberosLogin> => {
-  const isOn = (key: string): boolean => options.get(key)?.toLowerCase() === "true"
-  const [principal, keytab, cache] = [options.get("principal"), options.get("keyTab"), options.get("ticketCache")]
-  const ticketCache = isOn("useTicketCache") ? (cache ?? true) : undefined
-  if (isOn("useKeyTab") && keytab !== undefined && principal !== undefined)
-    return value({ principal, keytab: loginFile(keytab), ticketCache })
-  if (ticketCache !== undefined) return value({ principal, ticketCache })
-  return fatal(`the module for Kerberos in line ${line} has no keytab with a principal, and no ticket cache`, rightKerberos)
+/** The keytab of a module that names none. (Java: KeyTab.getDefaultTabName.) */
+const defaultKeytab = (properties: Properties, readFile: ReadFile): string | undefined => {
+  const config = readFile(properties("java.security.krb5.conf") ?? "/etc/krb5.conf")
+  const named = typeof config === "string" ? /^\s*default_keytab_name\s*=\s*"?([^\s"]+)/m.exec(config)?.[1] : undefined
+  const home = properties("user.home")
+  return named ?? (home === undefined ? undefined : `${home}/krb5.keytab`)
 }
+
+/** Reads the options of a section's modules for Kerberos; undefined if it has none. Java tries them in turn, so all of them count. */
+const kerberosLoginOf = (
+  all: readonly Module[],
+  properties: Properties,
+  readFile: ReadFile,
+): (KerberosLogin & { line: number }) | undefined => {
+  const modules = all.filter(({ name }) => name.endsWith("Krb5LoginModule"))
+  const [first] = modules
+  if (first === undefined) return undefined
+  const using = (key: string) => modules.find(({ options }) => options.get(key)?.toLowerCase() === "true")?.options
+  const [withKeytab, withCache] = [using("useKeyTab"), using("useTicketCache")]
+  const principal = properties("sun.security.krb5.principal") ?? withKeytab?.get("principal") ?? withCache?.get("principal")
+  const ticketCache = withCache && (withCache.get("ticketCache") ?? (true as const))
+  const keytab = withKeytab && principal !== undefined ? (withKeytab.get("keyTab") ?? defaultKeytab(properties, readFile)) : undefined
+  const login = { line: first.line, principal, ticketCache }
+  return keytab === undefined ? login : { ...login, keytab: pathOf(keytab.replace(/^(?:ANY:(?=FILE:)|SRVTAB:)/i, "")) }
+}
+
+const noFile: ReadFile = () => ({ wrong: "there is no such file" })
 
 /** The logins that a section accepts. `keys` is null without Kerberos. */
 export type Logins = { readonly users: ReadonlyMap<string, string>; readonly keys: KerberosKeys | null }
@@ -144,7 +172,12 @@ export type Logins = { readonly users: ReadonlyMap<string, string>; readonly key
 /**
  * Reads the users, passwords and Kerberos keys from all modules of a section. Returns null if the section is missing. That needs no warning if the file is for clients or for other servers.
  */
-export const readLogins = (text: string, section: string, properties: Properties = () => undefined): Parsed<Logins | null> => {
+export const readLogins = (
+  text: string,
+  section: string,
+  properties: Properties = () => undefined,
+  readFile = noFile,
+): Parsed<Logins | null> => {
   try {
     const modules = modulesOf(text, section, properties)
     if (modules === undefined)
@@ -156,18 +189,17 @@ export const readLogins = (text: string, section: string, properties: Properties
         [...options].flatMap(([key, given]) => (key.startsWith("user_") ? [[key.slice("user_".length), given] as const] : [])),
       ),
     )
-    const kerberosModule = kerberosIn(modules)
-    if (kerberosModule === undefined)
+    const login = kerberosLoginOf(modules, properties, readFile)
+    if (login === undefined)
       return users.size > 0
         ? value({ users, keys: null })
         : withWarning({ users, keys: null }, `its section ${section} has no users, so nobody can log in; ${rightServer(section)}`)
-    const login = kerberosLoginOf(kerberosModule)
-    const { principal, keytab } = login._tag === "Value" ? login.value : {}
+    const { principal, keytab, line } = login
     if (principal !== undefined && keytab !== undefined) {
       const logins = { users, keys: { principal, keytab } }
       return users.size === 0 ? value(logins) : withWarning(logins, `its section ${section} accepts passwords as well as Kerberos`)
     }
-    const problem = `the module for Kerberos in line ${kerberosModule.line} has no keytab with a principal`
+    const problem = `the module for Kerberos in line ${line} has no keytab with a principal`
     if (users.size === 0) return wrong(problem, rightKerberos)
     return withWarning({ users, keys: null }, `${problem}, so only passwords are accepted; ${rightKerberos}`)
   } catch (error) {
@@ -190,6 +222,7 @@ export const readClientLogin = (
   text: string,
   section: string,
   properties: Properties = () => undefined,
+  readFile = noFile,
 ): Parsed<ClientLogin | KerberosLogin | null> => {
   try {
     const modules = modulesOf(text, section, properties)
@@ -198,9 +231,11 @@ export const readClientLogin = (
       const [username, password] = [options.get("username"), options.get("password")]
       if (username !== undefined && password !== undefined) return value({ username, password })
     }
-    const kerberosModule = kerberosIn(modules)
-    if (kerberosModule !== undefined) return kerberosLoginOf(kerberosModule)
-    return wrong(`its section ${section} has no username and password`, rightClient(section))
+    const found = kerberosLoginOf(modules, properties, readFile)
+    if (found === undefined) return wrong(`its section ${section} has no username and password`, rightClient(section))
+    const { line, ...login } = found
+    if (login.keytab !== undefined || login.ticketCache !== undefined) return value(login)
+    return fatal(`the module for Kerberos in line ${line} has no keytab with a principal, and no ticket cache`, rightKerberos)
   } catch (error) {
     if (error instanceof Unreadable) return problemOf(error, text, rightClient(section))
     throw error

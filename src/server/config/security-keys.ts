@@ -204,11 +204,11 @@ const readKerberosConfig = ({ get, refuse, isRefused, readFile }: SettingsReader
 const readClientLogins = ({ get, refuse, warn, readFile }: SettingsReader, properties: Properties): Logins | null => {
   const section = get("sasl.serverconfig", text, "Server")
   const superPassword = get<string | null>("SASLAuthenticationProvider.superPassword", text, null)
-  const file = loginFile(get("java.security.auth.login.config", text, ""))
+  const file = loginFile(get("java.security.auth.login.config", text, ""), properties)
   if (file === "") return null
   const found = readFile(file)
   const read =
-    typeof found === "string" ? readLogins(found, section, properties) : wrong(found.wrong, "name a file that this user can read")
+    typeof found === "string" ? readLogins(found, section, properties, readFile) : wrong(found.wrong, "name a file that this user can read")
   if (read._tag === "Wrong") {
     refuse("java.security.auth.login.config", `${file}: ${read.wrong}`, read.right)
     return null
@@ -339,12 +339,12 @@ export const readPeerLogin = (reading: SettingsReader, properties: Properties): 
     else warn("quorum.auth.enableSasl", `has no effect; ${what}`)
     return null
   }
-  const file = loginFile(get("java.security.auth.login.config", value, ""))
+  const file = loginFile(get("java.security.auth.login.config", value, ""), properties)
   if (file === "") return fail("java.security.auth.login.config is not set", "add this key with the file of the logins")
   const found = readFile(file)
   if (typeof found !== "string") return fail(`${file}: ${found.wrong}`, "name a file that this user can read")
-  const users = readLogins(found, sections.server, properties)
-  const own = readClientLogin(found, sections.learner, properties)
+  const users = readLogins(found, sections.server, properties, readFile)
+  const own = readClientLogin(found, sections.learner, properties, readFile)
   for (const read of [users, own]) if (read._tag === "Wrong") return fail(`${file}: ${read.wrong}`, read.right)
   if (users._tag === "Wrong" || own._tag === "Wrong") return null
   for (const [section, read] of [

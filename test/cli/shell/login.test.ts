@@ -77,7 +77,7 @@ describe("the login of the shell", () => {
   })
 
   it("is refused if its settings for Kerberos are wrong", () => {
-    expect(() => loginWith(kerberos('useKeyTab=true principal="zk"'))).toThrow(
+    expect(() => loginWith(kerberos('useKeyTab=true keyTab="/a"'))).toThrow(
       /jaas\.conf: the module for Kerberos in line 1 has no keytab with a principal, and no ticket cache; write .* or set -Dzookeeper\.sasl\.client=false/,
     )
     expect(() => loginWith(kerberos("useTicketCache=true"), "-Djava.security.krb5.conf=/missing")).toThrow("there is no such file")

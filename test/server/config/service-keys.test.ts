@@ -17,6 +17,7 @@ Server {
     user_bob=caf\u00e9;
 };`,
   "/kerberos.conf": "Server { com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true; };",
+  "/krb5.conf": "[libdefaults]\n # default_keytab_name = /old\n default_keytab_name = FILE:/etc/zk.keytab\n",
   "/password": "secret\n",
 }
 const readFile: ReadFile = (path) => files[path] ?? { wrong: "there is no such file" }
@@ -63,6 +64,8 @@ describe("the settings of the service", () => {
       "leaderServes=no",
       "keepConnections=false",
       "globalOutstandingLimit=10",
+      "multiRead.maxOps=-1",
+      "multiRead.maxResponseBytes=4294967296",
       "skipACL=yes",
       "enforceQuota=true",
       "extendedTypesEnabled=true",
@@ -94,7 +97,14 @@ describe("the settings of the service", () => {
       leaderServes: false,
       keepConnections: false,
     })
-    expect(requests).toEqual({ outstandingMax: 10, aclSkipped: true, quotaEnforced: true, ttlEnabled: true, ttlOf353Enabled: true })
+    expect(requests).toEqual({
+      outstandingMax: 10,
+      multiRead: { operationsMax: 0, bytesMax: 2 ** 32 },
+      aclSkipped: true,
+      quotaEnforced: true,
+      ttlEnabled: true,
+      ttlOf353Enabled: true,
+    })
     expect(containers).toEqual({ checkIntervalMs: 1, perMinuteMax: 2, neverUsedMs: 3 })
     expect(purge).toEqual({ retained: 5, intervalMs: 24 * 3_600_000 })
   })
@@ -375,6 +385,32 @@ describe("a JAAS login configuration", () => {
     expect(users(`Server {\n${digest} required user_a="b"`)).toBe('line 2 has "the end of the file" instead of an option or a semicolon')
     expect(users(`Server { ${digest} required user_a b; };`)).toBe('line 1 has "b" instead of =')
     expect(users("Server {")).toBe('line 1 has "the end of the file" instead of a module')
+  })
+
+  it.each([
+    ["a comment directly after a word", `Server// ours\n{ ${digest} required/* ; */ user_a=b// or c\n; };`],
+    ["a comment with one slash", `/ users; "all"\nServer { ${digest} required / too\n user_a=b; };`],
+    ["a comment that is not closed", `Server { ${digest} required user_a=b; }; /* "`],
+    ["a quote that its line closes", `Server { ${digest} required user_a="b\n; };`],
+    ["control characters", `\0Server { ${digest} required user_a=b; };\x1a`],
+  ])("can have %s, as in Java", (_, text) => expect(users(text)).toEqual({ a: "b" }))
+
+  it("can have slashes in a value without quotes", () => {
+    expect(users(`Server { ${digest} required user_a=/b/c user_b=file:///d user_c=e/f; };`)).toEqual({
+      a: "/b/c",
+      b: "file:///d",
+      c: "e/f",
+    })
+  })
+
+  it.each<[string, string, Readonly<Record<string, string>>, object]>([
+    ["a prefix of MIT", krb5.replace(";", ' keyTab="ANY:FILE:/k";'), {}, { keytab: "/k" }],
+    ["no keytab", krb5, { "user.home": "/home/zk" }, { keytab: "/home/zk/krb5.keytab" }],
+    ["the keytab of krb5.conf", krb5, { "user.home": "/home/zk", "java.security.krb5.conf": "/krb5.conf" }, { keytab: "/etc/zk.keytab" }],
+    ["the principal of a property", krb5, { "user.home": "/", "sun.security.krb5.principal": "a/b" }, { principal: "a/b" }],
+    ["an earlier module", `x.Krb5LoginModule sufficient useTicketCache=true; ${krb5.replace(";", ' keyTab="/k";')}`, {}, { keytab: "/k" }],
+  ])("gives the keys of Kerberos with %s, as in Java", (_, modules, properties, keys) => {
+    expect(readLogins(`Server { ${modules} };`, "Server", (name) => properties[name], readFile)).toMatchObject({ value: { keys } })
   })
 
   it("can be named by a URL, and the super password can come from another key", () => {

@@ -28,7 +28,7 @@ const gssFunctions = {
   gss_acquire_cred_from: `${status}, void *name, uint32_t seconds, Oids *mechanisms, int usage, Store *store, _Out_ void **credential, void *actual, void *left`,
   gss_accept_sec_context: `${status}, _Inout_ void **context, void *credential, Buffer *token, void *bindings, _Out_ void **client, void *mechanism, _Out_ Buffer *reply, _Out_ uint32_t *flags, void *left, void *delegated`,
   gss_init_sec_context: `${status}, void *credential, _Inout_ void **context, void *service, Oid *mechanism, uint32_t flags, uint32_t seconds, void *bindings, void *input, void *actual, _Out_ Buffer *token, void *granted, void *left`,
-  gss_inquire_context: `${status}, void *context, _Out_ void **client, void *service, void *left, void *mechanism, void *flags, void *isLocal, void *isOpen`,
+  gss_inquire_context: `${status}, void *context, _Out_ void **client, _Out_ void **service, void *left, void *mechanism, void *flags, void *isLocal, void *isOpen`,
   gss_wrap: `${status}, void *context, int encrypts, uint32_t quality, Buffer *input, void *isEncrypted, _Out_ Buffer *output`,
   gss_unwrap: `${status}, void *context, Buffer *input, _Out_ Buffer *output, void *isEncrypted, void *quality`,
   gss_export_sec_context: `${status}, _Inout_ void **context, _Out_ Buffer *exported`,

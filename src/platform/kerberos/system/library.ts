@@ -1,6 +1,7 @@
 /** The interface `Gss` with MIT Kerberos. The calls that can wait for a KDC run in other threads, so they delay no other login. */
 import { readBytes } from "../../small-files.ts"
-import type { Cause, Failure, Gss, Message, Result } from "../gss.ts"
+import type { Cause, Failure, Gss, KeyLabel, Message, Result } from "../gss.ts"
+import { inRealm, spellingIn } from "../names.ts"
 import type { Binding, Filled, Native, Pointer } from "./binding.ts"
 import { keytabLabels, ticketLabel } from "./labels.ts"
 
@@ -65,6 +66,12 @@ const storeOf = (entries: Readonly<Record<string, string>>) => ({
   count: Object.keys(entries).length,
   elements: Object.entries(entries).map(([key, value]) => ({ key, value })),
 })
+
+/** The keys in a keytab, or the reason why it cannot be read. */
+const keysIn = (keytab: string): readonly KeyLabel[] | string => {
+  const file = readBytes(keytab, undefined, 2 ** 26)
+  return "wrong" in file ? file.wrong : (keytabLabels(file) ?? "is not a keytab")
+}
 
 /** The objects of one operation, which are released at its end. */
 type Handles = Readonly<Record<"own" | "other" | "credential" | "context", [Pointer]>>
@@ -192,10 +199,11 @@ export const gssOver = (c: Binding): Gss => {
     if (source._tag === "Cache")
       return initiateWith(source.principal, { ...noKeytab, ...(source.cache !== undefined && { ccache: source.cache }) }, service, false)
     const ccache = `MEMORY:${key}`
-    const old = renews ? undefined : await initiateWith(source.principal, { ...noKeytab, ccache }, service, true)
+    const principal = spellingIn(keysIn(source.keytab), inRealm(source.principal, defaultRealm() || undefined))
+    const old = renews ? undefined : await initiateWith(principal, { ...noKeytab, ccache }, service, true)
     if (old?._tag === "Done") return old
     emptyCache(ccache)
-    return initiateWith(source.principal, { client_keytab: `FILE:${source.keytab}`, ccache }, service, false)
+    return initiateWith(principal, { client_keytab: `FILE:${source.keytab}`, ccache }, service, false)
   }
 
   /** The running call for each source and service. Others wait for it and share its failure, so that a silent KDC occupies only one thread. */
@@ -209,32 +217,43 @@ export const gssOver = (c: Binding): Gss => {
         return { bytes: taken((output) => sign(handles.context[0], bufferOf(bytes), output)), context: exported(handles) }
       })
 
+  /** With `triesAllKeys`, the library ignores the name and the key version in the ticket, and reports the owner of the key that fits. */
+  const acceptWith = ({ principal, keytab, replayCache, token }: Parameters<Gss["accept"]>[0], triesAllKeys: boolean) => {
+    let hasKeys = false
+    return operation(
+      (handles) => {
+        const { own, other, credential, context } = handles
+        if (!triesAllKeys) importName(principal, own)
+        const store = storeOf({ keytab: `FILE:${keytab}`, rcache: `file2:${replayCache}` })
+        call(c.gss_acquire_cred_from, own[0], 0, mechanisms, usages.accept, store, credential, null, null)
+        hasKeys = true
+        const granted: [number] = [0]
+        const reply = taken((output) =>
+          call(c.gss_accept_sec_context, context, credential[0], bufferOf(token), null, other, null, output, granted, null, null),
+        )
+        // An anonymous ticket names nobody.
+        if ((granted[0] & flags.anonymous) !== 0) throw new Failed(2 << 16, 0)
+        if (triesAllKeys) {
+          call(c.gss_inquire_context, context[0], null, own, null, null, null, null, null)
+          // A keytab can also have the keys of other services.
+          if (textOf(own) !== principal) throw new Failed(2 << 16, 0)
+        }
+        return { client: textOf(other), reply, context: exported(handles) }
+      },
+      (failed) => ({ ...ticketLabel(token), ...(hasKeys && failureOf(failed).text.includes(replayCache) && { cause: "replay cache" }) }),
+    )
+  }
+
   return {
-    inspect: ({ keytab }) =>
-      operation(() => {
-        const file = keytab === undefined ? undefined : readBytes(keytab, undefined, 2 ** 26)
-        const keys = file === undefined ? [] : "wrong" in file ? file.wrong : (keytabLabels(file) ?? "is not a keytab")
-        return { realm: defaultRealm(), keys }
-      }),
-    accept: ({ principal, keytab, replayCache, token }) => {
-      let hasKeys = false
-      return operation(
-        (handles) => {
-          const { own, other, credential, context } = handles
-          importName(principal, own)
-          const store = storeOf({ keytab: `FILE:${keytab}`, rcache: `file2:${replayCache}` })
-          call(c.gss_acquire_cred_from, own[0], 0, mechanisms, usages.accept, store, credential, null, null)
-          hasKeys = true
-          const granted: [number] = [0]
-          const reply = taken((output) =>
-            call(c.gss_accept_sec_context, context, credential[0], bufferOf(token), null, other, null, output, granted, null, null),
-          )
-          // An anonymous ticket names nobody.
-          if ((granted[0] & flags.anonymous) !== 0) throw new Failed(2 << 16, 0)
-          return { client: textOf(other), reply, context: exported(handles) }
-        },
-        (failed) => ({ ...ticketLabel(token), ...(hasKeys && failureOf(failed).text.includes(replayCache) && { cause: "replay cache" }) }),
-      )
+    inspect: ({ keytab }) => operation(() => ({ realm: defaultRealm(), keys: keytab === undefined ? [] : keysIn(keytab) })),
+    accept: async (request) => {
+      const result = await acceptWith(request, false)
+      // Keytabs for Active Directory often have the right key with a wrong version, which Java accepts.
+      const mayHaveKey =
+        result._tag === "Failed" && result.cause === "other" && result.service?.toLowerCase() === request.principal.toLowerCase()
+      if (!mayHaveKey) return result
+      const again = await acceptWith(request, true)
+      return again._tag === "Failed" && again.cause === "other" ? result : again
     },
     initiate: async (request) => {
       const key = JSON.stringify([request.source, request.service])
