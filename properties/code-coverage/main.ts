@@ -75,7 +75,10 @@ export const measure = async (seed: number, isEnough: (measured: Measured) => bo
       const campaign = campaigns[runs % campaigns.length] ?? "server"
       const number = played.get(campaign) ?? 0
       played.set(campaign, number + 1)
-      const conditions = conditionsOf(campaign).filter((_, index) => index % conditionRounds === number % conditionRounds)
+      // A run with an operator has no other condition.
+      const conditions = conditionsOf(campaign)
+        .filter((name) => name !== "operator")
+        .filter((_, index) => index % conditionRounds === number % conditionRounds)
       const plan = { seed: runSeed, seconds: 0, leftOut: [], skipsSyncs: false, subject: campaign, conditions }
       const [violation] = await thread.call("servers", plan)
       if (violation !== undefined) console.error(`npm run campaign -- ${campaign} --replay ${replayOf(plan)} has a violation: ${violation}`)

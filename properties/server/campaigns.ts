@@ -33,6 +33,7 @@ const conditions = {
   four: "four servers vote",
   five: "five servers vote",
   kerberos: "servers and visitors log in with tickets that expire, while the KDC fails and keys change",
+  operator: "an operator restores backups, confuses volumes and addresses, removes old files, and changes the members by restarts",
 } as const
 
 export type Condition = keyof typeof conditions
@@ -94,6 +95,7 @@ export const sizeConditions = ["three", "four", "five"] as const
 export const conditionsOf = (campaign: CampaignName): readonly Condition[] => [
   ...available[campaign],
   "hangs",
+  ...(campaign === "server" ? (["operator"] as const) : []),
   ...(campaign === "members" ? [] : sizeConditions),
 ]
 

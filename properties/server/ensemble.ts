@@ -104,7 +104,8 @@ export const routeIn =
     return { machine: machineAt(hostOf(id)), port: firstClientPort + id, link: `${from}-${port}` }
   }
 
-const commonSettings = [...usualLimits, "maxClientCnxns=0", "admin.enableServer=false", "4lw.commands.whitelist=srvr,mntr"]
+/** The lines in the zoo.cfg of every server. */
+export const commonSettings = [...usualLimits, "maxClientCnxns=0", "admin.enableServer=false", "4lw.commands.whitelist=srvr,mntr"]
 
 /**
  * Starts a server in the current simulated process. Returns a function that stops the server as SIGTERM does. `ended` gets the exit code,
@@ -122,7 +123,7 @@ const startProgram = (
 }
 
 /** Creates the process of a server without starting it. */
-const serverProcessOf = (
+export const serverProcessOf = (
   { world, tree }: Simulation,
   system: System,
   machine: Machine,

@@ -31,15 +31,16 @@ import { growthOf } from "./faults/growth.ts"
 import { hangFaults } from "./faults/hangs.ts"
 import type { EnterWorld } from "./system/install.ts"
 import { durabilityOf } from "./checks/durability.ts"
-import { endlessProblem, leaderProblems, type LogEntry, notificationCount, refusalProblems, silenceProblems } from "./checks/judging.ts"
+import { endlessProblem, leaderProblems, notificationCount, refusalProblems, silenceProblems } from "./checks/judging.ts"
 import { kerberosOf } from "./faults/kerberos.ts"
 import { checkLimits } from "./checks/limits.ts"
 import { loseOf, lossFaults } from "./faults/losses.ts"
 import { memberFault } from "./faults/member-faults.ts"
 import { minorityFaults } from "./faults/minority-faults.ts"
 import { networkOf } from "./system/network.ts"
+import { playOperator } from "./operator/run.ts"
 import { packetLog } from "./packet-log.ts"
-import { failedOutcome, type Outcome, type Plan } from "./plan.ts"
+import { failedOutcome, type Outcome } from "./plan.ts"
 import { stalledFollowers, stopProblems, writeProbe } from "./checks/progress.ts"
 import { quorumTraffic } from "./checks/quorum-traffic.ts"
 import { falseAlarms, flippedByte } from "./faults/scrubbing.ts"
@@ -52,26 +53,12 @@ import { timeLimitsOf } from "./settings.ts"
 import { flipName, shapeOf } from "./shape.ts"
 import { shortagesOf } from "./faults/shortages.ts"
 import { simulatedSystem } from "./system/services.ts"
-import { type SimulatedProcess, worldOf } from "./system/world.ts"
-
-/** A run, and a counter that increases while the run continues. The memory of the counter is shared between threads. */
-export type PlayedRun = { readonly plan: Plan; readonly signs: Int32Array }
+import { beginRun, lineOf, type PlayedRun } from "./running.ts"
 
 export type Runs = { readonly play: (run: PlayedRun) => Promise<Outcome> }
 
-/** Called for an error that no callback has caught. */
-let failed: (thrower: SimulatedProcess | undefined, error: unknown) => void = (_, error) => {
-  throw error
-}
-let current = (): SimulatedProcess | undefined => undefined
-process.on("unhandledRejection", (error) => failed(current(), error))
-process.on("uncaughtException", (error) => failed(current(), error))
-
 /** The simulated time after which a run is given up. The long faults of a single cycle can fill the usual time. */
 const endlessMsOf = (hangsLong: boolean): number => (hangsLong ? 3_600_000 : 1_200_000)
-
-/** The number of events between two signs of life. */
-const eventsPerSign = 10_000
 
 /**
  * The time after the end of a fault in which it can still have effects, in ticks. Late data arrives for up to three ticks, and a server needs up to
@@ -84,13 +71,6 @@ const roleEffectTicks = afterEffectTicks + 5
 
 /** With slow links, each link between two servers has a random minimum latency up to this limit, in ms. */
 const latencyMaxMs = 60
-
-/**
- * A line of the report: the simulated time, the server, and the logged text. The time in the logged text and the source in brackets are
- * left out.
- */
-const lineOf = ({ atMs, server, text }: LogEntry): string =>
-  `${(atMs / 1000).toFixed(3).padStart(8)} s  ${server === undefined ? "" : `server ${server}: `}${text.replace(/^.* - ([A-Z]+) +\[\S+\] - /, "$1 ")}`
 
 const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: (hasFaults: boolean) => void): Promise<Outcome> => {
   const { seed, seconds, leftOut, skipsSyncs } = plan
@@ -126,16 +106,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
   setSocketBytes(constants)
   const clientSizes = clientSizesOf(constants)
   const transport = (): Transport => nodeTransport(undefined, { sizes: clientSizes })
-  let broken: { readonly error: unknown } | undefined
-  failed = (thrower, error) => {
-    if (thrower?.isAlive === false) return
-    const member = ensemble?.members.find(({ process: { running } }) => thrower !== undefined && running() === thrower)
-    // An uncaught error in the process of a server ends that process. Anywhere else, it is an error of the simulation itself.
-    if (member === undefined) broken = { error }
-    else member.process.crash(error instanceof Error ? (error.stack ?? error.message) : String(error))
-  }
-  const world = worldOf({ seed, failed })
-  ;({ current } = world)
+  const { world, runUntil } = beginRun(seed, signs, () => ensemble?.members ?? [])
   // ZabCore has no steps for a member that writes in standalone mode, or whose files an operator removes.
   const wrongSteps = standalone === "shrunk" ? () => [] : compareWithCore(world, seed, { ...shape, hasLosses })
   const tree = fileTree()
@@ -312,17 +283,8 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
       round = result
     })
   })
-  let signedAtMs = 0
-  await world.run(() => {
-    // Events without progress of the simulated time are no sign of life.
-    if (world.events() % eventsPerSign === 0 && world.now() > signedAtMs) {
-      signedAtMs = world.now()
-      Atomics.add(signs, 0, 1)
-    }
-    // Servers that answer each other endlessly would keep this thread busy for minutes.
-    return round !== undefined || broken !== undefined || notifications.isExceeded() || world.now() > endlessMsOf(hangsLong)
-  })
-  if (broken !== undefined) throw broken.error
+  // Servers that answer each other endlessly would keep this thread busy for minutes.
+  await runUntil(() => round !== undefined || notifications.isExceeded() || world.now() > endlessMsOf(hangsLong))
   const { counts = new Map<string, number>(), kept: _, ...ofClients } = round ?? {}
   const log = ensemble?.entries ?? []
   const wrong = [
@@ -367,5 +329,5 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
 
 /** Creates the functions of a thread. `phase` is called when faults begin or end, and when the servers agree again. */
 export const functionsOf = (enterWorld: EnterWorld, phase?: (hasFaults: boolean) => void): Runs => ({
-  play: (run) => play(enterWorld, run, phase),
+  play: (run) => (run.plan.conditions?.includes("operator") === true ? playOperator : play)(enterWorld, run, phase),
 })

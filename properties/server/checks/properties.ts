@@ -61,17 +61,27 @@ export const ofService: { readonly [name in Guarantee]?: string } = Object.fromE
   Object.entries(guarantees).filter(([name]) => !implied.includes(name)),
 )
 
-export type PropertyName = keyof typeof general | keyof typeof ofRecipes | Guarantee | CoreRule | ChangeRule | RepairRule
+/** The properties that only runs with the condition `operator` check. Their messages begin with these names. */
+const ofOperator = { WritesAreServed: true, WritesAreTraceable: true, NoForeignNodes: true, ServesWhenSafe: true } as const
+
+export type PropertyName =
+  | keyof typeof general
+  | keyof typeof ofOperator
+  | keyof typeof ofRecipes
+  | Guarantee
+  | CoreRule
+  | ChangeRule
+  | RepairRule
 
 const names = [
-  ...Object.keys({ ...general, ...ofRecipes, ...guarantees }),
+  ...Object.keys({ ...general, ...ofOperator, ...ofRecipes, ...guarantees }),
   ...coreRules,
   ...changeRules,
   ...repairRules,
 ] as readonly PropertyName[]
 
 /** The properties that only the clients of one campaign check. */
-const special: Partial<Record<CampaignName, object>> = { server: { ...ofRecipes, ...guarantees }, service: ofService }
+const special: Partial<Record<CampaignName, object>> = { server: { ...ofOperator, ...ofRecipes, ...guarantees }, service: ofService }
 
 /** Former names, with the properties that they stand for in `--property`. Some names once had a wider meaning. */
 const aliases = {
