@@ -77,7 +77,7 @@ export const measure = async (seed: number, isEnough: (measured: Measured) => bo
       played.set(campaign, number + 1)
       // A run with an operator has no other condition.
       const conditions = conditionsOf(campaign)
-        .filter((name) => name !== "operator")
+        .filter((one) => one !== "operator")
         .filter((_, index) => index % conditionRounds === number % conditionRounds)
       const plan = { seed: runSeed, seconds: 0, leftOut: [], skipsSyncs: false, subject: campaign, conditions }
       const [violation] = await thread.call("servers", plan)

@@ -138,7 +138,9 @@ export const checksOf = (site: Site) => {
       const pauseMaxMs = pick(random, [500, 2000, 8000])
       let isOver = false
       const load = async (): Promise<void> => {
-        for (await sleep(random.between(0, pauseMaxMs)); !isOver; await sleep(random.between(0, pauseMaxMs))) {
+        for (;;) {
+          await sleep(random.between(0, pauseMaxMs))
+          if (isOver) return
           const server = pick(random, servers)
           const expected = [...installation.nodes.acknowledged]
           if (random.chance(0.7)) await write(installation, server, random.between(1, 3))

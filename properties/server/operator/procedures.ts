@@ -100,8 +100,8 @@ const age = async (
 }
 
 /** Copies the files of a running member. */
-const backUp = ({ site, random }: Operator, { members, nodes }: Installation): Backup => {
-  const server = pick(random, members)
+const backUp = ({ site, random }: Operator, { members, nodes }: Installation, running = members): Backup => {
+  const server = pick(random, running)
   const files = filesOf(site, server)
   const inFiles = nodesIn(files.filter(isHistory))
   const acknowledged = new Set([...nodes.acknowledged].filter((node) => inFiles.has(node)))
@@ -138,6 +138,8 @@ type Script = { readonly removed: Selection | undefined; readonly copied: Select
 
 /** The script of docs/backup.md. */
 const asInManual: Script = { removed: "the whole volume", copied: "the snapshots and logs" }
+
+const wholeVolume: Script = { removed: "the whole volume", copied: "the whole volume" }
 
 const scriptOf = (random: Random): Script =>
   random.chance(0.3)
@@ -257,7 +259,7 @@ const foreignVolume = async (operator: Operator): Promise<void> => {
   const victims = minorityOf(operator)
   await checks.underLoad(main, main.members, random, async () => {
     const others = await takeOut(operator, victims)
-    restore(operator, victims, backup, random.chance(0.5) ? { removed: "the whole volume", copied: "the whole volume" } : scriptOf(random))
+    restore(operator, victims, backup, random.chance(0.5) ? wholeVolume : scriptOf(random))
     const expectTraceable = checks.noteFiles(main.members)
     await checks.withoutElection(others, async () => {
       await start(operator, victims)
@@ -285,6 +287,8 @@ const reusedAddress = async (operator: Operator): Promise<void> => {
   const other = await startOther(operator, isEmpty, new Map([[id, dead.machine]]))
   const stranger = other.serverOf(id)
   const neighbours = without(other.members, [stranger])
+  const hasVolume = random.chance(0.8)
+  if (hasVolume) restore(operator, [stranger], backUp(operator, other, neighbours), wholeVolume)
   await checks.underLoad(main, others, random, async () => {
     await checks.withoutElection([...others, ...neighbours], async () => {
       site.note(`server ${stranger.number} has the address of server ${dead.number}`)
@@ -293,7 +297,11 @@ const reusedAddress = async (operator: Operator): Promise<void> => {
     })
     await checks.expectServed(main, others)
     await age(operator, main, others, 2)
-    await checks.expectServed(other, neighbours)
+    // Without data, the stranger has nothing to tell the two ensembles apart.
+    const serving = hasVolume && !isEmpty ? other.members : neighbours
+    await checks.expectServed(other, serving)
+    // The stranger may become the leader of its own ensemble.
+    await checks.withoutElection(others, () => age(operator, other, serving, 2))
     await stop(operator, other.members)
     dead.process.start()
     await checks.expectServed(main, main.members)
