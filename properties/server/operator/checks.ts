@@ -2,7 +2,8 @@
 import { setTimeout as sleep } from "node:timers/promises"
 import { ask, statusOf } from "../../../src/audit/live/clients/status.ts"
 import type { Random } from "../../../src/base/random.ts"
-import { type Client, connect, isClientError } from "../../../src/client/index.ts"
+import { isClientError } from "../../../src/client/failure.ts"
+import { type Client, connect } from "../../../src/client/index.ts"
 import { pick } from "../../campaign/ensembles.ts"
 import type { PropertyName } from "../checks/properties.ts"
 import { type Installation, namesOf, type Server, type Site } from "./site.ts"
@@ -25,6 +26,10 @@ const warning = / - (?:WARN|ERROR) /
 
 /** Some of many nodes, for a message. */
 const listOf = (nodes: readonly string[]): string => `${nodes[0]}${nodes.length > 1 ? ` and ${nodes.length - 1} more` : ""}`
+
+/** True if a line has this path, or its beginning with a `*`. */
+const names = (line: string, path: string): boolean =>
+  (line.match(/\/[\w./-]*[\w*]/g) ?? []).some((named) => (named.endsWith("*") ? path.startsWith(named.slice(0, -1)) : path === named))
 
 const isUp = async ({ clientPort }: Server): Promise<boolean> => /^Mode: (?:leader|follower)$/m.test(await ask(clientPort, "srvr"))
 
@@ -174,7 +179,7 @@ export const checksOf = (site: Site) => {
           const warnings = server.log.slice(from).filter((line) => warning.test(line))
           const staysOutside = warnings.length > 0 && !(await isUp(server))
           const named = filesOf(site, server).filter((file) =>
-            isHistory(file) ? staysOutside : warnings.some((line) => line.includes(file.name)),
+            isHistory(file) ? staysOutside : warnings.some((line) => names(line, `${server.home}/${file.path}`)),
           )
           for (const node of nodesIn(named)) traceable.add(node)
         }
