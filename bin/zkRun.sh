@@ -19,7 +19,7 @@ if [ -z "${BASH_VERSION-}" ] && command -v bash >/dev/null 2>&1; then exec bash 
 . "$ZOOBINDIR/zkEnv.sh"
 if [ "$zkscript" != zkServer.sh ]; then exec "$zoocheck" apache-tool "$zkscript" "$@"; fi
 case ${1-} in
-  start | start-foreground | stop | restart | status | health | continue | hand-over | version | print-cmd) exec "$zoocheck" server "$@" ;;
+  start | start-foreground | stop | restart | status | health | continue | hand-over | ok-to-stop | version | print-cmd) exec "$zoocheck" server "$@" ;;
 esac
-echo "Usage: $0 [--config <conf-dir>] {start|start-foreground|stop|version|restart|status|health|continue|hand-over|print-cmd} [zoo.cfg]" >&2
+echo "Usage: $0 [--config <conf-dir>] {start|start-foreground|stop|version|restart|status|health|continue|hand-over|ok-to-stop|print-cmd} [zoo.cfg]" >&2
 exit 2

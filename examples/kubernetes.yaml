@@ -40,6 +40,8 @@ spec:
     spec:
       # OpenShift chooses the user itself, so remove this line there.
       securityContext: { runAsNonRoot: true, runAsUser: 1000, runAsGroup: 1000, fsGroup: 1000 }
+      # The time of preStop, and that for the server to stop.
+      terminationGracePeriodSeconds: 150
       topologySpreadConstraints:
         - topologyKey: kubernetes.io/hostname
           maxSkew: 1
@@ -66,6 +68,8 @@ spec:
           startupProbe: { httpGet: { path: /commands/ruok, port: 8080 }, failureThreshold: 180 }
           livenessProbe: { httpGet: { path: /commands/ruok, port: 8080 }, timeoutSeconds: 10 }
           readinessProbe: { exec: { command: [zkServer.sh, status] }, timeoutSeconds: 10 }
+          # Delays the end of a pod until the others are a quorum without it.
+          lifecycle: { preStop: { exec: { command: [zkServer.sh, ok-to-stop, --wait, "120"] } } }
   volumeClaimTemplates:
     - metadata:
         name: data

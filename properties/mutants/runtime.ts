@@ -215,6 +215,12 @@ store/tree/apply.ts
 server/administration/backups.ts
 -backupParts(snapshot, digest)
 +backupParts({ [Symbol.iterator]: () => database.snapshot() }, digest)`,
+  OkToStopIsStale: mutant("ok-to-stop counts the followers that the leader takes for synchronized", {
+    conditions: ["administration", "hangs"],
+  })`
+server/administration/ok-to-stop.ts
+-isNew(processed) && areQuorum((at) => defectAt(at) === undefined)
++areQuorum((at) => knownDefect(state, idAt(at)) === undefined)`,
   ServesUntilDiskIsIdle: mutant("a server whose role has ended serves clients until its disk has finished", { conditions: ["hangs"] })`
 protocol/machine/steps.ts
 -if (isEstablished(step.state.zab)) step.outputs.push

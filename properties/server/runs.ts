@@ -39,6 +39,7 @@ import { memberFault } from "./faults/member-faults.ts"
 import { minorityFaults } from "./faults/minority-faults.ts"
 import { networkOf } from "./system/network.ts"
 import { playOperator } from "./operator/run.ts"
+import { operatorAnswers } from "./checks/operator-answers.ts"
 import { packetLog } from "./packet-log.ts"
 import { failedOutcome, type Outcome } from "./plan.ts"
 import { stalledFollowers, stopProblems, writeProbe } from "./checks/progress.ts"
@@ -216,7 +217,13 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
   const lose = loseOf(simulation, durability, () => repairs!)
   const losses = hasLosses && !sparesQuorum ? lossFaults({ ...shape, lose, repairs: () => repairs!, tickTimeMs, others: faults }) : []
   const shortages = hasShortages ? shortagesOf(simulation, { ...shape, lose, continues: packets.acceptLostCommits }) : undefined
-  const operator = hasOperator ? operatorOf(new Random(seed * 10_000 + 9200)) : undefined
+  // An epoch with a high first counter can end at any time.
+  const answers = operatorAnswers(world, {
+    durability,
+    participants,
+    isCalmSince: (atMs) => firstCounter === undefined && isCalmSince(atMs),
+  })
+  const operator = hasOperator ? operatorOf(new Random(seed * 10_000 + 9200), answers.ask) : undefined
   const clientMachine = world.machineAt("clients")
   const processes: ClientProcesses = {
     start: (run) => {
@@ -266,7 +273,10 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
         ...(tls === "switched on" ? [tlsChange()] : []),
         ...((credentials ?? kerberos)?.faults ?? []),
       ],
-      acknowledged: traffic.acknowledged,
+      acknowledged: (zxid) => {
+        traffic.acknowledged(zxid)
+        answers.acknowledged(zxid)
+      },
       afterEffectMs: afterEffectTicks * tickTimeMs,
       beforeRemoval: ({ members }) => advanceClocks(members.map(({ machine }) => machine)),
       noted: (line) => {
@@ -304,6 +314,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     ...falseAlarms(log),
     ...((credentials ?? kerberos)?.wrong ?? []),
     ...(operator?.wrong ?? []),
+    ...answers.wrong,
     ...stabilityProblems(log, ensemble?.troubles.all ?? [], {
       servers: ensemble?.members.map(({ id }) => id) ?? [],
       participants: shape.reconfigures ? undefined : shape.participants,

@@ -33,6 +33,7 @@ import type { State, Step } from "../protocol/machine/state.ts"
 import { isNew } from "../protocol/machine/voting.ts"
 import { createZab } from "../protocol/zab/zab.ts"
 import { contentBytesOf } from "../store/tree/limits.ts"
+import { type StopCheck, stopCheckOf } from "./administration/ok-to-stop.ts"
 import { protocolMetrics } from "./administration/protocol-metrics.ts"
 import { serverStats } from "./administration/server-stats.ts"
 import type { ServerConfig } from "./config/load.ts"
@@ -58,7 +59,7 @@ import type { System } from "./system/system.ts"
 import { timersOf } from "./timers.ts"
 import { openTraceFile } from "./trace-file.ts"
 import { tracingOf, zabTracingOf } from "./tracing.ts"
-import { openZabHost } from "./zab-host.ts"
+import { emptyWrite, openZabHost } from "./zab-host.ts"
 
 /** Files and folders, and their locks. */
 export class Files extends Context.Service<Files, System["files"]>()("zoocheck/Files") {}
@@ -301,6 +302,12 @@ export const open = Effect.fnUntraced(function* ({
     log,
     system,
   )
+  const stopCheck: StopCheck = stopCheckOf({
+    clock,
+    state: driver.state,
+    toLeader: (packet) => zabHost.connections.with(driver.state().zab.leader)?.send(packet),
+    propose: () => service.forwarded(own.id, emptyWrite(own.id)),
+  })
   const zabHost = yield* openZabHost({
     self: own.id,
     members: reconfiguration.servers(),
@@ -315,6 +322,7 @@ export const open = Effect.fnUntraced(function* ({
       reconfiguration.delivered(txn, isCommitted)
     },
     clients: service,
+    questions: stopCheck.received,
     settings: { ...quorumPortSettings(config, isNew(database.recovered)), treeBytes: () => contentBytesOf(tree()), security, system },
   }).pipe(Scope.provide(peers))
   const electionPort = yield* ElectionPort.open({
@@ -330,7 +338,7 @@ export const open = Effect.fnUntraced(function* ({
     },
     settings: { ...electionPortSettings(config), security, system },
   }).pipe(Scope.provide(peers))
-  const ensemble = { state: driver.state, connections: zabHost.connections }
+  const ensemble = { state: driver.state, connections: zabHost.connections, okToStop: stopCheck.ask }
   yield* openEndpoints({
     status: { system, config: reconfiguration.config, replica: database.state, ensemble, stats },
     service,

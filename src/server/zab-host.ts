@@ -41,6 +41,8 @@ export type ZabHostOptions = {
   /** Called for each transaction that was applied to the tree. */
   readonly delivered: (txn: Txn, applied: Applied, isCommitted: boolean) => void
   readonly clients: ClientTraffic
+  /** Gets the packets about clients first, and returns true for those that belong to an operator's question. */
+  readonly questions?: (connection: Connection, packet: WirePacket) => boolean
 }
 
 export type OpenZabHost = Pick<ServiceDependencies, "forward" | "revalidate" | "answerSync"> & {
@@ -58,7 +60,7 @@ export type OpenZabHost = Pick<ServiceDependencies, "forward" | "revalidate" | "
  * A request that becomes a transaction with every leader, and changes nothing: it closes a session that never existed. The id of a real session
  * has a time after the id of its server.
  */
-const emptyWrite = (self: ServerId): ForwardedRequest => ({
+export const emptyWrite = (self: ServerId): ForwardedRequest => ({
   sessionId: BigInt.asIntN(64, (BigInt(self) << 56n) | 1n),
   cxid: 0,
   opcode: opCode.closeSession,
@@ -111,9 +113,12 @@ export const openZabHost = Effect.fnUntraced(function* (
   }
 
   /** Handles a packet about clients. Returns false for every other packet, and for a packet about clients outside an established epoch. */
-  const handleClientTraffic = ({ peer, send: answer }: Connection, packet: WirePacket): boolean => {
+  const handleClientTraffic = (connection: Connection, packet: WirePacket): boolean => {
+    const { peer, send: answer } = connection
     const { zab } = state()
-    switch (senderOfClientTraffic(state(), peer)) {
+    const sender = senderOfClientTraffic(state(), peer)
+    if (sender !== undefined && options.questions?.(connection, packet) === true) return true
+    switch (sender) {
       case "leader":
         if (packet._tag === "SYNC") clients.synced()
         else if (packet._tag === "REVALIDATE" && "valid" in packet.body)

@@ -59,10 +59,11 @@ it("compose.yaml forms an ensemble, and each server has its own port and volume"
   await formEnsemble(servers, ["zkServer.sh", "status"])
 })
 
-it("kubernetes.yaml forms an ensemble, and the readiness probe succeeds", async () => {
+it("kubernetes.yaml forms an ensemble, and its readiness probe and its wait before a stop succeed", async () => {
   type Pod = {
     readonly env: readonly { readonly name: string; readonly value: string }[]
     readonly readinessProbe: { readonly exec: { readonly command: readonly string[] } }
+    readonly lifecycle: { readonly preStop: Pod["readinessProbe"] }
   }
   type StatefulSet = {
     readonly kind: "StatefulSet"
@@ -74,10 +75,10 @@ it("kubernetes.yaml forms an ensemble, and the readiness probe succeeds", async 
   for (const resource of resources) {
     if (resource.kind !== "StatefulSet") continue
     const { replicas, template } = resource.spec
-    const { env, readinessProbe } = template.spec.containers[0]
+    const { env, readinessProbe, lifecycle } = template.spec.containers[0]
     const variables = Object.fromEntries(env.map(({ name, value }) => [name, value]))
     const servers = Array.from({ length: replicas }, (_, at) => ({ host: `zookeeper-${at}`, variables }))
-    await formEnsemble(servers, readinessProbe.exec.command)
+    await formEnsemble(servers, ["sh", "-c", [readinessProbe, lifecycle.preStop].map(({ exec }) => exec.command.join(" ")).join(" && ")])
   }
 })
 

@@ -42,6 +42,7 @@ const general = {
   BackupsAreExact: /^the backup of server /,
   BackupsAreRestored: /^server \d+ does not restore |^after the restore of /,
   ReportsSucceed: /^server \d+ answers \//,
+  OkToStopIsTrue: /^server \d+ answers the question of /,
   NoFalseAlarm: /^server \d+ reports damage /,
 } as const
 

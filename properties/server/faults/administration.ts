@@ -126,8 +126,8 @@ export const restoreProblems = (backup: readonly Znode[], restored: readonly Zno
   })
 }
 
-/** Creates the operator. `begin` must be called in the process of the clients. */
-export const operatorOf = (random: Random) => {
+/** Creates the operator, who also puts `question` to the servers. `begin` must be called in the process of the clients. */
+export const operatorOf = (random: Random, question: (ensemble: SimulatedEnsemble, member: SimulatedMember) => Promise<void>) => {
   const wrong: string[] = []
   const backups: Backup[] = []
   const now = { isReading: true }
@@ -206,9 +206,13 @@ export const operatorOf = (random: Random) => {
       return problems
     }
 
-  const begin = async ({ members }: SimulatedEnsemble): Promise<void> => {
+  const begin = async (ensemble: SimulatedEnsemble): Promise<void> => {
+    const { members } = ensemble
     // A request does not wait for the one before, which may have gone to a paused server.
-    for (; now.isReading; await sleep(random.skewed(1, pauseMaxMs))) void read(pick(random, members))
+    for (; now.isReading; await sleep(random.skewed(1, pauseMaxMs))) {
+      void read(pick(random, members))
+      void question(ensemble, pick(random, members))
+    }
   }
   return { begin, closing, wrong }
 }

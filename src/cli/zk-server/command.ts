@@ -18,6 +18,7 @@ import { nodeLayer } from "../../server/server.ts"
 import { requestContinue } from "./continue.ts"
 import { type CommandContext, commandLine, startInBackground, stopInBackground } from "./control.ts"
 import { requestHandOver } from "./hand-over.ts"
+import { type Ask, printOkToStop } from "./ok-to-stop.ts"
 import { configFileOf } from "./script-paths.ts"
 import { startServer } from "./start.ts"
 
@@ -43,15 +44,20 @@ const successor = Flag.Int("to").pipe(
   Flag.optional,
 )
 
+const waitSeconds = Flag.Int("wait").pipe(
+  Flag.withDescription("Ask again until the answer is yes, for this many seconds"),
+  Flag.withDefault(0),
+)
+
 type Run = (file: string, context: CommandContext) => Effect.Effect<number, never, FileSystem.FileSystem>
 
-/** Gives a subcommand the function that returns the server's answer to `srvr`. */
+/** Gives a subcommand the function that returns the server's answer to `srvr`, and the server's address. */
 const withAnswers =
-  (run: (file: string, ask: () => Promise<string>, context: CommandContext) => Promise<number>): Run =>
+  (run: (file: string, ask: () => Promise<string>, context: CommandContext, found: ClientAddress) => Promise<number>): Run =>
   (file, context) =>
     Effect.promise(async () => {
       const found = await findClientAddress(file, context.environment)
-      if ("address" in found) return run(file, () => askServer(found, context.environment), context)
+      if ("address" in found) return run(file, () => askServer(found, context.environment), context, found)
       for (const line of [...found, `${file}: names no port for clients`]) context.err(`${line}\n`)
       return failed
     })
@@ -116,6 +122,19 @@ export const serverCommand = (context: CommandContext, finish: (exitCode: number
       withAnswers((file, ask) => requestHandOver(file, Option.getOrUndefined(to), ask, context)),
     ),
   ).pipe(Command.withDescription("Lets the server pass its role to a follower, if it leads. Its clients stay connected"))
+  const okToStop = Command.make("ok-to-stop", { config, wait: waitSeconds }, ({ config: named, wait }) =>
+    control(
+      named,
+      withAnswers((_file, _ask, { environment }, found) => {
+        const ask: Ask = (word, address) => askServer({ ...found, address }, environment, word)
+        return printOkToStop(found, wait, ask, context)
+      }),
+    ),
+  ).pipe(
+    Command.withDescription(
+      "Succeeds if the other voters that are intact and up to date are a quorum. Exit codes: 0 yes, 1 no or not yet, 2 unknown",
+    ),
+  )
   const foreground = Command.make("start-foreground", foregroundParameters, ({ config: named, trace, traceZab }) =>
     Effect.map(
       startServer(
@@ -131,7 +150,7 @@ export const serverCommand = (context: CommandContext, finish: (exitCode: number
   )
   return Command.make("server").pipe(
     Command.withDescription("Runs and controls a server, standalone or in an ensemble"),
-    Command.withSubcommands([foreground, version, ...controlCommands, handOver]),
+    Command.withSubcommands([foreground, version, ...controlCommands, handOver, okToStop]),
   )
 }
 
@@ -150,10 +169,10 @@ const tlsOptionsOf = async (settings: TlsSettings, environment: Environment): Pr
   return { ...(key === undefined || cert === undefined ? none : { key, cert }), rejectUnauthorized: false }
 }
 
-/** Sends `srvr`, the only word that a server always allows. The answer is empty if the server cannot be reached. */
-const askServer = ({ address, tls }: ClientAddress, environment: Environment): Promise<string> =>
+/** Sends a word that a server always allows. The answer is empty if the server cannot be reached. */
+const askServer = ({ address, tls }: ClientAddress, environment: Environment, word = "srvr"): Promise<string> =>
   (tls === null ? Promise.resolve(null) : tlsOptionsOf(tls, environment))
-    .then((options) => askWord("srvr", reachableAddress(address), statusTimeoutMs, options))
+    .then((options) => askWord(word, reachableAddress(address), statusTimeoutMs, options))
     .catch(() => "")
 
 /**

@@ -12,7 +12,7 @@ import type { HttpSettings } from "../config/service-settings.ts"
 import { formatIp } from "../../platform/host-addresses.ts"
 import { type Log, logRejections } from "../log/log.ts"
 import type { BackupCommands } from "./backup-commands.ts"
-import { commandNames, measuresFolders, runCommand } from "./commands.ts"
+import { awaitedCommandNames, commandNames, measuresFolders, runAwaitedCommand, runCommand } from "./commands.ts"
 import { observeCollections } from "./vm-metrics.ts"
 import { type HttpAnswer, type HttpPortError, type HttpRequest, type HttpSecurity, notFound, openHttpPort } from "./http-port.ts"
 import { prometheusText } from "./prometheus.ts"
@@ -80,7 +80,7 @@ const decoded = (part: string): string | undefined => {
 
 /**
  * Creates the handler of requests. `commandUrl`, such as `/commands`, returns the list of commands, and `/commands/NAME` runs a command. If
- * the server refuses a command, the status is still 200, and the JSON contains the error.
+ * the server refuses one of ZooKeeper's commands, the status is still 200, and the JSON contains the error.
  */
 const adminAnswers = (
   status: ServerStatus,
@@ -88,7 +88,7 @@ const adminAnswers = (
   backups: BackupCommands | null = null,
 ): ((url: URL, request: HttpRequest) => HttpAnswer | Promise<HttpAnswer>) => {
   const path = commandUrl.replace(/\/+$/, "")
-  const names = backups === null ? commandNames : [...commandNames, "restore", "snapshot"].toSorted()
+  const names = [...commandNames, ...awaitedCommandNames, ...(backups === null ? [] : ["restore", "snapshot"])].toSorted()
   return ({ pathname, searchParams }, request) => {
     if (pathname === path || pathname === `${path}/`)
       return { status: 200, body: listText(path, names), headers: { "Content-Type": "text/html; charset=utf-8" } }
@@ -97,6 +97,8 @@ const adminAnswers = (
     if (name === undefined) return notFound
     const backup = backups?.run(name, searchParams, request)
     if (backup !== undefined) return backup
+    const awaited = runAwaitedCommand(name, status)
+    if (awaited !== undefined) return awaited.then((answer) => ({ ...answer, headers: { "Content-Type": "application/json" } }))
     const answer = { status: 200, body: runCommand(name, searchParams, status), headers: { "Content-Type": "application/json" } }
     // The command runs when its body is read.
     return (measuresFolders(name) ? status.disk.measure()?.then(() => answer) : undefined) ?? answer

@@ -9,6 +9,7 @@ import { environment } from "./environment.ts"
 import { decimal, type FieldValue, type Json, jsonPieces, longList, longObject } from "./json.ts"
 import { monitorEntries, phaseOf } from "./measurements.ts"
 import { mean } from "../log/metrics.ts"
+import { okToStop } from "./ok-to-stop.ts"
 import { configurationOf, connectionObject, ephemeralsBySession, lastSnapshot, withoutSecrets } from "./reports.ts"
 import { diskFailure, isServing, learnersOf, notServing, type ServerStatus } from "./server-status.ts"
 import { versionText } from "./version.ts"
@@ -310,6 +311,22 @@ export const commandNames: readonly string[] = commands.map(({ names: [name] }) 
 
 /** True if the sizes of the data folders must be measured before this command runs. */
 export const measuresFolders = (name: string): boolean => byName.get(name)?.measures === true
+
+/** The commands that only zoocheck has. Their answers take some time. */
+const awaitedCommands = new Map<string, (status: ServerStatus) => Promise<Fields & { readonly error: string | null }>>([
+  ["ok_to_stop", (status) => okToStop(status).then((answer) => ({ ...answer, error: answer.verdict === "yes" ? null : answer.reason }))],
+])
+
+export const awaitedCommandNames: readonly string[] = [...awaitedCommands.keys()]
+
+/** Runs one of these commands; undefined for another name. Its refusal has the status 503, because probes and `curl --fail` read no JSON. */
+export const runAwaitedCommand = (name: string, status: ServerStatus) =>
+  awaitedCommands
+    .get(name)?.(status)
+    .then(({ error, ...fields }) => ({
+      status: error === null ? 200 : 503,
+      body: jsonPieces(longObject(Object.entries({ ...fields, command: name, error }))),
+    }))
 
 /** Runs the command with this name. Returns the response as JSON, in small pieces. If the command fails, `error` contains the reason. */
 export function* runCommand(name: string, parameters: URLSearchParams, status: ServerStatus): Generator<string> {

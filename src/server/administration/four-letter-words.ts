@@ -12,6 +12,7 @@ import { repairText, shortageText } from "../../protocol/machine/step-text.ts"
 import { stallText } from "../disk/file-waits.ts"
 import { environment } from "./environment.ts"
 import { monitorEntries } from "./measurements.ts"
+import { okToStop } from "./ok-to-stop.ts"
 import { configurationOf, connectionLine, dumpLines, membershipText, sessionText } from "./reports.ts"
 import { diskFailure, type ServerStatus, isServing, notServing } from "./server-status.ts"
 import { decimalText } from "./json.ts"
@@ -22,7 +23,7 @@ type WordAnswer = string | Iterable<string>
 
 type Word = {
   /** Returns the answer. A long answer is created in small pieces. `rest` has the bytes after the word. */
-  readonly answer: (status: ServerStatus, rest: Uint8Array) => WordAnswer
+  readonly answer: (status: ServerStatus, rest: Uint8Array) => WordAnswer | Promise<WordAnswer>
   /** True if the word also works while the server serves no clients. */
   readonly always?: true
   /** True if the answer needs current sizes of the data folders. */
@@ -171,15 +172,16 @@ const words: Readonly<Record<string, Word>> = {
   },
   gtmk: { answer: traceMask, always: true },
   stmk: { answer: setTraceMask, always: true },
+  okts: { answer: (status) => okToStop(status).then(({ verdict, reason }) => `${verdict}: ${reason}\n`), always: true },
 }
 
 /**
- * True if a word is enabled. `srvr` is enabled without configuration, because zkServer.sh sends it. If read-only mode is enabled, `isro` is
+ * True if a word is enabled. `srvr` and `okts` are enabled without configuration, because zkServer.sh sends them. If read-only mode is enabled, `isro` is
  * enabled, too, because clients send it to find a server that is not read-only.
  */
 const isAllowed = (word: string, { config: { settings } }: ServerStatus): boolean => {
   const allowed: AdministrationSettings["fourLetterWords"] = settings.service.administration.fourLetterWords
-  if (allowed === "all" || allowed.has(word) || word === "srvr") return true
+  if (allowed === "all" || allowed.has(word) || word === "srvr" || word === "okts") return true
   return word === "isro" && settings.service.sessions.readOnlyEnabled
 }
 
@@ -195,7 +197,7 @@ export const fourLetterWord = (
   const known = Object.hasOwn(words, word) ? words[word] : undefined
   if (known === undefined) return undefined
   if (!isAllowed(word, status)) return `${word} is not executed because it is not in the whitelist.\n`
-  const answer = (): WordAnswer =>
+  const answer = (): WordAnswer | Promise<WordAnswer> =>
     known.always === true || isServing(status) ? known.answer(status, rest) : `${notServing}\n${repairLines(status)}${diskLine(status)}`
   return (known.measures === true && isServing(status) ? status.disk.measure()?.then(answer) : undefined) ?? answer()
 }

@@ -1,9 +1,11 @@
 /** Collects the current values of all metrics: from the service for clients, the tree, and the registry in metrics.ts. */
+import { isUnderRepair } from "../../protocol/machine/repair.ts"
 import { type Latency, noLatency } from "../../store/service/statistics.ts"
 import { quotaTotals } from "../../store/tree/quota.ts"
 import { countsOf } from "../../store/tree/reading.ts"
 import { type Counters as PortCounters, newCounters } from "../client-port/connections.ts"
 import { fileDescriptors } from "./environment.ts"
+import { failureTolerance } from "./failure-tolerance.ts"
 import { type Decimal, decimal } from "./json.ts"
 import {
   type CounterName,
@@ -49,6 +51,7 @@ const leaderGauges = ({ ensemble, service, stats }: ServerStatus): GaugeValues =
   const now = stats.clocks.elapsedMs()
   return {
     ...quorum,
+    failure_tolerance: failureTolerance(ensemble.state()),
     learners: learners.length,
     synced_followers: synced.filter(({ role }) => role === "participant").length,
     synced_non_voting_followers: 0,
@@ -88,6 +91,7 @@ const gaugeValues = (status: ServerStatus): GaugeValues => {
     approximate_data_size: dataBytes,
     global_sessions: service.sessions().size,
     disk_wait_ms: status.disk.longestMs(),
+    under_repair: Number(isUnderRepair(status.ensemble?.state().repair)),
     local_sessions: service.localSessions(),
     auth_failed_count: counters.authFailed,
     last_client_response_size: counters.lastResponseBytes,

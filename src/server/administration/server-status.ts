@@ -11,12 +11,16 @@ import type { Connections } from "../quorum-port/connections.ts"
 import type { System } from "../system/system.ts"
 import type { ServerStats } from "./server-stats.ts"
 
+/** The answer of `ok-to-stop`. `not yet` can become `yes` without a change of the members or their programs; `no` and `unknown` cannot. */
+export type StopAnswer = { readonly verdict: "yes" | "not yet" | "no" | "unknown"; readonly reason: string }
+
 /** The state that only a member of an ensemble has. */
 type EnsembleStatus = {
   /** The current state of the server's state machine. */
   readonly state: () => State
   /** The connections of the quorum port. */
   readonly connections: Pick<Connections, "with">
+  readonly okToStop: () => Promise<StopAnswer>
 }
 
 export type ServerStatus = {

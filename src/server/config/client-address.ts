@@ -5,6 +5,7 @@
 import { lookup } from "node:dns/promises"
 import { networkInterfaces } from "node:os"
 import { join } from "node:path"
+import type { Ensemble, ServerId } from "../../base/ensemble.ts"
 import { readMyId, withMisnamedFolders } from "./data-folders.ts"
 import { readBytes, readNamed, textOf } from "../../platform/small-files.ts"
 import { type Environment, propertiesOf } from "./java-properties.ts"
@@ -14,7 +15,12 @@ import { problemLine } from "./settings-reader.ts"
 import { parseZooCfg } from "./zoo-cfg.ts"
 
 /** An address with the TLS settings of the server; `tls` is null if the port accepts connections without TLS. */
-export type ClientAddress = { readonly address: Address; readonly tls: TlsSettings | null }
+export type ClientAddress = {
+  readonly address: Address
+  readonly tls: TlsSettings | null
+  /** Missing unless the files show the members, and which of them this server is. */
+  readonly members?: { readonly ensemble: Ensemble; readonly servers: readonly ServerLine[]; readonly self: ServerId } | undefined
+}
 
 /** True if the host name or address belongs to this machine. */
 const isOwnHost = async (host: string): Promise<boolean> => {
@@ -44,15 +50,16 @@ export const findClientAddress = async (file: string, environment: Environment):
   const bytes = readBytes(file)
   if ("wrong" in bytes) return [`${file}: ${bytes.wrong}`]
   const { given: properties, all: systemProperties } = propertiesOf(environment)
-  const { found, problems } = parseZooCfg(file, textOf(bytes), { properties, readFile: readNamed, systemProperties })
+  const { config, found, problems } = parseZooCfg(file, textOf(bytes), { properties, readFile: readNamed, systemProperties })
   const { service, servers } = found
   const path = join(withMisnamedFolders(found, bytes.toString("latin1")).settings.dataDir, "myid")
   const myid = readBytes(path)
   const own = "wrong" in myid ? undefined : readMyId({ path, text: textOf(myid) }, { servers, file }).value
   const { plain, secure } = service.clientPort
   const address = (await addressInLines(own === undefined ? servers : [own], own === undefined ? plain?.port : undefined)) ?? plain
-  if (address !== null) return { address, tls: null }
-  if (secure !== null) return { address: secure, tls: service.tls }
+  const members = config && own && { ensemble: config.ensemble, servers, self: own.id }
+  if (address !== null) return { address, tls: null, members }
+  if (secure !== null) return { address: secure, tls: service.tls, members }
   const unknown = "wrong" in myid && servers.some(({ client }) => client !== null)
   return [
     ...problems.map(problemLine),

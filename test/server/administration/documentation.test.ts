@@ -1,7 +1,7 @@
 /** docs/operations.md lists all four-letter words, commands and metrics, and ZooKeeper's metrics that zoocheck lacks. */
 import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
-import { commandNames } from "../../../src/server/administration/commands.ts"
+import { awaitedCommandNames, commandNames } from "../../../src/server/administration/commands.ts"
 import { counters, distributions, gauges, summaries, trafficSummaries } from "../../../src/server/log/metrics.ts"
 import { samples } from "./samples.ts"
 
@@ -26,7 +26,7 @@ const metricsOfApache = (): ReadonlySet<string> => {
 
 it("docs/operations.md lists every four-letter word and every command", () => {
   const words = Array.from(samples.keys()).flatMap((name) => / 4lw (\w+)$/.exec(name)?.[1] ?? [])
-  expect([...words, ...commandNames].filter((name) => !namedIn(supported).has(name))).toEqual([])
+  expect([...words, ...commandNames, ...awaitedCommandNames].filter((name) => !namedIn(supported).has(name))).toEqual([])
 })
 
 it("docs/operations.md lists every metric, and every missing one of ZooKeeper's", () => {

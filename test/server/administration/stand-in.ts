@@ -170,7 +170,14 @@ export const standIn = (given: Given): StandIn => {
     configurationText: null,
     clientPort: newCounters,
     replica: () => ({ tree, differing: { count: 0, first: undefined } }),
-    ensemble: state === undefined ? null : { state: () => state, connections: { with: (peer) => (peer === 4 ? observer : undefined) } },
+    ensemble:
+      state === undefined
+        ? null
+        : {
+            state: () => state,
+            connections: { with: (peer) => (peer === 4 ? observer : undefined) },
+            okToStop: () => Promise.resolve({ verdict: "not yet", reason: "wait for server 2" }),
+          },
     stats: serverStats({ wallMs: () => wallMs, elapsedMs: () => elapsedMs }),
     disk: { ...fileWaits(), measure: () => undefined, sizes: () => sizes },
     asked,

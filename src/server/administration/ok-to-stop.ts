@@ -1,0 +1,158 @@
+/**
+ * Tells an operator if the ensemble keeps its quorum without this server. The leader counts only voters that acknowledge a transaction which it has
+ * proposed after the question. A server that is dead, under repair, far behind or without a working disk cannot do so, whatever the leader believes.
+ *
+ * A learner asks with a packet that every leader answers, and gets "invalid" from one that does not know the question:
+ *
+ *     learner: REVALIDATE of a numbered session that cannot exist ──► leader: "valid", with its finding in place of the zxid
+ */
+import { isQuorum, nobody, type ServerId } from "../../base/ensemble.ts"
+import * as Zxid from "../../base/zxid.ts"
+import type { Clock } from "../../platform/clock.ts"
+import { leads, servesInRole } from "../../protocol/machine/roles.ts"
+import type { State } from "../../protocol/machine/state.ts"
+import { lastProposed } from "../../protocol/zab/leader.ts"
+import type { WirePacket } from "../../store/wire/quorum-packet-contents.ts"
+import type { Connection } from "../quorum-port/connection.ts"
+import { type Defect, defects, knownDefect, upToDateMs } from "./failure-tolerance.ts"
+import type { ServerStatus, StopAnswer } from "./server-status.ts"
+
+/** The kinds of findings. Their indexes are sent to learners, so new ones must be added at the end. */
+const kinds = ["quorum", "indispensable", "changing", ...defects] as const
+
+/** The result of a leader's check. `server` is the one with the defect, or else the leader. */
+type Finding = { readonly kind: (typeof kinds)[number]; readonly server: ServerId }
+
+const defectTexts: Readonly<Record<Defect, string>> = {
+  behind: `has not logged a new transaction within ${upToDateMs / 1000} s; it lags, has just failed, or its disk hangs`,
+  "not intact": "is under repair, or about to stop",
+  synchronizing: "is still getting the leader's data",
+  absent: "is not connected to the leader",
+}
+
+const answerOf = ({ kind, server }: Finding): StopAnswer => {
+  if (kind === "quorum") return { verdict: "yes", reason: "the other voters that are intact and up to date are a quorum" }
+  if (kind === "indispensable") return { verdict: "no", reason: "the ensemble has no quorum without this server, even if all others run" }
+  if (kind === "changing") return { verdict: "not yet", reason: `wait for the next leader, because server ${server} ends its role` }
+  return { verdict: "not yet", reason: `wait for server ${server}, which ${defectTexts[kind]}` }
+}
+
+/** The answer of any server. */
+export const okToStop = ({ ensemble }: ServerStatus): Promise<StopAnswer> =>
+  ensemble?.okToStop() ?? Promise.resolve({ verdict: "no", reason: "no other server takes the clients of a standalone server" })
+
+/** The finding at present about the voters besides `stopped`. Transactions after `asked` are new. */
+const findingOf = (state: State, stopped: ServerId, asked: Zxid.Zxid): Finding => {
+  const { epoch, settings, learners, lastLogged, processed } = state.zab
+  const { ensemble, self } = settings
+  if (!leads(state) || epoch !== asked.epoch) return { kind: "changing", server: self }
+  const idAt = (position: number): ServerId => ensemble.members[position]?.id ?? nobody
+  const areQuorum = (counts: (position: number) => boolean): boolean => isQuorum(ensemble, (at) => idAt(at) !== stopped && counts(at))
+  if (!areQuorum(() => true)) return { kind: "indispensable", server: self }
+  if (state.shutdown !== "none") return { kind: "changing", server: self }
+  const isNew = (zxid = Zxid.zero): boolean => Zxid.compare(zxid, asked) > 0
+  const defectAt = (at: number): Defect | undefined =>
+    knownDefect(state, idAt(at)) ?? (isNew(idAt(at) === self ? lastLogged : learners[at]?.told) ? undefined : "behind")
+  // The commit shows that no earlier reconfiguration is still open.
+  if (isNew(processed) && areQuorum((at) => defectAt(at) === undefined)) return { kind: "quorum", server: self }
+  const mayCatchUp = areQuorum((at) => knownDefect(state, idAt(at)) === undefined)
+  const others = ensemble.groups.flatMap(({ positions }) =>
+    positions.filter((at) => idAt(at) !== stopped && ensemble.members[at]?.weight !== 0),
+  )
+  const [found] = defects
+    .filter((kind) => mayCatchUp === (kind === "behind"))
+    .flatMap((kind) => others.filter((at) => defectAt(at) === kind).map((at) => ({ kind, server: idAt(at) })))
+  return found ?? { kind: "behind", server: self }
+}
+
+/** The session ids of questions follow the one of lease probes. A real id has the time of its server's start in the bits above these. */
+const firstQuestion = -(2n ** 63n) + 1n
+const questions = 0xffffn
+
+const isQuestion = (session: bigint): boolean => session >= firstQuestion && session < firstQuestion + questions
+
+const counters = 2 ** 32
+const kindCodes = 16
+
+const encoded = ({ kind, server }: Finding): Zxid.Zxid => ({
+  epoch: kinds.indexOf(kind) + kindCodes * Math.floor(server / counters),
+  counter: server % counters,
+})
+
+const decoded = ({ epoch, counter }: Zxid.Zxid): Finding | undefined => {
+  const kind = kinds[epoch % kindCodes]
+  return kind && { kind, server: Math.floor(epoch / kindCodes) * counters + counter }
+}
+
+/** The pause between two looks at the state, in ms. It also limits the rate of transactions that questions cause. */
+const lookEveryMs = 20
+
+export type StopCheckOptions = {
+  readonly clock: Clock
+  readonly state: () => State
+  readonly toLeader: (packet: WirePacket) => void
+  /** Lets this leader propose a transaction that changes nothing. */
+  readonly propose: () => void
+}
+
+export type StopCheck = {
+  readonly ask: () => Promise<StopAnswer>
+  /** Handles a packet of the other end of an established connection. Returns false unless it is a question or its answer. */
+  readonly received: (connection: Pick<Connection, "peer" | "send">, packet: WirePacket) => boolean
+}
+
+/** Creates the check of a member. */
+export const stopCheckOf = ({ clock, state, toLeader, propose }: StopCheckOptions): StopCheck => {
+  const pause = (): Promise<void> => new Promise((resolve) => void clock.setTimeout(resolve, lookEveryMs))
+  /** The open questions of this learner, and their answers once they have arrived. */
+  const open = new Map<bigint, StopAnswer | undefined>()
+  let asked = 0n
+
+  const examine = async (stopped: ServerId): Promise<Finding> => {
+    const last = lastProposed(state().zab)
+    const untilMs = clock.now() + upToDateMs
+    while (true) {
+      const finding = findingOf(state(), stopped, last)
+      if (finding.kind !== "behind" || clock.now() >= untilMs) return finding
+      await pause()
+      // The write of a client, or that for another question, serves as well.
+      if (leads(state()) && Zxid.equal(lastProposed(state().zab), last)) propose()
+    }
+  }
+
+  const askLeader = async (): Promise<StopAnswer> => {
+    const { leader, epoch } = state().zab
+    const sessionId = firstQuestion + (asked++ % questions)
+    open.set(sessionId, undefined)
+    toLeader({ _tag: "REVALIDATE", zxid: Zxid.uninitialized, body: { sessionId, timeoutMs: 0 } })
+    const untilMs = clock.now() + 2 * upToDateMs
+    while (open.get(sessionId) === undefined && state().zab.epoch === epoch && clock.now() < untilMs) await pause()
+    const answer = open.get(sessionId)
+    open.delete(sessionId)
+    return answer ?? { verdict: "not yet", reason: `wait for the leader, server ${leader}, which does not answer this server` }
+  }
+
+  return {
+    ask: async () => {
+      const now = state()
+      if (leads(now)) return answerOf(await examine(now.zab.settings.self))
+      if (servesInRole(now)) return askLeader()
+      return { verdict: "not yet", reason: "this server follows no leader yet, so it cannot tell; check its status" }
+    },
+    received: ({ peer, send }, packet) => {
+      if (packet._tag !== "REVALIDATE" || !isQuestion(packet.body.sessionId)) return false
+      const { body } = packet
+      const { sessionId } = body
+      // A client can name such a session, too. It has a timeout then, and must learn that it is invalid.
+      if (!("valid" in body)) {
+        if (body.timeoutMs !== 0) return false
+        void examine(peer).then((finding) => send({ _tag: "REVALIDATE", zxid: encoded(finding), body: { sessionId, valid: true } }))
+        return true
+      }
+      const finding = body.valid ? decoded(packet.zxid) : undefined
+      const reason = `the leader, server ${peer}, runs Apache ZooKeeper or another version of zoocheck`
+      if (open.has(sessionId)) open.set(sessionId, finding === undefined ? { verdict: "unknown", reason } : answerOf(finding))
+      return body.valid || open.has(sessionId)
+    },
+  }
+}
