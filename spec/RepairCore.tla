@@ -9,10 +9,19 @@
 (* can count at any later time. It returns when it has a committed         *)
 (* transaction that was proposed after the loss.                           *)
 (*                                                                         *)
+(* With an even number of voters, half of them are no quorum, but they     *)
+(* meet every quorum. Then lost servers can *fill* the quorum of a new     *)
+(* epoch, and return as soon as that half has taken this epoch.            *)
+(*                                                                         *)
 (* The writes of the repair are not steps of this module: only their       *)
 (* result counts, in the step Return.                                      *)
 (***************************************************************************)
 EXTENDS ZabCore
+
+\* The sets of servers that can fill a quorum together. The proof holds for any choice.
+CONSTANT Group
+
+ASSUME Groups == Group \subseteq SUBSET Server
 
 VARIABLES
     \* The servers that have lost their disks, and have not returned yet.
@@ -23,13 +32,24 @@ VARIABLES
     supporters,
     \* The epochs in which a server has returned.
     repaired,
-    \* Ghost. electors[e]: the supporters with which the leader of epoch e began.
-    electors,
+    \* fillers[l]: the supporters that were lost when candidate l chose its epoch.
+    fillers,
+    \* fills[s]: the candidate to which the lost server s is still connected as a filler, if there is one.
+    fills,
+    \* admitted[s]: the epoch that this candidate has adopted, or 0.
+    admitted,
+    \* Ghost. electors[e]: the supporters with which the leader of epoch e began; witnesses[e]: those that were no fillers.
+    electors, witnesses,
+    \* Ghost. prior[l]: the epochs that had a leader when candidate l chose its epoch.
+    prior,
+    \* Ghost. outrun[l]: the earlier epoch in which a supporter of candidate l has returned as a filler, or 0.
+    \* refusers[l]: the servers that had taken this epoch by then.
+    outrun, refusers,
     \* Ghost. missed[l]: the transaction with which a supporter of candidate l has first returned in an earlier epoch, or Empty.
     missed
 
-losses == <<lost, beforeLoss, repaired>>
-ghosts == <<electors, missed>>
+losses == <<lost, beforeLoss, repaired, fillers, fills, admitted>>
+ghosts == <<electors, witnesses, prior, outrun, refusers, missed>>
 
 RepairInit ==
     /\ Init
@@ -37,7 +57,14 @@ RepairInit ==
     /\ beforeLoss = [s \in Server |-> {}]
     /\ supporters = [l \in Server |-> {}]
     /\ repaired = {}
+    /\ fillers = [l \in Server |-> {}]
+    /\ fills = [s \in Server |-> {}]
+    /\ admitted = [s \in Server |-> 0]
     /\ electors = [e \in Epoch |-> {}]
+    /\ witnesses = [e \in Epoch |-> {}]
+    /\ prior = [l \in Server |-> {}]
+    /\ outrun = [l \in Server |-> 0]
+    /\ refusers = [l \in Server |-> {}]
     /\ missed = [l \in Server |-> Empty]
 
 IsProposed(h) == Prefix(h, log[EpochOf(h)])
@@ -45,6 +72,17 @@ IsProposed(h) == Prefix(h, log[EpochOf(h)])
 IsCandidate(l) == l \in supporters[l]
 
 EndsCandidacy(l) == supporters' = [supporters EXCEPT ![l] = {}]
+
+StopsFilling(s) == fills' = [fills EXCEPT ![s] = {}] /\ admitted' = [admitted EXCEPT ![s] = 0]
+
+\* Candidate l has the promise of f, and no supporter of l has returned in an earlier epoch.
+Supports(f, l) == f \in supporters[l] /\ missed[l] = Empty /\ outrun[l] = 0
+
+\* The server has acknowledged NEWLEADER of the epoch, or leads it.
+HasTaken(s, e) == Empty \in acked[s][e]
+
+\* Server s returns in epoch e, and so forgets what it has promised to candidate l.
+Forgets(s, e, l) == Supports(s, l) /\ e < acceptedEpoch[l]
 -----------------------------------------------------------------------------
 (***************************************************************************)
 (* The server loses its files and its memory, also during a repair. The    *)
@@ -57,7 +95,8 @@ LoseDisk(s) ==
     /\ history' = [history EXCEPT ![s] = Empty]
     /\ beforeLoss' = [beforeLoss EXCEPT ![s] = {h \in History : IsProposed(h)}]
     /\ EndsCandidacy(s)
-    /\ UNCHANGED <<promised, leaders, initial, log, acked, committed, shown, repaired, ghosts>>
+    /\ StopsFilling(s)
+    /\ UNCHANGED <<promised, leaders, initial, log, acked, committed, shown, repaired, fillers, ghosts>>
 
 (***************************************************************************)
 (* The leader of epoch e has proposed the transaction h after the loss,    *)
@@ -76,21 +115,54 @@ Return(s, e, h) ==
     /\ currentEpoch' = [currentEpoch EXCEPT ![s] = e]
     /\ lost' = lost \ {s}
     /\ repaired' = repaired \cup {e}
-    /\ missed' = [l \in Server |-> IF s \in supporters[l] /\ e < acceptedEpoch[l] /\ missed[l] = Empty THEN h ELSE missed[l]]
-    /\ UNCHANGED <<promised, leaders, initial, log, acked, committed, shown, beforeLoss, supporters, electors>>
+    /\ StopsFilling(s)
+    /\ missed' = [l \in Server |-> IF Forgets(s, e, l) THEN h ELSE missed[l]]
+    /\ UNCHANGED <<promised, leaders, initial, log, acked, committed, shown, beforeLoss, supporters, fillers>>
+    /\ UNCHANGED <<electors, witnesses, prior, outrun, refusers>>
+
+(***************************************************************************)
+(* The server has filled the quorum of epoch e, and each quorum has a      *)
+(* member that has taken this epoch. The server has the initial history.   *)
+(* Its acknowledgement of NEWLEADER follows, as a step TakeEpoch.          *)
+(***************************************************************************)
+ReturnAsFiller(s, e) ==
+    /\ admitted[s] = e /\ e # 0
+    /\ \A q \in Quorum : \E v \in q : HasTaken(v, e)
+    /\ \E g \in Past(log[e]) :
+          /\ Prefix(initial[e], g)
+          /\ history' = [history EXCEPT ![s] = g]
+    /\ acceptedEpoch' = [acceptedEpoch EXCEPT ![s] = e]
+    /\ currentEpoch' = [currentEpoch EXCEPT ![s] = e]
+    /\ lost' = lost \ {s}
+    /\ StopsFilling(s)
+    /\ outrun' = [l \in Server |-> IF Forgets(s, e, l) THEN e ELSE outrun[l]]
+    /\ refusers' = [l \in Server |-> IF Forgets(s, e, l) THEN {v \in Server : HasTaken(v, e)} ELSE refusers[l]]
+    /\ UNCHANGED <<promised, leaders, initial, log, acked, committed, shown, beforeLoss, supporters, repaired, fillers>>
+    /\ UNCHANGED <<electors, witnesses, prior, missed>>
 -----------------------------------------------------------------------------
 (***************************************************************************)
 (* The steps of ZabCore that write to a disk. A lost server takes none.    *)
 (*                                                                         *)
 (* A candidate counts only the promises that it has got since it chose the *)
-(* epoch. Its candidacy ends when it follows another server.               *)
+(* epoch. Its candidacy ends when it follows another server. The lost      *)
+(* servers F, usually none, are connected to it as fillers at that time.   *)
+(* They count only if its other supporters meet every quorum.              *)
 (***************************************************************************)
-DoChooseEpoch(l, e) ==
+DoChooseEpoch(l, e, F) ==
     /\ l \notin lost
-    /\ ChooseEpoch(l, e)
-    /\ supporters' = [supporters EXCEPT ![l] = {l}]
+    /\ \A s \in F : s \in lost
+    /\ e > acceptedEpoch[l]
+    /\ acceptedEpoch' = [acceptedEpoch EXCEPT ![l] = e]
+    /\ promised' = [promised EXCEPT ![e][l] = @ \cup {l} \cup {s \in Server : s \in F}]
+    /\ supporters' = [supporters EXCEPT ![l] = {l} \cup {s \in Server : s \in F}]
+    /\ fillers' = [fillers EXCEPT ![l] = {s \in Server : s \in F}]
+    /\ fills' = [s \in Server |-> IF s \in F THEN {l} ELSE fills[s] \ {l}]
+    /\ admitted' = [s \in Server |-> IF s \in F THEN 0 ELSE admitted[s]]
+    /\ beforeLoss' = [s \in Server |-> IF s \in F THEN {h \in History : IsProposed(h)} ELSE beforeLoss[s]]
+    /\ prior' = [prior EXCEPT ![l] = {d \in Epoch : Adopted(d)}]
     /\ missed' = [missed EXCEPT ![l] = Empty]
-    /\ UNCHANGED <<losses, electors>>
+    /\ outrun' = [outrun EXCEPT ![l] = 0]
+    /\ UNCHANGED <<currentEpoch, history, leaders, initial, log, acked, committed, shown, lost, repaired, electors, witnesses, refusers>>
 
 \* A promise that arrives after the end of the candidacy is a step BeRefused.
 DoAcceptEpoch(f, l, e) ==
@@ -102,10 +174,13 @@ DoAcceptEpoch(f, l, e) ==
 
 DoAdoptEpoch(l, e, q) ==
     /\ \A s \in q : s \in supporters[l]
+    /\ \A r \in Quorum : \E w \in r : w \in supporters[l] \ fillers[l]
     /\ AdoptEpoch(l, e, q)
     /\ EndsCandidacy(l)
+    /\ admitted' = [s \in Server |-> IF l \in fills[s] THEN e ELSE admitted[s]]
     /\ electors' = [electors EXCEPT ![e] = supporters[l]]
-    /\ UNCHANGED <<losses, missed>>
+    /\ witnesses' = [witnesses EXCEPT ![e] = supporters[l] \ fillers[l]]
+    /\ UNCHANGED <<lost, beforeLoss, repaired, fillers, fills, prior, outrun, refusers, missed>>
 
 DoBeRefused(f, e)   == f \notin lost /\ BeRefused(f, e) /\ EndsCandidacy(f) /\ UNCHANGED <<losses, ghosts>>
 DoTakeHistory(f, e) == f \notin lost /\ TakeHistory(f, e) /\ EndsCandidacy(f) /\ UNCHANGED <<losses, ghosts>>
@@ -131,7 +206,8 @@ DoResendCommits(f, e, q) ==
 RepairNext ==
     \/ \E s \in Server : LoseDisk(s)
     \/ \E s \in Server, e \in Epoch, h \in History : Return(s, e, h)
-    \/ \E l \in Server, e \in Epoch : DoChooseEpoch(l, e)
+    \/ \E s \in Server, e \in Epoch : ReturnAsFiller(s, e)
+    \/ \E l \in Server, e \in Epoch, F \in Group : DoChooseEpoch(l, e, F)
     \/ \E f, l \in Server, e \in Epoch : DoAcceptEpoch(f, l, e)
     \/ \E f \in Server, e \in Epoch : DoBeRefused(f, e)
     \/ \E l \in Server, e \in Epoch, q \in Quorum : DoAdoptEpoch(l, e, q)

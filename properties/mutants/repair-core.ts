@@ -24,6 +24,27 @@ export const returnsInEarlierEpoch: readonly Step[] = [
 /** Server 2 loses a transaction that only it and the leader have. */
 const losesCommit: readonly Step[] = [...establishes(1, [1, 2]), ["DoPropose", 1, transactions(1)], ...commits(1, [1, 2]), ["LoseDisk", 2]]
 
+/** Of four servers, server 4 loses a transaction that servers 1 and 3 have. */
+export const losesOneOfThree: readonly Step[] = [
+  ...establishes(1, [3, 1, 2, 4]),
+  ["DoPropose", 1, transactions(1)],
+  ...commits(1, [3, 1, 4]),
+  ["LoseDisk", 4],
+]
+
+/** Servers 1 and 2 then continue without server 3. */
+export const fillsQuorum: readonly Step[] = [
+  ...losesOneOfThree,
+  ["DoChooseEpoch", 1, 2, { quorum: [4] }],
+  ["DoAcceptEpoch", 2, 1, 2],
+  ["DoAdoptEpoch", 1, 2, { quorum: [1, 2, 4] }],
+  ["DoTakeHistory", 2, 2],
+  ["DoTakeEpoch", 2, 2],
+  ["ReturnAsFiller", 4, 2],
+  ["DoTakeEpoch", 4, 2],
+  ["DoEstablish", 1, 2, { quorum: [1, 2, 4] }],
+]
+
 export const repairMutants: Readonly<Record<string, MutantWithRun>> = {
   LostVotes: {
     ...mutant("a server that has lost its disk votes at once")`
@@ -102,6 +123,15 @@ export const repairMutants: Readonly<Record<string, MutantWithRun>> = {
         ["DoAdoptEpoch", 5, 2, { quorum: [3, 4, 5] }],
       ],
     },
+  },
+  FillsAnyQuorum: {
+    ...mutant("a lost server fills a quorum whose other members do not meet every quorum")`
+../spec/RepairCore.tla
+-    /\\ \\A r \\in Quorum : \\E w \\in r : w \\in supporters[l] \\ fillers[l]
++    /\\ TRUE`,
+    breaks: ["DoAdoptEpoch", "LeadersAreElected"],
+    violates: "LeaderComplete",
+    run: { servers: 3, steps: [...losesCommit, ["DoChooseEpoch", 3, 2, { quorum: [2] }], ["DoAdoptEpoch", 3, 2, { quorum: [2, 3] }]] },
   },
   ResendsAfterReturn: {
     ...mutant("a leader removes a commit from a learner in order to resend it, after a server has returned with it")`

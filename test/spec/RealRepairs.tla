@@ -4,5 +4,7 @@ EXTENDS RepairProof, RealSequences
 
 Majorities == {q \in SUBSET Server : IsMajority(q, Server)}
 
-Assumptions == Types /\ Prefixes /\ Zxids /\ QuorumsIntersect
+AllGroups == SUBSET Server
+
+Assumptions == Groups /\ Types /\ Prefixes /\ Zxids /\ QuorumsIntersect
 =============================================================================

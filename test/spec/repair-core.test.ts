@@ -2,12 +2,15 @@
 import { expect, it } from "vitest"
 import { commits, establishes, type Run, type Step } from "../../properties/mutants/core-runs.ts"
 import type { Edit } from "../../properties/mutants/edit.ts"
-import { repairMutants, returnsInEarlierEpoch, transactions } from "../../properties/mutants/repair-core.ts"
+import { fillsQuorum, losesOneOfThree, repairMutants, returnsInEarlierEpoch, transactions } from "../../properties/mutants/repair-core.ts"
 import { actionsOf, describeMutants, type Model, oracleFor, playIn } from "./playing.ts"
 
-const model: Model = { module: "RealRepairs", config: "SPECIFICATION RepairSpec CONSTANT Quorum <- Majorities" }
+const model: Model = { module: "RealRepairs", config: "SPECIFICATION RepairSpec CONSTANTS Quorum <- Majorities Group <- AllGroups" }
 
-const play = (run: Run, edits?: readonly Edit[]) => playIn(model, run, edits)
+/** A choice of an epoch has no fillers unless the step names them. */
+const withFillers = (step: Step): Step => (step[0] === "DoChooseEpoch" && step.length === 3 ? [...step, { quorum: [] }] : step)
+
+const play = (run: Run, edits?: readonly Edit[]) => playIn(model, { ...run, steps: run.steps.map(withFillers) }, edits)
 
 const expectSafe = async (servers: number, steps: readonly Step[]): Promise<void> => {
   const { fails, refused } = await play({ servers, steps })
@@ -43,8 +46,14 @@ it("the invariant holds in a run with every action, in which each server loses i
     ["DoDeliver", 1, 2],
     ["DoBeRefused", 1, 3],
   ]
-  expect(new Set(steps.map(([action]) => action))).toEqual(actionsOf("RepairCore", "RepairNext"))
+  expect(new Set([...steps, ...fillsQuorum].map(([action]) => action))).toEqual(actionsOf("RepairCore", "RepairNext"))
   await expectSafe(3, steps)
+})
+
+it("two of four servers continue with a lost one, and keep the transaction that only one of them has", async () => {
+  await expectSafe(4, fillsQuorum)
+  const withoutIt: readonly Step[] = [...losesOneOfThree, ["DoChooseEpoch", 2, 2, { quorum: [4] }], ["DoAcceptEpoch", 1, 2, 2]]
+  expect((await play({ servers: 4, steps: withoutIt })).refused).toBe("DoAcceptEpoch")
 })
 
 it("a leader counts the acknowledgement of a server that has lost its disk since", () =>
