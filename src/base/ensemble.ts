@@ -91,6 +91,13 @@ export const isQuorum = (ensemble: Ensemble, has: (position: number) => boolean)
   return 2 * groupsWithMajority > ensemble.groups.length
 }
 
+/** True if the members whose ids pass the test are a quorum. */
+export const isQuorumOf = (ensemble: Ensemble, has: (id: ServerId) => boolean): boolean =>
+  isQuorum(ensemble, (position) => has(ensemble.members[position]?.id ?? nobody))
+
+/** True if each quorum has a member whose id passes the test. Of an even number of voters, half are enough for this, but no quorum. */
+export const meetsEveryQuorum = (ensemble: Ensemble, has: (id: ServerId) => boolean): boolean => !isQuorumOf(ensemble, (id) => !has(id))
+
 /**
  * Changes the roles of members. Adds the servers in `roles` that are not members yet, with weight 0. A leader uses this during a
  * reconfiguration, when learners are still connected in their previous roles. The quorums stay the same: a participant that becomes an

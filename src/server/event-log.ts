@@ -1,7 +1,7 @@
 /** Logs the steps of a server and the events of its election port and quorum port. */
 import type { Clock } from "../platform/clock.ts"
 import type { Step } from "../protocol/machine/state.ts"
-import { stepText } from "../protocol/machine/step-text.ts"
+import { newRefusalTexts, stepText } from "../protocol/machine/step-text.ts"
 import type { ServerConfig } from "./config/load.ts"
 import type { ElectionPort } from "./election-port/election-port.ts"
 import type { ElectionPortEvent } from "./election-port/events.ts"
@@ -51,6 +51,7 @@ export const eventLogOf = (log: Log, { settings, own }: Pick<ServerConfig, "sett
       const text = stepText(step, reason)
       reason = text.reason
       for (const line of text.lines) log("INFO", line)
+      for (const line of newRefusalTexts(step)) log("ERROR", line)
       for (const output of step.outputs) if (output._tag === "Repair" && output.why !== undefined) reasonToSave = output.why
     },
     treeSaved: (file) =>

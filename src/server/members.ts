@@ -64,6 +64,16 @@ export const withVersion = (configuration: VersionedConfiguration, version: bigi
 export const hasWildcard = (configuration: VersionedConfiguration): boolean =>
   membershipOf(configuration).servers.some(({ host }) => isWildcard(host))
 
+/** True if two valid texts give no server different addresses. A wildcard, which a server can have in its own line, stands for any host. */
+export const haveSameAddresses = (text: string, otherText: string): boolean => {
+  const [one, other] = [membershipIn(text), membershipIn(otherText)]
+  if (one === undefined || other === undefined) return false
+  return one.servers.every(({ id, host, electionPort }) => {
+    const line = other.servers.find((server) => server.id === id)
+    return line === undefined || (line.electionPort === electionPort && (line.host === host || isWildcard(line.host) || isWildcard(host)))
+  })
+}
+
 /** The members in the last configuration of the log, or in the files if these are newer. */
 export const lastMembers = ({ last }: Known): Membership => membershipOf(last)
 

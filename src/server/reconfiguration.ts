@@ -35,6 +35,7 @@ import {
   membershipOfTree,
   reachableServers,
   hasWildcard,
+  haveSameAddresses,
   withVersion,
 } from "./members.ts"
 
@@ -224,6 +225,7 @@ export const reconfigurationOf = ({
       inTxn: (txn) => read(membershipAfter(txn)),
       inText: (text) => read(membershipIn(text)),
       withVersion,
+      haveSameAddresses,
       isForAll: (configuration) => !hasWildcard(configuration),
     },
     inTree,

@@ -27,12 +27,14 @@ import { nodeNetwork } from "../platform/network.ts"
 import { nodeRandomness } from "../platform/randomness.ts"
 import { standing } from "../protocol/election/election.ts"
 import { driverOf, type Host } from "../protocol/machine/executor.ts"
+import { idMax, isForeign, originOf } from "../protocol/machine/identity.ts"
 import { rules } from "../protocol/machine/rules.ts"
 import { createServer, proposalOf } from "../protocol/machine/server.ts"
 import type { State, Step } from "../protocol/machine/state.ts"
 import { isNew } from "../protocol/machine/voting.ts"
 import { createZab } from "../protocol/zab/zab.ts"
 import { contentBytesOf } from "../store/tree/limits.ts"
+import { hasAlwaysBeenEmpty } from "../store/tree/reading.ts"
 import { type StopCheck, stopCheckOf } from "./administration/ok-to-stop.ts"
 import { protocolMetrics } from "./administration/protocol-metrics.ts"
 import { serverStats } from "./administration/server-stats.ts"
@@ -117,7 +119,7 @@ export type Server = {
   readonly connections: Connections
   /** Never succeeds. Fails when a disk operation fails, and dies on a bug in the program. The server must then end. */
   readonly defect: Effect.Effect<never, DiskError>
-  /** Succeeds when a reconfiguration has changed the addresses of this server. The server must then restart. */
+  /** Succeeds when a reconfiguration has changed the addresses of this server, or when it starts anew. The server must then restart. */
   readonly moved: Effect.Effect<void>
 }
 
@@ -148,6 +150,7 @@ export const open = Effect.fnUntraced(function* ({
   const updateMetrics = protocolMetrics(stats)
   const eventLog = eventLogOf(log, config, clock)
   let started = false
+  let startsAnew = false
   // A trace of elections has no events for a leader that was not elected.
   const hasHeartbeats = settings.service.sessions.keepConnections && trace === undefined
   let stopBeats: (() => void) | undefined
@@ -222,6 +225,11 @@ export const open = Effect.fnUntraced(function* ({
     askStandalone: (question) => void standalone.ask(question).then((zxids) => driver.feed({ _tag: "StandaloneFound", zxids })),
     awaitStandalone: standalone.warn,
     awaitIntact,
+    startAnew: (why) => {
+      log("WARN", `${why}; starting as a new server, and ending all sessions`)
+      startsAnew = true
+      Deferred.doneUnsafe(moved, Effect.void)
+    },
     serve: (mode, epoch) => {
       reconfiguration.begins(BigInt(clock.wallMs()))
       service.serve(mode, epoch)
@@ -246,7 +254,7 @@ export const open = Effect.fnUntraced(function* ({
   const driver = driverOf({
     server: createServer(rules, zabTracing?.around(createZab(rules.zab))),
     settings: machineSettings,
-    recovered: database.recovered,
+    recovered: { ...database.recovered, identity: { ...database.identity, newId: Math.floor(system.randomness.fraction() * idMax) + 1 } },
     host,
     onStep: (step) => {
       tracing?.record(step)
@@ -328,7 +336,17 @@ export const open = Effect.fnUntraced(function* ({
   const electionPort = yield* ElectionPort.open({
     self: own.id,
     members: reconfiguration.servers(),
-    onNotification: (from, notification) => driver.feed({ _tag: "Notified", notification: { _tag: "Received", from, notification } }),
+    origins: {
+      own: () => originOf(driver.state(), hasAlwaysBeenEmpty(tree())),
+      isForeign: (origin) => started && isForeign(driver.state(), origin?.id),
+    },
+    onNotification: (from, notification, origin) =>
+      driver.feed(() => ({
+        _tag: "Notified",
+        notification: { _tag: "Received", from, notification },
+        origin,
+        isEmpty: hasAlwaysBeenEmpty(tree()),
+      })),
     onHeartbeat: hasHeartbeats ? (from, heartbeat) => driver.feed({ _tag: "HeartbeatReceived", from, heartbeat }) : undefined,
     onEvent: (event) => {
       if (event._tag === "Connected") driver.feed({ _tag: "PeerConnected", peer: event.peer })
@@ -360,6 +378,7 @@ export const open = Effect.fnUntraced(function* ({
       zabHost.stop()
       eventLog.rejections(electionPort, zabHost.connections)
       yield* Scope.close(peers, Exit.void)
+      if (startsAnew) yield* Effect.promise(database.clearIfEmpty)
     }),
   )
 

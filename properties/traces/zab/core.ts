@@ -6,7 +6,7 @@
  * The steps of a leader are also compared with the conditions that module ReconfigurationCore adds, and those of a server under repair with
  * module RepairCore.
  */
-import { type Ensemble, ensembleOf, isQuorum } from "../../../src/base/ensemble.ts"
+import { type Ensemble, ensembleOf, isQuorum, meetsEveryQuorum } from "../../../src/base/ensemble.ts"
 import type { Loss } from "../../../src/protocol/machine/repair.ts"
 import type { RepairEvent, TracedMember, TracedZabPacket, TracedZabServer, ZabEvent } from "../../../src/protocol/trace/event.ts"
 import type { CoreRule, RepairRule } from "../../protocol/zab/checks/core.ts"
@@ -36,8 +36,11 @@ type Role = {
   readonly adopt: (epoch: number) => Broken
   /** Compares the sent packets and the shown history. */
   readonly act: (step: Step) => Broken
-  /** Only for a learner: true if it has logged a committed transaction that was proposed after it connected. (Spec: Return.) */
-  readonly hasFreshCommit?: () => boolean
+  /**
+   * Only for a learner: true if it has logged a committed transaction that was proposed after it connected, or has taken the epoch whose quorum it
+   * has filled. (Spec: Return, ReturnAsFiller.)
+   */
+  readonly mayReturn?: () => boolean
 }
 
 const wrongWrite = ({ logged: old }: Disk, logged: bigint): CoreRule => (logged < old ? "KeepsWhatCounts" : "WritesForItsLeader")
@@ -55,6 +58,7 @@ const learning = (disk: Disk): Role => {
   let epoch = 0
   let hasPromised = false
   let isAdopted = false
+  let isFiller = false
   let reported = disk.logged
   /** The leader's history is known from `base` to `heard`. The initial history ends with `initial`. */
   let known: { readonly base: bigint; heard: bigint; initial: bigint; committed: bigint } | undefined
@@ -78,7 +82,7 @@ const learning = (disk: Disk): Role => {
   return {
     hear: (_, packet) => {
       const { type } = packet
-      if (type === "LEADERINFO") epoch = packet.epoch ?? 0
+      if (type === "LEADERINFO") [epoch, isFiller] = [packet.epoch ?? 0, packet.fills === true]
       else if (type === "NEWLEADER") isAdopted = packet.epoch === epoch
       else if (beginsSync(packet)) {
         const base = type === "DIFF" ? reported : zxidIn(packet)
@@ -106,8 +110,9 @@ const learning = (disk: Disk): Role => {
     act: ({ sent = {}, after }) =>
       firstBroken(Object.values(sent).flat(), send) ??
       (after.phase === "BROADCAST" && BigInt(after.processed) > (known?.committed ?? 0n) ? "ShowsCommitted" : undefined),
-    hasFreshCommit: () =>
-      freshAfter !== undefined && disk.current === epoch && disk.logged > freshAfter && (known?.committed ?? 0n) > freshAfter,
+    mayReturn: () =>
+      disk.current === epoch &&
+      (isFiller ? hasInitial() : freshAfter !== undefined && disk.logged > freshAfter && (known?.committed ?? 0n) > freshAfter),
   }
 }
 
@@ -126,6 +131,9 @@ const leading = (disk: Disk, self: number, present: () => Ensemble, configuratio
   let committed = initial
   let proposed = initial
   const promised = new Set<number>()
+  /** The learners that have offered to fill the quorum before the choice of the epoch, and those that have answered afterwards. */
+  const [offers, fillers] = [new Set<number>(), new Set<number>()]
+  let hasChosen = false
   const reported = new Map<number, bigint>()
   /** The learners that have acknowledged the initial history at any time, and those that have since their last synchronization. */
   const [synchronized, counted] = [new Set<number>(), new Set<number>()]
@@ -138,6 +146,9 @@ const leading = (disk: Disk, self: number, present: () => Ensemble, configuratio
     if (isQuorumOf(voters ?? present())) return undefined
     return isQuorumOf(present()) ? "CountsLastConfiguration" : rule
   }
+  /** The broken rule if a filler counts, although this leader and these learners do not meet every quorum. (Spec: DoAdoptEpoch, ReturnAsFiller.) */
+  const withoutWitnesses = (learners: ReadonlySet<number>): Broken =>
+    meetsEveryQuorum(voters ?? present(), (id) => id === self || learners.has(id)) ? undefined : "LostCountsForNothing"
   const reconfigure = (zxid: bigint, after: Ensemble): Broken => {
     if (!isEstablished || changed > committed) return "ChangesAfterCommit"
     if (!areNear(voters ?? present(), after)) return "ChangesKeepQuorums"
@@ -148,6 +159,7 @@ const leading = (disk: Disk, self: number, present: () => Ensemble, configuratio
   }
   /** The learner's history must become a beginning of the leader's log that contains the initial history. */
   const synchronize = (to: number, header: TracedZabPacket, packets: readonly TracedZabPacket[], { window }: Step): Broken => {
+    if (offers.delete(to) && withoutWitnesses(synchronized) !== undefined) return "LostCountsForNothing"
     counted.delete(to)
     acked.delete(to)
     const own = reported.get(to) ?? 0n
@@ -163,8 +175,9 @@ const leading = (disk: Disk, self: number, present: () => Ensemble, configuratio
     const isInLog = base === committed || recent.includes(base)
     return isInLog && recent.filter((zxid) => zxid > base).every((zxid, at) => sent[at] === zxid) ? undefined : "WritesForItsLeader"
   }
-  const send = (packet: TracedZabPacket, { action }: Step): Broken => {
+  const send = (to: number, packet: TracedZabPacket, { action }: Step): Broken => {
     const { type } = packet
+    if (packet.fills === true && !offers.has(to)) return "LostCountsForNothing"
     if (type === "LEADERINFO") return packet.epoch === epoch ? undefined : "PromisesLaterEpoch"
     if (type === "NEWLEADER") return packet.epoch === epoch && disk.current === epoch ? undefined : "AdoptsWithPromises"
     if (type === "UPTODATE") return isEstablished ? undefined : "CommitsWithQuorum"
@@ -186,8 +199,12 @@ const leading = (disk: Disk, self: number, present: () => Ensemble, configuratio
   return {
     hear: (from, packet) => {
       const zxid = zxidIn(packet)
-      if (packet.type === "ACKEPOCH") {
+      if (packet.type === "FOLLOWERINFO") {
+        if (packet.fills === true && !hasChosen) offers.add(from)
+        else offers.delete(from)
+      } else if (packet.type === "ACKEPOCH") {
         reported.set(from, zxid)
+        if (offers.has(from)) fillers.add(from)
         const { epoch: current = -1 } = packet
         if (current !== -1 && (current < disk.current || (current === disk.current && zxid <= disk.logged))) promised.add(from)
       } else if (packet.type === "ACK" && !isMarker(zxid)) acked.set(from, later(acked.get(from) ?? 0n, zxid))
@@ -208,13 +225,17 @@ const leading = (disk: Disk, self: number, present: () => Ensemble, configuratio
     },
     act: (step) => {
       // The members can change while the epoch is written.
-      againstAdoption &&= withoutQuorum("AdoptsWithPromises", (id) => promised.has(id), epoch !== 0)
+      againstAdoption &&=
+        withoutQuorum("AdoptsWithPromises", (id) => promised.has(id) || fillers.has(id), epoch !== 0) ?? withoutWitnesses(promised)
+      hasChosen = step.after.epoch !== 0
       const receivers = Object.entries(step.sent ?? {})
       const broken =
         (step.change && reconfigure(BigInt(step.change.zxid), membersOf(step.change.members))) ??
         commit(step.after) ??
         firstBroken(receivers, ([to, packets]) =>
-          firstBroken(packets, (packet) => (beginsSync(packet) ? synchronize(Number(to), packet, packets, step) : send(packet, step))),
+          firstBroken(packets, (packet) =>
+            beginsSync(packet) ? synchronize(Number(to), packet, packets, step) : send(Number(to), packet, step),
+          ),
         )
       if (step.action === "Propose") proposed = later(proposed, zxidIn(receivers[0]?.[1][0] ?? { type: "" }))
       return broken
@@ -236,11 +257,11 @@ const membersOf = (members: readonly (Pick<TracedMember, "id" | "role"> & Partia
 
 /**
  * The broken rule if a server under repair does something that can count for a quorum. Its answers in discovery and synchronization count for
- * nothing if the epoch is established. (Spec: the steps of module RepairCore that need `\notin lost`.)
+ * nothing if the epoch is established, and the leader judges those of a filler. (Spec: the steps of module RepairCore that need `\notin lost`.)
  */
 const countsWhileLost = ({ action, packet, established, sent = {} }: Step): Broken =>
   action === "Lead" ||
-  (action === "HearLeaderInfo" && established !== packet?.epoch) ||
+  (action === "HearLeaderInfo" && established !== packet?.epoch && packet?.fills !== true) ||
   Object.values(sent).some((packets) => packets.some(acknowledgesProposal))
     ? "LostCountsForNothing"
     : undefined
@@ -283,7 +304,7 @@ export const coreOfServer = (configurations?: Configurations): ((event: ZabEvent
   /** Compares the files at a start without a loss. A server under repair may have cleared its loss just before it stopped. */
   const restart = (files: Start["disk"]): Broken => {
     if (repair === undefined) return store(files, "Start")
-    const hasFiles = store(files, "Start") === undefined && (isReleased || role.hasFreshCommit?.() === true)
+    const hasFiles = store(files, "Start") === undefined && (isReleased || role.mayReturn?.() === true)
     if (hasFiles) return undefined
     if (beforeLoss === undefined) return "ReturnsAfterFreshCommit"
     Object.assign(disk, beforeLoss.disk)
@@ -318,10 +339,10 @@ export const coreOfServer = (configurations?: Configurations): ((event: ZabEvent
         return mayStop ? undefined : "LostCountsForNothing"
       }
       case "Return": {
-        if (role.hasFreshCommit?.() !== true) return "ReturnsAfterFreshCommit"
+        if (role.mayReturn?.() !== true) return "ReturnsAfterFreshCommit"
         endRepair()
         const acknowledged = Object.values(event.sent).flat()
-        return acknowledged.some((packet) => zxidIn(packet) > disk.logged) ? "CommitsWithQuorum" : undefined
+        return acknowledged.some((packet) => acknowledgesProposal(packet) && zxidIn(packet) > disk.logged) ? "CommitsWithQuorum" : undefined
       }
     }
   }

@@ -28,7 +28,11 @@ export const packetReading =
   (key, value) => {
     const type = Read.among(...Object.keys(packets))(`${key}.type`, Read.objectIn(key, value, null)["type"])
     const names = packets[type]!.filter((name) => name in read)
-    const fields = Read.objectIn(key, value, new Set(["type", ...names]))
+    const fields = Read.objectIn(
+      key,
+      value,
+      new Set(["type", ...names, ...(type === "FOLLOWERINFO" || type === "LEADERINFO" ? ["fills"] : [])]),
+    )
     const isTxn = type === "PROPOSAL" || type === "INFORM"
     const rejoins = type === "ACKEPOCH" && fields["epoch"] === -1
     const record: Record<string, PlainData> = {}

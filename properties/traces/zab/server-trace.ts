@@ -161,6 +161,29 @@ const headerIn = (value: unknown, servers: readonly number[], members: unknown):
   }
 }
 
+/**
+ * Replaces the rest of each role in which a filler takes part by a start with the files at its end. Module Synchronization has no fillers, so
+ * only the comparison with module RepairCore judges these steps.
+ */
+function* withoutFilledRoles(events: Iterable<Recorded>): Generator<Recorded> {
+  let isFilled = false
+  let isUnderRepair = false
+  let base: PlainData = 0
+  for (const event of events) {
+    const { action, server, loss, disk: atStart, after: now } = event.record as EventRecord & Partial<Record<"disk" | "after", EventRecord>>
+    if (action === "Start") [isUnderRepair, base] = [loss === "certain", atStart!["base"]!]
+    else if (action === "BeginRepair" || action === "StopWaiting" || action === "Return") isUnderRepair = action === "BeginRepair"
+    else if (action === "InstallSnapshot") base = now?.["logged"] ?? base
+    isFilled ||= event.text.includes('"fills"')
+    if (!isFilled) yield event
+    else if (action === "Start" || action === "LeaveLeader" || action === "LeaveOffice") {
+      isFilled = false
+      const files = atStart ?? { accepted: now?.["accepted"] ?? 0, current: now?.["current"] ?? 0, logged: now?.["logged"] ?? 0, base }
+      yield { ...event, record: { action: "Start", server: server!, disk: files, loss: isUnderRepair ? "certain" : "possible" } }
+    }
+  }
+}
+
 /** Opens the trace of one server. @throws TraceError if the file or its header is invalid */
 export const openServerTrace = (file: string, bytes: Uint8Array = readBytes(file)): TraceFile => {
   const all: unknown[] = []
@@ -183,7 +206,7 @@ export const openServerTrace = (file: string, bytes: Uint8Array = readBytes(file
     ...trace,
     *events(): Generator<Recorded> {
       let { constants } = trace
-      for (const event of trace.events()) {
+      for (const event of withoutFilledRoles(trace.events())) {
         const members = membersOf(event.text)
         if (members !== undefined) constants = constantsOf(members, servers)
         yield { ...event, constants }

@@ -184,7 +184,7 @@ const queryStatus = async ({ address, tls }: ClientAddress, { out, err, environm
   const name = address.host === "0.0.0.0" || address.host === "::" ? "localhost" : address.host
   out(`Client port found: ${address.port}. Client address: ${name}. Client SSL: ${isSecure}.\n`)
   const answer = await askServer({ address, tls }, environment)
-  const lines = answer.match(/^(?:Zxid|Mode|Disk \w+): .*$/gm) ?? []
+  const lines = answer.match(/^(?:Zxid|Mode|Refused|Disk \w+): .*$/gm) ?? []
   if (lines.some((line) => line.startsWith("Mode"))) {
     out(`${lines.join("\n")}\n`)
     return lines.some((line) => line.startsWith("Disk hangs")) ? failed : 0

@@ -27,6 +27,26 @@ export type Notification = Vote & {
 /** The version with which a server announces that it reads heartbeats. It is far from Apache's, whose servers accept any version from 2 on. */
 export const heartbeatVersion = 0x7a63_0001
 
+/** The version of a notification with an origin, from a server that reads no heartbeats. */
+export const originVersion = 0x7a63_0000
+
+/** Stands for the id of an ensemble while a server knows none. All other unsigned numbers of 32 bits are ids. */
+export const noId = 0
+
+/** The facts about its data that a server of zoocheck adds to each notification; see src/protocol/machine/identity.ts. */
+export type Origin = {
+  /** The id of the sender's ensemble. */
+  readonly id: number
+  /** `unrecorded`: the files are complete, but no server that knows ids has written them. `unproven`: the sender may be new. `lost`: it is under repair. */
+  readonly files: "intact" | "unrecorded" | "unproven" | "lost"
+  /** True if the tree has never had a node of a client. */
+  readonly isEmpty: boolean
+  /** The history in files that may be a restored backup. The vote of such a server does not show it. */
+  readonly restored: Pick<Vote, "peerEpoch" | "zxid"> | undefined
+  /** The voters of the sender's last leader. */
+  readonly voters: readonly ServerId[]
+}
+
 /** The other message of the election port. Only servers of zoocheck exchange it; src/protocol/machine/heartbeats.ts and reach.ts explain the fields. */
 export type Heartbeat = Standing & {
   /** True if the receiver must answer with its own heartbeat. */
@@ -35,6 +55,8 @@ export type Heartbeat = Standing & {
   readonly silentBeats: number
   /** The longest step that the sender expects of its own process, in ms. */
   readonly busyMs: number
+  /** The id of the sender's ensemble. Earlier versions send none. */
+  readonly ensembleId?: number | undefined
 }
 
 /** The boolean fields of a standing, in the order of their bits in a heartbeat. */

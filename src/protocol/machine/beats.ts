@@ -22,9 +22,15 @@ const partnersOf = ({ election: { settings } }: State): readonly ServerId[] =>
 const asksAll = ({ state, doubts }: Standing): boolean => doubts || state === "LEADING"
 
 const send = (step: Draft, to: ServerId, own: Standing, asks: boolean): void => {
-  const { heartbeats } = step.state
+  const { heartbeats, identity } = step.state
   if (heartbeats === undefined || Links.hasAnnounced(step.state, to) !== true) return
-  const heartbeat = { ...own, asks, silentBeats: Links.linkOf(heartbeats, to).silentBeats, busyMs: heartbeats.busyMs }
+  const heartbeat = {
+    ...own,
+    asks,
+    silentBeats: Links.linkOf(heartbeats, to).silentBeats,
+    busyMs: heartbeats.busyMs,
+    ...(identity && { ensembleId: identity.id }),
+  }
   step.outputs.push({ _tag: "Heartbeat", to, heartbeat })
 }
 

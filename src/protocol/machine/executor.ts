@@ -50,6 +50,7 @@ export type Host = ZabHost & {
   awaitIntact?(): void
   // The disk
   repair?(task: RepairTask): void
+  startAnew?(why: string): void
   readLog?(request: OutputOf<"ReadLog">): void
   // The clock. The end of a timer is the input `timerEnd(timer)`.
   setTimer?(timer: Timer, afterMs: number, randomMs: number): void
@@ -121,6 +122,8 @@ export const execute = (host: Host, output: Output): void => {
       return host.awaitIntact?.()
     case "Repair":
       return host.repair?.(output.task)
+    case "StartAnew":
+      return host.startAnew?.(output.why)
     case "ReadLog":
       return host.readLog?.(output)
     case "SetTimer":

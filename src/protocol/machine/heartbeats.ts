@@ -94,7 +94,7 @@ export const isBroken = (state: State, id: ServerId): boolean => {
  * The standing of a server, if the link is known to work now. The heartbeats that have waited during a pause of this process do not count,
  * because their sender has judged without this server.
  */
-export const standingOf = (state: State, id: ServerId): Standing | undefined => {
+export const standingOf = (state: State, id: ServerId): Heartbeat | undefined => {
   const { last, isFresh } = linkOf(state.heartbeats, id)
   return isFresh && last !== undefined && last.silentBeats <= usualBeats && !isBroken(state, id) ? last : undefined
 }

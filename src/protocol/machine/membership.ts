@@ -44,6 +44,8 @@ export type ConfigurationReader = {
   readonly withVersion: (configuration: VersionedConfiguration, version: bigint) => VersionedConfiguration
   /** True if every server can use the addresses of all members. */
   readonly isForAll: (configuration: VersionedConfiguration) => boolean
+  /** True if two valid texts give no server different addresses. */
+  readonly haveSameAddresses?: (text: string, other: string) => boolean
 }
 
 /** The configurations that a server knows. */

@@ -12,10 +12,11 @@
  */
 import { isQuorum, isVoter, nobody, type ServerId } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
-import type { Notification, Standing } from "../election/notification.ts"
+import type { Heartbeat, Notification, Standing } from "../election/notification.ts"
 import { mayLead } from "../election/vote.ts"
 import { isEstablished } from "../zab/state.ts"
 import { hasAnnounced, isBroken, lapseOf, linkOf, standingOf, usualBeats } from "./heartbeats.ts"
+import { isOwn } from "./identity.ts"
 import { hasEnded, servesInRole } from "./roles.ts"
 import type { State } from "./state.ts"
 import { mustAsk, otherVoters, peerOf } from "./voting.ts"
@@ -40,7 +41,7 @@ const isQuorumWith = ({ election: { settings } }: State, has: (id: ServerId) => 
 export const reachesQuorum = (state: State): boolean => isQuorumWith(state, (id) => standingOf(state, id) !== undefined)
 
 /** The first other voter whose present standing passes a test. */
-const voterWith = (state: State, test: (standing: Standing) => boolean): ServerId | undefined =>
+const voterWith = (state: State, test: (standing: Heartbeat) => boolean): ServerId | undefined =>
   otherVoters(state.election).find((id) => {
     const standing = standingOf(state, id)
     return standing !== undefined && test(standing)
@@ -69,11 +70,14 @@ const isFit = (state: State): boolean =>
 /** True if a server cannot lead this one. */
 const isUnfit = (state: State, id: ServerId): boolean => isBroken(state, id) || standingOf(state, id)?.isFit === false
 
-/** A voter that serves clients in a later epoch than this server knows. A new learner knows the epoch of its leader only from heartbeats. */
+/**
+ * A voter that serves clients in a later epoch than this server knows. A new learner knows the epoch of its leader only from heartbeats. A voter
+ * without the id of this ensemble may serve in another one.
+ */
 const laterVoter = (state: State): ServerId | undefined => {
   const leader = linkOf(state.heartbeats, state.zab.leader).last
   const known = state.zab.epoch || (leader?.state === "LEADING" ? leader.epoch : 0)
-  return voterWith(state, ({ epoch }) => epoch > known)
+  return voterWith(state, ({ epoch, ensembleId }) => epoch > known && isOwn(state, ensembleId))
 }
 
 const isFree = (state: State): boolean => {
@@ -118,10 +122,19 @@ export const ownStanding = (state: State): Standing => {
   }
 }
 
+/** True for an appointed leader that waits in vain. Servers under repair join only an established epoch, or fill the quorum of an election. */
+const lacksIntactVoters = (state: State): boolean =>
+  state.isSuccessor &&
+  state.zab.role === "LEADING" &&
+  state.zab.epoch === 0 &&
+  !isQuorumWith(state, (id) => standingOf(state, id)?.isIntact !== false)
+
 /** The reason for which a server ends its role before syncLimit; undefined if it stays. */
 export const reasonToLeave = (state: State, own: Standing): string | undefined => {
   const { zab } = state
-  if (zab.role === "LOOKING" || hasEnded(state) || !own.isFree) return undefined
+  if (zab.role === "LOOKING" || hasEnded(state)) return undefined
+  if (lacksIntactVoters(state)) return "lost its quorum: too few voters are intact"
+  if (!own.isFree) return undefined
   const later = laterVoter(state)
   if (later !== undefined) return `lost its ${zab.role === "LEADING" ? "quorum" : "leader"}: server ${later} is in a later epoch`
   const loss =

@@ -12,13 +12,18 @@
  * acknowledges no proposal. The leader's data is not enough for its return: it may have promised a later epoch to a candidate that still counts
  * this promise. So it waits for the commit of a *fresh* transaction, which was proposed after it has connected. A quorum of other servers then has
  * a newer history than such a candidate, and the candidate gets none of their promises.
+ *
+ * If the intact servers are no quorum, but meet every quorum, they have every committed write. A server under repair then *fills* their quorum: it
+ * votes for the best of them, and returns with that leader's new epoch. (Spec: ReturnAsFiller. zab/leader.ts has the leader's part.)
  */
-import { isQuorum, isVoter, nobody, type ServerId } from "../../base/ensemble.ts"
+import { isQuorumOf, isVoter, majority, meetsEveryQuorum, nobody, type ServerId } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
 import type { Input as ElectionInput, State as Election } from "../election/election.ts"
 import type { Notification, Vote } from "../election/notification.ts"
+import { mayLead } from "../election/vote.ts"
 import type { Packet } from "../zab/packet.ts"
 import { isEstablished, type Output as ZabOutput, type State as Zab } from "../zab/state.ts"
+import { filesOf, hasBackup, originOfPeer, restoredHistory, type StoredIdentity, votersOf } from "./identity.ts"
 import type { State } from "./state.ts"
 import { otherVoters, peerOf } from "./voting.ts"
 
@@ -32,9 +37,15 @@ export type Loss = "possible" | "certain"
  * Disk tasks that run in order with those of Zab. `ClearLoss` makes the files those of an intact server. `SaveTree` writes the tree to a file
  * that nothing deletes.
  */
-export type RepairTask = { readonly _tag: "ClearLoss" } | { readonly _tag: "SaveTree" }
+export type RepairTask =
+  | ({ readonly _tag: "StoreIdentity" } & StoredIdentity)
+  | { readonly _tag: "ClearLoss" }
+  | { readonly _tag: "SaveTree" }
 
-export type RepairResult = { readonly _tag: "LossCleared" } | { readonly _tag: "TreeSaved"; readonly file: string }
+export type RepairResult =
+  | { readonly _tag: "IdentityStored"; readonly id: number }
+  | { readonly _tag: "LossCleared" }
+  | { readonly _tag: "TreeSaved"; readonly file: string }
 
 type History = Pick<Vote, "peerEpoch" | "zxid">
 
@@ -55,6 +66,8 @@ export type UnderRepair = {
   readonly withheld: readonly Zxid.Zxid[]
   /** The reason for which the disk clears the loss; undefined if it does not. */
   readonly clearing: "return" | "operator" | undefined
+  /** True while this server fills the quorum of an election, and then of the new epoch. */
+  readonly fills?: boolean
 }
 
 /** The state of a server that is not known to be intact. */
@@ -103,6 +116,8 @@ export const isWithoutVote = ({ state, zxid }: Notification): boolean => state =
 
 /** The history in the server's own vote. With peerEpoch 0, servers that may be new recognize each other, also with restored data. */
 export const votedHistory = (repair: Repair | undefined, own: History): History => {
+  // Every vote of an intact server is better than that of a filler.
+  if (isUnderRepair(repair) && repair.fills === true) return { zxid: Zxid.zero, peerEpoch: certainEpoch }
   if (isUnderRepair(repair)) return { zxid: Zxid.uninitialized, peerEpoch: repair.loss === "certain" ? certainEpoch : 0 }
   return repair === undefined || repair.atLeast !== undefined ? own : { zxid: own.zxid, peerEpoch: 0 }
 }
@@ -111,10 +126,21 @@ export const votedHistory = (repair: Repair | undefined, own: History): History 
 export const revealsLoss = (repair: Repair | undefined, { peerEpoch }: Notification): boolean =>
   repair?._tag === "Unproven" && repair.atLeast === undefined && (peerEpoch > 0 || peerEpoch === certainEpoch)
 
+/** True if an empty server that may be new must wait for the backup of a member under repair, instead of founding an ensemble without it. */
+export const revealsBackup = (state: State, from: ServerId): boolean => {
+  const origin = originOfPeer(state, from)
+  const isNew = state.repair?._tag === "Unproven" && state.repair.atLeast === undefined && state.identity?.isEmpty === true
+  return isNew && origin?.files === "lost" && origin.restored !== undefined && !origin.isEmpty
+}
+
 /** True if a server under repair must not pass this input to its election, mostly because it could then lead. */
-export const ignores = ({ clearing }: UnderRepair, { waiting, settings: { self } }: Election, input: ElectionInput): boolean => {
+export const ignores = (
+  { clearing, fills }: UnderRepair,
+  { waiting, vote, settings: { self } }: Election,
+  input: ElectionInput,
+): boolean => {
   if (input._tag === "Appointed") return input.leader === self
-  if (input._tag === "TimerEnded") return waiting
+  if (input._tag === "TimerEnded") return waiting && (fills !== true || vote.leader === self)
   if (input._tag !== "Received") return false
   // The others may still follow the process that has lost the disk.
   return clearing === "operator" || (input.notification.state !== "LOOKING" && input.notification.leader === self)
@@ -133,19 +159,22 @@ export const pollMs = 500
 
 /** The reason why the servers that look for a leader cannot elect one. */
 export type Shortage = {
-  /** The voters that are down, out of reach, or still with a former leader. */
+  /** The voters that take no part: they are down, out of reach, with a former leader, or of another ensemble. */
   readonly missing: readonly ServerId[]
   /** The voters under repair, including this one. */
   readonly lost: readonly ServerId[]
+  /** True if only an operator may give up the lost files. */
   readonly hasCertainLoss: boolean
   /** The best vote among the intact servers that are present. Writes after it would be lost without the missing servers. */
   readonly best: Vote | undefined
+  /** The newest history among `best` and the restored backups. */
+  readonly newest: History | undefined
+  /** The servers under repair that fill the quorum, because no write is at risk; empty if one is. */
+  readonly fillers: readonly ServerId[]
 }
 
-/** The shortage of intact voters; undefined if they are a quorum, or if no server is under repair. */
-export const shortageOf = ({ repair, election, peers }: State): Shortage | undefined => {
-  if (election.state !== "LOOKING") return undefined
-  const { ensemble, self } = election.settings
+/** The last notifications of the other voters that are connected. */
+const presentVoters = ({ repair, election, peers }: State): ReadonlyMap<ServerId, Notification> => {
   const present = new Map<ServerId, Notification>()
   for (const id of otherVoters(election)) {
     const { last, connection } = peerOf(peers, id)
@@ -153,21 +182,65 @@ export const shortageOf = ({ repair, election, peers }: State): Shortage | undef
     const isOutdated = isUnderRepair(repair) && (repair.silentPolls[id] ?? 0) > 1
     if (last !== undefined && connection === "open" && !(isWithoutVote(last) && isOutdated)) present.set(id, last)
   }
-  if ([...present.values()].some(({ state }) => state === "LEADING")) return undefined
-  const looking = [...present].filter(([, { state }]) => state === "LOOKING")
-  const votes = new Map<ServerId, Vote>(looking.filter(([, last]) => !isWithoutVote(last)))
+  return present
+}
+
+/**
+ * The fewest servers under repair that are a quorum with the intact ones, if these meet every quorum that can have committed or promised something.
+ * After a change of the members by restarts, these are also the quorums of the voters that each intact server has known before. With
+ * `reconfigEnabled`, the missing servers may have removed an intact one, so only a quorum is enough.
+ */
+const fillersFor = (state: State, voting: readonly ServerId[], lost: readonly ServerId[]): readonly ServerId[] => {
+  const { identity, members, election } = state
+  if (identity === undefined || members !== undefined) return []
+  const { ensemble, self } = election.settings
+  const originOf = (id: ServerId) => (id === self ? { files: filesOf(state), voters: identity.voters } : originOfPeer(state, id))
+  const intact = voting.filter((id) => originOf(id)?.files === "intact" || originOf(id)?.files === "unrecorded")
+  const isIntact = (id: ServerId): boolean => intact.includes(id)
+  const former = intact.map((id) => originOf(id)?.voters ?? []).filter((ids) => ids.length > 0 && ids.join() !== votersOf(ensemble).join())
+  if (![ensemble, ...former.map((ids) => majority(ids))].every((one) => meetsEveryQuorum(one, isIntact))) return []
+  // Empty servers start anew for a backup.
+  if (hasBackup(state) && intact.every((id) => originOfPeer(state, id)?.isEmpty)) return []
+  const able = lost.filter((id) => originOf(id) !== undefined)
+  const last = able.findIndex((_, at) => isQuorumOf(ensemble, (id) => isIntact(id) || able.slice(0, at + 1).includes(id)))
+  return able.slice(0, last + 1)
+}
+
+/** The shortage of intact voters; undefined if they are a quorum, or if no server is under repair. */
+export const shortageOf = (state: State): Shortage | undefined => {
+  const { repair, election } = state
+  if (election.state !== "LOOKING") return undefined
+  const { ensemble, self } = election.settings
+  const present = presentVoters(state)
+  if ([...present.values()].some((last) => last.state === "LEADING")) return undefined
+  const looking = [...present].filter(([, last]) => last.state === "LOOKING")
+  const votes = new Map<ServerId, Vote>(looking.filter(([id, last]) => !isWithoutVote(last) && originOfPeer(state, id)?.files !== "lost"))
   const lost = looking.filter(([id]) => !votes.has(id)).map(([id]) => id)
   if (isVoter(ensemble, self) && isUnderRepair(repair)) lost.push(self)
   else if (isVoter(ensemble, self)) votes.set(self, election.vote)
-  if (lost.length === 0 || isQuorum(ensemble, (position) => votes.has(ensemble.members[position]?.id ?? nobody))) return undefined
+  if (lost.length === 0 || isQuorumOf(ensemble, (id) => votes.has(id))) return undefined
+  lost.sort((one, other) => one - other)
+  const best = [...votes.values()]
+    .filter(({ leader }) => leader !== nobody)
+    .toSorted(compare)
+    .at(-1)
+  const restoredOf = (id: ServerId): History | undefined => (id === self ? restoredHistory(state) : originOfPeer(state, id)?.restored)
+  const backups = lost.flatMap((id) => (mayLead(ensemble, id) ? (restoredOf(id) ?? []) : []))
+  // A script that knows only ZooKeeper's files leaves the records of later logs behind. Equal histories on all servers are such a restore.
+  const areAllRestored = [...votes.keys(), ...lost].every((id) =>
+    Zxid.equal(restoredOf(id)?.zxid ?? Zxid.none, backups[0]?.zxid ?? Zxid.zero),
+  )
+  const isCertain = ([id, last]: readonly [ServerId, Notification]): boolean =>
+    last.peerEpoch === certainEpoch || (lost.includes(id) && !isWithoutVote(last))
+  // A server without an id cannot tell which of two ensembles is its own.
+  const ids = new Set([...votes.keys()].map((id) => originOfPeer(state, id)?.id ?? 0).filter((id) => id !== 0))
   return {
     missing: otherVoters(election).filter((id) => !votes.has(id) && !lost.includes(id)),
-    lost: lost.toSorted((one, other) => one - other),
-    hasCertainLoss: [election.vote, ...present.values()].some(({ peerEpoch }) => peerEpoch === certainEpoch),
-    best: [...votes.values()]
-      .filter(({ leader }) => leader !== nobody)
-      .toSorted(compare)
-      .at(-1),
+    lost,
+    hasCertainLoss: ids.size > 1 || (!areAllRestored && (election.own.peerEpoch === certainEpoch || [...present].some(isCertain))),
+    best,
+    newest: [...(best === undefined ? [] : [best]), ...backups].toSorted(compare).at(-1),
+    fillers: ids.size > 1 ? [] : fillersFor(state, [...votes.keys()], lost),
   }
 }
 
@@ -181,9 +254,9 @@ export const heardFrom = (repair: UnderRepair, id: ServerId): UnderRepair => ({
 export const polled = (repair: UnderRepair, shortage: Shortage | undefined): UnderRepair => ({
   ...repair,
   silentPolls: Object.fromEntries(Object.entries(repair.silentPolls).map(([id, polls]) => [id, polls + 1])),
-  shortPolls: shortage === undefined ? 0 : repair.shortPolls + 1,
+  shortPolls: shortage === undefined || shortage.fillers.length > 0 ? 0 : repair.shortPolls + 1,
   // Damaged files can be the last copy of a write, and missing logs a volume that is not mounted. So only an operator gives them up.
-  hopelessPolls: shortage?.missing.length === 0 && !shortage.hasCertainLoss ? repair.hopelessPolls + 1 : 0,
+  hopelessPolls: shortage?.missing.length === 0 && shortage.fillers.length === 0 && !shortage.hasCertainLoss ? repair.hopelessPolls + 1 : 0,
 })
 
 /** The number of polls after which a shortage counts. A single outdated notification is forgotten by then. */
@@ -192,7 +265,7 @@ export const settledPolls = 3
 /** The state of a server that stops waiting for a quorum of intact servers. */
 export const unproven = (shortage: Shortage | undefined): Unproven => ({
   _tag: "Unproven",
-  atLeast: shortage?.best ?? { peerEpoch: 0, zxid: Zxid.zero },
+  atLeast: shortage?.newest ?? { peerEpoch: 0, zxid: Zxid.zero },
 })
 
 /** The number of epochs that an ensemble skips when it continues without a server, which may have used some of them. */
@@ -210,9 +283,11 @@ export const isKnownAsEstablished = ({ peers }: State, leader: ServerId, epoch: 
   return last?.state === "LEADING" && last.peerEpoch === epoch
 }
 
-/** The zxid of the proposal that an output acknowledges; undefined for all other outputs. */
-export const acknowledgedBy = (output: ZabOutput): Zxid.Zxid | undefined =>
-  output._tag === "Send" && output.packet._tag === "ACK" && !Zxid.isMarker(output.packet.zxid) ? output.packet.zxid : undefined
+/** The zxid of an acknowledgement that must wait for the return; undefined for all other outputs. Only a filler's ACK of NEWLEADER can count. */
+export const acknowledgedBy = (repair: Repair | undefined, output: ZabOutput): Zxid.Zxid | undefined => {
+  if (!isUnderRepair(repair) || output._tag !== "Send" || output.packet._tag !== "ACK") return undefined
+  return repair.fills === true || !Zxid.isMarker(output.packet.zxid) ? output.packet.zxid : undefined
+}
 
 /**
  * The leader's last proposal, if a learner can tell it after this packet. A participant has received all proposals before UPTODATE. An observer

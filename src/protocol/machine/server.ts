@@ -18,6 +18,8 @@ import { createZab, type Zab } from "../zab/zab.ts"
 import * as Beats from "./beats.ts"
 import * as Confirmation from "./confirmation.ts"
 import { continueShutdown, handOverRequested, shutdownTimerEnded, stopRequested } from "./hand-over.ts"
+import { identityAtStart } from "./identity.ts"
+import * as Ids from "./identity-steps.ts"
 import * as Membership from "./membership.ts"
 import * as Repair from "./repair.ts"
 import * as Roles from "./roles.ts"
@@ -46,6 +48,7 @@ import {
   releaseVotes,
   remember,
   repairRulesOf,
+  returnAsFiller,
   roleTimerEnded,
   runZab,
   standaloneFound,
@@ -89,15 +92,19 @@ export const take = (step: Draft, input: Input): void => {
   switch (input._tag) {
     case "Received":
       Beats.messageReceived(step, input.from)
-      return leaving ? undefined : received(step, input.from, input.packet)
+      return leaving || !Ids.acceptsPacket(step, input.from, input.packet) ? undefined : received(step, input.from, input.packet)
     case "Propose":
       return propose(step, input.payload)
     case "Logged":
     case "AcceptedEpochWritten":
-    case "CurrentEpochWritten":
     case "Truncated":
     case "SnapshotInstalled":
       return void runZab(step, input)
+    case "CurrentEpochWritten":
+      runZab(step, input)
+      return returnAsFiller(step)
+    case "IdentityStored":
+      return Ids.identityStored(step, input.id)
     case "LossCleared":
       return lossCleared(step)
     case "ConfirmationRequested":
@@ -119,14 +126,19 @@ export const take = (step: Draft, input: Input): void => {
       return state.zab.role === "LEADING" && !input.isReplaced && !leaving ? learnerLost(step, input.other) : undefined
     case "HalfTick":
       if (state.abstainsMs > 0) return continueAbstention(step)
+      // A reconfiguration can have changed the voters.
+      Ids.spreadId(step)
       return leaving ? withdraw(step) : halfTick(step, input.unloggedBytes ?? 0)
     case "Notified":
+      if (!Ids.acceptsNotification(step, input)) return
       Beats.messageReceived(step, input.notification.from)
       return notified(step, input.notification.from, input.notification.notification)
     case "Beat":
       return Beats.beat(step, input.busyMs)
     case "HeartbeatReceived":
-      return Beats.heartbeatReceived(step, input.from, input.heartbeat)
+      return Ids.acceptsHeartbeat(step, input.from, input.heartbeat)
+        ? Beats.heartbeatReceived(step, input.from, input.heartbeat)
+        : undefined
     case "TimerEnded":
       return electionTimerEnded(step)
     case "Appointed":
@@ -173,6 +185,7 @@ export const initial = (settings: Settings, recovered: Recovered): State => ({
   shutdown: "none",
   synchronizedLast: [],
   stalls: Stalls.noStalls,
+  ...(recovered.identity && { identity: identityAtStart(recovered.identity, recovered.loss === undefined) }),
 })
 
 /** True if a step can have changed what the heartbeats say. The steps of a write do not. */
@@ -201,6 +214,7 @@ export const machineOf = <Given>(rules: Rules, zab: Zab, handle: (step: Draft, i
     step: (state, input) => {
       const step = draftOf(state)
       handle(step, input)
+      if (step.action === "HearNewLeaderAck" || step.action === "WriteCurrentEpoch") Ids.spreadId(step)
       if (step.state.shutdown !== "none") continueShutdown(step)
       if (concernsHeartbeats(state, step.state)) Beats.review(step)
       return resultOf(step)

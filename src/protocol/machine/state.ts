@@ -8,7 +8,7 @@ import {
   type Settings as ElectionSettings,
   type State as ElectionState,
 } from "../election/election.ts"
-import type { Heartbeat } from "../election/notification.ts"
+import type { Heartbeat, Origin } from "../election/notification.ts"
 import type { Packet, Txn } from "../zab/packet.ts"
 import {
   actions as zabActions,
@@ -21,6 +21,7 @@ import {
 import type { HeldSnapshot } from "../zab/arrival.ts"
 import type { Confirmation } from "./confirmation.ts"
 import type { Heartbeats } from "./heartbeats.ts"
+import type { FoundIdentity, Identity } from "./identity.ts"
 import type { Configuration, ConfigurationReader, Members, VersionedConfiguration } from "./membership.ts"
 import type { KnownCommit, Loss, Repair, RepairResult, RepairTask } from "./repair.ts"
 import type { RoleEnd, RoleSettings, ServingMode, Shutdown } from "./roles.ts"
@@ -38,8 +39,11 @@ export type Settings = {
   readonly reader?: ConfigurationReader
 }
 
-/** The content of the disk when a server starts. `loss` is missing if the files are complete. */
-export type Recovered = ZabRecovered & { readonly loss?: Loss | undefined }
+/**
+ * The content of the disk when a server starts. `loss` is missing if the files are complete. Without `identity`, the server knows no ids of
+ * ensembles, like Apache's servers.
+ */
+export type Recovered = ZabRecovered & { readonly loss?: Loss | undefined; readonly identity?: FoundIdentity | undefined }
 
 /** The state of a running server. */
 export type State = {
@@ -76,6 +80,8 @@ export type State = {
   readonly stalls: Stalls
   /** Missing if this server has everything that it has promised or acknowledged. */
   readonly repair?: Repair | undefined
+  /** The id of the ensemble, and the origins of other servers. Missing if the server has started without an identity. */
+  readonly identity?: Identity | undefined
   /** Missing until this server has confirmed that it leads. */
   readonly confirmation?: Confirmation | undefined
   /** Missing until an established role has ended. */
@@ -113,8 +119,13 @@ export const electionTimer = (afterMs: number): Output => ({ _tag: "Election", o
 /** Inputs of a server. Processes feed all of them, except `Appointed`, with which the observer of the audit follows a known leader. */
 export type Input =
   | Extract<ElectionInput, { _tag: "TimerEnded" } | { _tag: "Appointed" }>
-  /** A notification has arrived at the election port. */
-  | { readonly _tag: "Notified"; readonly notification: Extract<ElectionInput, { _tag: "Received" }> }
+  /** A notification has arrived at the election port. `isEmpty` is true if this server's tree has never had a node of a client. */
+  | {
+      readonly _tag: "Notified"
+      readonly notification: Extract<ElectionInput, { _tag: "Received" }>
+      readonly origin?: Origin | undefined
+      readonly isEmpty?: boolean
+    }
   /** The process must stop. It can end when the server answers with `ReadyToStop`. */
   | { readonly _tag: "StopRequested" }
   /** An operator asks this leader to hand over, to the server `to` or to any. */
@@ -126,7 +137,7 @@ export type Input =
   | { readonly _tag: "ConfirmationRequested" }
   /** An operator lets this server under repair vote, although intact servers are missing. */
   | { readonly _tag: "ContinueRequested" }
-  | Extract<RepairResult, { _tag: "LossCleared" }>
+  | Extract<RepairResult, { _tag: "LossCleared" | "IdentityStored" }>
   /** A timer of the output `SetTimer` has ended. */
   | { readonly _tag: "TimePassed"; readonly timer: TimerName }
   /**
@@ -216,6 +227,8 @@ export type Output =
   | { readonly _tag: "AwaitStandalone"; readonly server: ServerId; readonly zxid: Zxid }
   /** A task for the disk, in order with those of Zab. The input `LossCleared` follows `ClearLoss`. `why` is for the log. */
   | { readonly _tag: "Repair"; readonly task: RepairTask; readonly why?: string }
+  /** The process must stop this server, remove its files unless they have a node of a client, and start it again. `why` is for the log. */
+  | { readonly _tag: "StartAnew"; readonly why: string }
   /** Asks the leader for a transaction that changes nothing. */
   | { readonly _tag: "RequestTransaction" }
   /** This server is under repair, and finds no quorum of intact servers. This output is repeated; the operator must be told. */

@@ -1,9 +1,12 @@
 /** Texts about the steps of a server, for its log. */
 import { nobody, type ServerId } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
+import { noId } from "../election/notification.ts"
+import { idText, type Refusal } from "./identity.ts"
 import { isUnderRepair, shortageOf } from "./repair.ts"
 import { participantsBehind } from "./roles.ts"
 import type { State, Step } from "./state.ts"
+import { peerOf } from "./voting.ts"
 
 /**
  * The server's role and vote, such as `FOLLOWING leader=3 round=2 peerEpoch=0 zxid=0x0`. While the server is LOOKING, its vote is the
@@ -25,18 +28,51 @@ const serversText = (ids: readonly ServerId[]): string => `server${ids.length ==
 /** The state of a server under repair, as a clause. */
 export const repairText = "this server is new or has lost files, and counts for no quorum until it has the data of an established leader"
 
-/** Explains why the intact servers are no quorum, and what an operator can do; undefined if they are one. */
+/** Explains why the intact servers are no quorum, and what an operator can do; undefined if the servers need no operator. */
 export const shortageText = (state: State): string | undefined => {
   const shortage = shortageOf(state)
-  if (shortage === undefined) return undefined
+  if (shortage?.fillers.length !== 0) return undefined
   const { missing, lost, best } = shortage
-  const are = (ids: readonly ServerId[]): string => `${serversText(ids)} ${ids.length === 1 ? "is" : "are"}`
-  const who = `${are(lost)} under repair${missing.length === 0 ? "" : `, and ${are(missing)} missing`}`
+  const running = missing.filter((id) => peerOf(state.peers, id).connection === "open")
+  const absent = missing.filter((id) => !running.includes(id))
+  const clause = (ids: readonly ServerId[], one: string, several: string): readonly string[] =>
+    ids.length === 0 ? [] : [`${serversText(ids)} ${ids.length === 1 ? one : several}`]
+  const who = [
+    ...clause(lost, "is under repair", "are under repair"),
+    ...clause(absent, "is missing", "are missing"),
+    ...clause(running, "runs, but takes no part in this election", "run, but take no part in this election"),
+  ].join(", and ")
   const atRisk = best === undefined ? "all writes" : `the writes after ${Zxid.format(best.zxid)}, the last one of server ${best.leader},`
-  const remedy = missing.length === 0 ? "start the servers again with their complete files" : `start ${serversText(missing)}`
+  const remedy = [
+    ...(missing.length === 0 ? ["start the servers again with their complete files"] : []),
+    ...(absent.length === 0 ? [] : [`start ${serversText(absent)}`]),
+    ...(running.length === 0 ? [] : [`start ${serversText(running)} again with the server lines and the data of this ensemble`]),
+  ].join(" and ")
   const without = missing.length === 0 ? "the lost files" : missing.length === 1 ? "it" : "them"
   return `too few intact servers exist for a quorum: ${who}; without ${without}, ${atRisk} may be lost; ${remedy}, or accept this with \`zkServer.sh continue\` on ${serversText(lost)}`
 }
+
+/** Explains why this server ignores another one, and what an operator can do. */
+const refusalText = ({ identity }: State, server: ServerId, refusal: Refusal): string =>
+  refusal._tag === "EmptyLeader"
+    ? `server ${server} leads an empty tree, and this server has restored data, which it keeps; start all servers with the same server lines, and they take this data`
+    : `server ${server} has the data of ensemble ${idText(refusal.id)}, and this server that of ensemble ${idText(identity?.id ?? noId)}, so they ignore each other; check the address and the volume of both; to replace the data of a server, stop it, rename its folders version-2, and start it`
+
+/** A line for each connected server that this server ignores. */
+export const refusalTexts = (state: State): readonly string[] =>
+  Object.entries(state.identity?.refused ?? {}).flatMap(([id, refusal]) =>
+    refusal !== undefined && peerOf(state.peers, Number(id)).connection === "open" ? refusalText(state, Number(id), refusal) : [],
+  )
+
+/** A line for each server that this server has begun to ignore in a step. */
+export const newRefusalTexts = ({ before, state }: Step): readonly string[] =>
+  before?.identity?.refused === state.identity?.refused
+    ? noLines
+    : Object.entries(state.identity?.refused ?? {}).flatMap(([id, refusal]) =>
+        refusal !== undefined && before?.identity?.refused[Number(id)]?._tag !== refusal._tag
+          ? refusalText(state, Number(id), refusal)
+          : [],
+      )
 
 /** Names the servers for which a stopped leader waits, or has waited in vain. */
 const shutdownLines = (state: State): readonly string[] => {
@@ -53,6 +89,8 @@ const shutdownLines = (state: State): readonly string[] => {
 }
 
 const repairLines = (before: State | undefined, { repair }: State): readonly string[] => {
+  if (isUnderRepair(before?.repair) && isUnderRepair(repair) && repair.fills === true && before.repair.fills !== true)
+    return ["votes for the best intact server, because the intact servers have every committed write"]
   if (isUnderRepair(before?.repair) === isUnderRepair(repair)) return noLines
   if (isUnderRepair(repair)) return [repairText]
   return [repair === undefined ? "has the leader's data, and counts for quorums" : "votes, although the intact servers are no quorum"]

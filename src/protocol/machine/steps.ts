@@ -9,7 +9,7 @@ import type { Notification } from "../election/notification.ts"
 import { nextZxid } from "../zab/leader.ts"
 import { arrival } from "../zab/arrival.ts"
 import { awaitsSynchronization, isFollowing } from "../zab/learner.ts"
-import type { Packet } from "../zab/packet.ts"
+import { fillerVersion, type Packet } from "../zab/packet.ts"
 import {
   type Action as ZabAction,
   type Input as ZabInput,
@@ -23,6 +23,7 @@ import type { Zab } from "../zab/zab.ts"
 import * as Abstention from "./abstention.ts"
 import * as Confirmation from "./confirmation.ts"
 import { isBroken } from "./heartbeats.ts"
+import { needsSnapshot } from "./identity.ts"
 import * as Membership from "./membership.ts"
 import { isForUnfit, reachesQuorum } from "./reach.ts"
 import * as Repair from "./repair.ts"
@@ -178,7 +179,8 @@ export const notified = (step: Draft, from: ServerId, notification: Notification
 
 /** Handles the end of the election's timer. Before the first role, other checks may have to end first. */
 export const electionTimerEnded = (step: Draft): void => {
-  if (Repair.isUnderRepair(step.state.repair)) return
+  // Polls repeat the vote of a server under repair. The intact servers make the checks before the first role.
+  if (Repair.isUnderRepair(step.state.repair)) return step.state.election.waiting ? elect(step, { _tag: "TimerEnded" }) : undefined
   if (Repair.electsTooLittle(step.state)) return beginRepair(step)
   return Voting.isDeciding(step.state) ? add(step, Voting.decisionDue(step.state)) : elect(step, { _tag: "TimerEnded" })
 }
@@ -196,16 +198,25 @@ export const standaloneFound = (step: Draft, zxids: Voting.Founding["newer"]): v
 /** The rules of the repair, which a mutant can replace. */
 export const repairRulesOf = ({ parts }: Pick<Draft, "parts">): Repair.RepairRules => parts.rules.repair ?? Repair.repairRules
 
-const clearLoss = (step: Draft): void => {
+/** Gives the disk a task for which the end of a role waits. */
+export const submit = (step: Draft, task: Repair.RepairTask): void => {
   update(step, { unfinishedTasks: step.state.unfinishedTasks + 1 })
-  step.outputs.push({ _tag: "Repair", task: { _tag: "ClearLoss" } })
+  step.outputs.push({ _tag: "Repair", task })
 }
+
+/** Counts the end of such a task. */
+export const taskFinished = (step: Draft): void => {
+  assert(step.state.unfinishedTasks > 0, "the disk finishes only tasks that it was given")
+  update(step, { unfinishedTasks: step.state.unfinishedTasks - 1 })
+}
+
+const clearLoss = (step: Draft): void => submit(step, { _tag: "ClearLoss" })
 
 /**
  * Takes back the vote of a server that has seemed to be new. It may have a role already: Apache's servers repeat their last notifications on a new
  * connection, and these can be the votes that have founded the ensemble.
  */
-const beginRepair = (step: Draft): void => {
+export const beginRepair = (step: Draft): void => {
   if (step.state.isReadOnly) step.outputs.push({ _tag: "StopServing" })
   update(step, { repair: Repair.underRepair("possible"), isReadOnly: false })
   if (step.state.zab.role === "LOOKING") startRound(step, "LookForLeader")
@@ -213,7 +224,7 @@ const beginRepair = (step: Draft): void => {
 }
 
 const hearOfHistory = (step: Draft, from: ServerId, notification: Notification): void => {
-  if (Repair.revealsLoss(step.state.repair, notification)) beginRepair(step)
+  if (Repair.revealsLoss(step.state.repair, notification) || Repair.revealsBackup(step.state, from)) beginRepair(step)
   const { repair } = step.state
   if (Repair.isUnderRepair(repair)) update(step, { repair: Repair.heardFrom(repair, from) })
 }
@@ -229,10 +240,18 @@ const stopWaiting = (step: Draft): void => {
 export const poll = (step: Draft): void => {
   const { repair: before, election } = step.state
   if (!Repair.isUnderRepair(before) || election.state !== "LOOKING" || before.clearing !== undefined) return
-  const repair = Repair.polled(before, Repair.shortageOf(step.state))
+  const shortage = Repair.shortageOf(step.state)
+  const repair = Repair.polled(before, shortage)
   if (repair.hopelessPolls >= Repair.settledPolls) return stopWaiting(step)
   update(step, { repair })
   if (repair.shortPolls > Repair.settledPolls) step.outputs.push({ _tag: "AwaitIntact" })
+  const { self } = election.settings
+  if (Voting.nextLeader(election) !== undefined) return void step.outputs.push(setTimer("repair", Repair.pollMs))
+  const fills = shortage?.fillers.includes(self) ?? false
+  if (fills !== (repair.fills ?? false)) {
+    update(step, { repair: { ...repair, fills } })
+    return startRound(step, "LookForLeader")
+  }
   // A server whose own weight is a quorum cannot send its vote again within a round.
   if (election.waiting) return startRound(step, "LookForLeader")
   elect(step, { _tag: "TimerEnded" })
@@ -243,7 +262,7 @@ export const poll = (step: Draft): void => {
 export const continueRequested = (step: Draft): void => {
   const { repair, zab, unfinishedTasks } = step.state
   const shortage = Repair.shortageOf(step.state)
-  if (!Repair.isUnderRepair(repair) || repair.clearing !== undefined || shortage === undefined) return
+  if (!Repair.isUnderRepair(repair) || repair.clearing !== undefined || shortage?.fillers.length !== 0) return
   update(step, { repair: { ...repair, clearing: "operator" }, unfinishedTasks: unfinishedTasks + 1 })
   // In this order, a crash leaves either a server under repair, or one that has skipped the epochs.
   addZabOutputs(step, [{ _tag: "Do", task: { _tag: "WriteAcceptedEpoch", epoch: Repair.epochToContinue(zab, shortage) } }], false)
@@ -263,6 +282,14 @@ const continueRepair = (step: Draft, packet: Packet): void => {
     step.outputs.push({ _tag: "RequestTransaction" })
 }
 
+/** Lets a filler return when it has its leader's history. The leader has sent it only after the intact servers had it. (Spec: ReturnAsFiller.) */
+export const returnAsFiller = (step: Draft): void => {
+  const { repair, zab, leaving } = step.state
+  if (!Repair.isUnderRepair(repair) || repair.fills !== true || zab.role !== "FOLLOWING" || leaving) return
+  update(step, { repair: { ...repair, clearing: "return" } })
+  clearLoss(step)
+}
+
 /** Lets a learner count again. Apache's leader drops a follower that skips an ACK, so all of them follow now. */
 const finishRepair = (step: Draft, { withheld }: Repair.UnderRepair): void => {
   const { zab } = step.state
@@ -278,9 +305,8 @@ const isKeptFromClients = ({ repair, zab: { settings } }: State): boolean =>
 
 /** Handles the end of the task `ClearLoss`. */
 export const lossCleared = (step: Draft): void => {
-  const { repair, unfinishedTasks, leaving } = step.state
-  assert(unfinishedTasks > 0, "the disk finishes only tasks that it was given")
-  update(step, { unfinishedTasks: unfinishedTasks - 1 })
+  const { repair, leaving } = step.state
+  taskFinished(step)
   if (Repair.isUnderRepair(repair)) {
     if (repair.clearing === "operator") stopWaiting(step)
     else finishRepair(step, repair)
@@ -292,7 +318,7 @@ export const lossCleared = (step: Draft): void => {
 
 /** Starts the role that the election has decided. */
 const takeRole = (step: Draft, isAppointed: boolean): void => {
-  const { election, zab, peers } = step.state
+  const { election, zab, peers, identity, repair } = step.state
   assert(zab.role === "LOOKING" && !step.state.leaving, "a server takes a role only after it has left the last one")
   const { leader } = election.vote
   const leads = election.state === "LEADING"
@@ -300,7 +326,11 @@ const takeRole = (step: Draft, isAppointed: boolean): void => {
   assert(!leads || !Repair.isUnderRepair(step.state.repair), "a server under repair does not lead")
   update(step, { peers: Voting.withoutLearners(peers), isSuccessor: isAppointed, isReadOnly: false })
   step.outputs.push(leads ? { _tag: "AcceptLearners" } : { _tag: "Connect", leader })
-  runZab(step, leads ? { _tag: "Lead" } : { _tag: "Follow", leader })
+  const info = identity && {
+    ensembleId: identity.id,
+    ...(Repair.isUnderRepair(repair) && repair.fills === true && { fills: repair.fills }),
+  }
+  runZab(step, leads ? { _tag: "Lead" } : { _tag: "Follow", leader, ...(info && { info }) })
   changeMembers(step, { _tag: "LeaderFound" })
 }
 
@@ -345,7 +375,8 @@ const leave = (step: Draft): void => {
     for (const [from, vote] of Voting.earlyVotes(step.state.peers, step.state.election)) notified(step, from, vote)
 }
 
-const leaveWhenDiskIsIdle = (step: Draft): void =>
+/** Leaves a role that has ended, now or after the last task of the disk. */
+export const leaveWhenDiskIsIdle = (step: Draft): void =>
   step.parts.rules.mayLeave(step.state.unfinishedTasks) ? leave(step) : update(step, { leaving: true })
 
 /** Lets the other servers continue as if this one were down. This waits for a half tick, so that a healthy disk's last ACKs and COMMITs go out. */
@@ -421,7 +452,7 @@ const isWithheld = (step: Draft, repair: Repair.Repair, output: ZabOutput): bool
     update(step, { repair: undefined })
     clearLoss(step)
   }
-  const zxid = Repair.acknowledgedBy(output)
+  const zxid = Repair.acknowledgedBy(repair, output)
   if (repair._tag === "Unproven" || zxid === undefined) return false
   update(step, { repair: { ...repair, withheld: [...repair.withheld, zxid] } })
   return true
@@ -546,8 +577,19 @@ const resignsFor = (step: Draft, learner: ServerId, acceptedEpoch: number): bool
 const hear = (step: Draft, from: ServerId, packet: Packet): ZabAction => {
   const { zab, repair } = step.state
   if ("acceptedEpoch" in packet && resignsFor(step, from, packet.acceptedEpoch)) return "Ignore"
-  if (packet._tag === "LEADERINFO" && Repair.isUnderRepair(repair) && !Repair.isKnownAsEstablished(step.state, from, packet.epoch)) {
-    leaveLeader(step, `waits until the others have established epoch ${packet.epoch}`)
+  if (
+    packet._tag === "LEADERINFO" &&
+    Repair.isUnderRepair(repair) &&
+    !(repair.fills === true && packet.protocolVersion === fillerVersion)
+  ) {
+    if (repair.fills === true) update(step, { repair: { ...repair, fills: false } })
+    if (!Repair.isKnownAsEstablished(step.state, from, packet.epoch)) {
+      leaveLeader(step, `waits until the others have established epoch ${packet.epoch}`)
+      return "Ignore"
+    }
+  }
+  if ((packet._tag === "DIFF" || packet._tag === "TRUNC") && awaitsSynchronization(zab) && needsSnapshot(step.state)) {
+    runZab(step, { _tag: "TruncationImpossible", from, zxid: zab.processed, why: "the files may belong to another ensemble" })
     return "Ignore"
   }
   if ((packet._tag === "TRUNC" || packet._tag === "SNAP") && awaitsSynchronization(zab)) {

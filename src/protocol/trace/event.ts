@@ -141,7 +141,13 @@ export type TraceHeader = {
 }
 
 /** A packet. The content of transactions and snapshots is not recorded. */
-export type TracedZabPacket = { readonly type: string; readonly epoch?: number; readonly zxid?: string }
+export type TracedZabPacket = {
+  readonly type: string
+  readonly epoch?: number
+  readonly zxid?: string
+  /** True in the FOLLOWERINFO of a server that offers to fill the quorum, and in the LEADERINFO that accepts the offer. */
+  readonly fills?: true
+}
 
 /** A server after its step. */
 export type TracedZabServer = {

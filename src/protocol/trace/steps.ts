@@ -7,10 +7,14 @@ import { peerStateOf } from "./peer-state.ts"
 import { type Served, servedOf, serveEvent, stepEvent } from "./writing.ts"
 
 /**
- * True if a server follows or leads without an election, or if a reconfiguration restarts the election. Traces have no events for these
+ * True if a server follows or leads without an election, if a reconfiguration restarts the election, if a server with complete files begins a repair, or if one under repair votes. Traces have no events for these
  * steps, so the next event would not follow from the last one.
  */
-export const changesElection = ({ moves = [] }: Step): boolean => moves.some(({ action }) => action === "Appoint" || action === "Configure")
+export const changesElection = ({ before, state, moves = [] }: Step): boolean =>
+  (before !== undefined && before.repair === undefined && state.repair !== undefined) ||
+  moves.some(
+    ({ action, state: { repair } }) => action === "Appoint" || action === "Configure" || (isUnderRepair(repair) && repair.fills === true),
+  )
 
 /** The event with the state that a stopped server has recovered. */
 export const recoveredEvent = (server: ServerId, disk: Recovered): TraceEvent => {

@@ -4,7 +4,7 @@ import { format, uninitialized } from "../../base/zxid.ts"
 import { acknowledgedBy, isUnderRepair } from "../machine/repair.ts"
 import type { Recovered, Step } from "../machine/state.ts"
 import { peerOf } from "../machine/voting.ts"
-import type { Packet } from "../zab/packet.ts"
+import { fillerVersion, type Packet } from "../zab/packet.ts"
 import type { Input, Output, State, StepResult } from "../zab/state.ts"
 import {
   type RepairEvent,
@@ -22,8 +22,9 @@ const tracedPacket = (packet: Packet): TracedZabPacket | undefined => {
   switch (packet._tag) {
     case "FOLLOWERINFO":
     case "OBSERVERINFO":
-      return { type, epoch: packet.acceptedEpoch }
+      return { type, epoch: packet.acceptedEpoch, ...(packet.fills && { fills: true }) }
     case "LEADERINFO":
+      return { type, epoch: packet.epoch, ...(packet.protocolVersion === fillerVersion && { fills: true }) }
     case "NEWLEADER":
       return { type, epoch: packet.epoch }
     case "ACKEPOCH":
@@ -166,11 +167,15 @@ const zabOutputsOf = ({ outputs }: Step): readonly Output[] => outputs.flatMap((
 /** The change of the repair in a step of a server. It comes before the steps of Zab. */
 export const repairEvent = (step: Step): RepairEvent | undefined => {
   const { before, state } = step
-  if (before?.repair === undefined) return undefined
+  if (before === undefined) return undefined
   const server = state.zab.settings.self
   if (!isUnderRepair(before.repair)) return isUnderRepair(state.repair) ? { action: "BeginRepair", server } : undefined
   if (state.repair === undefined)
-    return { action: "Return", server, sent: tracedSends(zabOutputsOf(step).filter((output) => acknowledgedBy(output) !== undefined)) }
+    return {
+      action: "Return",
+      server,
+      sent: tracedSends(zabOutputsOf(step).filter((output) => acknowledgedBy(before.repair, output) !== undefined)),
+    }
   if (!isUnderRepair(state.repair)) return { action: "StopWaiting", server }
   const [asked] = step.input?._tag === "ContinueRequested" ? zabOutputsOf(step) : []
   return asked?._tag === "Do" && asked.task._tag === "WriteAcceptedEpoch"
@@ -187,9 +192,10 @@ export const withEstablished = ({ before }: Step, event: ZabEvent): ZabEvent => 
 
 /** The event of a step of Zab, with only those acknowledgements that the server has really sent in `step`. */
 export const zabEventIn = (step: Step, { before, input, result }: ZabStep): ZabEvent | undefined => {
-  if (step.before?.repair === undefined) return zabEvent(before, input, result)
+  const repair = step.before?.repair
+  if (repair === undefined) return zabEvent(before, input, result)
   const sent = zabOutputsOf(step)
-  const outputs = result.outputs.filter((output) => acknowledgedBy(output) === undefined || sent.includes(output))
+  const outputs = result.outputs.filter((output) => acknowledgedBy(repair, output) === undefined || sent.includes(output))
   const event = zabEvent(before, input, { ...result, outputs })
   return event && withEstablished(step, event)
 }

@@ -5,11 +5,22 @@
  *   FOLLOWERINFO from a quorum     → write acceptedEpoch  → LEADERINFO
  *   ACKEPOCH from a quorum         → write currentEpoch   → DIFF | TRUNC | SNAP … NEWLEADER
  *   ACK of NEWLEADER from a quorum → epoch is established → UPTODATE
+ *
+ * A *filler* is a learner that has lost its files, and is connected when the leader chooses its epoch. It counts for the first two quorums if
+ * their other members meet every quorum. It is synchronized after these members, and is intact from then on. (Spec: module RepairCore.)
  */
 import { assert } from "../../base/assert.ts"
-import { type Ensemble, isQuorum, isVoter, positionOf, type ServerId, weightOf } from "../../base/ensemble.ts"
+import { type Ensemble, isQuorum, isVoter, meetsEveryQuorum, positionOf, type ServerId, weightOf } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
-import { type LeaderPacket, type LearnerPacket, learnerVersion, type NewMembers, protocolVersion, type Txn } from "./packet.ts"
+import {
+  fillerVersion,
+  type LeaderPacket,
+  type LearnerPacket,
+  learnerVersion,
+  type NewMembers,
+  protocolVersion,
+  type Txn,
+} from "./packet.ts"
 import type { Rules } from "./rules.ts"
 import {
   type Action,
@@ -97,6 +108,16 @@ const withLearner = (state: State, position: number, learner: LearnerState | und
   return { ...state, learners: state.learners.with(position, learner) }
 }
 
+/** True if each quorum contains the leader, or a learner with this progress that is no filler. */
+const intactMeetEveryQuorum = ({ settings: { ensemble, self }, learners }: State, has: (progress: LearnerProgress) => boolean): boolean =>
+  meetsEveryQuorum(ensemble, (id) => {
+    const learner = learners[positionOf(ensemble, id) ?? -1]
+    return id === self || (learner !== undefined && learner.fills !== true && has(learner.progress))
+  })
+
+/** True if a learner must wait for its synchronization: a filler may count only when no older history can win an election. */
+const isHeldBack = (state: State, { fills }: LearnerState): boolean => fills === true && !intactMeetEveryQuorum(state, isSynchronized)
+
 /** Creates the leader's steps for a set of rules. */
 export const createLeader = (rules: Rules) => {
   const send = (to: ServerId, packet: LeaderPacket): Output => ({ _tag: "Send", to, packet })
@@ -110,7 +131,20 @@ export const createLeader = (rules: Rules) => {
     })
   }
 
-  const leaderInfo = (state: State, to: ServerId): Output => send(to, { _tag: "LEADERINFO", epoch: state.epoch, protocolVersion })
+  /** The same, but fillers with the progress `filled` count, too. (Spec: DoAdoptEpoch in module RepairCore.) */
+  const filledQuorumOf = (state: State, has: (progress: LearnerProgress) => boolean, filled: LearnerProgress): boolean => {
+    if (!state.learners.some((learner) => learner?.fills)) return quorumOf(state, has)
+    const counts = (position: number): boolean => {
+      const learner = state.learners[position]
+      return (
+        position === ownPosition(state) || (learner !== undefined && (learner.fills ? learner.progress === filled : has(learner.progress)))
+      )
+    }
+    return rules.counts(state.settings.ensemble, counts) && intactMeetEveryQuorum(state, has)
+  }
+
+  const leaderInfo = (state: State, to: ServerId, fills = false): Output =>
+    send(to, { _tag: "LEADERINFO", epoch: state.epoch, protocolVersion: fills ? fillerVersion : protocolVersion })
 
   /** Collects the outputs for every connected learner. */
   const forEachLearner = (state: State, outputsFor: (id: ServerId, learner: LearnerState) => readonly Output[]): readonly Output[] => {
@@ -126,7 +160,7 @@ export const createLeader = (rules: Rules) => {
 
   /** Chooses the new epoch once a quorum has reported its accepted epochs. (Spec: Stand in module Reconfiguration.) */
   const chooseEpoch = (state: State): { readonly state: State; readonly outputs: readonly Output[] } => {
-    if (state.epoch !== 0 || !quorumOf(state, (progress) => progress !== "CONNECTED")) return { state, outputs: [] }
+    if (state.epoch !== 0 || !filledQuorumOf(state, (progress) => progress !== "CONNECTED", "INFO")) return { state, outputs: [] }
     assert(state.pending.length === 0, "a leader proposes nothing before it has chosen its epoch")
     const told = state.learners.flatMap((learner) => (learner?.progress === "INFO" ? [learner.told.epoch] : []))
     const epoch = rules.proposedEpoch(state.processed, [state.acceptedEpoch, ...told])
@@ -137,7 +171,7 @@ export const createLeader = (rules: Rules) => {
 
   /** Starts to write currentEpoch once a quorum has promised the new epoch. (Spec: Begin in module Reconfiguration.) */
   const adopt = (state: State): { readonly state: State; readonly outputs: readonly Output[] } =>
-    state.phase !== "DISCOVERY" || state.adopting || !quorumOf(state, rules.epochAcked)
+    state.phase !== "DISCOVERY" || state.adopting || !filledQuorumOf(state, rules.epochAcked, "REJOINED")
       ? { state, outputs: [] }
       : { state: { ...state, adopting: true }, outputs: [{ _tag: "Do", task: { _tag: "WriteCurrentEpoch", epoch: state.epoch } }] }
 
@@ -169,6 +203,19 @@ export const createLeader = (rules: Rules) => {
         send(id, { _tag: "NEWLEADER", epoch: state.epoch, config: state.settings.configuration }),
       ],
     }
+  }
+
+  /** Synchronizes the learners that have sent ACKEPOCH, and need not wait any longer. */
+  const synchronizeWaiting = (state: State): { readonly state: State; readonly outputs: readonly Output[] } => {
+    const outputs: Output[] = []
+    const learners = state.learners.map((learner, position): LearnerState | undefined => {
+      if ((learner?.progress !== "ACKEPOCH" && learner?.progress !== "REJOINED") || isHeldBack(state, learner)) return learner
+      const syncing = synchronize(state, idAt(state, position), learner, learner.told)
+      // A DIFF can have more packets than a call can have arguments.
+      for (const output of syncing.outputs) outputs.push(output)
+      return syncing.learner
+    })
+    return { state: { ...state, learners }, outputs }
   }
 
   /** Starts the broadcast phase. A quorum has acknowledged NEWLEADER, and therefore has the leader's history. */
@@ -267,9 +314,10 @@ export const createLeader = (rules: Rules) => {
       const committed = commit(serving, "HearNewLeaderAck")
       return { ...committed, outputs: [uptodate, ...committed.outputs] }
     }
-    const synced = withLearner(state, position, { ...learner, progress: "SYNCED" })
+    const { state: synced, outputs } = synchronizeWaiting(withLearner(state, position, { ...learner, progress: "SYNCED" }))
     const enough = quorumOf(synced, (at) => at === "SYNCED" || at === "SERVING")
-    return { ...(enough ? establish(synced) : { state: synced, outputs: [] }), action: "HearNewLeaderAck" }
+    const next = enough ? establish(synced) : { state: synced, outputs: [] }
+    return { state: next.state, outputs: [...outputs, ...next.outputs], action: "HearNewLeaderAck" }
   }
 
   const hear = (state: State, from: ServerId, packet: LearnerPacket): StepResult => {
@@ -285,7 +333,8 @@ export const createLeader = (rules: Rules) => {
         const observes = !isVoter(state.settings.ensemble, from)
         if (observes !== (packet._tag === "OBSERVERINFO"))
           return violation(state, from, `${packet._tag} from ${observes ? "an observer" : "a participant"}`)
-        const introduced: LearnerState = { progress: "INFO", told: markerOf(packet.acceptedEpoch) }
+        const fills = packet.fills === true && !observes && state.epoch === 0
+        const introduced: LearnerState = { progress: "INFO", told: markerOf(packet.acceptedEpoch), ...(fills && { fills }) }
         const appliesLate = !observes && packet.protocolVersion < learnerVersion
         const heard = withLearner(state, position, appliesLate ? { ...introduced, appliesLate } : introduced)
         const chosen = chooseEpoch(heard)
@@ -297,7 +346,7 @@ export const createLeader = (rules: Rules) => {
           return violation(state, from, "ACKEPOCH before LEADERINFO, or a second ACKEPOCH")
         if (rules.refuses(state, packet))
           return { state: withLearner(state, position, undefined), outputs: [{ _tag: "Close", learner: from }], action: "RefuseLearner" }
-        if (state.phase !== "DISCOVERY") {
+        if (state.phase !== "DISCOVERY" && !isHeldBack(state, learner)) {
           const syncing = synchronize(state, from, learner, packet.lastZxid)
           return { state: withLearner(state, position, syncing.learner), outputs: syncing.outputs, action: "HearAckEpoch" }
         }
@@ -346,7 +395,7 @@ export const createLeader = (rules: Rules) => {
    * epochs. (Spec: LeaderPromised.)
    */
   const promised = (state: State): StepResult => {
-    const leaderInfos = forEachLearner(state, (id, { progress }) => (progress === "INFO" ? [leaderInfo(state, id)] : []))
+    const leaderInfos = forEachLearner(state, (id, { progress, fills }) => (progress === "INFO" ? [leaderInfo(state, id, fills)] : []))
     const adopted = adopt(state)
     return { state: adopted.state, outputs: [...leaderInfos, ...adopted.outputs], action: "WriteAcceptedEpoch" }
   }
@@ -355,15 +404,7 @@ export const createLeader = (rules: Rules) => {
   const adopted = (state: State): StepResult => {
     const alone = quorumOf(state, () => false)
     const next: State = { ...state, phase: alone ? "BROADCAST" : "SYNCHRONIZATION", adopting: false }
-    const outputs: Output[] = []
-    const learners = state.learners.map((learner, position): LearnerState | undefined => {
-      if (learner?.progress !== "ACKEPOCH" && learner?.progress !== "REJOINED") return learner
-      const syncing = synchronize(next, idAt(state, position), learner, learner.told)
-      // A DIFF can have more packets than a call can have arguments.
-      for (const output of syncing.outputs) outputs.push(output)
-      return syncing.learner
-    })
-    return { state: { ...next, learners }, outputs, action: "WriteCurrentEpoch" }
+    return { ...synchronizeWaiting(next), action: "WriteCurrentEpoch" }
   }
 
   return { lead, connected, lost, hear, propose, promised, adopted, commit }

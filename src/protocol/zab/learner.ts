@@ -9,12 +9,13 @@
 import { assert } from "../../base/assert.ts"
 import { isVoter, type ServerId } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
-import { type LeaderPacket, learnerVersion, type LearnerPacket, type Txn } from "./packet.ts"
+import { fillerVersion, type LeaderPacket, learnerVersion, type LearnerPacket, type Txn } from "./packet.ts"
 import type { Rules } from "./rules.ts"
 import {
   type Action,
   follows,
   ignored,
+  type Input,
   lastZxidOf,
   withoutRole,
   type Mode,
@@ -67,7 +68,7 @@ export const createLearner = (rules: Rules) => {
     }
   }
 
-  const follow = (state: State, leader: number): StepResult => {
+  const follow = (state: State, { leader, info: extension }: Extract<Input, { _tag: "Follow" }>): StepResult => {
     if (state.role !== "LOOKING" || leader === state.settings.self) return ignored(state)
     const following: State = { ...state, ...withoutRole(state.settings), role: "FOLLOWING", phase: "DISCOVERY", leader }
     const info: LearnerPacket = {
@@ -76,6 +77,7 @@ export const createLearner = (rules: Rules) => {
       serverId: state.settings.self,
       protocolVersion: learnerVersion,
       configVersion: Zxid.zero,
+      ...extension,
     }
     return { state: following, outputs: [toLeader(following, info)], action: "Follow" }
   }
@@ -84,16 +86,17 @@ export const createLearner = (rules: Rules) => {
     toLeader(state, { _tag: "ACKEPOCH", epoch, lastZxid })
 
   /** Promises the leader's epoch. (Spec: Join in module Recovery, Promise in module Reconfiguration.) */
-  const leaderInfo = (state: State, epoch: number): StepResult => {
+  const leaderInfo = (state: State, { epoch, protocolVersion }: Extract<LeaderPacket, { _tag: "LEADERINFO" }>): StepResult => {
     if (state.phase !== "DISCOVERY" || state.epoch !== 0) return violation(state, "second LEADERINFO")
     if (!rules.mayFollowIn(epoch, state.acceptedEpoch))
       return violation(state, `LEADERINFO of epoch ${epoch}, but epoch ${state.acceptedEpoch} is already promised`)
-    const promising = { ...state, epoch }
+    // The files of a filler prove nothing, so it reports no history, and gets a snapshot.
+    const promising = protocolVersion === fillerVersion ? { ...state, epoch, barred: epoch } : { ...state, epoch }
     if (epoch > state.acceptedEpoch)
       return { state: promising, outputs: [{ _tag: "Do", task: { _tag: "WriteAcceptedEpoch", epoch } }], action: "HearLeaderInfo" }
     return {
       state: promising,
-      outputs: [ackEpoch(state, -1, state.barred === epoch ? Zxid.zero : state.processed)],
+      outputs: [ackEpoch(state, -1, promising.barred === epoch ? Zxid.zero : state.processed)],
       action: "HearLeaderInfo",
     }
   }
@@ -202,7 +205,7 @@ export const createLearner = (rules: Rules) => {
     assert((state.phase === "SYNCHRONIZATION") === (state.mode !== "NONE") || state.mode === "LOG", "a learner synchronizes in one mode")
     switch (packet._tag) {
       case "LEADERINFO":
-        return leaderInfo(state, packet.epoch)
+        return leaderInfo(state, packet)
       case "DIFF":
         return diff(state)
       case "TRUNC":
@@ -232,7 +235,14 @@ export const createLearner = (rules: Rules) => {
   }
 
   /** Handles the completed write of acceptedEpoch. (Spec: LearnerPromised.) */
-  const promised = (state: State): StepResult => ({ state, outputs: [ackEpoch(state, state.currentEpoch)], action: "WriteAcceptedEpoch" })
+  const promised = (state: State): StepResult => {
+    const isFiller = state.barred !== 0 && state.barred === state.epoch
+    return {
+      state,
+      outputs: [isFiller ? ackEpoch(state, -1, Zxid.zero) : ackEpoch(state, state.currentEpoch)],
+      action: "WriteAcceptedEpoch",
+    }
+  }
 
   /**
    * Handles the completed write of history and currentEpoch. Committed transactions are applied before the ACK, because

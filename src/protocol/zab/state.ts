@@ -40,6 +40,8 @@ export type LearnerState = {
   readonly told: Zxid.Zxid
   /** True if the learner may acknowledge NEWLEADER before it has applied the transactions of a DIFF. */
   readonly appliesLate?: true
+  /** True for a filler, until the leader synchronizes it. */
+  readonly fills?: true
   /** The transactions that the learner has received twice: in the tree, and as proposals. They are committed when the epoch is established. */
   readonly repeated?: readonly Txn[]
 }
@@ -68,7 +70,7 @@ export type State = {
   readonly mode: Mode
   /** The zxid of the oldest snapshot on disk. The log cannot be truncated below it. */
   readonly base: Zxid.Zxid
-  /** The epoch in which this learner refused a TRUNC, until it has installed a snapshot; otherwise 0. See `trunc` in learner.ts. */
+  /** The epoch in which this learner refused a TRUNC or fills the quorum, until it has installed a snapshot; otherwise 0. See learner.ts. */
   readonly barred: number
   /** The last zxid applied to the tree (lastProcessedZxid). Votes and ACKEPOCH report it. */
   readonly processed: Zxid.Zxid
@@ -103,7 +105,11 @@ export type Recovered = {
 export type Input =
   /** The election made this server the leader, or a follower of `leader`. */
   | { readonly _tag: "Lead" }
-  | { readonly _tag: "Follow"; readonly leader: ServerId }
+  | {
+      readonly _tag: "Follow"
+      readonly leader: ServerId
+      readonly info?: { readonly ensembleId: number; readonly fills?: true } | undefined
+    }
   /** A leader's connection to a learner opened, or closed. A new connection replaces the learner's earlier one. */
   | { readonly _tag: "LearnerConnected"; readonly learner: ServerId }
   | { readonly _tag: "LearnerLost"; readonly learner: ServerId }

@@ -78,7 +78,7 @@ export const createZab = (rules: Rules): Zab => {
       case "Lead":
         return leader.lead(state)
       case "Follow":
-        return learner.follow(state, input.leader)
+        return learner.follow(state, input)
       case "LearnerConnected":
         return leader.connected(state, input.learner)
       case "LearnerLost":

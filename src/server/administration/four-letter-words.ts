@@ -8,7 +8,7 @@ import { lastZxid } from "../../store/tree/apply.ts"
 import { printable } from "../../base/printable.ts"
 import { format } from "../../base/zxid.ts"
 import { isUnderRepair } from "../../protocol/machine/repair.ts"
-import { repairText, shortageText } from "../../protocol/machine/step-text.ts"
+import { refusalTexts, repairText, shortageText } from "../../protocol/machine/step-text.ts"
 import { stallText } from "../disk/file-waits.ts"
 import { environment } from "./environment.ts"
 import { monitorEntries } from "./measurements.ts"
@@ -44,6 +44,10 @@ const diskLine = (status: ServerStatus): string => {
   return stall === undefined ? "" : `Disk ${diskFailure(status) === undefined ? "stalls" : "hangs"}: ${stallText(stall)}\n`
 }
 
+/** A line for each connected server that this server ignores because of its data. */
+const refusalLines = ({ ensemble }: ServerStatus): string =>
+  (ensemble === null ? [] : refusalTexts(ensemble.state())).map((text) => `Refused: ${text}\n`).join("")
+
 /** The lines with which a server that serves no clients explains a repair: its own, or one that keeps the ensemble from electing a leader. */
 const repairLines = ({ ensemble }: ServerStatus): string => {
   if (ensemble === null) return ""
@@ -78,6 +82,7 @@ const serverLines = (status: ServerStatus): string => {
       ": ",
     ),
     mode === "leader" ? `Proposal sizes last/min/max: ${lastProposalBytes}/${minProposalBytes}/${maxProposalBytes}\n` : "",
+    refusalLines(status),
     diskLine(status),
   ].join("")
 }
@@ -198,6 +203,8 @@ export const fourLetterWord = (
   if (known === undefined) return undefined
   if (!isAllowed(word, status)) return `${word} is not executed because it is not in the whitelist.\n`
   const answer = (): WordAnswer | Promise<WordAnswer> =>
-    known.always === true || isServing(status) ? known.answer(status, rest) : `${notServing}\n${repairLines(status)}${diskLine(status)}`
+    known.always === true || isServing(status)
+      ? known.answer(status, rest)
+      : `${notServing}\n${refusalLines(status)}${repairLines(status)}${diskLine(status)}`
   return (known.measures === true && isServing(status) ? status.disk.measure()?.then(answer) : undefined) ?? answer()
 }

@@ -6,11 +6,14 @@ import { crc32 } from "node:zlib"
 import { assert } from "../../base/assert.ts"
 import * as Zxid from "../../base/zxid.ts"
 import type { Clock } from "../../platform/clock.ts"
+import type { FoundIdentity } from "../../protocol/machine/identity.ts"
 import type { RepairResult, RepairTask } from "../../protocol/machine/repair.ts"
 import type { Recovered } from "../../protocol/machine/state.ts"
 import { type FileNames, type FileReading, type Refusal, snapshotName, snapshotsIn, Unreadable } from "../../store/storage/directory.ts"
 import { recordEpochs } from "../../store/storage/epoch-record.ts"
 import type { FileStep } from "../../store/storage/file-step.ts"
+import { identityIn, recordIdentity } from "../../store/storage/identity-record.ts"
+import { removeEpochs } from "../../store/storage/loss.ts"
 import { forgetLogs, recordLog } from "../../store/storage/log-record.ts"
 import { appendAll, flush, type LogSettings, logWriter, roll, defaultLogSettings } from "../../store/storage/log-writer.ts"
 import { applyChecked, type ReplayedTree, treeReplica } from "../../store/storage/replica.ts"
@@ -23,6 +26,7 @@ import type { Note } from "../../store/storage/replay.ts"
 import { planTruncation, type Truncation } from "../../store/storage/truncation.ts"
 import { type Applied, emptyApplied } from "../../store/tree/apply.ts"
 import { useNativeCrc } from "../../store/tree/crc32.ts"
+import { hasAlwaysBeenEmpty } from "../../store/tree/reading.ts"
 import { nodeBytesOf } from "../../store/tree/limits.ts"
 import { type FrozenSnapshot, freeze } from "../../store/tree/snapshot.ts"
 import type { Txn } from "../../protocol/zab/packet.ts"
@@ -35,7 +39,7 @@ import { fileWaits, type FileWaits } from "./file-waits.ts"
 import { makeFolder, readFolders } from "./folders.ts"
 import { purgeFolders } from "./purging.ts"
 import type { ScrubbedFiles } from "./scrubbing.ts"
-import { certainDefect, defectIn, repairOf, saveDiscarded, usableData } from "./repair.ts"
+import { certainDefect, defectIn, mayBeRestored, repairOf, saveDiscarded, usableData } from "./repair.ts"
 import { isFull, type SnapshotInterval, snapshotsOf } from "./snapshots.ts"
 
 export type DatabaseOptions = {
@@ -78,6 +82,8 @@ export type DatabaseOptions = {
 export type Database = {
   /** The epochs and transactions that were on the disk at the start. */
   readonly recovered: Recovered
+  /** The facts about the server's ensemble that were on the disk at the start. */
+  readonly identity: Omit<FoundIdentity, "newId">
   /** The reason for `recovered.loss`, as a clause. */
   readonly loss: string | undefined
   /** A line for each file, or part of a file, that recovery has ignored or corrected. */
@@ -118,6 +124,8 @@ export type Database = {
    * log does not contain all of them, if sending a snapshot is faster, or if the disk stalls: a snapshot comes from memory.
    */
   readonly missingTxns: (learner: Zxid.Zxid) => Promise<readonly Txn[] | undefined>
+  /** Waits for the tasks in the queue. Then makes the files those of a new server, unless they have ever had a node. No task may follow. */
+  readonly clearIfEmpty: () => Promise<void>
   /** Completes the tasks in the queue, abandons a snapshot in progress, and closes the files. Accepts no more tasks. */
   readonly close: () => Promise<void>
 }
@@ -175,8 +183,11 @@ const recoverFolders = async (
   if (defect !== undefined && (alone || !repairs || defect.isMistake === true)) throw refusedFor(defect)
   const repair = repairOf({ folders, disk, names, read }, onDisk)
   const first = usableData(onDisk, sizes)
-  await disk.run(first.steps)
-  return { disk, names, readFiles, refusedFor, read, repair, first }
+  const present = (await names()).data.names
+  const stored = identityIn(present)
+  // Outdated records are removed first, because they would count again beside new epoch files.
+  await disk.run([...recordIdentity(present, stored), ...first.steps])
+  return { disk, names, readFiles, refusedFor, read, repair, first, identity: { ...stored, mayBeRestored: mayBeRestored(onDisk) } }
 }
 
 /**
@@ -204,7 +215,7 @@ export const openDatabase = async ({
   const sizes = system.sizes.store
   const replica = treeReplica({ sizes })
   const applied = emptyApplied()
-  const { disk, names, readFiles, refusedFor, read, repair, first } = await recoverFolders(folders, waits, system, options)
+  const { disk, names, readFiles, refusedFor, read, repair, first, identity } = await recoverFolders(folders, waits, system, options)
   let { state, epochs } = first
   let writer = logWriter(first.last, logSettings, sizes)
   let lastSnapshot = first.snapshot
@@ -255,6 +266,10 @@ export const openDatabase = async ({
     withSpace(async () => disk.run(stepsFor((await names()).data.names)))
 
   const executeRepair = async (task: RepairTask): Promise<RepairResult> => {
+    if (task._tag === "StoreIdentity") {
+      await record((present) => recordIdentity(present, task))
+      return { _tag: "IdentityStored", id: task.id }
+    }
     if (task._tag === "ClearLoss") {
       await withSpace(() => repair.finish(epochs))
       return { _tag: "LossCleared" }
@@ -383,7 +398,7 @@ export const openDatabase = async ({
           await task.work()
           continue
         }
-        if (task?._tag === "ClearLoss" || task?._tag === "SaveTree") {
+        if (task?._tag === "ClearLoss" || task?._tag === "StoreIdentity" || task?._tag === "SaveTree") {
           const result = await executeRepair(task)
           if (!closed) repaired(result)
           continue
@@ -435,6 +450,7 @@ export const openDatabase = async ({
       window: windowOf(first),
       loss: repair.found?.loss,
     },
+    identity,
     loss: repair.found?.why,
     notes: [...first.notes.map(noteText), ...repair.warnings],
     state: () => state,
@@ -494,6 +510,15 @@ export const openDatabase = async ({
         throw error
       }
     },
+    clearIfEmpty: () =>
+      exclusively(async () => {
+        await repair.begin()
+        await snapshots.abandon()
+        // The log can contain transactions that the tree lacks.
+        if (!hasAlwaysBeenEmpty((await read()).state.tree)) return
+        await disk.run(install(await names(), Zxid.zero, replica.save(replica.empty()).body, sizes.storage))
+        await disk.run(removeEpochs(await names(), false))
+      }).catch(fail),
     close: async () => {
       closed = true
       await processing

@@ -80,6 +80,15 @@ export const usableData = (found: Found, sizes = usualSizes): Recovered<Replayed
         steps: [],
       }
 
+/**
+ * True if a restored backup explains the loss. A script that replaces only ZooKeeper's files leaves the record of a later log behind. But if
+ * no log is left beside valid epoch files, the volume of the logs is probably not mounted.
+ */
+export const mayBeRestored = (found: Found): boolean =>
+  found._tag === "Recovered" &&
+  found.loss !== undefined &&
+  (found.loss.missing === undefined || found.newestLog !== undefined || found.loss.epochDefect !== undefined || !found.loss.hasEpochFiles)
+
 /** The verdict on the files of a member; undefined if they are intact. */
 export const lossOf = (found: Found): Loss | undefined =>
   certainDefect(found) === undefined ? usableData(found).loss && "possible" : "certain"

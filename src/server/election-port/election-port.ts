@@ -6,7 +6,7 @@ import * as Schedule from "effect/Schedule"
 import type * as Scope from "effect/Scope"
 import { assert } from "../../base/assert.ts"
 import type { ServerId } from "../../base/ensemble.ts"
-import type { Heartbeat, Notification } from "../../protocol/election/notification.ts"
+import type { Heartbeat, Notification, Origin } from "../../protocol/election/notification.ts"
 import { type Address, formatAddress, isWildcard } from "../../store/wire/address.ts"
 import { bindFailure } from "../../platform/bind-failure.ts"
 import type { PeerSecurity } from "../peer-security/peer-security.ts"
@@ -171,6 +171,9 @@ const listenerOf = ({ self, own, settings, retrying, bound, accepted, acceptFail
 /** A server with its election address. */
 type Elector = { readonly id: ServerId; readonly host: string; readonly electionPort: number }
 
+/** The origin for this server's notifications, and the test for those of others. */
+export type Origins = { readonly own: () => Origin; readonly isForeign: (origin: Origin | undefined) => boolean }
+
 export type ElectionPortOptions = {
   readonly self: ServerId
   /** All servers of the configuration, including this one. */
@@ -179,7 +182,9 @@ export type ElectionPortOptions = {
    * Called for each notification. It must not throw, and must limit the memory for what it stores. (Apache keeps 100 messages and drops the
    * oldest.) The sender may be an observer that is not in the configuration.
    */
-  readonly onNotification: (from: ServerId, notification: Notification) => void
+  readonly onNotification: (from: ServerId, notification: Notification, origin: Origin | undefined) => void
+  /** Without this, notifications have no origin, like those of Apache's servers. */
+  readonly origins?: Origins
   /** Called for each heartbeat. Without it, the port announces none, and refuses them. */
   readonly onHeartbeat?: ((from: ServerId, heartbeat: Heartbeat) => void) | undefined
   readonly onEvent?: (event: ElectionPortEvent) => void
@@ -254,6 +259,7 @@ export const open: (options: ElectionPortOptions) => Effect.Effect<ElectionPort,
       settings,
       slices,
       counters,
+      origins: others.origins,
       onNotification,
       onHeartbeat,
       onEvent,

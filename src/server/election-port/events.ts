@@ -42,6 +42,8 @@ const transportRejections = [
   "own-id",
   /** The caller claims the id of a connected server, but has sent no notification. */
   "duplicate-id",
+  /** The caller claims the id of a connected server, and belongs to another ensemble. */
+  "other-ensemble",
   /** The caller has a smaller id, so this server must connect to it. But the caller is not a member, and its handshake has no address. */
   "no-address",
   /** Too many servers that are not members are connected. */

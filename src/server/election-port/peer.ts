@@ -8,16 +8,17 @@
  */
 import type { Socket } from "node:net"
 import type { ServerId } from "../../base/ensemble.ts"
-import { type Heartbeat, heartbeatVersion, type Notification } from "../../protocol/election/notification.ts"
+import { type Heartbeat, heartbeatVersion, type Notification, type Origin, originVersion } from "../../protocol/election/notification.ts"
 import type { Address } from "../../store/wire/address.ts"
 import type { Refused } from "../../store/wire/decoding.ts"
 import { decodeNotification, encodeNotification, frame, takeFrame } from "../../store/wire/notification.ts"
 import { encodeHandshake } from "../../store/wire/handshake.ts"
 import { decodeHeartbeat, encodeHeartbeat, isHeartbeat } from "../../store/wire/heartbeat.ts"
+import { originIn, withOrigin } from "../../store/wire/origin.ts"
 import type { TimeSlices } from "../../platform/time-slices.ts"
 import { type Connection, connectionOver } from "./connection.ts"
 import { dial, type Dialing } from "./dialing.ts"
-import type { Settings } from "./election-port.ts"
+import type { Origins, Settings } from "./election-port.ts"
 import type { CountersInUse, ElectionPortEvent, Rejection } from "./events.ts"
 
 /** Settings and callbacks that the peers of one port share. */
@@ -29,7 +30,8 @@ export type PeerDependencies = {
   /** Shares the processing time between all connections. */
   readonly slices: TimeSlices
   readonly counters: CountersInUse
-  readonly onNotification: (from: ServerId, notification: Notification) => void
+  readonly origins: Origins | undefined
+  readonly onNotification: (from: ServerId, notification: Notification, origin: Origin | undefined) => void
   readonly onHeartbeat: ((from: ServerId, heartbeat: Heartbeat) => void) | undefined
   readonly onEvent: (event: ElectionPortEvent) => void
   /** Closes the connection and counts the reason. */
@@ -69,23 +71,21 @@ export type Peer = {
   readonly close: () => void
 }
 
-/** A notification and its encoding. */
-type Outgoing = { readonly notification: Notification; readonly bytes: Uint8Array }
-
 /** The heartbeats and the time without an answer after which a connection is closed. The time alone would include pauses of this process. */
 const unansweredMax = { count: 3, ms: 5000 }
 
 /** Creates a peer without a connection. */
 export const peerOf = (id: ServerId, configured: Address | null, dependencies: PeerDependencies): Peer => {
-  const { self, ownAddress, settings, slices, counters, onNotification, onHeartbeat, onEvent, reject, opened, unused } = dependencies
+  const { self, ownAddress, settings, slices, counters, origins, onNotification, onHeartbeat, onEvent, reject, opened, unused } =
+    dependencies
   const { clock } = settings.system
   let connection: Connection | null = null
   /** A second connection, on which no notification has arrived yet. */
   let claimant: { readonly connection: Connection; readonly openedBy: "us" | "peer" } | null = null
   let dialing: Dialing | null = null
-  let queued: Outgoing | null = null
+  let queued: Notification | null = null
   /** The last notification that was sent. */
-  let last: Outgoing | null = null
+  let last: Notification | null = null
   /**
    * The time at which the oldest unanswered notification was sent; null if there is none. Every received notification counts as an answer.
    */
@@ -98,10 +98,12 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
   let unanswered: { readonly count: number; readonly sinceMs: number } | null = null
   let closed = false
 
-  const outgoing = (notification: Notification): Outgoing => ({
-    notification,
-    bytes: frame(encodeNotification(onHeartbeat === undefined ? notification : { ...notification, version: heartbeatVersion })),
-  })
+  /** Encodes a notification when it is sent, because a repeated one needs the present origin. */
+  const bytesOf = (notification: Notification): Uint8Array => {
+    const version = onHeartbeat !== undefined ? heartbeatVersion : origins === undefined ? notification.version : originVersion
+    const bytes = encodeNotification({ ...notification, version })
+    return frame(origins === undefined ? bytes : withOrigin(bytes, origins.own()))
+  }
 
   const flush = (): void => {
     if (connection === null || !connection.idle()) return
@@ -110,7 +112,7 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
       queued = null
       counters.sent += 1
       unansweredSinceMs ??= clock.now()
-      connection.write(last.bytes, flush)
+      connection.write(bytesOf(last), flush)
     } else if (heartbeat !== null && connection === announced) {
       const bytes = frame(encodeHeartbeat(heartbeat))
       heartbeat = null
@@ -154,6 +156,18 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
     if (configured !== null) call([configured])
   }
 
+  /** Closes a second connection that comes from another ensemble. The last notification tells the caller why, so that it does not insist. */
+  const refuseForeign = (current: Connection): number => {
+    if (last !== null) current.write(bytesOf(last), () => undefined)
+    reject(
+      current,
+      "other-ensemble",
+      `the caller is server ${id} of another ensemble, whose server lines have the address of this server`,
+      id,
+    )
+    return 0
+  }
+
   /** Reads notifications from a connection until it ends. */
   const readFrom = (current: Connection): void => {
     const refuse = ({ reason, detail }: Refused): number => {
@@ -177,13 +191,15 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
         if (decoding._tag === "Refused") return refuse(decoding)
         counters.received += 1
         if (connection === current) unansweredSinceMs = null
+        const origin = originIn(taking.value, decoding.value.version)
         if (claimant?.connection === current) {
           const { openedBy } = claimant
           claimant = null
+          if (origins?.isForeign(origin) === true) return refuseForeign(current)
           use(current, openedBy)
         }
         if (decoding.value.version === heartbeatVersion && connection === current) announced = current
-        onNotification(id, decoding.value)
+        onNotification(id, decoding.value, origin)
         return taking.taken
       },
       closed: (left, byPeer) => {
@@ -223,7 +239,7 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
     if (queued === null && last !== null) {
       queued = last
       counters.repeated += 1
-      onEvent({ _tag: "Repeated", peer: id, notification: last.notification })
+      onEvent({ _tag: "Repeated", peer: id, notification: last })
     }
     flush()
   }
@@ -316,7 +332,7 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
     isUsed,
     send: (notification) => {
       if (queued !== null) counters.overwritten += 1
-      queued = outgoing(notification)
+      queued = notification
       disconnectIfSilent()
       flush()
       // While the system accepts no data, the notification waits, and cannot be answered either.
@@ -339,9 +355,9 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
     },
     established: (standing) => {
       // A connection without a notification would get no heartbeats.
-      const instead = onHeartbeat === undefined ? null : outgoing(standing)
-      if (last?.notification.peerEpoch === 0) last = instead
-      if (queued?.notification.peerEpoch === 0) queued = instead
+      const instead = onHeartbeat === undefined ? null : standing
+      if (last?.peerEpoch === 0) last = instead
+      if (queued?.peerEpoch === 0) queued = instead
     },
     close: () => {
       closed = true

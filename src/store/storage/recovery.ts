@@ -115,6 +115,7 @@ export type LossSigns = {
   readonly missing: Refusal | undefined
   /** The defects of the epoch files, as a clause. Undefined if both are missing, or show that the server has never promised an epoch. */
   readonly epochDefect: string | undefined
+  readonly hasEpochFiles: boolean
 }
 
 /** The recovered data of a server. */
@@ -307,7 +308,7 @@ function* fromFiles<S>(
     // Without its newest log, the server may lack the history of its currentEpoch. If an operator lets it vote, it must not win with that epoch.
     epochs: missing === undefined ? epochs : { ...epochs, current: Math.min(epochs.current, Math.max(0, last.epoch)) },
     newestLog,
-    loss: isIntact ? undefined : { missing, epochDefect: defect },
+    loss: isIntact ? undefined : { missing, epochDefect: defect, hasEpochFiles },
     notes: [
       ...base.notes,
       ...(missing !== undefined && settings.alone

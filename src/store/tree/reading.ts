@@ -28,6 +28,10 @@ export const findText = (tree: Tree, path: string): number => {
   return findPath(tree, pathBuffer.bytes, lengthBytes, pathBuffer.at)
 }
 
+/** True if no client has ever created a node or changed the data of the root. The root's only child is then /zookeeper. */
+export const hasAlwaysBeenEmpty = ({ root, table: { rows } }: Tree): boolean =>
+  (rows[root + Row.childCount] as number) <= 1 && [Row.pzxid, Row.mzxid].every((at) => rows[root + at] === 0 && rows[root + at + 1] === 0)
+
 /** Decodes a path. If the path is not valid UTF-8, all its bytes are shown as escape sequences. */
 export const pathText = (bytes: Uint8Array): string => {
   const text = Jute.textOf(bytes, 0, bytes.length)

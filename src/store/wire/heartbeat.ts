@@ -2,7 +2,7 @@
  * The encoding of heartbeats. They share the frames of the election port with notifications, which begin with a state instead of the mark.
  * The next line shows each field after its offset in bytes. Later versions can add flags, and fields at the end.
  *
- *     0 mark | 4 state | 5 asks | 6 flags | 8 silentBeats | 12 busyMs | 16 epoch | 20 peerEpoch | 24 zxid
+ *     0 mark | 4 state | 5 asks | 6 flags | 8 silentBeats | 12 busyMs | 16 epoch | 20 peerEpoch | 24 zxid | 32 ensembleId
  */
 import { type Heartbeat, standingFlags } from "../../protocol/election/notification.ts"
 import { decoded, type Decoding, readZxid, refused, viewOf, writeZxid } from "./decoding.ts"
@@ -11,14 +11,16 @@ import { serverStates } from "./notification.ts"
 /** The letters "beat". */
 const mark = 0x6265_6174
 
+/** The length without the id of the ensemble, which earlier versions do not send. */
 const heartbeatBytes = 32
+const idBytes = 4
 
 /** True if a message of the election port is a heartbeat. */
 export const isHeartbeat = (bytes: Uint8Array): boolean => bytes.length >= 4 && viewOf(bytes).getInt32(0) === mark
 
 /** Encodes a heartbeat. */
 export const encodeHeartbeat = (heartbeat: Heartbeat): Uint8Array => {
-  const bytes = new Uint8Array(heartbeatBytes)
+  const bytes = new Uint8Array(heartbeatBytes + (heartbeat.ensembleId === undefined ? 0 : idBytes))
   const view = viewOf(bytes)
   const flags = standingFlags.reduce((all, flag, bit) => all | (Number(heartbeat[flag]) << bit), 0)
   view.setInt32(0, mark)
@@ -30,6 +32,7 @@ export const encodeHeartbeat = (heartbeat: Heartbeat): Uint8Array => {
   view.setInt32(16, heartbeat.epoch)
   view.setInt32(20, heartbeat.peerEpoch)
   writeZxid(view, 24, heartbeat.zxid)
+  if (heartbeat.ensembleId !== undefined) view.setUint32(heartbeatBytes, heartbeat.ensembleId)
   return bytes
 }
 
@@ -55,5 +58,6 @@ export const decodeHeartbeat = (bytes: Uint8Array): Decoding<Heartbeat> => {
     epoch: view.getInt32(16),
     peerEpoch: view.getInt32(20),
     zxid: readZxid(view, 24),
+    ...(bytes.length >= heartbeatBytes + idBytes && { ensembleId: view.getUint32(heartbeatBytes) }),
   })
 }

@@ -62,7 +62,9 @@ export const serverStates: readonly ServerState[] = ["LOOKING", "FOLLOWING", "LE
 
 const shortBytes = 28
 const middleBytes = 40
-const headerBytes = 44
+
+/** The length of a notification before its configuration. */
+export const headerBytes = 44
 
 /** The longest configuration in a notification, in bytes. */
 export const configurationBytesMax = messageBytesMax - headerBytes

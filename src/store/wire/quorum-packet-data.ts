@@ -143,7 +143,13 @@ export type LearnerIdentity = {
   readonly protocolVersion: number
   /** The version of the learner's ensemble configuration, which is a zxid; zero if it was never reconfigured. */
   readonly configVersion: Zxid
+  /** The id of the learner's ensemble, and its offer to fill a quorum. They take the place of `configVersion`. */
+  readonly ensembleId?: number
+  readonly fills?: true
 }
+
+/** The epochs in `configVersion` whose counter is the id of the ensemble. Apache's leaders refuse only versions above their own. */
+const extensionEpochs = { usual: -16, fills: -17 }
 
 const infoBytes = 20
 
@@ -165,11 +171,19 @@ export const readLearnerIdentity = (reader: Reader): LearnerIdentity => {
     fail(reader, reader.at, "learnerInfo", `${left(reader)} bytes follow the last field; the maximum is ${learnerInfoBytesMax - infoBytes}`)
   }
   reader.at = reader.end
-  return { serverId: Number(sid), protocolVersion: version, configVersion }
+  const learner = { serverId: Number(sid), protocolVersion: version, configVersion }
+  if (configVersion.epoch !== extensionEpochs.usual && configVersion.epoch !== extensionEpochs.fills) return learner
+  const fills = configVersion.epoch === extensionEpochs.fills
+  return { ...learner, configVersion: zero, ensembleId: configVersion.counter, ...(fills && { fills }) }
 }
+
 /** Writes all fields of a learner's identity. */
 export const writeLearnerIdentity = (writer: Writer, learner: LearnerIdentity): void => {
   writeLong(writer, BigInt(learner.serverId))
   writeInt(writer, learner.protocolVersion)
-  writeZxid(writer, learner.configVersion)
+  const { ensembleId: counter, fills } = learner
+  writeZxid(
+    writer,
+    counter === undefined ? learner.configVersion : { epoch: extensionEpochs[(fills ?? false) ? "fills" : "usual"], counter },
+  )
 }

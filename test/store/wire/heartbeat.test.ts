@@ -10,6 +10,7 @@ const arbitraryHeartbeat = fc.record({
   ...Object.fromEntries(["asks", ...standingFlags].map((flag) => [flag, fc.boolean()])),
   state: fc.constantFrom(...serverStates),
   silentBeats: unsigned,
+  ensembleId: unsigned,
   busyMs: unsigned,
   epoch,
   peerEpoch: epoch,
@@ -28,7 +29,7 @@ it("a heartbeat keeps all its fields, also if a later version appends others", (
 
 it("a heartbeat that is too short, or has an unknown state, is refused", () => {
   const bytes = encodeHeartbeat(fc.sample(arbitraryHeartbeat, 1)[0]!)
-  expect(decodeHeartbeat(bytes.slice(0, -1))).toMatchObject({ _tag: "Refused", reason: "notification-length" })
+  expect(decodeHeartbeat(bytes.slice(0, 31))).toMatchObject({ _tag: "Refused", reason: "notification-length" })
   expect(decodeHeartbeat(bytes.with(4, 4))).toMatchObject({ _tag: "Refused", reason: "notification-state" })
 })
 

@@ -60,7 +60,7 @@ class Recorder {
     if (change !== undefined) this.write(step, change)
     // The event of a return has the acknowledgements that the server has withheld.
     const outputs = taken.outputs.filter(
-      (one) => change?.action !== "Return" || one._tag !== "Zab" || acknowledgedBy(one.output) === undefined,
+      (one) => change?.action !== "Return" || one._tag !== "Zab" || acknowledgedBy(taken.before?.repair, one.output) === undefined,
     )
     const specified = given?._tag === "Received" ? { ...given, packet: asSpecified(given.packet) } : given
     let input = refusesEpoch(taken) ? undefined : zabInputOf(specified && subjectInputOf(specified, this.#zab), outputs)

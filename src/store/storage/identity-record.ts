@@ -1,0 +1,51 @@
+/**
+ * The records of a member's ensemble: two empty files in dataDir. The name `ensemble-ID` contains the id of the ensemble, and `voters-1-2-3` the
+ * voters of the server's last leader. Apache ZooKeeper and earlier versions ignore both files, and backups do not contain them.
+ */
+import type { ServerId } from "../../base/ensemble.ts"
+import { durably, type FileStep, renewRecord } from "./file-step.ts"
+import { epochFiles } from "./number-file.ts"
+
+/** The id of an ensemble, which is 0 if it is unknown, and the voters. */
+export type IdentityRecord = { readonly id: number; readonly voters: readonly ServerId[] }
+
+const idPattern = /^ensemble-([\da-f]{8})$/
+const votersPattern = /^voters((?:-\d{1,16})+)$/
+
+/** File systems allow 255 bytes. Voters with a longer name are not recorded. */
+const nameLengthMax = 255
+
+/** The name of the record for an id. */
+export const idRecordName = (id: number): string => `ensemble-${id.toString(16).padStart(8, "0")}`
+
+/** The content of the only record of its kind. A folder that was copied over another one has several, and none of them counts. */
+const onlyMatch = (names: readonly string[], pattern: RegExp): string | undefined => {
+  const [only, ...others] = names.flatMap((name) => pattern.exec(name)?.[1] ?? [])
+  return others.length === 0 ? only : undefined
+}
+
+/**
+ * The records among the file names of dataDir. They count only beside an epoch file: a script that knows only ZooKeeper's files leaves them behind
+ * when it replaces the data.
+ */
+export const identityIn = (names: readonly string[]): IdentityRecord => {
+  const valid = epochFiles.some((file) => names.includes(file)) ? names : []
+  return {
+    id: Number.parseInt(onlyMatch(valid, idPattern) ?? "0", 16),
+    voters: onlyMatch(valid, votersPattern)?.slice(1).split("-").map(Number) ?? [],
+  }
+}
+
+/** The steps that durably replace the records. `names` are the files in dataDir. */
+export const recordIdentity = (names: readonly string[], { id, voters }: IdentityRecord): readonly FileStep[] => {
+  const renew = (pattern: RegExp, wanted: string | undefined): readonly FileStep[] =>
+    renewRecord(
+      names.filter((name) => pattern.test(name)),
+      wanted,
+    )
+  const votersName = ["voters", ...voters].join("-")
+  return durably([
+    ...renew(idPattern, id === 0 ? undefined : idRecordName(id)),
+    ...renew(votersPattern, voters.length === 0 || votersName.length > nameLengthMax ? undefined : votersName),
+  ])
+}
