@@ -262,7 +262,7 @@ store/service/own-requests.ts
 +`,
   DiscardedUnsaved: mutant("a server that the ensemble has continued without discards its data silently", withShortages)`
 protocol/machine/steps.ts
--if (why !== undefined) step.outputs.push({ _tag: "Repair", task: { _tag: "SaveTree" }, why })
+-if (why !== undefined) step.outputs.push({ _tag: "Repair", task: { _tag: "SaveTree", why } })
 +void why`,
   UnfitVotesCount: mutant("votes count for a server that hears nobody", withFailOvers)`
 protocol/machine/reach.ts

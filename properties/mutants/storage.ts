@@ -143,4 +143,30 @@ store/storage/recovery.ts
 store/storage/loss.ts
 -[move(inLog(name)), syncDirectory("log")]
 +[unlink(inLog(name)), syncDirectory("log")]`,
+  SnapDeletesHistory: mutant("a received snapshot replaces the files of another history without a copy")`
+server/disk/database.ts
+-    await keepFiles(zxid, received)`,
+  KeptFilesUnsynced: mutant("files are removed before their second names are durable")`
+server/disk/setting-aside.ts
+-    await disk.run(distinct.map(syncDirectory))`,
+  KeptLogIsCut: mutant("a truncation also cuts the log that was set aside")`
+server/disk/setting-aside.ts
+-? copy : link)
++? link : link)`,
+  DiscardedPushedOut: mutant("an ordinary synchronization removes the files of a lost history")`
+server/disk/setting-aside.ts
+-name.startsWith(replacedPrefix)
++name.startsWith(replacedPrefix) || name.startsWith("discarded-")`,
+  CommittedLossSilent: mutant("the loss of committed transactions counts as that of an uncommitted tail")`
+store/storage/lost-changes.ts
+-  if (lost === undefined) return undefined
++  if (lost === undefined || epoch >= 0) return undefined`,
+  TailLossWarns: mutant("the loss of an uncommitted tail causes a warning")`
+store/storage/lost-changes.ts
+-newest.timeMs - lost.timeMs > tailMsMax
++tailMsMax > 0`,
+  RestartsAddLogs: mutant("a server that is often restarted writes no snapshot, and needs all its logs")`
+server/disk/snapshots.ts
+-requested = neededInSnapshot(logs, newest())
++void neededInSnapshot(logs, newest())`,
 }

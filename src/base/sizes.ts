@@ -66,6 +66,8 @@ const storage = {
   snapshotPartBytes: 512 * kibibyte,
   /** A large file is synced each time that it has grown by this number of bytes. */
   syncedPartBytes: 4 * mebibyte,
+  /** The number of nodes that the comparison with a leader's history checks in one turn of the event loop. */
+  comparedRowsMax: 20_000,
 }
 
 const prepare = {

@@ -13,8 +13,6 @@ import type { ZabHostOptions } from "./zab-host.ts"
 export type EventLog = {
   /** Logs changes of the server's role with their reasons, its synchronization with a leader, and established epochs. */
   readonly step: (step: Step) => void
-  /** Logs that the tree was saved, because the leader's history replaces it. */
-  readonly treeSaved: (file: string) => void
   readonly electionPort: (event: ElectionPortEvent) => void
   readonly quorumPort: ZabHostOptions["on"]
   /** Logs the addresses of both ports. */
@@ -45,17 +43,13 @@ export const eventLogOf = (log: Log, { settings, own }: Pick<ServerConfig, "sett
     settings.quorumListenOnAllIPs ? `port ${port} of every address` : `${host} port ${port}`
 
   let reason: string | undefined
-  let reasonToSave = ""
   return {
     step: (step) => {
       const text = stepText(step, reason)
       reason = text.reason
       for (const line of text.lines) log("INFO", line)
       for (const line of newRefusalTexts(step)) log("ERROR", line)
-      for (const output of step.outputs) if (output._tag === "Repair" && output.why !== undefined) reasonToSave = output.why
     },
-    treeSaved: (file) =>
-      log("ERROR", `acknowledged writes may be lost: ${reasonToSave}; its tree is saved in ${file}, and the leader's data replaces it`),
     electionPort: (event) => {
       if (event._tag === "Retrying") logRetry(event.why)
       else if (event._tag === "Rejected") electionPortRejected(event.reason, event.detail, event.remote)

@@ -13,6 +13,7 @@ import { type Database, type DatabaseOptions, FilesRefused, openDatabase } from 
 import { errorCodeOf } from "./disk/file-steps.ts"
 import { fileWaits, type FileWaits, stallText, waitIntervalMs } from "./disk/file-waits.ts"
 import { foldersOf } from "./disk/folders.ts"
+import { linesFor } from "./disk/setting-aside.ts"
 import type { Log } from "./log/log.ts"
 import { ownFolders } from "./ownership.ts"
 import type { System } from "./system/system.ts"
@@ -116,6 +117,9 @@ const openLocked = (
               "Database",
             ),
           flushed,
+          setAside: (kept) => {
+            for (const [level, text] of linesFor(kept)) log(level, text, "Database")
+          },
           waits,
           done,
           repaired,

@@ -163,7 +163,7 @@ export const open = Effect.fnUntraced(function* ({
       driver.feed(done)
       if (isReplaced) driver.feed({ _tag: "LogReplaced", configuration: reconfiguration.inTree() })
     },
-    repaired: (result) => (result._tag === "TreeSaved" ? eventLog.treeSaved(result.file) : driver.feed(result)),
+    repaired: (result) => driver.feed(result),
     failed: (error) => Deferred.doneUnsafe(defect, Effect.fail(error)),
   })
   const tree = () => database.state().tree
@@ -237,6 +237,7 @@ export const open = Effect.fnUntraced(function* ({
     established: (members) => {
       electionPort.established(standing(driver.state().election))
       zabHost.connections.established()
+      database.established()
       reconfiguration.established(members)
     },
     stopServing: service.suspend,

@@ -67,6 +67,7 @@ export const openStandalone = Effect.fnUntraced(function* ({
   })
   log("INFO", `standalone server, configured by ${config.file}`)
   service.serve("standalone", 0)
+  database.established()
   yield* openEndpoints({ status: { system, config, replica: database.state, ensemble: null, stats }, service, database, log })
   return { database, service, defect: Deferred.await(defect) }
 })

@@ -89,6 +89,9 @@ export const repairsOf = (tree: FileTree, ensemble: SimulatedEnsemble, { keepsQu
         setUnderRepair(id, false)
         unproven.add(id)
         if (keepsQuorum) wrong.push(`ShortagesWait: server ${id} votes before its repair, although only a minority has lost files`)
+      } else if (event === "trees saved") {
+        if (keepsQuorum && !removesFiles && line.includes(", which was committed;"))
+          wrong.push(`WarnsOfLoss: server ${id} reports lost writes, although a quorum has kept its files: ${line}`)
       } else if (event === "starts with damaged files")
         for (const { name, file } of filesOf(tree, member).filter((one) => isLog(one) || isSnapshot(one)))
           kept.get(id)!.set(file, { name, bytes: Buffer.from(bytesOf(file)) })

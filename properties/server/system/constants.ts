@@ -94,6 +94,7 @@ export const sharedValues: Readonly<Record<string, string>> = {
   "server/traceBlockBytes": "server/packetBlockBytes",
   "server/waitingHttpBytesMax": "server/waitingRequestBytesMax",
   "server/waitingTxnBytesMax": "server/waitingRequestBytesMax",
+  "storage/comparedRowsMax": "service/searchedRowsMax",
 }
 
 /** The large amounts of the server and the client that runs do not lower, by the reason. */

@@ -221,7 +221,8 @@ async function* cases(enterWorld: EnterWorld, { script, seed, stride }: DamageAt
   const empty = copyOf(root)
 
   const run = async (image = empty, from = 0, before = nothing, changed?: Changed) => {
-    const { moments, violation } = await recorded(machine, image, { script, from, before }, changed)
+    const isFaulty = changed !== undefined || disk.fault !== undefined
+    const { moments, violation } = await recorded(machine, image, { script, from, before, isFaulty }, changed)
     const last = moments.at(-1) ?? { image, situation: { expected: before, operation: 0 }, next: undefined }
     return { moments, last, violation }
   }

@@ -23,10 +23,13 @@ export const lastingSteps = (image: Image): readonly FileStep[] => [
 ]
 
 /** True for a file that a server has moved aside or saved. */
-export const isKept = (name: string): boolean => /^(?:damaged|discarded)-/.test(name) && !isTemporary(name)
+export const isKept = (name: string): boolean => /^(?:damaged|discarded|replaced)-/.test(name) && !isTemporary(name)
+
+/** True for a kept file that gets its name only when it is complete. */
+const isComplete = (name: string): boolean => isKept(name) && /^(?:damaged-|discarded-snapshot)/.test(name)
 
 /** The digests of the files that must remain. If the files are damaged, these include all snapshots and logs. */
 export const keptIn = (image: Image, isDamaged: boolean): readonly string[] =>
   filesIn(image)
-    .filter(({ name }) => isKept(name) || (isDamaged && logsIn([name]).length + snapshotsIn([name]).length > 0))
+    .filter(({ name }) => isComplete(name) || (isDamaged && logsIn([name]).length + snapshotsIn([name]).length > 0))
     .map(({ bytes }) => digestOfBytes(bytes))

@@ -107,7 +107,10 @@ export const properties = {
   RecoveryIsPrefixInMemory: "the tree in memory is the one that a start would recover, and snapshots contain only committed transactions",
   CrashIsNoLoss: "an intact server reports no loss after a crash",
   RemembersLoss: "a server reports its loss at every start, until the loss is cleared",
-  KeepsDamagedFiles: "damaged files and saved trees are never deleted or changed",
+  KeepsDamagedFiles: "damaged files, saved trees and files that were set aside are not deleted or changed",
+  KeepsReplacedHistory: "before a leader's history removes nodes, the server sets files aside that contain its whole tree",
+  FewFilesSuffice: "the newest snapshot and the three newest logs of an idle server contain its whole tree",
+  WarnsOfLoss: "a server warns if it loses a committed node, and not if it loses only an uncommitted tail",
 } as const
 
 export type Property = keyof typeof properties

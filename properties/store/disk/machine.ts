@@ -1,4 +1,5 @@
 /** Runs a program on a simulated machine, again and again from different disks. */
+import type { System } from "../../../src/server/system/system.ts"
 import { serverSizesOf } from "../../server/system/constants.ts"
 import { fileTree } from "../../server/system/file-tree.ts"
 import type { EnterWorld } from "../../server/system/install.ts"
@@ -14,6 +15,11 @@ const eventsMax = 10_000
 
 /** With every eighth seed, short logs already get zeros after their entries. */
 const constantsFor = (seed: number) => (seed % 8 === 5 ? { "storage/filledRangeBytes": 1024 } : {})
+
+const withoutLinks = (system: System): System => {
+  const link = (): Promise<void> => Promise.reject(new Error("EPERM: operation not permitted, link"))
+  return { ...system, files: { ...system.files, promises: { ...system.files.promises, link } } }
+}
 
 /** The program waits for something that cannot happen any more, or never ends. */
 export class Stuck extends Error {}
@@ -50,9 +56,10 @@ export const machineOf = (enterWorld: EnterWorld, seed: number) => {
   tree.syncAll(host)
   const root = tree.folderAt(`/${host}`, "open")
   const disk = tree.diskOf(host)
+  const system = simulatedSystem(scene, serverSizesOf(constantsFor(seed)))
   return {
-    /** The services for the programs. */
-    system: simulatedSystem(scene, serverSizesOf(constantsFor(seed))),
+    /** The services for the programs. With every fourth seed, the file system has no hard links. */
+    system: seed % 4 === 2 ? withoutLinks(system) : system,
     random: world.random,
     root,
     disk,

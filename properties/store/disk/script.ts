@@ -26,11 +26,13 @@ export type Operation =
    */
   | { readonly _tag: "Install"; readonly back: number; readonly add: number; readonly marked: boolean; readonly epochs?: readonly number[] }
   | { readonly _tag: "Purge" }
+  /** Lets the server finish its work in a quiet ensemble, stops it, and starts it again. */
+  | { readonly _tag: "Restart" }
   /** Stops the server, harms its files, and starts it again. */
   | { readonly _tag: "Lose"; readonly what: Harm }
   /** Clears the loss of a server, as after its repair. */
   | { readonly _tag: "Clear" }
-  /** Saves the tree, as before the server discards committed transactions. */
+  /** Makes the next truncation or installation save the tree, as if the ensemble had continued without this server. */
   | { readonly _tag: "Save" }
 
 /** The ways in which a stopped server loses files. Damage is a changed byte in the first transaction of the newest log. */
@@ -60,6 +62,7 @@ const [flush, begin, part, finish, accept, adopt, purge] = (["Flush", "Begin", "
 ) as [Operation, Operation, Operation, Operation, Operation, Operation, Operation]
 
 const lose = (what: Harm): Operation => ({ _tag: "Lose", what })
+const restart: Operation = { _tag: "Restart" }
 const clear: Operation = { _tag: "Clear" }
 const save: Operation = { _tag: "Save" }
 
@@ -85,8 +88,12 @@ export const scripts = {
   marked: [...epoch, ...log(2), accept, ...log(1), accept, install(1, 0, true), adopt, ...log(1)],
   /** A snapshot of a leader has the same zxid as an own one, which can also contain later transactions. */
   relabelled: [...epoch, append(3), begin, append(2), finish, flush, accept, install(2, 0), adopt, ...log(1)],
+  /** The leader belongs to another ensemble. Ordinary synchronizations follow, which must not remove the kept files. */
+  foreign: [...epoch, ...log(3), accept, install(3, 3), adopt, append(2), install(1, 0), append(2), truncate(1)],
   /** Old snapshots and logs are removed. */
   purge: [...epoch, append(1), ...snapshot, ...log(1), ...snapshot, ...log(2), ...snapshot, ...log(1), purge, ...log(1)],
+  /** Each start adds a log, and no periodic snapshot is due. */
+  restarts: [...epoch, ...[1, 1, 1, 1].flatMap((count) => [append(count), restart])],
   /** A server with a damaged log gets the leader's snapshot, and returns. */
   damaged: [...epoch, ...log(1), ...snapshot, ...log(1), lose("damage"), purge, accept, install(0, 2), adopt, ...log(1), clear, ...log(1)],
   /** A server without its newest log gets transactions, saves its tree before a truncation, and returns. */
@@ -101,6 +108,9 @@ const randomLength = 20
 
 /** Random sequences whose seed leaves this remainder, divided by 5, also contain losses. */
 const lossRemainder = 1
+
+/** Those with this remainder contain restarts. */
+const restartRemainder = 3
 
 /** A random sequence of operations. */
 export const randomScript = (seed: number): readonly Operation[] => {
@@ -120,6 +130,7 @@ export const randomScript = (seed: number): readonly Operation[] => {
     () => install(random.between(0, 3), random.between(0, 2), random.chance(0.3)),
     () => purge,
     ...(hasLosses ? [...harms.map((what) => () => lose(what)), () => clear, () => clear, () => save] : []),
+    ...(seed % 5 === restartRemainder ? [() => restart, () => restart, () => append(1)] : []),
   ]
   return [
     accept,

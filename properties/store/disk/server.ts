@@ -3,9 +3,10 @@ import { assert } from "../../../src/base/assert.ts"
 import * as Zxid from "../../../src/base/zxid.ts"
 import { type Database, FilesRefused, openDatabase } from "../../../src/server/disk/database.ts"
 import { diskOver, type Folders } from "../../../src/server/disk/file-steps.ts"
+import type { SetAside } from "../../../src/server/disk/setting-aside.ts"
 import type { RepairTask } from "../../../src/protocol/machine/repair.ts"
 import type { System } from "../../../src/server/system/system.ts"
-import { readFiles, snapshotsIn } from "../../../src/store/storage/directory.ts"
+import { logsIn, readFiles, snapshotsIn } from "../../../src/store/storage/directory.ts"
 import type { FileStep } from "../../../src/store/storage/file-step.ts"
 import { type ReplayedTree, treeReplica } from "../../../src/store/storage/replica.ts"
 import { reachOf } from "../../../src/store/storage/snapshot-file.ts"
@@ -28,8 +29,9 @@ import {
   type Violation,
 } from "./judging.ts"
 import { harmSteps, keptIn, lastingSteps } from "./harm.ts"
-import { directoriesOf } from "./images.ts"
+import { directoriesOf, filesIn } from "./images.ts"
 import type { Machine } from "./machine.ts"
+import { judgeKept, judgeWarning, restores } from "./replacements.ts"
 import { type Harm, type Operation, txnsUntilSnapshot } from "./script.ts"
 import { txnAfter } from "./transactions.ts"
 
@@ -133,7 +135,10 @@ export const conditionsOf = () => {
   }
 }
 
-const pause = ({ clock }: System): Promise<void> => new Promise((resolve) => void clock.setTimeout(resolve, 1))
+const pause = ({ clock }: System, ms = 1): Promise<void> => new Promise((resolve) => void clock.setTimeout(resolve, ms))
+
+/** Much longer than the server needs for a snapshot. */
+const idleMs = 10_000
 
 const settled = (epoch: number): Span => ({ told: epoch, begun: epoch })
 
@@ -142,9 +147,11 @@ export type RunOptions = {
   readonly from: number
   /** The possible results of the recovery at the start of the run. */
   readonly before: Expectation
+  /** True if the disk loses writes or is full. The server then cannot promise complete copies and new snapshots. */
+  readonly isFaulty?: boolean
 }
 
-export const serverRun = ({ random, root, system }: Machine, { script, from, before }: RunOptions) => {
+export const serverRun = ({ random, root, system }: Machine, { script, from, before, isFaulty = false }: RunOptions) => {
   let operation = -1
   let history: History = []
   /** The number of transactions that the database has reported as durable. */
@@ -165,6 +172,12 @@ export const serverRun = ({ random, root, system }: Machine, { script, from, bef
   /** The histories in damaged files. A crash while these are moved aside can leave a prefix of one. */
   let former: Expectation["alternatives"] = []
   let repairs = 0
+  /** The report of the files that the last task has set aside, and the digests of those that the next one may remove. */
+  let aside: { readonly report: SetAside; readonly digests: readonly string[] } | undefined
+  /** The last transaction that this process knows as committed. */
+  let committed = Zxid.zero
+  /** True if the server may warn about any loss: it has started with a loss, or was told to save its tree. */
+  let mayWarn = false
   const { until, changed, fail } = conditionsOf()
 
   /** The possible histories during the start, and while a task replaces the history. At all other times, only `history` is possible. */
@@ -176,6 +189,7 @@ export const serverRun = ({ random, root, system }: Machine, { script, from, bef
     uncommitted = isCommitted ? undefined : txns[0].zxid
     // The database abandons a snapshot that would contain these transactions.
     if (!isCommitted) isWriting = false
+    else committed = txns.at(-1)?.zxid ?? committed
     for (const txn of txns) database.deliver(txn, isCommitted)
   }
   /** The number of waiting transactions that are durable. */
@@ -203,15 +217,21 @@ export const serverRun = ({ random, root, system }: Machine, { script, from, bef
   let last = Zxid.zero
   let made = stateAfter([])
 
+  const reported = (): SetAside | undefined => aside?.report
+
   /** Executes a task that replaces the history. `label` is the zxid after which the log continues. */
   const replace = async (database: Database, task: DiskTask, next: History, label = lastOf(next)): Promise<void> => {
     replaced = undefined
+    aside = undefined
     possible = [
       { history, least: Math.min(flushed, countUpto(history, label)) },
       { history: next, least: next.length },
     ]
     database.submit(task)
     await until(() => replaced !== undefined)
+    const violation = judgeWarning(reported(), { history, next, committed, epoch: accepted.told, mayWarn, isFaulty })
+    if (violation !== undefined) throw new Failed(violation.property, violation.what)
+    if (Zxid.compare(label, committed) < 0) committed = label
     possible = undefined
     history = next
     last = label
@@ -237,7 +257,7 @@ export const serverRun = ({ random, root, system }: Machine, { script, from, bef
     await until(() => repairs > count)
   }
 
-  const execute = async (database: Database, task: Exclude<Operation, { readonly _tag: "Lose" }>): Promise<void> => {
+  const execute = async (database: Database, task: Exclude<Operation, { readonly _tag: "Lose" | "Restart" }>): Promise<void> => {
     switch (task._tag) {
       case "Append": {
         // There are no transactions before the first epoch.
@@ -317,9 +337,8 @@ export const serverRun = ({ random, root, system }: Machine, { script, from, bef
         former = []
         return
       case "Save":
-        await repair(database, { _tag: "SaveTree" })
-        isWriting = false
-        kept = [...kept, ...keptIn(root, false)]
+        database.submit({ _tag: "SaveTree", why: "the script demands it" })
+        mayWarn = true
     }
   }
 
@@ -350,6 +369,12 @@ export const serverRun = ({ random, root, system }: Machine, { script, from, bef
         assert(opened !== undefined, "a database executes no tasks before it is open")
         done(opened, result)
       },
+      setAside: (report) => {
+        const { digests, violation } = judgeKept(root, report, history)
+        if (violation !== undefined && !isFaulty) fail(new Failed(violation.property, violation.what))
+        if (report.tree !== undefined) kept = [...kept, ...digests]
+        aside = { report, digests }
+      },
       repaired: () => {
         repairs += 1
         changed()
@@ -371,6 +396,8 @@ export const serverRun = ({ random, root, system }: Machine, { script, from, bef
     loss = verdict._tag === "Lost" && !isNew ? "uncleared" : undefined
     former = isDamaged ? expected.alternatives.map((alternative) => ({ history: alternative.history, least: 0 })) : []
     kept = keptIn(root, isDamaged)
+    committed = Zxid.zero
+    mayWarn = verdict._tag === "Lost" && recovered.length > 0
     // From now on, the server reports the recovered transactions to others, so they count as flushed.
     possible = undefined
     history = recovered
@@ -397,8 +424,26 @@ export const serverRun = ({ random, root, system }: Machine, { script, from, bef
     await stop(database)
     loss = "either"
     uncommitted = undefined
+    aside = undefined
     await runSteps(system, harmSteps(root, harm))
     await runSteps(system, lastingSteps(root))
+    return start(operation + 1)
+  }
+
+  /** Stops an idle server, checks the files that a script of an operator would leave, and starts the server again. */
+  const restart = async (database: Database): Promise<Database | undefined> => {
+    if (loss !== undefined) return database
+    deliver(database, true)
+    uncommitted = undefined
+    database.established()
+    await pause(system, idleMs)
+    await stop(database)
+    const { data, log } = directoriesOf(root)
+    const newest = new Set([...snapshotsIn(data.names).slice(0, 1), ...logsIn(log.names).slice(-3)].map(({ name }) => name))
+    const left = filesIn(root).filter(({ name }) => newest.has(name))
+    if (!isFaulty && !restores(left, history))
+      throw new Failed("FewFilesSuffice", `the tree cannot be restored from ${[...newest].join(", ")}`)
+    aside = undefined
     return start(operation + 1)
   }
 
@@ -410,6 +455,7 @@ export const serverRun = ({ random, root, system }: Machine, { script, from, bef
       if (index < from || database === undefined) continue
       operation = index
       if (task._tag === "Lose") database = await lose(database, task.what)
+      else if (task._tag === "Restart") database = await restart(database)
       else await execute(database, task)
     }
     operation = script.length
@@ -422,7 +468,7 @@ export const serverRun = ({ random, root, system }: Machine, { script, from, bef
       accepted,
       current,
       loss: loss ?? (accepted.told === 0 ? "either" : "none"),
-      kept,
+      kept: [...kept, ...(aside?.digests ?? [])],
     },
     operation,
   })

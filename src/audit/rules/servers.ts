@@ -2,7 +2,7 @@
 import { counted } from "../../base/plural.ts"
 import * as Zxid from "../../base/zxid.ts"
 import { logsIn, snapshotsIn } from "../../store/storage/directory.ts"
-import { discardedSnapshot, isMovedAside } from "../../store/storage/loss.ts"
+import { discardedPrefix, discardedSnapshot, isMovedAside } from "../../store/storage/loss.ts"
 import { newData, ownReleases, repairOr } from "../advice.ts"
 import { forEachServer, type Rule } from "../rule.ts"
 import type { ServerFacts } from "../server-facts.ts"
@@ -255,7 +255,7 @@ export const serverRules: readonly Rule[] = [
             zxid: Zxid.format(zxid),
             what: `the server has saved its tree after ${Zxid.format(zxid)}, because a leader with another history replaced it`,
             consequence: "The file can contain acknowledged writes that the ensemble has lost. No server reads or deletes it.",
-            action: `See the differences with \`zoocheck audit diff ${source.pathOf(file)} ${source.configuration === undefined ? source.name : "zoo.cfg"}\`. Delete the file when you no longer need it.`,
+            action: `See the differences with \`zoocheck audit diff ${source.pathOf(file)} ${source.configuration === undefined ? source.name : "zoo.cfg"}\`. Delete it and the files ${discardedPrefix(file)}* when you no longer need them.`,
           },
         ]
       }),

@@ -34,18 +34,15 @@ import { otherVoters, peerOf } from "./voting.ts"
 export type Loss = "possible" | "certain"
 
 /**
- * Disk tasks that run in order with those of Zab. `ClearLoss` makes the files those of an intact server. `SaveTree` writes the tree to a file
- * that nothing deletes.
+ * Disk tasks that run in order with those of Zab. `ClearLoss` makes the files those of an intact server. `SaveTree` makes the next truncation or
+ * installation keep the tree and its files for the operator.
  */
 export type RepairTask =
   | ({ readonly _tag: "StoreIdentity" } & StoredIdentity)
   | { readonly _tag: "ClearLoss" }
-  | { readonly _tag: "SaveTree" }
+  | { readonly _tag: "SaveTree"; readonly why: string }
 
-export type RepairResult =
-  | { readonly _tag: "IdentityStored"; readonly id: number }
-  | { readonly _tag: "LossCleared" }
-  | { readonly _tag: "TreeSaved"; readonly file: string }
+export type RepairResult = { readonly _tag: "IdentityStored"; readonly id: number } | { readonly _tag: "LossCleared" }
 
 type History = Pick<Vote, "peerEpoch" | "zxid">
 

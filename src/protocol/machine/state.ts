@@ -137,7 +137,7 @@ export type Input =
   | { readonly _tag: "ConfirmationRequested" }
   /** An operator lets this server under repair vote, although intact servers are missing. */
   | { readonly _tag: "ContinueRequested" }
-  | Extract<RepairResult, { _tag: "LossCleared" | "IdentityStored" }>
+  | RepairResult
   /** A timer of the output `SetTimer` has ended. */
   | { readonly _tag: "TimePassed"; readonly timer: TimerName }
   /**
@@ -225,8 +225,8 @@ export type Output =
   | { readonly _tag: "AskStandalone"; readonly servers: readonly ServerId[]; readonly withinMs: number }
   /** The election waits for a standalone server with newer data. This output is repeated, and must be logged. */
   | { readonly _tag: "AwaitStandalone"; readonly server: ServerId; readonly zxid: Zxid }
-  /** A task for the disk, in order with those of Zab. The input `LossCleared` follows `ClearLoss`. `why` is for the log. */
-  | { readonly _tag: "Repair"; readonly task: RepairTask; readonly why?: string }
+  /** A task for the disk, in order with those of Zab. The input `LossCleared` follows `ClearLoss`. */
+  | { readonly _tag: "Repair"; readonly task: RepairTask }
   /** The process must stop this server, remove its files unless they have a node of a client, and start it again. `why` is for the log. */
   | { readonly _tag: "StartAnew"; readonly why: string }
   /** Asks the leader for a transaction that changes nothing. */

@@ -594,7 +594,7 @@ const hear = (step: Draft, from: ServerId, packet: Packet): ZabAction => {
   }
   if ((packet._tag === "TRUNC" || packet._tag === "SNAP") && awaitsSynchronization(zab)) {
     const why = Repair.reasonToSave(step.state, packet.zxid)
-    if (why !== undefined) step.outputs.push({ _tag: "Repair", task: { _tag: "SaveTree" }, why })
+    if (why !== undefined) step.outputs.push({ _tag: "Repair", task: { _tag: "SaveTree", why } })
   }
   if (packet._tag === "ACKEPOCH" && zab.role === "LEADING" && isBeforeWindow(zab, packet.lastZxid)) {
     step.outputs.push({ _tag: "ReadLog", learner: from, packet })

@@ -9,7 +9,15 @@ import type { Clock } from "../../platform/clock.ts"
 import type { FoundIdentity } from "../../protocol/machine/identity.ts"
 import type { RepairResult, RepairTask } from "../../protocol/machine/repair.ts"
 import type { Recovered } from "../../protocol/machine/state.ts"
-import { type FileNames, type FileReading, type Refusal, snapshotName, snapshotsIn, Unreadable } from "../../store/storage/directory.ts"
+import {
+  type FileNames,
+  type FileReading,
+  logsIn,
+  type Refusal,
+  snapshotName,
+  snapshotsIn,
+  Unreadable,
+} from "../../store/storage/directory.ts"
 import { recordEpochs } from "../../store/storage/epoch-record.ts"
 import type { FileStep } from "../../store/storage/file-step.ts"
 import { identityIn, recordIdentity } from "../../store/storage/identity-record.ts"
@@ -24,7 +32,7 @@ import { type Recovered as Found, recovery } from "../../store/storage/recovery.
 import { recoveryRulesOf } from "../../store/storage/recovery-rules.ts"
 import type { Note } from "../../store/storage/replay.ts"
 import { planTruncation, type Truncation } from "../../store/storage/truncation.ts"
-import { type Applied, emptyApplied } from "../../store/tree/apply.ts"
+import { type Applied, emptyApplied, lastZxid } from "../../store/tree/apply.ts"
 import { useNativeCrc } from "../../store/tree/crc32.ts"
 import { hasAlwaysBeenEmpty } from "../../store/tree/reading.ts"
 import { nodeBytesOf } from "../../store/tree/limits.ts"
@@ -39,7 +47,8 @@ import { fileWaits, type FileWaits } from "./file-waits.ts"
 import { makeFolder, readFolders } from "./folders.ts"
 import { purgeFolders } from "./purging.ts"
 import type { ScrubbedFiles } from "./scrubbing.ts"
-import { certainDefect, defectIn, mayBeRestored, repairOf, saveDiscarded, usableData } from "./repair.ts"
+import { certainDefect, defectIn, mayBeRestored, repairOf, usableData } from "./repair.ts"
+import { keeperOf, type SetAside } from "./setting-aside.ts"
 import { isFull, type SnapshotInterval, snapshotsOf } from "./snapshots.ts"
 
 export type DatabaseOptions = {
@@ -69,6 +78,8 @@ export type DatabaseOptions = {
   readonly snapshotOmitted?: (why: string) => void
   /** Called after transactions were written and synced, with their number. */
   readonly flushed?: (tookMs: number, transactions: number) => void
+  /** Called when files were set aside, before the leader's history replaces them. */
+  readonly setAside?: (kept: SetAside) => void
   /** Records all file operations while they run. */
   readonly waits?: FileWaits
   /** Called when a task is complete. */
@@ -95,6 +106,8 @@ export type Database = {
    * is uncertain whether the transaction is committed.
    */
   readonly deliver: (txn: Txn, isCommitted: boolean) => Applied
+  /** Must be called when the server begins to lead or follow in an established epoch, or to run standalone. All transactions in the tree are then committed. */
+  readonly established: () => void
   /** Adds a task to the queue. */
   readonly submit: (task: DiskTask | RepairTask) => void
   /**
@@ -151,6 +164,28 @@ const snapshotSizeFactor = 0.33
 
 const windowOf = ({ recent }: Found<ReplayedTree>): readonly Txn[] => recent.map(asTxn)
 
+/** Tasks that do not come from Zab. */
+type InternalTask =
+  | { readonly _tag: "Roll"; readonly rolled: () => void; readonly endsLog: boolean }
+  | { readonly _tag: "Exclusive"; readonly work: () => Promise<void> }
+  | { readonly _tag: "PlanTruncation"; readonly zxid: Zxid.Zxid; readonly planned: (plan: Truncation) => void }
+
+type Task = DiskTask | RepairTask | InternalTask
+
+/** Removes all consecutive transactions from the front of the queue, so that they can be logged together. */
+const takeTransactions = (tasks: Task[]): readonly Txn[] => {
+  const txns: Txn[] = []
+  for (let task = tasks[0]; task?._tag === "Append"; task = tasks[txns.length]) txns.push(task.txn)
+  tasks.splice(0, txns.length)
+  return txns
+}
+
+/** Autopurge can remove a log that is being read, and the system can refuse to list the folder. A learner then gets a snapshot. */
+const ignoreUnreadable = (error: unknown): undefined => {
+  if (error instanceof Unreadable || (error as NodeJS.ErrnoException).code !== undefined) return undefined
+  throw error
+}
+
 type RecoveryOptions = Pick<DatabaseOptions, "windowSize" | "alone" | "repairs" | "trustsEmpty">
 
 /** Recovers the files at the start. Returns the result, and functions that read and change the files later. */
@@ -187,7 +222,19 @@ const recoverFolders = async (
   const stored = identityIn(present)
   // Outdated records are removed first, because they would count again beside new epoch files.
   await disk.run([...recordIdentity(present, stored), ...first.steps])
-  return { disk, names, readFiles, refusedFor, read, repair, first, identity: { ...stored, mayBeRestored: mayBeRestored(onDisk) } }
+  const usable = repair.hasDamagedFiles() ? undefined : await names()
+  const recovered: Recovered = {
+    acceptedEpoch: first.epochs.accepted,
+    currentEpoch: first.epochs.current,
+    lastZxid: first.last,
+    // The log cannot be truncated to a zxid before the oldest snapshot. For a later zxid, `planTruncation` decides if that is possible.
+    base: snapshotsIn(usable?.data.names ?? []).at(-1)?.zxid ?? Zxid.zero,
+    window: windowOf(first),
+    loss: repair.found?.loss,
+  }
+  const identity = { ...stored, mayBeRestored: mayBeRestored(onDisk) }
+  const logs = logsIn(usable?.log.names ?? []).map(({ zxid }) => zxid)
+  return { disk, names, readFiles, refusedFor, read, repair, first, recovered, identity, logs }
 }
 
 /**
@@ -198,15 +245,9 @@ export const openDatabase = async ({
   system = nodeSystem,
   folders,
   logSettings = defaultLogSettings,
-  snapshotInterval = () => ({ txns: Infinity, bytes: Infinity }),
-  snapshotPartBytes = system.sizes.store.storage.snapshotPartBytes,
   logSizeLimitBytes = 0,
-  snapshotTaken = () => undefined,
-  snapshotOmitted = () => undefined,
-  flushed = () => undefined,
   waits = fileWaits(),
   done,
-  repaired = () => undefined,
   failed,
   ...options
 }: DatabaseOptions): Promise<Database> => {
@@ -215,35 +256,18 @@ export const openDatabase = async ({
   const sizes = system.sizes.store
   const replica = treeReplica({ sizes })
   const applied = emptyApplied()
-  const { disk, names, readFiles, refusedFor, read, repair, first, identity } = await recoverFolders(folders, waits, system, options)
+  const { disk, names, readFiles, refusedFor, read, repair, first, ...found } = await recoverFolders(folders, waits, system, options)
   let { state, epochs } = first
   let writer = logWriter(first.last, logSettings, sizes)
   let lastSnapshot = first.snapshot
+  /** False if the next log is no reason for a snapshot: an operator who limits their size expects many, and scrubbing writes its own. */
+  let countsNextLog = true
 
-  /**
-   * The zxid of the oldest snapshot. The log cannot be truncated to an earlier zxid. For a later zxid, `planTruncation` decides if a
-   * truncation is possible.
-   */
-  const base = (repair.hasDamagedFiles() ? undefined : snapshotsIn((await names()).data.names).at(-1)?.zxid) ?? Zxid.zero
-
-  /** Tasks that do not come from Zab. */
-  type InternalTask =
-    | { readonly _tag: "Roll"; readonly rolled: () => void }
-    | { readonly _tag: "Exclusive"; readonly work: () => Promise<void> }
-    | { readonly _tag: "PlanTruncation"; readonly zxid: Zxid.Zxid; readonly planned: (plan: Truncation) => void }
-  const tasks: (DiskTask | RepairTask | InternalTask)[] = []
+  const tasks: Task[] = []
   let waitingBytes = 0
   let processing: Promise<void> | undefined
   let closed = false
   let hasFailed = false
-
-  /** Removes all consecutive transactions from the front of the queue, so that they can be logged together. */
-  const takeTransactions = (): readonly Txn[] => {
-    const txns: Txn[] = []
-    for (let task = tasks[0]; task?._tag === "Append"; task = tasks[txns.length]) txns.push(task.txn)
-    tasks.splice(0, txns.length)
-    return txns
-  }
 
   /**
    * Runs an operation that writes to a log or an epoch file. If the disk is full, a snapshot in progress has probably taken the last space.
@@ -265,18 +289,20 @@ export const openDatabase = async ({
   const record = (stepsFor: (present: readonly string[]) => readonly FileStep[]): Promise<void> =>
     withSpace(async () => disk.run(stepsFor((await names()).data.names)))
 
-  const executeRepair = async (task: RepairTask): Promise<RepairResult> => {
+  const executeRepair = async (task: Exclude<RepairTask, { readonly _tag: "SaveTree" }>): Promise<RepairResult> => {
     if (task._tag === "StoreIdentity") {
       await record((present) => recordIdentity(present, task))
       return { _tag: "IdentityStored", id: task.id }
     }
-    if (task._tag === "ClearLoss") {
-      await withSpace(() => repair.finish(epochs))
-      return { _tag: "LossCleared" }
-    }
-    await snapshots.abandon()
-    return { _tag: "TreeSaved", file: await saveDiscarded({ folders, disk, names }, state.tree, sizes.storage) }
+    await withSpace(() => repair.finish(epochs))
+    return { _tag: "LossCleared" }
   }
+
+  const keeper = keeperOf({ ...options, system, folders, waits, disk, names }, repair.found === undefined ? Zxid.zero : first.last)
+
+  /** Must be called before the history is truncated after `zxid`, or replaced by the tree `next`. */
+  const keepFiles = (zxid: Zxid.Zxid, next?: ReplayedTree): Promise<void> =>
+    keeper.keep({ tree: state.tree, last: writer.last, snapshot: lastSnapshot, epoch: epochs.accepted }, zxid, next?.tree)
 
   /** Appends transactions to the log, and makes them durable with one `fdatasync`. */
   const log = async (txns: readonly Txn[]): Promise<DiskResult> => {
@@ -286,11 +312,13 @@ export const openDatabase = async ({
     const begunAtMs = clock.now()
     await withSpace(() => disk.flush(plan.steps))
     if (writer.open === undefined) await record((present) => recordLog(present, txns[0]?.zxid))
-    flushed(clock.now() - begunAtMs, txns.length)
+    options.flushed?.(clock.now() - begunAtMs, txns.length)
+    if (writer.open === undefined && countsNextLog) snapshots.logsChanged((logs) => [...logs, ...txns.slice(0, 1).map(({ zxid }) => zxid)])
     writer = plan.writer
     waitingBytes -= bytes
     snapshots.flushed()
-    if (logSizeLimitBytes > 0 && (writer.open?.end ?? 0) > logSizeLimitBytes) await rollLog()
+    countsNextLog = logSizeLimitBytes <= 0 || (writer.open?.end ?? 0) <= logSizeLimitBytes
+    if (!countsNextLog) await rollLog()
     return { _tag: "Logged", zxids: txns.map(({ zxid }) => zxid) }
   }
 
@@ -314,6 +342,7 @@ export const openDatabase = async ({
     if (plan._tag === "Refused") throw refusedFor(plan)
     if (plan._tag === "Unreachable")
       throw new FilesRefused(`cannot remove the transactions after ${Zxid.format(zxid)}, which the leader does not have: ${plan.what}`)
+    await keepFiles(zxid)
     await disk.run(plan.steps)
     // The server serves no clients now. So the old tree can be released before the new one is read, and memory contains only one of them.
     state = replica.empty()
@@ -326,6 +355,7 @@ export const openDatabase = async ({
     state = left.state
     writer = logWriter(left.last, logSettings, sizes)
     lastSnapshot = left.snapshot
+    snapshots.logsChanged((logs) => logs.filter((one) => Zxid.compare(one, zxid) <= 0))
     return { _tag: "Truncated", lastZxid: left.last, window: windowOf(left) }
   }
 
@@ -333,10 +363,12 @@ export const openDatabase = async ({
     const received = content === emptySnapshot ? replica.empty() : (content as ReplayedTree)
     await repair.begin()
     await snapshots.abandon()
+    await keepFiles(zxid, received)
     await disk.run(install(await names(), zxid, replica.save(received).body, sizes.storage))
     state = received
     writer = logWriter(zxid, logSettings, sizes)
     lastSnapshot = zxid
+    snapshots.logsChanged(() => [])
     return { _tag: "SnapshotInstalled", zxid }
   }
 
@@ -381,16 +413,20 @@ export const openDatabase = async ({
   const processQueue = async (): Promise<void> => {
     try {
       while (hasWork()) {
-        const txns = takeTransactions()
+        const txns = takeTransactions(tasks)
         const task = txns.length > 0 ? undefined : tasks.shift()
         if (task?._tag === "PlanTruncation") {
           task.planned(await truncationPlan(task.zxid))
           continue
         }
+        if (task?._tag === "SaveTree") {
+          keeper.demand(task.why, epochs.accepted)
+          continue
+        }
         if (task?._tag !== "Truncate") lastPlan = undefined
         if (task?._tag === "Roll") {
           await repair.begin()
-          await rollLog()
+          if (task.endsLog) await rollLog()
           task.rolled()
           continue
         }
@@ -398,9 +434,9 @@ export const openDatabase = async ({
           await task.work()
           continue
         }
-        if (task?._tag === "ClearLoss" || task?._tag === "StoreIdentity" || task?._tag === "SaveTree") {
+        if (task?._tag === "ClearLoss" || task?._tag === "StoreIdentity") {
           const result = await executeRepair(task)
-          if (!closed) repaired(result)
+          if (!closed) options.repaired?.(result)
           continue
         }
         const finished = task === undefined ? await log(txns) : await execute(task)
@@ -413,7 +449,7 @@ export const openDatabase = async ({
     }
   }
 
-  const push = (task: (typeof tasks)[number]): void => {
+  const push = (task: Task): void => {
     tasks.push(task)
     // Starts only in the next turn of the event loop, so that all transactions of this turn are logged together.
     processing ??= endOfTurn(clock).then(processQueue)
@@ -428,29 +464,24 @@ export const openDatabase = async ({
     system,
     folders,
     waits,
-    interval: snapshotInterval,
-    partBytes: snapshotPartBytes,
+    interval: options.snapshotInterval ?? (() => ({ txns: Infinity, bytes: Infinity })),
+    partBytes: options.snapshotPartBytes ?? sizes.storage.snapshotPartBytes,
     tree: () => state.tree,
-    roll: (rolled) => push({ _tag: "Roll", rolled }),
+    roll: (rolled, endsLog) => push({ _tag: "Roll", rolled, endsLog }),
     log: () => writer,
+    newest: () => lastSnapshot,
     taken: (label, tookMs) => {
       lastSnapshot = label
-      snapshotTaken(snapshotName(label), tookMs)
+      options.snapshotTaken?.(snapshotName(label), tookMs)
     },
-    omitted: snapshotOmitted,
+    omitted: (why) => options.snapshotOmitted?.(why),
     failed: (error) => fail(error),
   })
+  snapshots.logsChanged(() => found.logs)
 
   return {
-    recovered: {
-      acceptedEpoch: first.epochs.accepted,
-      currentEpoch: first.epochs.current,
-      lastZxid: first.last,
-      base,
-      window: windowOf(first),
-      loss: repair.found?.loss,
-    },
-    identity,
+    recovered: found.recovered,
+    identity: found.identity,
     loss: repair.found?.why,
     notes: [...first.notes.map(noteText), ...repair.warnings],
     state: () => state,
@@ -458,8 +489,13 @@ export const openDatabase = async ({
       const bytes = bytesOf(txn)
       const wrong = applyChecked(state, applied, bytes, 0, bytes.length)
       assert(wrong === undefined, `a delivered transaction must be applicable: ${wrong ?? ""}`)
+      if (isCommitted) keeper.committed(txn.zxid)
       snapshots.applied(isCommitted, bytes.length)
       return applied
+    },
+    established: () => {
+      keeper.committed(lastZxid(state.tree))
+      snapshots.committed()
     },
     submit: (task) => {
       if (closed || hasFailed) return
@@ -479,11 +515,13 @@ export const openDatabase = async ({
       snapshot: () => lastSnapshot,
       exclusively,
       // After a failed sync, the log must not be used any more.
-      roll: () =>
-        rollLog().catch((error: unknown) => {
+      roll: () => {
+        countsNextLog &&= writer.open === undefined
+        return rollLog().catch((error: unknown) => {
           fail(error)
           throw error
-        }),
+        })
+      },
       writeSnapshot: snapshots.beginNow,
       forgetLogs: (last) => record((present) => forgetLogs(present, last)),
     },
@@ -501,14 +539,8 @@ export const openDatabase = async ({
     missingTxns: async (learner) => {
       const bytesMax = Math.min(nodeBytesOf(state.tree) * snapshotSizeFactor, system.sizes.missingBytesMax)
       if (waits.stall() !== undefined || repair.hasDamagedFiles()) return undefined
-      try {
-        const txns = await waits.unlessStalled(readFiles((files) => missingTxns(files, learner, bytesMax, sizes.protocol.firstCounter)))
-        return txns?.map(asTxn)
-      } catch (error) {
-        // Autopurge can remove a log that is being read, and the system can refuse to list the folder. The learner then gets a snapshot.
-        if (error instanceof Unreadable || (error as NodeJS.ErrnoException).code !== undefined) return undefined
-        throw error
-      }
+      const reading = readFiles((files) => missingTxns(files, learner, bytesMax, sizes.protocol.firstCounter))
+      return (await waits.unlessStalled(reading).catch(ignoreUnreadable))?.map(asTxn)
     },
     clearIfEmpty: () =>
       exclusively(async () => {

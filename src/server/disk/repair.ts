@@ -2,23 +2,18 @@
  * The files of a member that may have lost data or promises. Until the task ClearLoss, such a server keeps its epochs only in memory, so each
  * restart finds the loss again. Damaged files stay untouched until this task, or until the first task that changes data.
  */
-import { basename, dirname, join } from "node:path"
-import { type Sizes, usualSizes } from "../../base/sizes.ts"
+import { basename, dirname } from "node:path"
+import { usualSizes } from "../../base/sizes.ts"
 import * as Zxid from "../../base/zxid.ts"
 import type { Loss } from "../../protocol/machine/repair.ts"
 import { defectText, type FileNames, type Refusal, restoreAdvice } from "../../store/storage/directory.ts"
 import { recordEpochs } from "../../store/storage/epoch-record.ts"
 import { recordLog } from "../../store/storage/log-record.ts"
-import { discardedName, moveAside, removeEpochs } from "../../store/storage/loss.ts"
+import { moveAside, removeEpochs } from "../../store/storage/loss.ts"
 import { createEpochFiles } from "../../store/storage/number-file.ts"
 import type { Recovered } from "../../store/storage/recovery.ts"
 import type { Epochs } from "../../store/storage/recovery-rules.ts"
 import { type ReplayedTree, treeReplica } from "../../store/storage/replica.ts"
-import { saveAs } from "../../store/storage/snapshot-writing.ts"
-import { digestOf } from "../../store/tree/apply.ts"
-import { freeze } from "../../store/tree/snapshot.ts"
-import type { Tree } from "../../store/tree/tree.ts"
-import { digestVersion } from "../../store/tree/txn.ts"
 import type { Disk, Folders } from "./file-steps.ts"
 
 /** The result of a recovery. */
@@ -146,21 +141,4 @@ export const repairOf = ({ folders, disk, names, read }: Files, atStart: Found):
       stage = "intact"
     },
   }
-}
-
-/** Saves a tree in a file that nothing overwrites or deletes. Returns its path. */
-export const saveDiscarded = async (
-  { folders, disk, names }: Omit<Files, "read">,
-  tree: Tree,
-  sizes: Sizes["storage"],
-): Promise<string> => {
-  const { data } = await names()
-  const frozen = freeze(tree, sizes.snapshotPartBytes)
-  const name = discardedName(data.names, frozen.zxid)
-  try {
-    await disk.run(saveAs(name, frozen, { zxid: frozen.zxid, version: digestVersion, value: digestOf(tree) }, sizes))
-  } finally {
-    frozen.return()
-  }
-  return join(folders.data, name)
 }

@@ -1,12 +1,13 @@
 /**
- * Writes periodic snapshots of the tree, one at a time. Meanwhile, the server continues to log and apply transactions. (Apache:
- * SyncRequestProcessor, which starts the snapshots, and ZooKeeperServer.takeSnapshot.)
+ * Writes periodic snapshots of the tree, one at a time. Meanwhile, the server continues to log and apply transactions. Also writes
+ * one on request, when restarts have added logs. (Apache: SyncRequestProcessor, which starts the snapshots, and ZooKeeperServer.takeSnapshot.)
  */
 import * as Zxid from "../../base/zxid.ts"
 import { snapshotName, temporaryName } from "../../store/storage/directory.ts"
 import { inData, unlink } from "../../store/storage/file-step.ts"
 import { entryFrameBytes } from "../../store/storage/log-entry.ts"
 import type { LogWriter } from "../../store/storage/log-writer.ts"
+import { neededInSnapshot } from "../../store/storage/purge.ts"
 import { beginSnapshot, continueSnapshot, endSnapshot } from "../../store/storage/snapshot-writing.ts"
 import { digestOf, lastZxid } from "../../store/tree/apply.ts"
 import { beginSnapshot as beginTree, type Snapshot } from "../../store/tree/snapshot.ts"
@@ -28,10 +29,12 @@ export type SnapshotsOptions = {
   /** The approximate size of the parts in which a snapshot is written, in bytes. */
   readonly partBytes: number
   readonly tree: () => Tree
-  /** Waits for the disk tasks in the queue, starts a new log file, and then calls `rolled`. */
-  readonly roll: (rolled: () => void) => void
+  /** Waits for the disk tasks in the queue, ends the log file if `endsLog` is true, and then calls `rolled`. */
+  readonly roll: (rolled: () => void, endsLog: boolean) => void
   /** The state of the log, which contains the last durable zxid. */
   readonly log: () => LogWriter
+  /** The zxid of the last snapshot that the server has loaded or written. */
+  readonly newest: () => Zxid.Zxid | undefined
   /** Called when a snapshot is complete. */
   readonly taken: (label: Zxid.Zxid, tookMs: number) => void
   /** Called with the system's error when the disk has no space for a snapshot. The next snapshot is written after the usual interval. */
@@ -51,6 +54,13 @@ export type Snapshots = {
    * All transactions in the tree must be committed.
    */
   readonly beginNow: () => Promise<Zxid.Zxid | undefined>
+  /** Must be called when all transactions in the tree turn out to be committed. */
+  readonly committed: () => void
+  /**
+   * Must be called when logs were added or removed. `change` updates the list of their first zxids. If a start would need too many logs,
+   * requests a snapshot, which begins as soon as the tree is committed.
+   */
+  readonly logsChanged: (change: (logs: readonly Zxid.Zxid[]) => readonly Zxid.Zxid[]) => void
   /** Must be called when logged transactions have become durable. A snapshot may wait for them. */
   readonly flushed: () => void
   /** Abandons the current snapshot and removes its file. */
@@ -84,6 +94,7 @@ export const snapshotsOf = ({
   tree,
   roll,
   log,
+  newest,
   taken,
   omitted,
   failed,
@@ -93,6 +104,13 @@ export const snapshotsOf = ({
   let closed = false
   let current: (Current & { readonly ended: Promise<Zxid.Zxid | undefined> }) | undefined
   let wake = (): void => undefined
+  let logs: readonly Zxid.Zxid[] = []
+  /** The transaction that a requested snapshot must contain. */
+  let requested: Zxid.Zxid | undefined
+  /** True while the tree is known to contain only committed transactions. */
+  let isTreeCommitted = false
+  /** True if the last snapshot has failed. Requests then wait for a periodic one, so that a full disk causes no endless attempts. */
+  let isFailing = false
 
   /** Waits until `condition` returns true. Checks the condition again after each `wake`. Returns false if the snapshot was abandoned. */
   const until = async (condition: () => boolean, isAbandoned: () => boolean): Promise<boolean> => {
@@ -131,13 +149,13 @@ export const snapshotsOf = ({
    * Writes a snapshot. Returns its zxid, or undefined if there is none. On a full disk, the server continues without it: the log still
    * contains all transactions, and the removal of the incomplete file leaves space for more.
    */
-  const write = async (one: Current): Promise<Zxid.Zxid | undefined> => {
+  const write = async (one: Current, endsLog: boolean): Promise<Zxid.Zxid | undefined> => {
     const isAbandoned = (): boolean => one.abandoned || closed
     let isRolled = false
     roll(() => {
       isRolled = true
       wake()
-    })
+    }, endsLog)
     if (!(await until(() => isRolled, isAbandoned))) return undefined
     const source = tree()
     const snapshot = beginTree(source, partBytes)
@@ -155,27 +173,38 @@ export const snapshotsOf = ({
     }
   }
 
-  const begin = (): void => {
-    ;({ txns: txnsLeft, bytes: bytesLeft } = interval())
+  /** A requested snapshot begins no log, because each attempt that is abandoned would add one. */
+  const begin = ({ isRequested = false } = {}): void => {
+    if (!isRequested) ({ txns: txnsLeft, bytes: bytesLeft } = interval())
     const one: Current = { abandoned: false, full: undefined }
     const begunAtMs = system.clock.now()
-    const ended = write(one)
+    const ended = write(one, !isRequested)
       .then((label) => {
+        isFailing = label === undefined && (isFailing || one.full !== undefined)
+        if (label !== undefined && requested !== undefined && Zxid.compare(label, requested) >= 0) requested = undefined
         if (label !== undefined) taken(label, system.clock.now() - begunAtMs)
         else if (one.full !== undefined) omitted(one.full)
         return label
       })
       .catch((error: unknown) => {
+        isFailing = true
         failed(error)
         return undefined
       })
       .finally(() => {
         current = undefined
+        beginRequested()
       })
     current = Object.assign(one, { ended })
   }
 
+  const beginRequested = (): void => {
+    if (requested === undefined || !isTreeCommitted || isFailing || current !== undefined || closed) return
+    if (Zxid.compare(lastZxid(tree()), requested) >= 0) begin({ isRequested: true })
+  }
+
   const abandon = async (): Promise<void> => {
+    isTreeCommitted = false
     if (current === undefined) return
     current.abandoned = true
     wake()
@@ -186,8 +215,19 @@ export const snapshotsOf = ({
     applied: (isCommitted, bytes) => {
       txnsLeft -= 1
       bytesLeft -= bytes + entryFrameBytes
+      isTreeCommitted = isCommitted
       if (!isCommitted) void abandon()
       else if ((txnsLeft <= 0 || bytesLeft <= 0) && current === undefined && !closed) begin()
+      else beginRequested()
+    },
+    committed: () => {
+      isTreeCommitted = true
+      beginRequested()
+    },
+    logsChanged: (change) => {
+      logs = change(logs)
+      requested = neededInSnapshot(logs, newest())
+      beginRequested()
     },
     beginNow: async () => {
       if (current === undefined && !closed) begin()

@@ -71,9 +71,17 @@ export const moveAside = (names: FileNames): readonly FileStep[] => {
 export const discardedName = (names: readonly string[], zxid: Zxid.Zxid): string => {
   const first = `discarded-${snapshotName(zxid)}`
   let name = first
-  for (let number = 2; names.includes(name); number += 1) name = `${first}-${number}`
+  // An operator can have deleted a tree without its files.
+  const isUsed = (one: string): boolean => one === name || one.startsWith(discardedPrefix(name))
+  for (let number = 2; names.some(isUsed); number += 1) name = `${first}-${number}`
   return name
 }
+
+/** The prefix of the snapshots and logs from which the tree in the file `discarded` was built. */
+export const discardedPrefix = (discarded: string): string => `${discarded.replace("snapshot.", "")}_`
+
+/** The prefix of the snapshots and logs that the last synchronization has replaced, if nothing has shown a loss. */
+export const replacedPrefix = "replaced-"
 
 /** The snapshot in a file that `discardedName` has named; undefined for all other files. */
 export const discardedSnapshot = (name: string): SnapshotName | undefined => {

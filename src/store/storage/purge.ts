@@ -8,6 +8,15 @@ import { exceeds, isOrdered, searchedMax } from "./log-order.ts"
 /** ZooKeeper's minimum of autopurge.snapRetainCount. */
 export const retainedMin = 3
 
+/**
+ * Operators' scripts often keep only the three newest logs, and each start of a server adds one. Returns the transaction that a new snapshot
+ * must contain, so that two logs are enough; undefined if they are. `logs` are the first zxids of the logs, the oldest first.
+ */
+export const neededInSnapshot = (logs: readonly Zxid.Zxid[], snapshot = Zxid.zero): Zxid.Zxid | undefined => {
+  const first = logs.length < retainedMin ? undefined : logs.at(1 - retainedMin)
+  return first !== undefined && Zxid.compare({ ...snapshot, counter: snapshot.counter + 1 }, first) < 0 ? first : undefined
+}
+
 /** The names of the files in dataDir and dataLogDir. */
 export type PurgedNames = { readonly data: readonly string[]; readonly log: readonly string[] }
 

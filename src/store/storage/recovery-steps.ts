@@ -114,6 +114,15 @@ const flushedLogs = (read: readonly ReadLog[], names: readonly string[]): readon
   return [...read.filter((log) => !isEmpty(log)).flatMap(sealed), ...empty.map((name) => unlink(inLog(name))), ...renamed(read, used)]
 }
 
+/** Renames an invalid snapshot. An earlier one with the same zxid can have other transactions, so it first gets a number. */
+const disused = (snapshot: SnapshotName, names: readonly string[]): readonly FileStep[] => {
+  const name = unusedName(snapshot)
+  let number = 2
+  while (names.includes(`${name}-${number}`)) number += 1
+  const earlier = names.includes(name) ? [rename(inData(name), `${name}-${number}`), syncDirectory("data")] : []
+  return [...earlier, rename(inData(snapshot.name), name)]
+}
+
 /** Returns the disk steps that complete a recovery. */
 export const recoverySteps = (found: RecoveryResult): readonly FileStep[] => {
   const { directories, read, snapshot, checkpoint, invalid, replacement, onDisk, epochs, record, written, leftOver } = found
@@ -121,7 +130,7 @@ export const recoverySteps = (found: RecoveryResult): readonly FileStep[] => {
     ...(snapshot === undefined ? [] : [datasync(inData(snapshot.name))]),
     ...(checkpoint === undefined ? [] : snapshotSteps(checkpoint)),
     ...(replacement === undefined ? flushedLogs(read, directories.log.names) : []),
-    ...invalid.map((one) => rename(inData(one.name), unusedName(one))),
+    ...invalid.flatMap((one) => disused(one, directories.data.names)),
     syncDirectory("data"),
     ...(directories.log === directories.data ? [] : [syncDirectory("log")]),
     // Remove a marker file before the temporary file of its snapshot. Without the temporary file, the marker file would mean that the

@@ -213,16 +213,19 @@ describe("a mistake of the operator is no damage:", () => {
 })
 
 describe("a saved tree", () => {
+  const installEmpty: DiskTask = { _tag: "InstallSnapshot", zxid: { epoch: 0, counter: 0 }, content: treeReplica().empty() }
+
   it("is a snapshot in a new file, which no start uses, and which an installation and a purge leave", async () => {
     const dataDir = await intact()
     const database = await asMember(dataDir)
     const digest = database.digest()
-    database.submit({ _tag: "SaveTree" })
-    database.submit({ _tag: "SaveTree" })
-    await execute(database, { _tag: "InstallSnapshot", zxid: { epoch: 0, counter: 0 }, content: treeReplica().empty() })
+    database.submit({ _tag: "SaveTree", why: "a reason" })
+    await execute(database, { _tag: "Truncate", zxid: txn(3).zxid }, append(4))
+    database.deliver(txn(4), true)
+    database.submit({ _tag: "SaveTree", why: "a reason" })
+    await execute(database, installEmpty)
     await database.purge(1)
     const files = ["discarded-snapshot.100000004", "discarded-snapshot.100000004-2"].map((name) => pathIn(dataDir, name))
-    expect(database.repairs.entries).toEqual(files.map((file) => ({ _tag: "TreeSaved", file })))
     expect(await asMember(dataDir)).toMatchObject({ recovered: { lastZxid: { epoch: 0, counter: 0 } }, notes: [] })
     for (const file of files) {
       const restored = newFolder()
@@ -236,7 +239,7 @@ describe("a saved tree", () => {
     const database = await asMember(dataDir)
     // A folder of this name makes the creation of the file fail.
     mkdirSync(pathIn(dataDir, "discarded-snapshot.100000004.tmp"))
-    database.submit({ _tag: "SaveTree" })
+    database.submit({ _tag: "SaveTree", why: "a reason" })
     await expect(execute(database, { _tag: "Truncate", zxid: txn(1).zxid })).rejects.toThrow("discarded-snapshot")
     expect((await asMember(dataDir)).recovered.lastZxid).toEqual(txn(4).zxid)
   })

@@ -63,6 +63,9 @@ describe("recovery from only the newest snapshot of a busy server", () => {
     const names = [...afterRecovery(backup, found).keys()]
     expect(names).not.toContain("snapshot.2728.gz")
     expect(names).toContain("unused-snapshot.2728.gz")
+    const earlier = Uint8Array.of(1)
+    const again = new Map([...backup, ["unused-snapshot.2728.gz", earlier]])
+    expect(afterRecovery(again, started(again)).get("unused-snapshot.2728.gz-2")).toEqual(earlier)
   })
 })
 

@@ -1,0 +1,188 @@
+/**
+ * Keeps a server's files before its leader truncates or replaces its history. They get second names, which no recovery reads and no purge
+ * removes. The original files stay untouched until these names are durable, so a crash at any step loses nothing.
+ *
+ * - `discarded-*`: the server loses more than an uncommitted tail. It also saves its tree, and only an operator deletes these files.
+ * - `replaced-*`: nothing shows such a loss, but nothing excludes it either. Only the files of the last synchronization are kept.
+ */
+import { join } from "node:path"
+import * as Zxid from "../../base/zxid.ts"
+import { type FileNames, logsAfter, logsIn, snapshotsIn } from "../../store/storage/directory.ts"
+import { create, datasync, type FileName, inData, inLog, syncDirectory, unlink, writePart } from "../../store/storage/file-step.ts"
+import { discardedName, discardedPrefix, discardedSnapshot, replacedPrefix } from "../../store/storage/loss.ts"
+import { compareWithPrefix, compareWithTree, type Comparison, reasonToKeep } from "../../store/storage/lost-changes.ts"
+import { saveAs } from "../../store/storage/snapshot-writing.ts"
+import { digestOf } from "../../store/tree/apply.ts"
+import { freeze } from "../../store/tree/snapshot.ts"
+import type { Tree } from "../../store/tree/tree.ts"
+import { digestVersion } from "../../store/tree/txn.ts"
+import type { System } from "../system/system.ts"
+import type { Disk, Folders } from "./file-steps.ts"
+import type { FileWaits } from "./file-waits.ts"
+import { isFull } from "./snapshots.ts"
+
+/** The number of discarded trees that a server keeps. Later ones count as replaced, until an operator deletes some. */
+const discardedTreesMax = 5
+
+/** Files that were set aside. */
+export type SetAside = {
+  /** The reason why acknowledged writes may be lost, as a clause; undefined in an ordinary synchronization. */
+  readonly why: string | undefined
+  /** The path of the saved tree; undefined if the files are only kept until the next synchronization. */
+  readonly tree: string | undefined
+  /** The paths of the snapshots and logs, as a pattern for each folder. */
+  readonly patterns: readonly string[]
+}
+
+/** The lines for the server's log. */
+export const linesFor = ({ why, tree, patterns }: SetAside): readonly (readonly ["INFO" | "WARN" | "ERROR", string])[] => {
+  const kept = `the former snapshots and logs are kept as ${patterns.join(" and ")}`
+  const shortly = `${kept}, until the leader's data replaces them again`
+  if (why === undefined) return [["INFO", shortly]]
+  const lost = `acknowledged writes may be lost: ${why}`
+  if (tree === undefined) return [["ERROR", `${lost}; ${shortly}; copy them now, and delete the files discarded-* that you no longer need`]]
+  return [
+    ["ERROR", `${lost}; its tree is saved in ${tree}, and the leader's data replaces it`],
+    ["WARN", `${kept}; delete them and the saved tree when you no longer need them`],
+  ]
+}
+
+export type KeeperOptions = {
+  readonly system: System
+  readonly folders: Folders
+  readonly waits: FileWaits
+  readonly disk: Disk
+  readonly names: () => Promise<FileNames>
+  readonly setAside?: (kept: SetAside) => void
+}
+
+/** The data that a server is about to lose. The tree contains all logged transactions. */
+type Present = {
+  readonly tree: Tree
+  readonly last: Zxid.Zxid
+  /** The zxid of the last snapshot that the server has loaded or written. */
+  readonly snapshot: Zxid.Zxid | undefined
+  /** The epoch of the leader. */
+  readonly epoch: number
+}
+
+export type Keeper = {
+  /** Notes that the history up to this transaction is committed. */
+  readonly committed: (zxid: Zxid.Zxid) => void
+  /** Makes the next call of `keep` treat the history as lost, if the leader still has this epoch then. */
+  readonly demand: (why: string, epoch: number) => void
+  /** Sets the files aside, if necessary, before the history is truncated after `zxid`, or replaced by the tree `next`. */
+  readonly keep: (present: Present, zxid: Zxid.Zxid, next: Tree | undefined) => Promise<void>
+}
+
+const lower = (one: Zxid.Zxid, other: Zxid.Zxid): Zxid.Zxid => (Zxid.compare(one, other) < 0 ? one : other)
+
+/** Creates the keeper of a server. `restoredAtStart` is the end of the data that the server has found without valid epoch files. */
+export const keeperOf = ({ system, folders, waits, disk, names, setAside }: KeeperOptions, restoredAtStart: Zxid.Zxid): Keeper => {
+  const { promises } = system.files
+  const sizes = system.sizes.store.storage
+  const pathOf = ({ folder, name }: FileName): string => join(folders[folder], name)
+  const distinct = folders.log === folders.data ? (["data"] as const) : (["data", "log"] as const)
+  let [committed, restored] = [Zxid.zero, restoredAtStart]
+  let demanded: { readonly why: string; readonly epoch: number } | undefined
+
+  const compare = async (tree: Tree, zxid: Zxid.Zxid, next: Tree | undefined): Promise<Comparison> => {
+    const comparing = next === undefined ? compareWithPrefix(tree, zxid, sizes) : compareWithTree(tree, next, sizes)
+    for (let step = comparing.next(); ; step = comparing.next()) {
+      if (step.done === true) return step.value
+      await new Promise<void>((resolve) => void system.clock.setImmediate(resolve))
+    }
+  }
+
+  /** Copies a file, but leaves holes for its zeros: most of a log is preallocated. */
+  const copy = async (from: FileName, to: FileName): Promise<void> => {
+    const path = pathOf(from)
+    const handle = await waits.during("read", path, promises.open(path, "r"))
+    try {
+      const { size } = await waits.during("stat", path, handle.stat())
+      const [part, zeros] = [Buffer.alloc(sizes.snapshotPartBytes), Buffer.alloc(sizes.snapshotPartBytes)]
+      await disk.run([create(to)])
+      for (let offset = 0; offset < size;) {
+        const { bytesRead } = await waits.during("read", path, handle.read(part, 0, part.length, offset))
+        if (bytesRead === 0) throw new Error(`${path} has become shorter while it was copied`)
+        const isHole = offset + bytesRead < size && part.equals(zeros)
+        if (!isHole) await disk.run(writePart(to, offset, part.subarray(0, bytesRead), sizes))
+        offset += bytesRead
+      }
+      await disk.run([datasync(to)])
+    } finally {
+      await handle.close()
+    }
+  }
+
+  /** Gives a file a second name, which takes neither time nor space. Some file systems have no hard links. */
+  const link = (from: FileName, to: FileName): Promise<void> =>
+    waits.during("linking", pathOf(from), promises.link(pathOf(from), pathOf(to))).catch(() => copy(from, to))
+
+  /** Keeps the snapshots from `base` on, and their logs. The logs up to `cut` stay in use, and a truncation would also cut a link. */
+  const keepAs = async (prefix: string, { data, log }: FileNames, base: Zxid.Zxid, cut: Zxid.Zxid | undefined): Promise<string[]> => {
+    for (const { name, zxid } of snapshotsIn(data.names)) if (Zxid.compare(zxid, base) >= 0) await link(inData(name), inData(prefix + name))
+    for (const { name, zxid } of logsAfter(base, logsIn(log.names)))
+      await (cut !== undefined && Zxid.compare(zxid, cut) <= 0 ? copy : link)(inLog(name), inLog(prefix + name))
+    await disk.run(distinct.map(syncDirectory))
+    return distinct.map((folder) => pathOf({ folder, name: `${prefix}*` }))
+  }
+
+  const removeAll = (isRemoved: (name: string) => boolean, files: FileNames): Promise<void> =>
+    disk.run(
+      distinct.flatMap((folder) => {
+        const removal = files[folder].names.filter(isRemoved).map((name) => unlink({ folder, name }))
+        return removal.length === 0 ? [] : [...removal, syncDirectory(folder)]
+      }),
+    )
+
+  const isReplaced = (name: string): boolean => name.startsWith(replacedPrefix)
+
+  /** Saves a tree under an unused name, which it returns. */
+  const saveTree = async (tree: Tree, { data, log }: FileNames): Promise<string> => {
+    const frozen = freeze(tree, sizes.snapshotPartBytes)
+    const name = discardedName([...data.names, ...log.names], frozen.zxid)
+    try {
+      await disk.run(saveAs(name, frozen, { zxid: frozen.zxid, version: digestVersion, value: digestOf(tree) }, sizes))
+    } finally {
+      frozen.return()
+    }
+    return name
+  }
+
+  const keep: Keeper["keep"] = async ({ tree, last, snapshot = Zxid.zero, epoch }, zxid, next) => {
+    const comparison = await compare(tree, zxid, next)
+    const why = demanded?.epoch === epoch ? demanded.why : reasonToKeep(comparison, { last, committed, restored, epoch })
+    demanded = undefined
+    ;[committed, restored] = [lower(committed, zxid), next === undefined ? lower(restored, zxid) : Zxid.zero]
+    if (why === undefined && !comparison.mayLose) return
+    const files = await names()
+    const cut = next === undefined ? zxid : undefined
+    // The oldest trees stay, because the first loss is usually the one that matters.
+    if (why !== undefined && files.data.names.filter(discardedSnapshot).length < discardedTreesMax) {
+      const name = await saveTree(tree, files)
+      const base = cut && snapshotsIn(files.data.names).find((one) => Zxid.compare(one.zxid, lower(cut, snapshot)) <= 0)
+      const patterns = await keepAs(discardedPrefix(name), files, base?.zxid ?? Zxid.zero, cut)
+      return setAside?.({ why, tree: pathOf(inData(name)), patterns })
+    }
+    await removeAll(isReplaced, files)
+    try {
+      const patterns = await keepAs(replacedPrefix, files, snapshot, cut)
+      setAside?.({ why, tree: undefined, patterns })
+    } catch (error) {
+      // A precaution must not keep a server from its leader.
+      if (why !== undefined || !isFull(error)) throw error
+      await removeAll(isReplaced, await names())
+    }
+  }
+
+  return {
+    committed: (zxid) => {
+      committed = zxid
+    },
+    demand: (why, epoch) => {
+      demanded = { why, epoch }
+    },
+    keep,
+  }
+}

@@ -1,0 +1,193 @@
+/**
+ * Finds the changes that a server loses when its leader truncates or replaces its history. Zab only removes an uncommitted tail. After an
+ * operator's mistake, such as a restore on one server or a volume of another ensemble, the same packets remove acknowledged writes.
+ *
+ * Zxids alone cannot show this, because other histories use the same ones. The stats of the nodes can: they contain the zxids and times of
+ * transactions, and count the changes. All functions yield regularly, so that a large tree does not block the server.
+ */
+import type { Sizes } from "../../base/sizes.ts"
+import * as Zxid from "../../base/zxid.ts"
+import { kind } from "../tree/owner.ts"
+import * as Row from "../tree/row.ts"
+import { pathView, rowAt, type Tree } from "../tree/tree.ts"
+
+type Pausing<A> = Generator<void, A, undefined>
+
+/** A transaction that has changed a node. A stat has no time for the deletion of a child. */
+type Change = { readonly zxid: Zxid.Zxid; readonly timeMs: number }
+
+/** The result of a comparison with the leader's history. The nodes below /zookeeper are ignored. */
+export type Comparison = {
+  /** False if the new history certainly contains all persistent nodes in their present state. */
+  readonly mayLose: boolean
+  /** The oldest change that the new history certainly lacks. */
+  readonly lost: Change | undefined
+  /** True if the old tree has persistent nodes, and nothing shows that the two histories have the same origin. */
+  readonly isUnrelated: boolean
+  /** The highest zxid and the latest time in the old tree. */
+  readonly newest: Change
+}
+
+/** The time of a change whose time is unknown. Such a change never counts as old. */
+const unknownMs = Number.POSITIVE_INFINITY
+
+const fieldOf = ({ table }: Tree, row: number, field: number): number => table.rows[row + field] as number
+
+const zxidOf = (tree: Tree, row: number, field: number): Zxid.Zxid => ({
+  epoch: fieldOf(tree, row, field),
+  counter: fieldOf(tree, row, field + 1) >>> 0,
+})
+
+const timeOf = (tree: Tree, row: number, field: number): number =>
+  fieldOf(tree, row, field) * 2 ** 32 + (fieldOf(tree, row, field + 1) >>> 0)
+
+const creationOf = (tree: Tree, row: number): Change => ({ zxid: zxidOf(tree, row, Row.czxid), timeMs: timeOf(tree, row, Row.ctime) })
+const updateOf = (tree: Tree, row: number): Change => ({ zxid: zxidOf(tree, row, Row.mzxid), timeMs: timeOf(tree, row, Row.mtime) })
+const childChangeOf = (tree: Tree, row: number): Change => ({ zxid: zxidOf(tree, row, Row.pzxid), timeMs: unknownMs })
+
+const isSame = (one: Change, other: Change): boolean => Zxid.equal(one.zxid, other.zxid) && one.timeMs === other.timeMs
+
+const isAfter = (change: Change, zxid: Zxid.Zxid): boolean => Zxid.compare(change.zxid, zxid) > 0
+
+/** The lower zxid and the earlier time of two changes. */
+const older = (one: Change | undefined, other: Change): Change =>
+  one === undefined ? other : { zxid: (isAfter(one, other.zxid) ? other : one).zxid, timeMs: Math.min(one.timeMs, other.timeMs) }
+
+const isPersistent = (tree: Tree, row: number): boolean => fieldOf(tree, row, Row.kind) !== kind.ephemeral
+
+/** True for /zookeeper, the only child that no transaction has created. Servers change its nodes on their own. */
+const isSystem = (tree: Tree, row: number): boolean => Zxid.equal(zxidOf(tree, row, Row.czxid), Zxid.zero)
+
+/** Calls `visit` for each child, and pauses after every `comparedRowsMax` calls for all parents together. */
+const childVisitor = ({ comparedRowsMax }: Sizes["storage"]) => {
+  let visited = 0
+  return function* (tree: Tree, parent: number, visit: (row: number) => void): Pausing<void> {
+    for (let row = fieldOf(tree, parent, Row.firstChild); row !== Row.none; row = fieldOf(tree, row, Row.nextSibling)) {
+      if (parent !== tree.root || !isSystem(tree, row)) visit(row)
+      visited += 1
+      if (visited % comparedRowsMax === 0) yield
+    }
+  }
+}
+
+/** Calls `visit` for all nodes. Returns the highest zxid and the latest time in them. */
+function* surveyed(tree: Tree, sizes: Sizes["storage"], visit: (row: number) => void = () => undefined): Pausing<Change> {
+  const visitChildren = childVisitor(sizes)
+  const parents: number[] = []
+  let [zxid, timeMs] = [Zxid.zero, 0]
+  const note = (row: number): void => {
+    const [update, childChange] = [updateOf(tree, row), childChangeOf(tree, row)]
+    if (isAfter(update, zxid)) ({ zxid } = update)
+    if (isAfter(childChange, zxid)) ({ zxid } = childChange)
+    timeMs = Math.max(timeMs, update.timeMs)
+    if (fieldOf(tree, row, Row.childCount) > 0) parents.push(row)
+    visit(row)
+  }
+  note(tree.root)
+  for (let parent = parents.pop(); parent !== undefined; parent = parents.pop()) yield* visitChildren(tree, parent, note)
+  return { zxid, timeMs }
+}
+
+/** Compares a tree with its own history up to `zxid` (TRUNC). */
+export function* compareWithPrefix(old: Tree, zxid: Zxid.Zxid, sizes: Sizes["storage"]): Pausing<Comparison> {
+  let lost: Change | undefined
+  let [hasData, isRelated] = [false, false]
+  const newest = yield* surveyed(old, sizes, (row) => {
+    const creation = creationOf(old, row)
+    for (const change of [creation, updateOf(old, row), childChangeOf(old, row)]) if (isAfter(change, zxid)) lost = older(lost, change)
+    if (row === old.root) return
+    hasData ||= isPersistent(old, row)
+    isRelated ||= !isAfter(creation, zxid)
+  })
+  // A change of an access control list leaves no zxid in the stat.
+  return { mayLose: hasData || lost !== undefined, lost, isUnrelated: hasData && !isRelated, newest }
+}
+
+/**
+ * Compares a tree with the leader's (SNAP). If the leader's history continues the old one, it has the same transactions up to the newest
+ * change of the old tree. So each difference needs a later transaction, which leaves its zxid in a stat and raises a counter.
+ */
+export function* compareWithTree(old: Tree, next: Tree, sizes: Sizes["storage"]): Pausing<Comparison> {
+  const newest = yield* surveyed(old, sizes)
+  const visitChildren = childVisitor(sizes)
+  const parents: (readonly [number, number])[] = []
+  let lost: Change | undefined
+  let [mayLose, isMissing] = [false, false]
+  // The id of a session contains the time at which its server has started.
+  let isRelated = [...old.sessions.keys()].some((session) => next.sessions.has(session))
+  const isLater = (change: Change): boolean => isAfter(change, newest.zxid)
+  /** The growth of a counter, which can wrap around. */
+  const growthOf = (row: number, twin: number, field: number): number => (fieldOf(next, twin, field) - fieldOf(old, row, field)) | 0
+
+  const compareNodes = (row: number, twin: number): void => {
+    const [before, after] = [updateOf(old, row), updateOf(next, twin)]
+    if (isPersistent(old, row) && !isSame(before, after)) {
+      mayLose = true
+      if (!isLater(after) || growthOf(row, twin, Row.version) <= 0) lost = older(lost, before)
+    }
+    mayLose ||= growthOf(row, twin, Row.aversion) !== 0
+    if (fieldOf(old, row, Row.childCount) + fieldOf(next, twin, Row.childCount) > 0) parents.push([row, twin])
+  }
+
+  function* compareChildren(parent: number, twinParent: number): Pausing<void> {
+    /** The oldest persistent child that the new tree lacks, and the number of those that it has. */
+    let missing = undefined as Change | undefined
+    let shared = 0
+    yield* visitChildren(old, parent, (row) => {
+      const [path, creation] = [pathView(old, row), creationOf(old, row)]
+      const twin = rowAt(next, path, 0, path.length)
+      if (twin !== Row.none && isSame(creation, creationOf(next, twin))) {
+        isRelated = true
+        if (isPersistent(old, row)) shared += 1
+        compareNodes(row, twin)
+      } else if (isPersistent(old, row)) missing = older(missing, creation)
+    })
+    /** The children that later transactions have created, and the persistent ones that the old tree must have seen. */
+    let [added, earlier] = [0, 0]
+    yield* visitChildren(next, twinParent, (twin) => {
+      if (isLater(creationOf(next, twin))) added += 1
+      else if (isPersistent(next, twin)) earlier += 1
+    })
+    if (missing === undefined && earlier === shared) return
+    mayLose = true
+    isMissing ||= missing !== undefined
+    if (missing !== undefined && !isLater(childChangeOf(next, twinParent))) lost = older(lost, missing)
+    // A deleted child is back, or too few children were created. The lost change is unknown, but not newer than the last one.
+    else if (earlier > shared || growthOf(parent, twinParent, Row.cversion) < added) lost = older(lost, childChangeOf(old, parent))
+  }
+
+  compareNodes(old.root, next.root)
+  for (let pair = parents.pop(); pair !== undefined; pair = parents.pop()) yield* compareChildren(...pair)
+  return { mayLose, lost, isUnrelated: isMissing && !isRelated, newest }
+}
+
+/** The longest time between the first and the last transaction of an uncommitted tail. A leader that commits nothing soon resigns. */
+const tailMsMax = 60_000
+
+/** The facts about a server's history that its tree does not show. */
+export type Knowledge = {
+  /** The last transaction, or the zxid of the snapshot if no transaction follows it. */
+  readonly last: Zxid.Zxid
+  /** The last transaction that this process has seen committed. */
+  readonly committed: Zxid.Zxid
+  /** The end of the data that the server has found without valid epoch files, as in a restored backup. */
+  readonly restored: Zxid.Zxid
+  /** The epoch of the present leader. */
+  readonly epoch: number
+}
+
+/** The reason why a comparison shows more than the loss of an uncommitted tail, as a clause; undefined if it does not. */
+export const reasonToKeep = (
+  { lost, isUnrelated, newest }: Comparison,
+  { last, committed, restored, epoch }: Knowledge,
+): string | undefined => {
+  if (isUnrelated) return "the leader's history has none of this server's nodes"
+  if (lost === undefined) return undefined
+  const lacks = `the leader's history lacks ${Zxid.format(lost.zxid)}`
+  if (!isAfter(lost, restored)) return `${lacks}, which this server has from a backup or from the time before its repair`
+  // A leader proposes only when all earlier epochs are committed. Epoch 0 is that of a standalone server.
+  const isOfEndedEpoch = lost.zxid.epoch < Math.max(1, (Zxid.isMarker(last) ? newest.zxid : last).epoch)
+  // A leader can take back its own last commits, and then sends them again.
+  if (isOfEndedEpoch || (!isAfter(lost, committed) && lost.zxid.epoch !== epoch)) return `${lacks}, which was committed`
+  return newest.timeMs - lost.timeMs > tailMsMax ? `${lacks}, which is too old to be uncommitted` : undefined
+}
