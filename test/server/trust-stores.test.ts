@@ -1,4 +1,5 @@
 /** Trust stores and cipher suites have the same effect on every port of a running server. */
+import { execFileSync } from "node:child_process"
 import { readFileSync } from "node:fs"
 import { connect, type ConnectionOptions } from "node:tls"
 import { expect, it } from "vitest"
@@ -58,6 +59,37 @@ it("a trust store can contain only an issuing authority, or only the certificate
   }
   expect(await acceptedWith(issuing)).toEqual(["alice", "with chain", "bob"])
   expect(await acceptedWith(alice)).toEqual(["alice", "with chain"])
+})
+
+it.for([false, true])("the key store of the AdminServer can be its trust store, with needClientAuth=%s", async (isNeeded, context) => {
+  const authority = newAuthority(context, "ec")
+  const [own, stranger] = [authority.issue("server"), authority.issue("stranger")]
+  execFileSync("openssl", [
+    "pkcs12",
+    "-export",
+    "-in",
+    own,
+    "-certfile",
+    authority.trust(),
+    "-passout",
+    "pass:secret",
+    "-out",
+    `${own}.p12`,
+  ])
+  const [port = 0] = await freePorts(1)
+  const lines = [
+    ...["keyStore", "trustStore"].flatMap((store) => [`ssl.quorum.${store}.location=${own}.p12`, `ssl.quorum.${store}.password=secret`]),
+    ...["enableServer=true", `serverPort=${port}`, "serverAddress=127.0.0.1", "forceHttps=true", `needClientAuth=${isNeeded}`].map(
+      (key) => `admin.${key}`,
+    ),
+  ]
+  await (await ensemble({ participants: [1], hasClientPorts: true, lines })).start(1)
+  const answers = (file: string): Promise<boolean> =>
+    isAnswered(
+      "admin.serverPort",
+      connect({ host: "127.0.0.1", port, rejectUnauthorized: false, key: readFileSync(file), cert: readFileSync(file) }),
+    )
+  expect([await answers(own), await answers(stranger)]).toEqual([true, !isNeeded])
 })
 
 it.for([

@@ -192,7 +192,9 @@ const readHttpSecurity = (reading: SettingsReader): HttpSettings["secure"] | "no
   const isShared = isGiven("sslQuorum") || isGiven("portUnification")
   const tls = readTls(isShared ? unused() : reading, defaultServiceSettings(1).tls, "ssl.quorum.")
   const missing = tls.keys === null ? "keyStore" : tls.trusted === null && clientCertificate === "need" ? "trustStore" : undefined
-  if (missing === undefined) return { tls: { ...tls, clientCertificate, clientNames: undefined }, acceptsPlain: !isRequired }
+  // Apache's AdminServer demands a trust store, and its Jetty accepts the key store as one, unlike the other ports.
+  const trusted = tls.trusted && ({ ...tls.trusted, trustsKeys: true } as const)
+  if (missing === undefined) return { tls: { ...tls, trusted, clientCertificate, clientNames: undefined }, acceptsPlain: !isRequired }
   const [key, effect] = isRequired
     ? (["admin.forceHttps", "so the AdminServer is disabled"] as const)
     : (["admin.portUnification", "so it has no effect"] as const)

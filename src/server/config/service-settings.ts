@@ -33,6 +33,8 @@ export type KeyFile = {
   readonly path: string
   readonly format: "PEM" | "PKCS12" | "JKS"
   readonly password: string
+  /** True for a trust store in which the certificate of each private key is trusted, too. */
+  readonly trustsKeys?: true
 }
 
 /** The settings of TLS with clients, or with other servers. */

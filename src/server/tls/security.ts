@@ -99,7 +99,8 @@ export type ServerTls = TlsOptions & { readonly lists?: readonly string[] }
 
 const readTrusted = (file: KeyFile, prefix: TlsPrefix, system: System): Effect.Effect<Pick<ServerTls, "ca" | "lists">, TlsError> =>
   Effect.gen(function* () {
-    const { trusted, lists = [] } = yield* readStore(`${prefix}trustStore`, file, system)
+    const { keys, trusted: entries, lists = [] } = yield* readStore(`${prefix}trustStore`, file, system)
+    const trusted = [...entries, ...(file.trustsKeys === true ? keys.flatMap(({ chain }) => chain.slice(0, 1)) : [])]
     if (trusted.length > 0) return { ca: trusted.map(String), lists }
     return yield* new TlsError({
       key: `${prefix}trustStore.location`,
