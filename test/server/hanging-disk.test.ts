@@ -28,7 +28,14 @@ const hang = (dataDir: string): (() => void) => {
 }
 
 it("a leader whose disk hangs commits with its followers, shows the operation, and stops serving with its role", async () => {
-  const servers = await ensemble({ participants: [1, 2, 3], hasClientPorts: true, lines: ["4lw.commands.whitelist=*", "syncLimit=100"] })
+  const lines = [
+    "4lw.commands.whitelist=*",
+    "syncLimit=100",
+    "admin.enableServer=true",
+    "admin.serverAddress=127.0.0.1",
+    "admin.serverPort=0",
+  ]
+  const servers = await ensemble({ participants: [1, 2, 3], hasClientPorts: true, lines })
   for (const id of [3, 2, 1]) await servers.start(id)
   await servers.untilAgreed()
   const [leader] = [...servers.running].find(([, one]) => one.state().zab.role === "LEADING") ?? expect.fail("no leader")
@@ -36,8 +43,14 @@ it("a leader whose disk hangs commits with its followers, shows the operation, a
   const address = { host: "127.0.0.1", port: settings.service.clientPort.plain!.port }
   const ask = (word: string): Promise<string> => askWord(word, address, 60_000)
   const logged = (text: string): Promise<void> => servers.until(() => servers.lines(leader).some((line) => line.includes(text)))
+  // The liveness probe of examples/kubernetes.yaml.
+  const probe = async (): Promise<number> => {
+    const [, commands] = /the AdminServer answers at (\S+)/.exec(servers.lines(leader).join("\n")) ?? []
+    return (await fetch(`${commands}/ruok`)).status
+  }
   await using client = await connect(`127.0.0.1:${address.port}`, { sessionTimeoutMs: 40_000 })
   await client.create("/before")
+  expect(await probe()).toBe(200)
   const sizes = await ask("dirs")
   expect([await ask("ruok"), await ask("srvr")]).toEqual(["imok", expect.not.stringContaining("Disk")])
 
@@ -51,15 +64,18 @@ it("a leader whose disk hangs commits with its followers, shows the operation, a
     expect(await ask("dirs")).toBe(sizes)
     await expect.poll(() => ask("ruok"), { timeout: 120_000, interval: 500 }).toMatch(new RegExp(`^the disk hangs: ${operation}$`))
     expect(Number(/^zk_disk_wait_ms\t(\d+)$/m.exec(await ask("mntr"))?.[1])).toBeGreaterThanOrEqual(10_000)
+    expect(await probe()).toBe(503)
 
     for (const [id, follower] of servers.running) if (id !== leader) await follower.stop()
     await logged("neither serves nor votes until its disk has finished")
     expect(await ask("srvr")).toMatch(new RegExp(`^This ZooKeeper instance is not currently serving requests\nDisk hangs: ${operation}\n$`))
+    expect(await probe()).toBe(503)
     await expect.poll(() => client.state, { timeout: 120_000 }).not.toBe("connected")
   } finally {
     repair()
   }
   await logged("the disk answers again")
+  await expect.poll(probe, { timeout: 120_000 }).toBe(200)
   expect([await ask("ruok"), servers.running.get(leader)?.state().zab.role]).toEqual(["imok", "LOOKING"])
   await client.close({ timeoutMs: 0 })
 })

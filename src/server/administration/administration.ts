@@ -16,7 +16,7 @@ import { awaitedCommandNames, commandNames, measuresFolders, runAwaitedCommand, 
 import { observeCollections } from "./vm-metrics.ts"
 import { type HttpAnswer, type HttpPortError, type HttpRequest, type HttpSecurity, notFound, openHttpPort } from "./http-port.ts"
 import { prometheusText } from "./prometheus.ts"
-import type { ServerStatus } from "./server-status.ts"
+import { diskFailure, type ServerStatus } from "./server-status.ts"
 
 /** Limit for connections whose handshake is incomplete. Above it, the oldest one is closed. */
 const pendingMax = 64
@@ -81,6 +81,7 @@ const decoded = (part: string): string | undefined => {
 /**
  * Creates the handler of requests. `commandUrl`, such as `/commands`, returns the list of commands, and `/commands/NAME` runs a command. If
  * the server refuses one of ZooKeeper's commands, the status is still 200, and the JSON contains the error.
+ * Probes only look at the status, so `ruok` has 503 while the disk hangs.
  */
 const adminAnswers = (
   status: ServerStatus,
@@ -99,7 +100,8 @@ const adminAnswers = (
     if (backup !== undefined) return backup
     const awaited = runAwaitedCommand(name, status)
     if (awaited !== undefined) return awaited.then((answer) => ({ ...answer, headers: { "Content-Type": "application/json" } }))
-    const answer = { status: 200, body: runCommand(name, searchParams, status), headers: { "Content-Type": "application/json" } }
+    const code = name === "ruok" && diskFailure(status) !== undefined ? 503 : 200
+    const answer = { status: code, body: runCommand(name, searchParams, status), headers: { "Content-Type": "application/json" } }
     // The command runs when its body is read.
     return (measuresFolders(name) ? status.disk.measure()?.then(() => answer) : undefined) ?? answer
   }
