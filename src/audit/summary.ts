@@ -44,7 +44,14 @@ const replacement = (facts: Facts, { good, bad, complete }: Groups, errors: read
 }
 
 /** The rules whose findings end with a repair, also if the server keeps its other files. */
-const repairedRules: ReadonlySet<string> = new Set(["log-lost", "epoch-invalid", "epoch-behind-log", "epoch-order", "epoch-missing"])
+const repairedRules: ReadonlySet<string> = new Set([
+  "log-lost",
+  "epoch-invalid",
+  "epoch-behind-log",
+  "epoch-order",
+  "epoch-lowered",
+  "epoch-missing",
+])
 
 /** True if an error needs no other action than the start of all servers, or than the advice for a shortage. */
 const isRepaired = (facts: Facts, { rule, server, remedy }: Finding): boolean => {

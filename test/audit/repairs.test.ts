@@ -25,6 +25,9 @@ const ofApache: Change = (files) => new Map([...files].filter(([name]) => !name.
 const withoutNewestLog: Change = (files) => withFiles(files, { "log.200000001": undefined })
 const withoutEpochs: Change = (files) => withFiles(files, { acceptedEpoch: undefined, currentEpoch: undefined })
 
+/** The epoch files have the epoch 2. */
+const lowered: Change = (files) => withFiles(files, { "epochs-3-2": new Uint8Array() })
+
 /** Damages the first transaction of the newest log. */
 const damaged: Change = (files) => {
   const log = logs(files).at(-1) ?? expect.fail("there is no log")
@@ -37,12 +40,21 @@ const rowsOf = (report: Report) =>
 
 const startAll = "Start all servers: the intact ones are a quorum, and their leader repairs server 2."
 
+it("a single member is not consistent if an epoch file is lower than its record", async () => {
+  const report = await audited([member(2, lowered)])
+  expect([report.verdict, problemsIn(report)]).toEqual([expect.not.stringMatching(/^consistent$/), ["epoch-lowered"]])
+  expect(report.summary).toMatch(/^Start this server: it counts for no quorum/)
+  // Apache ZooKeeper raises the epochs, and leaves the record as it is.
+  expect(problemsIn(await audited([member(2, (files) => withFiles(files, { "epochs-1-1": new Uint8Array() }))]))).toEqual([])
+})
+
 describe("with a quorum of intact servers", () => {
   it.each([
     ["a damaged log", damaged, "certain", ["log-damaged"]],
     ["a missing newest log", withoutNewestLog, "certain", ["log-lost"]],
     ["no epoch files", withoutEpochs, "possible", []],
     ["an invalid epoch file", (files) => withFiles(files, { acceptedEpoch: text("x") }), "possible", ["epoch-invalid"]],
+    ["a lowered epoch", lowered, "possible", ["epoch-lowered"]],
   ] satisfies [string, Change, string, string[]][])("a server with %s only has to start", async (_, change, loss, rules) => {
     const report = await audited([member(1), member(2, change), member(3)])
     expect(report).toMatchObject({ summary: startAll, shortage: null, leaders: { zoocheck: 3 } })

@@ -2,6 +2,7 @@
 import { counted } from "../../base/plural.ts"
 import * as Zxid from "../../base/zxid.ts"
 import { logsIn, snapshotsIn } from "../../store/storage/directory.ts"
+import { loweredEpoch } from "../../store/storage/epoch-record.ts"
 import { discardedPrefix, discardedSnapshot, isMovedAside } from "../../store/storage/loss.ts"
 import { newData, ownReleases, repairOr } from "../advice.ts"
 import { forEachServer, type Rule } from "../rule.ts"
@@ -124,6 +125,27 @@ export const serverRules: readonly Rule[] = [
           consequence:
             "One of the two files is outdated. Apache ZooKeeper refuses to start. zoocheck uses the highest epoch in its files as acceptedEpoch, and the epoch of the last transaction as currentEpoch.",
           action: repairOr(facts, `Write ${current} into acceptedEpoch.`),
+        },
+      ]
+    }),
+  },
+  {
+    id: "epoch-lowered",
+    severity: "error",
+    property: "EpochsAreSane",
+    remedy: "correct",
+    check: forEachServer((facts) => {
+      const { epochs, isMember, names } = facts
+      const [accepted, current] = [valueIn(epochs.accepted), valueIn(epochs.current)]
+      const what =
+        isMember && accepted !== undefined && current !== undefined ? loweredEpoch(names.data.names, { accepted, current }) : undefined
+      if (what === undefined) return []
+      return [
+        {
+          what,
+          consequence:
+            "An epoch file is outdated or damaged. zoocheck counts for no quorum until a leader has repaired it. Apache ZooKeeper does not notice it, and may follow an outdated leader.",
+          action: repairOr(facts, "Write the two numbers in the name of that file into acceptedEpoch and currentEpoch."),
         },
       ]
     }),
