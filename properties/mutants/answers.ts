@@ -64,6 +64,13 @@ store/prepare/access.ts
 store/service/authenticating.ts
 -  connection.identities = all
 +  connection.identities = [...identities, ...connection.identities.filter(({ scheme }) => scheme !== "digest")]`,
+  LoginOvertaken: deviation("permissions/login-in-pipeline", "a request is handled before the login that was sent just before it")`
+store/service/authenticating.ts
+-  const isAccepted = proven !== undefined && addIdentities(context, connection, proven)
++  setTimeout(() => finishLogin(context, connection, xid, proven), 200)
++}
++const finishLogin = (context: ServiceContext, connection: Connection, xid: number, proven: readonly Identity[] | undefined): void => {
++  const isAccepted = proven !== undefined && addIdentities(context, connection, proven)`,
   PasswordIgnored: deviation("permissions/wrong-password", "the scheme digest compares only the user")`
 store/prepare/access.ts
 -      return id === entry.id

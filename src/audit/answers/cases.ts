@@ -225,6 +225,11 @@ const rows: Readonly<Record<Area, readonly Row[]>> = {
     ["all-entries", "all entries are kept", [bob, guarded("/a", ofUser("bob"), ofUser("eve", "r"), entry("r")), getAcl("/a")]],
     ["duplicates", "equal entries", [guarded("/a", entry("ra"), entry("ra")), getAcl("/a")]],
     ["logins", "several logins", [bob, eve, guarded("/a", ofUser("bob")), get("/a"), guarded("/b", entry("ra", "auth", "")), getAcl("/b")]],
+    [
+      "login-in-pipeline",
+      "a login counts for the requests that directly follow it",
+      [guarded("/a", ofUser("bob")), guarded("/b", ofUser("eve")), pipeline(bob, get("/a")), pipeline(eve, set("/b"))],
+    ],
     ["login-ends", "a login ends with its connection", [bob, guarded("/a", ofUser("bob")), "resume", get("/a"), bob, get("/a")]],
     ["hidden-hash", "hashes need admin", [guarded("/a", entry("r"), ofUser("bob")), getAcl("/a")]],
     ["in-multi", "in a multi", [guarded("/a", entry("ra")), multi(set("/a")), multi(b), multi(guarded("/c", entry("ra")), set("/c"))]],

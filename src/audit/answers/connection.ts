@@ -63,12 +63,18 @@ const fixedXids: Readonly<Partial<Record<Request["_tag"], number>>> = {
 const connectionOn = (line: Line, session: ConnectResponse): Connection => {
   const events: Connection["events"] = []
   let lastXid = 0
-  const replyTo = async (xid: number, request: Request): Promise<Received> => {
+  /** The frames that have overtaken a reply to `auth`, which has no place in the order of replies. */
+  const early: Uint8Array[] = []
+  const replyTo = async (xid: number, request: Request, mayBeOvertaken: boolean): Promise<Received> => {
     for (;;) {
-      const frame = await line.next()
+      const frame = (mayBeOvertaken ? undefined : early.shift()) ?? (await line.next())
       const reader = Jute.readerOf(frame)
       const header = readReplyHeader(reader)
       if (Jute.isMalformed(header)) throw new Broken(`a frame of ${frame.length} bytes, which is too short for a reply`)
+      if (mayBeOvertaken && header.xid !== xid && (header.xid !== eventXid || early.length > 0)) {
+        early.push(frame.slice())
+        continue
+      }
       if (header.xid === eventXid) {
         const event = readWatchEvent(reader)
         if (Jute.isMalformed(event)) throw new Broken(`a watch event that cannot be read, because of ${event.field}: ${event.what}`)
@@ -87,7 +93,7 @@ const connectionOn = (line: Line, session: ConnectResponse): Connection => {
     return numbered.map(
       ([xid, request]) =>
         () =>
-          replyTo(xid, request),
+          replyTo(xid, request, request._tag === "auth" && requests.length > 1),
     )
   }
   return { session, events, send, ask: (request) => (send([request])[0] as () => Promise<Received>)(), close: line.close }

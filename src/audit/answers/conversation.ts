@@ -49,8 +49,9 @@ export const isSlow = (step: Step): boolean =>
   "action" in step && (step.action === "expire" || step.action === "only-pings" || step.action === "only-reads")
 
 /**
- * True if a step is sent before the reply to the preceding one. Servers handle `auth` out of order, need not answer after `closeSession`, and
- * Apache ZooKeeper uses the former list until a `setACL` is applied. So these requests end a pipeline.
+ * True if a step is sent before the reply to the preceding one. Servers need not answer after `closeSession`, and Apache ZooKeeper uses the
+ * former list until a `setACL` is applied, so these requests end a pipeline. `auth` can only begin one: it may overtake earlier requests,
+ * but later ones must have its identity.
  */
 export const isInPipeline = (step: Step | undefined, before: Step | undefined): boolean =>
   step !== undefined &&
@@ -60,7 +61,7 @@ export const isInPipeline = (step: Step | undefined, before: Step | undefined): 
   step.isPipelined === true &&
   step.client === before.client &&
   !["auth", "ping"].includes(step.request._tag) &&
-  !["auth", "ping", "closeSession", "setACL"].includes(before.request._tag)
+  !["ping", "closeSession", "setACL"].includes(before.request._tag)
 
 /** Converts a path of a conversation to that on a server. */
 export const pathBelow = (root: string, path: string): string => {

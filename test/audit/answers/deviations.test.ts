@@ -52,18 +52,21 @@ it("has at least 30 deviations, whose passages the sources contain", () => {
   }
 })
 
-it.each(isDeep ? Object.keys(deviations) : ["NoSessionResumed", "NegativeVersionsMatch"])("finds and names %s", async (name) => {
-  const { id = "" } = deviations[name] ?? {}
-  await using server = await startServer(name)
-  const { target } = server
-  // The limit is a number instead of a time, so that the result does not depend on the machine.
-  const limits =
-    id === "generated/" ? { conversations: 1000, stop: true, area: "stats,errors,multi,permissions,watches,operations" } : { case: id }
-  const { code, text } = await runCommand({ target, json: true, ...limits })
-  const [row] = differingIn(text)
-  expect([code, row?.id.slice(0, id.length)]).toEqual([1, id])
-  expect(row?.requests?.length).toBeLessThanOrEqual(stepsMax)
-  const [, flag = "", value] = /--(case|replay) (\S+)/.exec(row?.command ?? "") ?? []
-  const again = await runCommand({ target, json: true, [flag]: value })
-  expect(differingIn(again.text).map(({ here }) => here)).toEqual([row?.here])
-})
+it.each(isDeep ? Object.keys(deviations) : ["NoSessionResumed", "NegativeVersionsMatch", "LoginOvertaken"])(
+  "finds and names %s",
+  async (name) => {
+    const { id = "" } = deviations[name] ?? {}
+    await using server = await startServer(name)
+    const { target } = server
+    // The limit is a number instead of a time, so that the result does not depend on the machine.
+    const limits =
+      id === "generated/" ? { conversations: 1000, stop: true, area: "stats,errors,multi,permissions,watches,operations" } : { case: id }
+    const { code, text } = await runCommand({ target, json: true, ...limits })
+    const [row] = differingIn(text)
+    expect([code, row?.id.slice(0, id.length)]).toEqual([1, id])
+    expect(row?.requests?.length).toBeLessThanOrEqual(stepsMax)
+    const [, flag = "", value] = /--(case|replay) (\S+)/.exec(row?.command ?? "") ?? []
+    const again = await runCommand({ target, json: true, [flag]: value })
+    expect(differingIn(again.text).map(({ here }) => here)).toEqual([row?.here])
+  },
+)
