@@ -3,10 +3,13 @@
  */
 import { execFileSync } from "node:child_process"
 import { randomUUID } from "node:crypto"
+import { chmodSync, copyFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { dirname, join, normalize } from "node:path"
 import * as Effect from "effect/Effect"
 import { withoutSearch } from "../../../packages/tla/report/run-result.ts"
 import { runChild } from "../child.ts"
-import type { Engine } from "./engine.ts"
+import type { Engine, Job } from "./engine.ts"
 import { type ContainerProgram, dockerBuildCommand, dockerRunCommand, shellText } from "./tlc-command.ts"
 import { runTlc } from "./tlc.ts"
 
@@ -21,6 +24,39 @@ const responds = (program: ContainerProgram): boolean => {
 
 /** The program that runs containers on this machine; undefined if there is none. */
 export const containerProgram = (): ContainerProgram | undefined => (["docker", "podman"] as const).find(responds)
+
+/** The files that TLC may read for a job, and all folders above them, as paths in the folder of the specification. */
+const inputsOf = ({ specDirectory, model }: Job): { readonly folders: readonly string[]; readonly files: readonly string[] } => {
+  const modules = [".", dirname(model.spec)].flatMap((folder) =>
+    readdirSync(join(specDirectory, folder)).flatMap((name) => (name.endsWith(".tla") ? [join(folder, name)] : [])),
+  )
+  // The container sees nothing above its mount.
+  const files = [...new Set([normalize(model.config), ...modules])].filter((file) => !file.startsWith("../"))
+  const above = (path: string): readonly string[] => (dirname(path) === path ? [] : [...above(dirname(path)), dirname(path)])
+  return { folders: [...new Set(files.flatMap(above))], files }
+}
+
+/** True if the container's user, who owns no file, can read the specification. After a `git clone` with umask 077, it cannot. */
+const isPublic = (job: Job): boolean => {
+  const { folders, files } = inputsOf(job)
+  const allows = (bits: number) => (path: string) => (statSync(join(job.specDirectory, path)).mode & bits) === bits
+  return folders.every(allows(0o005)) && files.every(allows(0o004))
+}
+
+/** Runs a job with a copy of its files that the container can read. The folder above the copy stays private. */
+const withPublicCopy = <A>(job: Job, run: (job: Job) => Effect.Effect<A>): Effect.Effect<A> =>
+  Effect.acquireUseRelease(
+    Effect.sync(() => mkdtempSync(join(tmpdir(), "zoocheck-tlc-"))),
+    (scratch) => {
+      const specDirectory = join(scratch, "spec")
+      const { folders, files } = inputsOf(job)
+      for (const folder of folders) mkdirSync(join(specDirectory, folder), { recursive: true })
+      for (const file of files) copyFileSync(join(job.specDirectory, file), join(specDirectory, file))
+      for (const path of [...folders, ...files]) chmodSync(join(specDirectory, path), 0o755)
+      return run({ ...job, specDirectory })
+    },
+    (scratch) => Effect.sync(() => rmSync(scratch, { recursive: true, force: true })),
+  )
 
 /** Creates the engine. The image is built once, from the Dockerfile in `imageDirectory`, before the first model runs. */
 export const dockerEngine = (imageDirectory: string): Engine => {
@@ -43,7 +79,8 @@ export const dockerEngine = (imageDirectory: string): Engine => {
       }
       const name = `zoocheck-tlc-${randomUUID()}`
       // The client forwards SIGTERM to the container, so that interrupting the client ends TLC.
-      return yield* runTlc(job, dockerRunCommand(job, name, program), job.specDirectory, onProgress)
+      const run = (mounted: Job) => runTlc(job, dockerRunCommand(mounted, name, program), job.specDirectory, onProgress)
+      return yield* isPublic(job) ? run(job) : withPublicCopy(job, run)
     }),
   }
 }

@@ -59,6 +59,9 @@ export const dockerRunCommand = (job: Job, name: string, program: ContainerProgr
   name,
   "--network",
   "none",
+  // SELinux would deny the access to the mount. The option `z` would instead change the labels of the user's files.
+  "--security-opt",
+  "label=disable",
   "--volume",
   `${job.specDirectory}:/spec:ro`,
   "--entrypoint",

@@ -1,8 +1,9 @@
 /** The command `check:model` as a process. A stand-in for Java prints recorded output of TLC. */
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs"
-import { join } from "node:path"
+import { execFileSync } from "node:child_process"
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs"
+import { dirname, join } from "node:path"
 import { describe, expect, it } from "vitest"
-import { checkModel, fakeJava, manifestWith, program, scratch } from "../fake-program.ts"
+import { checkModel, fakeJava, manifestWith, program, scratch, toyManifest } from "../fake-program.ts"
 
 const withTlc = (directory: string, distinct?: string) => {
   const jar = join(directory, "tla2tools.jar")
@@ -198,6 +199,25 @@ describe("check:model in containers", () => {
     const calls = readFileSync(log, "utf8").trim().split("\n")
     expect(calls.filter((call) => call === "build")).toHaveLength(1)
     expect(calls.filter((call) => call === "run")).toHaveLength(5)
+  })
+
+  it("mounts files that the container's user can read, also in a clone that was made with umask 077", () => {
+    const directory = scratch()
+    fakeJava(directory)
+    const [spec, log] = [join(directory, "spec"), join(directory, "log")]
+    cpSync(dirname(toyManifest), spec, { recursive: true, filter: (path) => !path.includes("/.manifest-") })
+    execFileSync("chmod", ["-R", "go=", spec])
+    program(
+      join(directory, "docker"),
+      `[ "$1" = run ] || exit 0
+      for word; do case $word in *:/spec:ro) mount=\${word%:/spec:ro} ;; /spec/*) [ -e "$mount\${word#/spec}" ] || exit 1 ;; esac; done
+      echo "$mount" > ${log}
+      [ -z "$(find "$mount" ! -perm -o=r -o -type d ! -perm -o=x)" ] && exec ${directory}/bin/java "$@"`,
+    )
+    const args = ["--engine", "docker", "--model", "holds", "--manifest", join(spec, "manifest.json")]
+    const { code, stdout } = checkModel(args, { PATH: `${directory}:/usr/bin:/bin` })
+    expect([code, stdout]).toEqual([0, expect.stringContaining("All as expected")])
+    expect(existsSync(readFileSync(log, "utf8").trim())).toBe(false)
   })
 
   it("prints the reason if the image cannot be built", () => {
