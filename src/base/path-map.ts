@@ -21,6 +21,9 @@ export class PathMap<V> extends Map<string, V> {
   /** The number of keys with each hash. */
   readonly #hashes = new Map<number, number>()
 
+  /** No key has been longer since the map was last empty. Keys are mostly short, so the rest of a deep path is not read. */
+  #lengthMax = 0
+
   #count(path: string, change: number): void {
     const hash = hashOf(path)
     const count = (this.#hashes.get(hash) ?? 0) + change
@@ -29,6 +32,7 @@ export class PathMap<V> extends Map<string, V> {
   }
 
   override set(path: string, value: V): this {
+    this.#lengthMax = Math.max(this.size === 0 ? 0 : this.#lengthMax, path.length)
     if (!this.has(path)) this.#count(path, 1)
     return super.set(path, value)
   }
@@ -48,7 +52,7 @@ export class PathMap<V> extends Map<string, V> {
     const found: string[] = []
     if (this.size === 0) return found
     let hash = emptyHash
-    for (let end = 1; end <= path.length; end += 1) {
+    for (let end = 1; end <= Math.min(path.length, this.#lengthMax); end += 1) {
       hash = extended(hash, path.charCodeAt(end - 1))
       if ((end < path.length && path.charCodeAt(end) !== slash) || !this.#hashes.has(hash)) continue
       const key = path.slice(0, end)
