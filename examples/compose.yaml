@@ -1,4 +1,5 @@
 # Three servers on ports 2181, 2182 and 2183 of this machine: docker compose --file examples/compose.yaml up
+# It needs a clone of the repository, because the image is built from the sources.
 x-server: &server # The first server builds the image for all.
   image: zoocheck
   pull_policy: never

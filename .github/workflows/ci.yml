@@ -77,6 +77,27 @@ jobs:
       - name: A model of each kind on TLC without Docker, and liveness
         run: npm run check:model -- --engine tlc --model vote-order,crash,live,mutant-stale-vote-epoch,zab-cut,sync-crash,recovery-sync,session-moves
 
+  # The tests check the content of the package. This job also lets npm build and install it, from a fresh clone.
+  installations:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+      - run: npm pack
+      - name: Install the package file and the repository, and run a check in each
+        run: |
+          check='npx zoocheck check-model --engine embedded --module VoteOrder'
+          cd "$(mktemp -d)" && npm install --ignore-scripts "$GITHUB_WORKSPACE"/zoocheck-*.tgz
+          $check
+          cd "$(mktemp -d)" && npm install "git+file://$GITHUB_WORKSPACE"
+          $check
+
   # Each night has a new seed. A violation fails the job, and the output ends with the command that repeats it.
   campaigns:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'

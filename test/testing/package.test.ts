@@ -1,11 +1,25 @@
 /** Tests the published package: its entry points, commands and links work without the sources, and only with the declared dependencies. */
-import { spawnSync } from "node:child_process"
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
+import { spawn, spawnSync } from "node:child_process"
+import { once } from "node:events"
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs"
 import { tmpdir } from "node:os"
-import { dirname, join } from "node:path"
+import { dirname, join, relative } from "node:path"
 import { fileURLToPath } from "node:url"
-import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest"
 import { rolldown } from "rolldown"
+import { freePort } from "../../properties/processes/real/ports.ts"
 import { deep, isDeep } from "../deep.ts"
 
 const root = fileURLToPath(new URL("../..", import.meta.url))
@@ -61,12 +75,17 @@ describe("the published package", () => {
     const clone = join(folder, "clone")
     for (const name of readdirSync(root))
       if (!notCopied.has(name)) cpSync(join(root, name), join(clone, name), { recursive: true, preserveTimestamps: true })
+    // The copies of folders have new times, and would count as changed sources.
+    for (const entry of readdirSync(clone, { recursive: true, withFileTypes: true }).filter((one) => one.isDirectory())) {
+      const path = join(entry.parentPath, entry.name)
+      const { atime, mtime } = statSync(join(root, relative(clone, path)), { throwIfNoEntry: false }) ?? statSync(path)
+      utimesSync(path, atime, mtime)
+    }
     symlinkSync(join(root, "node_modules"), join(clone, "node_modules"))
     // Builds only if the sources are newer than the build, unlike the package's own script.
     if (!isDeep) expect(run(join(clone, "bin/prepare"), [], clone)).toMatchObject({ status: 0 })
     const scripts = isDeep ? [] : ["--ignore-scripts"]
     expect(run("npm", ["pack", "--silent", ...scripts, "--pack-destination", folder], clone)).toMatchObject({ status: 0 })
-    rmSync(clone, { recursive: true, force: true })
 
     packageFolder = join(folder, "node_modules", "zoocheck")
     mkdirSync(packageFolder, { recursive: true })
@@ -210,6 +229,54 @@ describe("the published package", () => {
     const links = Array.from(textOf("README.md").matchAll(/\]\(([^)#]+)(?:#[^)]*)?\)/g), ([, link = ""]) => link)
     expect(links.length).toBeGreaterThan(10)
     expect(links.filter((link) => !link.startsWith("https://") && !existsSync(join(packageFolder, link)))).toEqual([])
+  })
+
+  /** The README's commands in blocks, in sessions and in the text, without their comments. */
+  const readmeCommands = (): readonly string[] =>
+    Array.from(textOf("README.md").matchAll(/(?:^(?:\$ )?|`)((?:npx|npm|node|docker|printf) [^`#\n]+)/gm), ([, line = ""]) => line.trim())
+
+  it("has a README that says which commands need a clone", () => {
+    const others = readmeCommands().filter(
+      (line) => !/^(?:npx zoocheck|printf|npm (?:ci|pack|install)|node .*keep-writing|node node_modules)/.test(line),
+    )
+    const [, named = ""] = /([^.]*) need a clone\./.exec(textOf("README.md")) ?? []
+    expect(others.filter((line) => !named.includes(`\`${line.split(" ", 2).join(" ")}\``))).toEqual([])
+  })
+
+  it.each([
+    ["a clone", "clone", "node examples/"],
+    ["an installation", ".", "node node_modules/zoocheck/examples/"],
+  ])("runs the README's first steps in %s", async (_, place, examples) => {
+    const cwd = join(folder, place)
+    const command = place === "clone" ? join(cwd, "bin/zoocheck") : join(packageFolder, "bin/zoocheck")
+    const port = String(await freePort())
+    const linesOf = (pattern: RegExp): readonly string[] => {
+      const found = readmeCommands().filter((line) => pattern.test(line))
+      expect([pattern, found]).not.toEqual([pattern, []])
+      return found.map((line) =>
+        line.replace("npx zoocheck", `"${command}"`).replace("2181", String.raw`${port}\nadmin.enableServer=false`),
+      )
+    }
+    /** Starts a command that runs until it is stopped, and waits for a text in its output. */
+    const begin = async (line: string, awaited: RegExp) => {
+      const child = spawn("sh", ["-c", `exec ${line} 2>&1`], { cwd })
+      const exited = once(child, "exit")
+      const stop = async (): Promise<void> => void (child.kill() && (await exited))
+      onTestFinished(stop)
+      let output = ""
+      child.stdout.on("data", (bytes: Buffer) => (output += bytes.toString()))
+      await vi.waitFor(() => expect(output).toMatch(awaited), { timeout: 120_000, interval: 50 })
+      return { output, stop }
+    }
+    const succeed = (line: string): void => expect({ line, ...run("sh", ["-c", line], cwd) }).toMatchObject({ line, status: 0 })
+
+    const ensemble = await begin(`${linesOf(/^npx zoocheck ensemble$/)[0]} --port ${port}`, /leads epoch/)
+    const [, servers = ""] = /connect string: (\S+)/.exec(ensemble.output) ?? []
+    await (await begin(`${linesOf(new RegExp(`^${examples}keep-writing`))[0]} ${servers}`, /1000 writes/)).stop()
+    for (const line of linesOf(/^npx zoocheck cli /)) succeed(line.replace(" cli ", ` cli -server ${servers} `).replace("/test", "/count"))
+    await ensemble.stop()
+    onTestFinished(() => void run(command, ["server", "stop", "zoo.cfg"], cwd))
+    for (const line of linesOf(/^printf .*zoo\.cfg$|^npx zoocheck server /)) succeed(line)
   })
 
   const zoocheck = (...args: readonly string[]) => run(join(packageFolder, "bin", "zoocheck"), args)
