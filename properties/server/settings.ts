@@ -37,6 +37,7 @@ export const leftOut: Readonly<Record<string, RegExp>> = {
   "the condition `administration` decides it": /^(?:admin|metricsProvider)\./,
   "the condition `scrubbing` decides it": /^scrub\./,
   "it has the same effect as globalOutstandingLimit": /^request_throttle_max_requests$/,
+  "the clients of a run send no multiRead": /^multiRead\./,
   "without the repair, a server with damaged files needs an operator": /^autoRepair$/,
 }
 
