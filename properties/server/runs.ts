@@ -219,6 +219,8 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
   const shortages = hasShortages ? shortagesOf(simulation, { ...shape, lose, continues: packets.acceptLostCommits }) : undefined
   // An epoch with a high first counter can end at any time.
   const answers = operatorAnswers(world, {
+    random: new Random(seed * 10_000 + 9250),
+    tree,
     durability,
     participants,
     isCalmSince: (atMs) => firstCounter === undefined && isCalmSince(atMs),

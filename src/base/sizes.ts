@@ -104,6 +104,11 @@ const service = {
   latenciesMax: 1024,
   /** Statistics count the traffic of this many children of the root, because an application can create any number of them. */
   countedChildrenMax: 1000,
+  /** The number of paths, and of sessions, at which a measurement of the load merges the least busy ones. */
+  loadLinesMax: 10_000,
+  /** A measurement records this many small requests, and then a sample of them. It records all requests and answers of `loadLargeBytesMin`. */
+  loadExactMax: 256,
+  loadLargeBytesMin: 4 * kibibyte,
   /** The least time for which ended sessions are remembered. A learner that hangs for longer has lost its leader, with all its requests. */
   endedSessionsMsMin: 60_000,
 }

@@ -47,6 +47,7 @@ export type Files = {
     | "rename"
     | "rm"
     | "stat"
+    | "statfs"
     | "truncate"
     | "unlink"
     | "writeFile"

@@ -8,6 +8,7 @@ import { backupCommandsOf } from "./administration/backup-commands.ts"
 import { isServing, type ServerStatus } from "./administration/server-status.ts"
 import { fourLetterWord } from "./administration/four-letter-words.ts"
 import type { HttpPortError } from "./administration/http-port.ts"
+import { loadMeterOf } from "./administration/load-report.ts"
 import { authenticationOf, identitiesOf } from "./client-port/authentication.ts"
 import * as ClientPort from "./client-port/client-port.ts"
 import type { ClientPortError } from "./client-port/client-port.ts"
@@ -20,6 +21,7 @@ import { textReaderOf } from "../platform/small-files.ts"
 import type { ServiceSettings } from "./config/service-settings.ts"
 import type { Database } from "./disk/database.ts"
 import { openAutopurge } from "./disk/autopurge.ts"
+import { watchDiskSpace } from "./disk/disk-space.ts"
 import { folderMeter } from "./disk/folder-sizes.ts"
 import { foldersOf } from "./disk/folders.ts"
 import { openScrubbing } from "./disk/scrubbing.ts"
@@ -31,7 +33,7 @@ import { type Log, logRejections } from "./log/log.ts"
 export type EndpointError = ClientPortError | HttpPortError | TlsError
 
 export type EndpointOptions = {
-  readonly status: Omit<ServerStatus, "service" | "configurationText" | "clientPort" | "disk">
+  readonly status: Omit<ServerStatus, "service" | "configurationText" | "clientPort" | "disk" | "load">
   readonly service: Service
   readonly database: Database
   readonly log: Log
@@ -68,11 +70,15 @@ export const openEndpoints = Effect.fnUntraced(function* ({
   const { service: settings, dataDir, dataLogDir, scrubIntervalMs } = given.config.settings
   // Undefined until both client ports are open. A four-letter word can arrive at the first port before the second one is open.
   let counters: ClientPort.ClientPort["counters"] | undefined
+  const folders = foldersOf(dataDir, dataLogDir)
+  const meter = folderMeter(folders, database.waits, system.files)
+  const space = yield* watchDiskSpace({ system, folders, configFile: given.config.file, log })
   const status: ServerStatus = {
     ...given,
     service: service.status,
     clientPort: () => counters,
-    disk: { ...database.waits, ...folderMeter(foldersOf(dataDir, dataLogDir), database.waits, system.files) },
+    load: loadMeterOf(service, system.clock),
+    disk: { ...database.waits, ...meter, ...space },
     configurationText: configurationText(given.config.file, system),
   }
   const logRefusals = logRejections(log, "client port")

@@ -140,7 +140,7 @@ const remedies: Readonly<Record<string, string>> = {
   EPERM: "let this user read and write there",
   EEXIST: "move this file away, because the server needs a folder there",
   ENOTDIR: "a part of this path is a file; move that file away",
-  ENOSPC: "free some space there",
+  ENOSPC: "free some space there, for example with `zoocheck purge zoo.cfg`",
   EDQUOT: "free some space there, or raise the quota of this user",
   EROFS: "mount it so that it can be written",
 }

@@ -1,11 +1,17 @@
 /** Asks the questions of an operator during the faults of a run with the condition `administration`, and compares the answers with the facts. */
+import { setTimeout as sleep } from "node:timers/promises"
 import { ask } from "../../../src/audit/live/clients/status.ts"
+import type { Random } from "../../../src/base/random.ts"
+import type { LoadReport } from "../../../src/server/administration/load-report.ts"
 import type { SimulatedEnsemble, SimulatedMember } from "../ensemble.ts"
+import type { FileTree } from "../system/file-tree.ts"
 import type { World } from "../system/world.ts"
 import { seconds } from "../troubles.ts"
 import type { Durability } from "./durability.ts"
 
 export type OperatorAnswersOptions = {
+  readonly random: Random
+  readonly tree: FileTree
   readonly durability: Durability
   /** The number of voters; undefined if they change during the run. */
   readonly participants: number | undefined
@@ -13,11 +19,15 @@ export type OperatorAnswersOptions = {
   readonly isCalmSince: (atMs: number) => boolean
 }
 
+/** The time within which a server without faults reports a disk that fills, in ms. */
+const warnsWithinMs = 10_000
+
 /** Creates the check. */
-export const operatorAnswers = (world: World, { durability, participants, isCalmSince }: OperatorAnswersOptions) => {
+export const operatorAnswers = (world: World, { random, tree, durability, participants, isCalmSince }: OperatorAnswersOptions) => {
   const wrong: string[] = []
   /** The newest write whose client has received the answer. */
   let acknowledged = 0
+  const filled = new Set<number>()
 
   const askOkToStop = async ({ members }: SimulatedEnsemble, member: SimulatedMember): Promise<void> => {
     const [askedAtMs, written] = [world.now(), acknowledged]
@@ -37,9 +47,39 @@ export const operatorAnswers = (world: World, { durability, participants, isCalm
       wrong.push(`${begin}, although there is no fault`)
   }
 
+  /** Sessions and paths divide the same requests. Only paths also get the bytes and the time of events. */
+  const askLoad = async ({ id, clientPort }: SimulatedMember): Promise<void> => {
+    const answer = await ask(clientPort, "load")
+    if (!answer.endsWith("}\n")) return
+    const { sessions, paths, duration_ms: duration } = JSON.parse(answer) as LoadReport
+    const sum = (lines: LoadReport["paths"], measure: "requests" | "bytes" | "ms"): number =>
+      lines.reduce((all, one) => all + one[measure], 0)
+    const isRight =
+      sum(sessions, "requests") === sum(paths, "requests") &&
+      sum(sessions, "bytes") <= sum(paths, "bytes") &&
+      sum(paths, "ms") <= duration + 1 &&
+      [...sessions, ...paths].every(({ bytes, ms }) => bytes >= 0 && ms >= 0)
+    if (!isRight) wrong.push(`server ${id} answers /load with wrong sums: ${answer.trim()}`)
+  }
+
+  /** Lets a disk report little space for a while. */
+  const fill = async ({ entries }: SimulatedEnsemble, { id, machine }: SimulatedMember): Promise<void> => {
+    const [disk, fromMs, known] = [tree.diskOf(machine.host), world.now(), entries.length]
+    if (filled.has(id)) return
+    filled.add(id)
+    disk.isNearlyFull = true
+    await sleep(warnsWithinMs)
+    const isWarned = entries.slice(known).some(({ server, text }) => server === id && text.includes("the disk fills"))
+    if (!isWarned && isCalmSince(fromMs)) wrong.push(`server ${id} does not warn of the disk that fills since ${seconds(fromMs)}`)
+    disk.isNearlyFull = false
+  }
+
   return {
     wrong,
     acknowledged: (zxid: number): void => void (acknowledged = Math.max(acknowledged, zxid)),
-    ask: askOkToStop,
+    ask: (ensemble: SimulatedEnsemble, member: SimulatedMember): Promise<void> => {
+      if (random.chance(0.05)) return fill(ensemble, member)
+      return random.chance(0.3) ? askLoad(member) : askOkToStop(ensemble, member)
+    },
   }
 }

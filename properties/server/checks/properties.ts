@@ -43,6 +43,7 @@ const general = {
   BackupsAreRestored: /^server \d+ does not restore |^after the restore of /,
   ReportsSucceed: /^server \d+ answers \//,
   OkToStopIsTrue: /^server \d+ answers the question of /,
+  FullDiskIsAnnounced: /^server \d+ does not warn of the disk /,
   NoFalseAlarm: /^server \d+ reports damage /,
 } as const
 

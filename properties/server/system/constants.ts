@@ -86,6 +86,9 @@ export const lowValues: Readonly<Record<string, readonly number[]>> = {
   "service/withheldBytesPaused": [1, 200],
   // Servers remember ended sessions for at least the longest session timeout, which has more ticks than `syncLimit` in all runs.
   "service/endedSessionsMsMin": [0, 5000],
+  "service/loadLinesMax": [2, 8],
+  "service/loadExactMax": [1, 4],
+  "service/loadLargeBytesMin": [60, 200],
 }
 
 /** Sizes that get the value of another one, as they do in the stored runs. */

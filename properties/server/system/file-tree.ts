@@ -60,6 +60,8 @@ export type DiskState = {
   fault: DiskFault | undefined
   /** The limit for the size of a file, as on a full disk. */
   fileBytesMax: number
+  /** True if the disk reports little free space. Writes still succeed. */
+  isNearlyFull?: boolean
   /** True if the disk reports a sync without doing it. */
   skipsSyncs: boolean
   /** The longest additional time of a call, in ms. */

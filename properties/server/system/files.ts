@@ -183,7 +183,7 @@ export const filesOf = (world: World, tree: FileTree) => {
     const mtimeMs = isFile ? node.modifiedAtMs : 0
     const mode = isFile ? node.mode : 0o755
     const numbers = isBigint ? { size: BigInt(size), ino: BigInt(node.number), dev: 1n } : { size, ino: node.number, dev: 1 }
-    return { ...numbers, mode, mtimeMs, isFile: () => isFile, isDirectory: () => !isFile }
+    return { ...numbers, blocks: Math.ceil(size / 512), mode, mtimeMs, isFile: () => isFile, isDirectory: () => !isFile }
   }
   const stat = (path: string, { bigint = false, throwIfNoEntry = true }: StatOptions = {}) => {
     const node = tree.find(path)
@@ -323,6 +323,11 @@ export const filesOf = (world: World, tree: FileTree) => {
           tree.fileAt(path, "chmod").mode = mode
         }),
       stat: (path: string, options?: StatOptions) => later("stat", path, () => stat(path, options)),
+      // The kernel answers from its memory.
+      statfs: () => {
+        const { isNearlyFull } = tree.diskOf((world.current() as SimulatedProcess).machine.host)
+        return Promise.resolve({ bsize: 4096, blocks: 2 ** 24, bavail: isNearlyFull === true ? 1000 : 2 ** 23 })
+      },
       readdir: (path: string, options?: { readonly withFileTypes?: boolean }) => later("scandir", path, () => list(path, options)),
       mkdir: (path: string) => later("mkdir", path, () => makeFolder(path)),
       realpath: (path: string) => later("stat", path, () => (stat(path) === undefined ? "" : path)),

@@ -33,7 +33,11 @@ export type AdminRequest = {
 }
 
 /** Sends the request. The body of a POST request is read from `file`. */
-const ask = ({ url, command, file, auth, ca, cert }: AdminRequest, method: "GET" | "POST"): Promise<IncomingMessage> =>
+export const askAdminServer = (
+  { url, command, file, auth, ca, cert }: AdminRequest,
+  method: "GET" | "POST",
+  signal?: AbortSignal,
+): Promise<IncomingMessage> =>
   new Promise((resolve, reject) => {
     const base = new URL(url)
     const path = base.pathname === "/" ? "/commands" : base.pathname.replace(/\/$/, "")
@@ -41,6 +45,7 @@ const ask = ({ url, command, file, auth, ca, cert }: AdminRequest, method: "GET"
     const sent = method === "GET" || file === undefined ? {} : { "Content-Length": statSync(file).size, Expect: "100-continue" }
     const options = {
       method,
+      signal,
       headers: { ...(auth === undefined ? {} : { Authorization: auth }), ...sent },
       ...(ca === undefined ? {} : { ca: readFileSync(ca) }),
       ...own,
@@ -96,7 +101,7 @@ export const runAdmin = async (given: AdminRequest, { out, err }: Pick<CommandCo
   if (needsFile !== (file !== undefined)) return refuse(needsFile ? `${command}: name a file` : `${command}: this command has no file`)
   if (command === "restore" && !existsSync(file ?? "")) return refuse(`${file}: there is no such file`)
   try {
-    const response = await ask(given, command === "restore" ? "POST" : "GET")
+    const response = await askAdminServer(given, command === "restore" ? "POST" : "GET")
     if (command === "snapshot" && response.headers["content-type"] === "application/octet-stream") {
       await save(response, file ?? "")
       out(`saved ${file}, up to ${String(response.headers["last_zxid"])}\n`)

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises"
 import { isQuorum, nobody } from "../../base/ensemble.ts"
 import { printable } from "../../base/printable.ts"
 import * as Zxid from "../../base/zxid.ts"
+import { indispensableAnswer, standaloneAnswer } from "../../server/administration/ok-to-stop.ts"
 import type { StopAnswer } from "../../server/administration/server-status.ts"
 import type { ClientAddress } from "../../server/config/client-address.ts"
 import { clientAddress } from "../../server/standalone-members.ts"
@@ -44,7 +45,7 @@ const compareVoters = async ({ address: own, members }: ClientAddress, ask: Ask,
       const id = ensemble.members[position]?.id ?? nobody
       return id !== self && counts(id)
     })
-  if (!areQuorum(() => true)) return { verdict: "no", reason: "the ensemble has no quorum without this server, even if all others run" }
+  if (!areQuorum(() => true)) return indispensableAnswer
   const askAll = (): Promise<readonly string[]> => Promise.all(voters.map(({ address }) => ask("srvr", address)))
   const [leader, ...otherLeaders] = (await askAll()).filter((answer) => modeIn(answer) === "leader")
   if (leader === undefined || otherLeaders.length > 0)
@@ -61,14 +62,20 @@ const compareVoters = async ({ address: own, members }: ClientAddress, ask: Ask,
 }
 
 const answerOf = async (server: ClientAddress, ask: Ask): Promise<StopAnswer> => {
-  const [, verdict, reason = ""] = /^(yes|not yet|no|unknown): (.*)$/m.exec(await ask("okts", server.address)) ?? []
-  if (verdict === "unknown") return compareVoters(server, ask, reason)
-  if (verdict !== undefined) return { verdict: verdict as StopAnswer["verdict"], reason }
-  const status = await ask("srvr", server.address)
-  if (modeIn(status) === "standalone") return { verdict: "no", reason: "no other server takes the clients of a standalone server" }
-  // A server that has just started, or was paused, may know the word although it has not answered it.
-  if (modeIn(status) === undefined || (await ask("okts", server.address)) !== "")
-    return { verdict: "not yet", reason: `no server with a leader answers at port ${server.address.port}; check its status` }
+  const { address } = server
+  // A server of this version may stop or pause just now. Only one that ignores the word twice, and answers `srvr` before each, does not know it.
+  for (let left = 2; left > 0; left -= 1) {
+    const status = await ask("srvr", address)
+    if (status === "") return { verdict: "not yet", reason: `no server answers at port ${address.port}` }
+    if (modeIn(status) === undefined)
+      return { verdict: "not yet", reason: "this server serves no clients, so it cannot tell; check its status" }
+    if (modeIn(status) === "standalone") return standaloneAnswer
+    // Apache's servers log a stack trace for an unknown word.
+    if (!/^Zookeeper version: .*zoocheck/.test(status)) break
+    const [, verdict, reason = ""] = /^(yes|not yet|no|unknown): (.*)$/m.exec(await ask("okts", address)) ?? []
+    if (verdict === "unknown") return compareVoters(server, ask, reason)
+    if (verdict !== undefined) return { verdict: verdict as StopAnswer["verdict"], reason }
+  }
   return compareVoters(server, ask, "this server runs Apache ZooKeeper or an earlier version of zoocheck")
 }
 

@@ -6,6 +6,7 @@ import { auditCommand } from "../audit/command.ts"
 import { ensembleCommand } from "../ensemble/command.ts"
 import { runMain } from "../platform.ts"
 import type { StopPolicy } from "../process.ts"
+import { topCommand } from "../top/command.ts"
 import { adminCommand } from "../zk-server/admin.ts"
 import { serverCommand } from "../zk-server/command.ts"
 import { purgeCommand } from "../zk-server/purge.ts"
@@ -39,6 +40,8 @@ const stopPolicyOf = ([name, ...rest]: readonly string[], exitCode: () => number
   // `ensemble` ends when the program that reads its output exits. A server continues.
   if (name === "ensemble") return { ...serverStopPolicy, onClosedOutput: "stop at once" }
   if (name === "server" && rest.includes("start-foreground")) return serverStopPolicy
+  // `top` runs until it is stopped.
+  if (name === "top") return { code: rest.includes("--once") ? 130 : 0, line: null, onClosedOutput: "stop" }
   // These audits have a result even if they are stopped.
   if (name === "audit" && ["wire", "live", "answers"].includes(rest[0] ?? ""))
     return {
@@ -67,6 +70,7 @@ export const runZoocheck = (): void => {
       serverCommand(context, finish),
       purgeCommand(context, finish),
       adminCommand(context, finish),
+      topCommand(finish),
       shellCommand(finish),
       apacheToolCommand(finish),
       auditCommand(finish),

@@ -7,6 +7,7 @@ import { type Address, formatAddress } from "../../store/wire/address.ts"
 import type { ServerLine } from "../config/server-line.ts"
 import { environment } from "./environment.ts"
 import { decimal, type FieldValue, type Json, jsonPieces, longList, longObject } from "./json.ts"
+import { loadReport } from "./load-report.ts"
 import { monitorEntries, phaseOf } from "./measurements.ts"
 import { mean } from "../log/metrics.ts"
 import { okToStop } from "./ok-to-stop.ts"
@@ -314,6 +315,7 @@ export const measuresFolders = (name: string): boolean => byName.get(name)?.meas
 
 /** The commands that only zoocheck has. Their answers take some time. */
 const awaitedCommands = new Map<string, (status: ServerStatus) => Promise<Fields & { readonly error: string | null }>>([
+  ["load", async (status) => (isServing(status) ? { ...(await loadReport(status)), error: null } : { error: notServing })],
   ["ok_to_stop", (status) => okToStop(status).then((answer) => ({ ...answer, error: answer.verdict === "yes" ? null : answer.reason }))],
 ])
 

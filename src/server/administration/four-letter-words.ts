@@ -5,12 +5,13 @@
 import { countsOf } from "../../store/tree/reading.ts"
 import type { AdministrationSettings } from "../config/service-settings.ts"
 import { lastZxid } from "../../store/tree/apply.ts"
-import { printable } from "../../base/printable.ts"
+import { printable, terminalSafeJson } from "../../base/printable.ts"
 import { format } from "../../base/zxid.ts"
 import { isUnderRepair } from "../../protocol/machine/repair.ts"
 import { refusalTexts, repairText, shortageText } from "../../protocol/machine/step-text.ts"
 import { stallText } from "../disk/file-waits.ts"
 import { environment } from "./environment.ts"
+import { loadReport } from "./load-report.ts"
 import { monitorEntries } from "./measurements.ts"
 import { okToStop } from "./ok-to-stop.ts"
 import { configurationOf, connectionLine, dumpLines, membershipText, sessionText } from "./reports.ts"
@@ -177,6 +178,7 @@ const words: Readonly<Record<string, Word>> = {
   },
   gtmk: { answer: traceMask, always: true },
   stmk: { answer: setTraceMask, always: true },
+  load: { answer: (status) => loadReport(status).then((report) => `${terminalSafeJson(report)}\n`) },
   okts: { answer: (status) => okToStop(status).then(({ verdict, reason }) => `${verdict}: ${reason}\n`), always: true },
 }
 

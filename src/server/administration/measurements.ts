@@ -38,7 +38,7 @@ type Measurements = {
   readonly traffic: readonly (readonly [name: TrafficName, summaries: ReadonlyMap<string, { readonly sizes: Latency }>])[]
 }
 
-type GaugeValues = { readonly [Name in GaugeName]?: number | Decimal }
+type GaugeValues = { readonly [Name in GaugeName]?: number | Decimal | undefined }
 
 const leaderGauges = ({ ensemble, service, stats }: ServerStatus): GaugeValues => {
   if (ensemble === null || service.mode() === "read-only") return {}
@@ -92,6 +92,8 @@ const gaugeValues = (status: ServerStatus): GaugeValues => {
     global_sessions: service.sessions().size,
     disk_wait_ms: status.disk.longestMs(),
     under_repair: Number(isUnderRepair(status.ensemble?.state().repair)),
+    data_dir_free_bytes: status.disk.freeBytes("data"),
+    log_dir_free_bytes: status.disk.freeBytes("log"),
     local_sessions: service.localSessions(),
     auth_failed_count: counters.authFailed,
     last_client_response_size: counters.lastResponseBytes,

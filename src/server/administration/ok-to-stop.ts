@@ -30,16 +30,21 @@ const defectTexts: Readonly<Record<Defect, string>> = {
   absent: "is not connected to the leader",
 }
 
+export const indispensableAnswer: StopAnswer = {
+  verdict: "no",
+  reason: "the ensemble has no quorum without this server, even if all others run",
+}
+export const standaloneAnswer: StopAnswer = { verdict: "no", reason: "no other server takes the clients of a standalone server" }
+
 const answerOf = ({ kind, server }: Finding): StopAnswer => {
   if (kind === "quorum") return { verdict: "yes", reason: "the other voters that are intact and up to date are a quorum" }
-  if (kind === "indispensable") return { verdict: "no", reason: "the ensemble has no quorum without this server, even if all others run" }
+  if (kind === "indispensable") return indispensableAnswer
   if (kind === "changing") return { verdict: "not yet", reason: `wait for the next leader, because server ${server} ends its role` }
   return { verdict: "not yet", reason: `wait for server ${server}, which ${defectTexts[kind]}` }
 }
 
 /** The answer of any server. */
-export const okToStop = ({ ensemble }: ServerStatus): Promise<StopAnswer> =>
-  ensemble?.okToStop() ?? Promise.resolve({ verdict: "no", reason: "no other server takes the clients of a standalone server" })
+export const okToStop = ({ ensemble }: ServerStatus): Promise<StopAnswer> => ensemble?.okToStop() ?? Promise.resolve(standaloneAnswer)
 
 /** The finding at present about the voters besides `stopped`. Transactions after `asked` are new. */
 const findingOf = (state: State, stopped: ServerId, asked: Zxid.Zxid): Finding => {

@@ -1,10 +1,12 @@
 /** The server state that is reported by four-letter words, the AdminServer and metrics. Functions return the current values. */
 import type { Member } from "../../base/ensemble.ts"
 import type { State } from "../../protocol/machine/state.ts"
+import type { Load } from "../../store/service/load.ts"
 import type { ServiceStatus } from "../../store/service/statistics.ts"
 import type { ReplayedTree } from "../../store/storage/replica.ts"
 import type { Counters } from "../client-port/connections.ts"
 import type { ServerConfig, StandaloneConfig } from "../config/load.ts"
+import type { DiskSpace } from "../disk/disk-space.ts"
 import { type FileWaits, hangsAfterMs, stallText } from "../disk/file-waits.ts"
 import type { FolderMeter } from "../disk/folder-sizes.ts"
 import type { Connections } from "../quorum-port/connections.ts"
@@ -36,8 +38,10 @@ export type ServerStatus = {
   /** Null for a standalone server. */
   readonly ensemble: EnsembleStatus | null
   readonly stats: ServerStats
-  /** The sizes of the data folders, and the operations for which the server waits. */
-  readonly disk: FolderMeter & Pick<FileWaits, "longestMs" | "stall">
+  /** Measures the load of the next seconds. `ms` is their length. */
+  readonly load: () => Promise<Load & { readonly ms: number }>
+  /** The sizes of the data folders, the free space, and the operations for which the server waits. */
+  readonly disk: FolderMeter & Pick<FileWaits, "longestMs" | "stall"> & DiskSpace
 }
 
 /** The reason for which health checks fail; undefined unless the disk hangs. */

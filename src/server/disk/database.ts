@@ -41,6 +41,7 @@ import type { Txn } from "../../protocol/zab/packet.ts"
 import { emptySnapshot } from "../../protocol/zab/learner.ts"
 import type { DiskResult, DiskTask } from "../../protocol/zab/disk-task.ts"
 import { nodeSystem, type System } from "../system/system.ts"
+import { failureText } from "./disk-space.ts"
 import { diskOver, type Folders } from "./file-steps.ts"
 import { readInParts } from "./file-reading.ts"
 import { fileWaits, type FileWaits } from "./file-waits.ts"
@@ -405,7 +406,7 @@ export const openDatabase = async ({
   const fail = (error: unknown): void => {
     const isFirst = !hasFailed
     hasFailed = true
-    if (isFirst) failed(error instanceof Error ? error.message : String(error))
+    if (isFirst) failed(failureText(error))
   }
 
   const hasWork = (): boolean => tasks.length > 0 && !hasFailed

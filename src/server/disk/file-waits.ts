@@ -19,7 +19,7 @@ export const diskBytesPerMs = 10_000
 export type FileWait = { readonly operation: string; readonly path: string; readonly ms: number }
 
 export type FileWaits = {
-  /** Records an operation until it ends. It is overdue once a slow disk would have written `bytes`. */
+  /** Records an operation until it ends, and adds the path to its error. It is overdue once a slow disk would have written `bytes`. */
   readonly during: <A>(operation: string, path: string, result: Promise<A>, bytes?: number) => Promise<A>
   /** The time for which the oldest operation is overdue, in ms; 0 if there is none. */
   readonly longestMs: () => number
@@ -55,6 +55,10 @@ export const fileWaits = (): FileWaits => {
       waits.add(wait)
       try {
         return await result
+      } catch (error) {
+        // The errors of calls with a descriptor name no file.
+        if (error instanceof Error && "code" in error) (error as NodeJS.ErrnoException).path ??= path
+        throw error
       } finally {
         waits.delete(wait)
       }

@@ -5,7 +5,7 @@ import type { Files } from "../../platform/files.ts"
 import { snapshotsIn } from "../../store/storage/directory.ts"
 import type { FileStep } from "../../store/storage/file-step.ts"
 import { neededLogs, purge } from "../../store/storage/purge.ts"
-import { nodeSystem } from "../system/system.ts"
+import { nodeSystem, type System } from "../system/system.ts"
 import { diskOver, type Folders } from "./file-steps.ts"
 import { readInParts } from "./file-reading.ts"
 import { fileWaits, type FileWaits } from "./file-waits.ts"
@@ -37,6 +37,19 @@ const isUsable = async (path: string, files: Files): Promise<boolean> => {
   }
 }
 
+/** The steps of a purge. */
+export const purgeSteps = async (folders: Folders, retained: number, waits: FileWaits, system: System): Promise<readonly FileStep[]> => {
+  const { data, log } = await readFolders(folders, waits, system.files)
+  const names = { data: data.names, log: log.names }
+  const usable = new Set<string>()
+  for (const { name } of snapshotsIn(names.data)) {
+    const path = join(folders.data, name)
+    if (usable.size < retained && (await waits.during("read", path, isUsable(path, system.files)))) usable.add(name)
+  }
+  const plan = (kept?: ReadonlySet<string>): readonly FileStep[] => purge(names, retained, (name) => usable.has(name), kept)
+  return plan(await readInParts(folders, neededLogs(names, plan()), { waits, system }))
+}
+
 /**
  * Removes old snapshots and logs. Keeps the newest `retained` snapshots, and all logs that these snapshots need. Returns the names of the
  * removed files. Rejects with the system's error if a file cannot be removed.
@@ -47,15 +60,7 @@ export const purgeFolders = async (
   waits: FileWaits = fileWaits(),
   system = nodeSystem,
 ): Promise<readonly string[]> => {
-  const { data, log } = await readFolders(folders, waits, system.files)
-  const names = { data: data.names, log: log.names }
-  const usable = new Set<string>()
-  for (const { name } of snapshotsIn(names.data)) {
-    const path = join(folders.data, name)
-    if (usable.size < retained && (await waits.during("read", path, isUsable(path, system.files)))) usable.add(name)
-  }
-  const plan = (kept?: ReadonlySet<string>): readonly FileStep[] => purge(names, retained, (name) => usable.has(name), kept)
-  const steps = plan(await readInParts(folders, neededLogs(names, plan()), { waits, system }))
+  const steps = await purgeSteps(folders, retained, waits, system)
   const disk = diskOver(folders, waits, system)
   try {
     await disk.run(steps)

@@ -204,7 +204,9 @@ const answerRequest = (
 export const answerReady = (context: ServiceContext, connection: Connection): void => {
   for (let next = firstPending(connection); next?.awaits === "turn"; next = firstPending(connection)) {
     dequeue(context, connection, next)
+    context.load?.beginAnswer(connection, next.type, readerOfCopy(next))
     answerRequest(context, connection, next, readerOfCopy(next))
+    context.load?.end()
   }
 }
 

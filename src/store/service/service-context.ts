@@ -6,6 +6,7 @@ import type { Tree } from "../tree/tree.ts"
 import type { Gate } from "./gate.ts"
 import type { Hold } from "./holding.ts"
 import type { Leases } from "./leases.ts"
+import type { LoadCounter } from "./load.ts"
 import type { MemberChange } from "./ordering.ts"
 import type { CopyRequest } from "./request-copies.ts"
 import type { Watches } from "./watch/watches.ts"
@@ -40,6 +41,8 @@ export type ServiceContext = {
   readonly bySession: Map<bigint, Connection>
   readonly watches: Watches<Connection>
   readonly counters: Counters
+  /** Undefined unless an operator measures the load. */
+  load: LoadCounter | undefined
   readonly sessions: SessionRegistry
   readonly preparation: Preparation
   readonly copyRequest: CopyRequest

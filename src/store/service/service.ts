@@ -34,6 +34,7 @@ import { type Connection, firstPending, newConnection } from "./connection.ts"
 import { gateOf } from "./gate.ts"
 import { beginHold, canContinue, closeAll, endHold } from "./holding.ts"
 import { confirmRenewals, leadConfirmed, noLeases, probeAnswered, probeSession, releaseWaiters, whenConfirmed } from "./leases.ts"
+import { countLoad, type Load } from "./load.ts"
 import { cutOff, owesAnswers, stopReading } from "./leaving.ts"
 import { continueMemberChange, moveXid, orderRequest, parseWrite } from "./ordering.ts"
 import { endOwn, leaveOwn, orderForLearner, orderOwn, syncSelf } from "./own-requests.ts"
@@ -124,6 +125,8 @@ export type Service = {
   readonly order: (request: RestoringRequest, done: (outcome: OrderOutcome) => void) => void
   /** Calls `done` when all transactions are applied that were committed before this call. Its argument is false if the role ends first. */
   readonly sync: (done: (isSynced: boolean) => void) => void
+  /** Counts the load by session and path until the returned function is called. There must be no other count. */
+  readonly countLoad: () => () => Load
   readonly status: ServiceStatus
 }
 
@@ -177,6 +180,7 @@ export const serviceOf = (
     bySession: new Map(),
     watches: watchesOf<Connection>(),
     counters,
+    load: undefined,
     sessions: sessionRegistryOf(settings, dependencies.wallClockMs, sizes),
     preparation: preparationOf(dependencies.tree, settings.prepare, counters.quotaErrors, prepareSizes),
     copyRequest: requestCopies(settings.lengthMax, sizes),
@@ -240,7 +244,7 @@ export const serviceOf = (
     }
     if (to - from < headerBytes) return closeConnection(context, connection, "malformed_request")
     counters.requests += 1
-    request(connection, reader)
+    return context.load === undefined ? request(connection, reader) : context.load.countRequest(connection, reader, request)
   }
 
   const addSession = (session: bigint, timeoutMs: number): void => {
@@ -420,7 +424,7 @@ export const serviceOf = (
     cutOff: (isCutOff) => cutOff(context, isCutOff),
     treeReplaced: () => (context.hold === undefined ? undefined : closeAll(context)),
     leadConfirmed: () => leadConfirmed(context),
-    applied,
+    applied: (result) => (context.load === undefined ? applied(result) : context.load.countChange(result, applied)),
     tick: () => {
       expireSessions()
       removeContainers()
@@ -454,6 +458,7 @@ export const serviceOf = (
     },
     order: (restoring, done) => orderOwn(context, restoring, done),
     sync: (done) => syncSelf(context, done),
+    countLoad: () => countLoad(context),
     status: serviceStatusOf(context),
   }
 }

@@ -66,7 +66,8 @@ it("paces restarts under load, also with an emptied disk, and sees through a fro
 })
 
 describe("with servers that do not know the question", () => {
-  const srvr = (mode: string, zxid: string, more = ""): string => `Zxid: ${zxid}\nMode: ${mode}\n${more}`
+  const srvr = (mode: string, zxid: string, more = ""): string =>
+    `Zookeeper version: 3.8.0-zoocheck-0.1.0\nZxid: ${zxid}\nMode: ${mode}\n${more}`
   const leader = srvr("leader", "0x200000009")
 
   /** Asks server 1. `answers` are those of the three servers to `srvr`. */
@@ -95,7 +96,7 @@ describe("with servers that do not know the question", () => {
     [[own, "This ZooKeeper instance is not currently serving requests\n", leader], /^1 not yet: .*server 2 .* neither leads nor follows/],
     [[own, "", leader], /^1 not yet: .*server 2 .* does not answer/],
     [[own, leader, leader], /^1 not yet: wait until exactly one/],
-    [["", own, leader], /^1 not yet: no server with a leader answers at port 2181/],
+    [["", own, leader], /^1 not yet: no server answers at port 2181/],
     [[srvr("standalone", "0x1")], /^1 no: /],
   ])("compares their zxids: %j", async (answers, expected) => {
     expect(await run(answers)).toMatch(expected)

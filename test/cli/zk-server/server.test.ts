@@ -209,7 +209,7 @@ describe("the data directory of a server", () => {
     }
     await expect(write()).rejects.toThrow(ConnectionLoss)
     expect(await command.ended).toBe(3)
-    expect(command.err()).toMatch(/^disk operation failed: EFBIG: file too large, write\n$/)
+    expect(command.err()).toMatch(/^disk operation failed: EFBIG: file too large, write '\/.*\/log\.\w+'; raise the limit .*\n$/)
     expect(acknowledged.length).toBeGreaterThan(10)
     start(server(file))
     const reader = await clientOf(port)

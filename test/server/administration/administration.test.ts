@@ -67,7 +67,7 @@ describe("the AdminServer", () => {
     const list = await fetch(`${at}/commands`)
     expect(list.headers.get("content-type")).toBe("text/html; charset=utf-8")
     const links = Array.from((await list.text()).matchAll(/<a href="([^"]+)">/g), ([, link]) => link)
-    expect(links).toHaveLength(27)
+    expect(links).toHaveLength(28)
     for (const link of links) {
       const answer = await fetch(`${at}${link}`)
       expect([answer.status, answer.headers.get("content-type")]).toEqual([link === "/commands/ok_to_stop" ? 503 : 200, "application/json"])

@@ -43,7 +43,8 @@ describe("mntr", () => {
   it.each(cases)("has ZooKeeper's names, order and formats on a %s", (role, id, mode) => {
     const apache = new Map(linesOf(sample(`${role} 4lw mntr`)))
     const ours = linesOf(wordText("mntr", server(id, mode)) ?? "").filter(
-      ([name]) => !/_connection_closed_count$|^zk_(?:disk_wait_ms|failure_tolerance|under_repair)$|^zk_scrub_/.test(name),
+      ([name]) =>
+        !/_connection_closed_count$|^zk_(?:disk_wait_ms|failure_tolerance|under_repair|\w+_dir_free_bytes)$|^zk_scrub_/.test(name),
     )
     const names = new Set(ours.map(([name]) => name))
     expect(ours.map(([name, value]) => [name, formatOf(value)])).toEqual(

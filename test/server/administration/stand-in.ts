@@ -179,7 +179,8 @@ export const standIn = (given: Given): StandIn => {
             okToStop: () => Promise.resolve({ verdict: "not yet", reason: "wait for server 2" }),
           },
     stats: serverStats({ wallMs: () => wallMs, elapsedMs: () => elapsedMs }),
-    disk: { ...fileWaits(), measure: () => undefined, sizes: () => sizes },
+    disk: { ...fileWaits(), measure: () => undefined, sizes: () => sizes, freeBytes: (folder) => (folder === "data" ? 5e9 : 7e9) },
+    load: () => Promise.resolve({ ms: 2000, sessions: [], paths: [{ path: "/q", requests: 1, bytes: 90, ms: 0 }] }),
     asked,
     service: {
       mode: () => mode,
