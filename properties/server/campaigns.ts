@@ -26,6 +26,7 @@ const conditions = {
   hangs: "disks also hang, and links also fail in one direction or between random pairs",
   outages: "all faults are hangs and partial partitions, and last long enough to show if writes continue",
   failover: "single failures of a leader or a link, in which clients must stay connected and wait only briefly",
+  sessions: "clients reuse the numbers of requests, add identities late, close or pass on their sessions, and die",
   scrubbing: "servers check their files every few ticks, and bytes of these files flip",
   losses: "a minority of the servers lose files, or bytes in them change, also during a repair",
   shortages: "at the end, too few servers are intact: first all are present, and then an operator continues without the leader",
@@ -71,6 +72,7 @@ const available: Readonly<Record<CampaignName, readonly Condition[]>> = {
     "minority",
     "administration",
     "kerberos",
+    "sessions",
   ],
   soak: [
     "counters",
@@ -111,6 +113,7 @@ const furtherShares: { readonly [condition in Condition]?: number } = {
   pauses: 0,
   outages: 0,
   failover: 0,
+  sessions: 0,
   scrubbing: 0,
   losses: 0.15,
   shortages: 0,

@@ -52,6 +52,7 @@ import { visitorHost } from "./faults/visits.ts"
 import { wireChecks } from "./checks/wire-checks.ts"
 import { timeLimitsOf } from "./settings.ts"
 import { flipName, shapeOf } from "./shape.ts"
+import { sessionFaults } from "./faults/sessions.ts"
 import { shortagesOf } from "./faults/shortages.ts"
 import { simulatedSystem } from "./system/services.ts"
 import { beginRun, lineOf, type PlayedRun } from "./running.ts"
@@ -88,6 +89,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     hasHangs = false,
     hangsLong = false,
     hasFailOvers = false,
+    hasSessionFaults = false,
     certainFault,
     tickTimeMs,
     firstCounter,
@@ -214,6 +216,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     ? minorityFaults([...faults, ...hangs], shape.participants, tickTimeMs)
     : [...drawFaults(new Random(seed), faults, shape.faultKinds), ...faults.filter(({ name }) => name === certainFault), ...hangs]
   const failOvers = hasFailOvers ? failOverFaults(simulation, shape.participants, tickTimeMs) : undefined
+  const sessions = hasSessionFaults ? sessionFaults(tickTimeMs) : undefined
   const lose = loseOf(simulation, durability, () => repairs!)
   const losses = hasLosses && !sparesQuorum ? lossFaults({ ...shape, lose, repairs: () => repairs!, tickTimeMs, others: faults }) : []
   const shortages = hasShortages ? shortagesOf(simulation, { ...shape, lose, continues: packets.acceptLostCommits }) : undefined
@@ -269,7 +272,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
       ...((checkedLimits ?? credentials ?? kerberos) && { checkServers }),
       // With many other kinds of faults, losses would be rare.
       faults: [
-        ...(failOvers?.faults ?? drawn),
+        ...(failOvers?.faults ?? sessions?.faults ?? drawn),
         ...losses,
         ...(drawn.length > 10 ? [...losses, ...losses] : []),
         ...(tls === "switched on" ? [tlsChange()] : []),
@@ -308,6 +311,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     ...(repairs?.wrong() ?? []),
     ...(probe?.wrong() ?? []),
     ...(failOvers?.wrong() ?? []),
+    ...(sessions?.wrong() ?? []),
     ...(ensemble?.blockingCalls.slice(0, 1) ?? []),
     ...stopProblems(log, ensemble?.troubles.all ?? [], timeLimits),
     ...leaderProblems(log),

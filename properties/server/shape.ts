@@ -29,6 +29,8 @@ export type Shape = Required<
   readonly hangsLong?: boolean
   /** True if the only faults are those of fail-over.ts. */
   readonly hasFailOvers?: boolean
+  /** True if the only faults are those of sessions.ts. */
+  readonly hasSessionFaults?: boolean
   /** True for faults that are useful only in long runs. */
   readonly hasLongFaults?: boolean
   /** True for clients that use the recipes of `src/client`. */
@@ -330,9 +332,29 @@ const failOverShape = ({ conditions = [], ...plan }: Drawing): Shape => {
   }
 }
 
+/** The clients of the condition `sessions` know their answers only without other faults. */
+const sessionsShape = ({ conditions = [], ...plan }: Drawing): Shape => {
+  const random = new Random(plan.seed * 10_000 + 9450)
+  const hasLocalSessions = random.chance(0.5)
+  return {
+    ...firstShapeOf({ ...plan, conditions: [] }),
+    ...sizeIn(random, conditions),
+    // A follower that returns while writes are uncommitted gets a truncation, and closes its connections. An observer keeps them.
+    observers: random.chance(0.7) ? 1 : 0,
+    hasSessionFaults: true,
+    clients: 2,
+    pauseMs: 200,
+    slowLinks: false,
+    settings: ["preAllocSize=16", ...settingsOfUsers, ...(hasLocalSessions ? localSessions[1] : [])],
+    serviceClients: { hasLocalSessions, restricts: false, hasReadOnlyMode: false, hasRemovableNodes: false },
+    faultMaxMs: shortTickMs,
+  }
+}
+
 /** Draws the servers, clients and faults of a run. */
 export const shapeOf = (plan: Drawing): Shape => {
   if (plan.conditions?.includes("failover") === true) return failOverShape(plan)
+  if (plan.conditions?.includes("sessions") === true) return sessionsShape(plan)
   let shape = firstShapeOf(plan)
   for (const [index, [condition, change]] of replacing.entries())
     if (plan.conditions?.includes(condition) === true) shape = { ...shape, ...change(new Random(plan.seed * 10_000 + 9000 + index), shape) }

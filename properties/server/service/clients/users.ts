@@ -10,7 +10,7 @@ const users: readonly Credentials[] = ["ann:1", "bob:2"]
 const superUser: Credentials = "super:3"
 
 /** The id of a user in access control lists. */
-const idOf = (credentials: Credentials): string =>
+export const idOf = (credentials: Credentials): string =>
   `${credentials.split(":", 1)[0]}:${createHash("sha1").update(credentials).digest("base64")}`
 
 /** The lines of zoo.cfg with which the access control lists of these users have an effect, and `super` is a superuser. */

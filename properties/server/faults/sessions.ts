@@ -1,0 +1,291 @@
+/**
+ * The faults of the condition `sessions`. Each happens alone, while clients do what the real libraries do: they number their requests from 1 on
+ * each connection, add identities late, close sessions during an election, pass a session to a second handle, and die. Each of their requests
+ * has only one correct answer, and they leave no node behind.
+ */
+import { setTimeout as sleep } from "node:timers/promises"
+import { statusOf } from "../../../src/audit/live/clients/status.ts"
+import type { Random } from "../../../src/base/random.ts"
+import { errorCode } from "../../../src/store/request/error-code.ts"
+import type { Request } from "../../../src/store/request/request.ts"
+import { type Acl, openAcl } from "../../../src/store/tree/acl.ts"
+import { pick } from "../../campaign/ensembles.ts"
+import { noFaults } from "../../rounds/ensemble.ts"
+import { type FaultsOptions, noEnd } from "../../rounds/faults.ts"
+import type { SimulatedEnsemble, SimulatedMember } from "../ensemble.ts"
+import type { Identity } from "../service/clients/connection.ts"
+import { type Answer, type Handle, openHandle } from "../service/clients/handle.ts"
+import { idOf } from "../service/clients/users.ts"
+import { someOf } from "../shape.ts"
+import { seconds } from "../troubles.ts"
+import type { SimulatedFault } from "./faults.ts"
+import { until } from "./growth.ts"
+
+/** The surroundings of one fault. */
+type Scene = {
+  readonly random: Random
+  readonly ensemble: SimulatedEnsemble
+  readonly leader: SimulatedMember
+  readonly learners: readonly SimulatedMember[]
+  readonly tickMs: number
+  /** Opens a handle, which is closed at the end of the fault at the latest. */
+  readonly open: (member: SimulatedMember, timeoutMs: number, session?: Identity) => ReturnType<typeof openHandle>
+  readonly newPath: () => string
+  readonly isOver: () => boolean
+  readonly count: FaultsOptions["count"]
+  readonly found: (what: string) => void
+}
+
+/** The timeout of the sessions that must not expire. */
+const longTicks = 12
+
+/** The time without faults before each fault, in ms. */
+const quietMs = 1000
+
+/** Writes that leave the tree as it is. Each has an error of its own. */
+const failingWrites = [
+  { request: { _tag: "delete", path: "/missing", version: -1 }, err: errorCode.noNode },
+  { request: { _tag: "setData", path: "/", data: null, version: 7 }, err: errorCode.badVersion },
+  { request: { _tag: "create", path: "/zookeeper", data: null, acl: openAcl, flags: 0, ttl: -1n }, err: errorCode.nodeExists },
+] as const
+
+const ephemeral = (path: string, acl: readonly Acl[] = openAcl): Request => ({ _tag: "create", path, data: null, acl, flags: 1, ttl: -1n })
+
+/** Sends a request, and checks the error code of its answer. Resolves to undefined if the connection or the session ends first. */
+const expectAnswer = async ({ found }: Scene, handle: Handle, request: Request, err: number): Promise<Answer | undefined> => {
+  const answer = await handle.ask(request)
+  if (answer === undefined || answer.err === errorCode.sessionExpired) return undefined
+  if (answer.err !== err) found(`AnswersFitRequests: a client gets the error code ${answer.err} for ${request._tag}, instead of ${err}`)
+  return answer
+}
+
+/** Opens a new session with an ephemeral node, so that the session is global. */
+const openWithNode = async (scene: Scene, member: SimulatedMember, timeoutMs: number, path = scene.newPath()) => {
+  const handle = await scene.open(member, timeoutMs)
+  return typeof handle === "object" && (await expectAnswer(scene, handle, ephemeral(path), errorCode.ok)) ? handle : undefined
+}
+
+/** A client that sends a few writes on each connection, and returns to the same server at once. Its session can be local. */
+const reconnectingClient = async (scene: Scene, member: SimulatedMember): Promise<void> => {
+  const { random, tickMs } = scene
+  let session: Identity | undefined
+  for (; !scene.isOver(); await sleep(random.between(1, 20))) {
+    const handle = await scene.open(member, longTicks * tickMs, session)
+    if (handle === "expired") session = undefined
+    if (typeof handle !== "object") continue
+    ;({ session } = handle)
+    const writes = someOf(random, failingWrites, random.between(1, 3))
+    const answers = Promise.all(writes.map(({ request, err }) => expectAnswer(scene, handle, request, err)))
+    await (random.chance(0.2) ? Promise.race([answers, sleep(random.between(0, tickMs))]) : answers)
+    handle.close()
+  }
+}
+
+/** A client that adds an identity while earlier requests wait, and then closes its session. Calls `lost` if that has no answer. */
+const shortSessions = async (scene: Scene, member: SimulatedMember, lost: () => void = () => undefined): Promise<void> => {
+  const { random, tickMs, found } = scene
+  const [early, late] = ["ann:1", "bob:2"] as const
+  for (; !scene.isOver(); await sleep(random.between(1, 100))) {
+    const handle = await openWithNode(scene, member, longTicks * tickMs)
+    if (handle === undefined) continue
+    const [own, foreign] = [scene.newPath(), scene.newPath()]
+    handle.logIn(early)
+    const answers = Promise.all([
+      expectAnswer(scene, handle, ephemeral(own, [{ perms: 31, scheme: "auth", id: "" }]), errorCode.ok),
+      expectAnswer(scene, handle, ephemeral(foreign, [{ perms: 31, scheme: "digest", id: idOf(late) }]), errorCode.ok),
+      handle.ask({ _tag: "getData", path: foreign, watch: false }),
+    ])
+    handle.logIn(late)
+    const [, , read] = await answers
+    if (read?.err === errorCode.ok)
+      found(`IdentitiesOfTheirTime: server ${member.id} permits a read to an identity that was added after it`)
+    const reply = (await handle.ask({ _tag: "getACL", path: own }))?.reply
+    if (reply !== undefined && "acl" in reply && reply.acl.some(({ id }) => id !== idOf(early)))
+      found(`IdentitiesOfTheirTime: a create on server ${member.id} gives rights to an identity that was added after it`)
+    if (handle.isOpen() && (await handle.ask({ _tag: "closeSession" })) === undefined && !scene.isOver()) lost()
+    handle.close()
+  }
+}
+
+/** Delays the packets between two servers, in both directions. */
+const setDelay = ({ ensemble }: Scene, one: SimulatedMember, other: SimulatedMember, delayMs: number, refuses = false): void => {
+  ensemble.troubles.set([one.id, other.id], "delay", delayMs > 0)
+  ensemble.setLink(one.id, other.id, { ...noFaults, delayMs, refuses })
+  ensemble.setLink(other.id, one.id, { ...noFaults, delayMs, refuses })
+}
+
+/** A learner reconnects to its leader again and again, while the writes of its clients wait for a slow quorum. */
+const slowQuorum = async (scene: Scene): Promise<void> => {
+  const { random, ensemble, leader, learners, tickMs } = scene
+  // The last server is the observer, if there is one.
+  const victim = learners.at(-1)!
+  for (const other of learners.slice(0, -1)) setDelay(scene, leader, other, random.between(tickMs / 2, tickMs))
+  for (const client of [reconnectingClient, reconnectingClient, shortSessions]) void client(scene, victim)
+  for (let left = 5; left > 0; left -= 1) {
+    await sleep(random.between(tickMs, 3 * tickMs))
+    ensemble.cut(victim.id, leader.id)
+  }
+  await sleep(3 * tickMs)
+}
+
+/** The leader ends while requests are on their way. A server that keeps an idle client connected must also answer closeSession. */
+const election = async (scene: Scene): Promise<void> => {
+  const { random, leader, learners, tickMs } = scene
+  const idle = await Promise.all(learners.map((member) => openWithNode(scene, member, longTicks * tickMs)))
+  const unanswered = new Set<SimulatedMember>()
+  for (const member of learners) {
+    setDelay(scene, leader, member, random.between(10, 50))
+    void reconnectingClient(scene, member)
+    for (let left = 3; left > 0; left -= 1) void shortSessions(scene, member, () => unanswered.add(member))
+  }
+  await sleep(random.between(500, 1000))
+  await (random.chance(0.7) ? leader.process.kill() : leader.process.stop())
+  await sleep(1500)
+  for (const [index, member] of learners.entries()) {
+    if ((await idle[index]?.ask({ _tag: "closeSession" })) === undefined) continue
+    scene.count("servers that keep their clients during an election")
+    if (unanswered.has(member)) scene.found(`CloseIsAnswered: server ${member.id} keeps its clients, but does not answer a closeSession`)
+  }
+  leader.process.start()
+}
+
+/** A program passes its session to a second handle on another server. A first handle that is disconnected would return, and take it back. */
+const secondHandle = async (scene: Scene): Promise<void> => {
+  const { random, ensemble, tickMs, found } = scene
+  const [from, to] = someOf(random, ensemble.members, 2) as readonly [SimulatedMember, SimulatedMember]
+  const timeoutMs = random.between(5, 10) * tickMs
+  const first = await openWithNode(scene, from, timeoutMs)
+  if (first === undefined) return
+  const second = await scene.open(to, timeoutMs, first.session)
+  const passing = `a session passes from server ${from.id} to server ${to.id}`
+  if (typeof second !== "object") return found(`SessionsCanBePassed: ${passing}, and the second handle does not get it`)
+  await sleep(random.between(tickMs, 2 * timeoutMs))
+  if (!first.isOpen()) found(`SessionsCanBePassed: ${passing}, and the idle first handle is disconnected`)
+  const [own, other] = failingWrites
+  await expectAnswer(scene, second, own.request, own.err)
+  // The next requests of both handles have the same number.
+  const [isServed, isStillServed] = await Promise.all([
+    expectAnswer(scene, second, own.request, own.err),
+    random.chance(0.5) && first.ask(other.request),
+  ])
+  if (isStillServed) found(`AnswersFitRequests: ${passing}, and the first handle still gets the answer to a write`)
+  if (!isServed || !(await second.ask({ _tag: "closeSession" }))) found(`SessionsCanBePassed: ${passing}, and the second handle fails`)
+  scene.count("sessions passed to a second handle")
+}
+
+/** The last packets of a client that dies. */
+const lastRequests: readonly ((handle: Handle) => void)[] = [
+  () => undefined,
+  (handle) => handle.ping(),
+  (handle) => void handle.ask({ _tag: "exists", path: "/", watch: false }),
+  (handle) => void handle.ask({ _tag: "sync", path: "/" }),
+  (handle) => void handle.ask(failingWrites[0].request),
+]
+
+/**
+ * Clients with ephemeral nodes die. From then on, the links between their server and the leader are reset again and again, refuse connections
+ * for a moment, or are slow. A delay of the link also delays the last renewal, and an answer that is late renews the session.
+ */
+const deadClients = async (scene: Scene): Promise<void> => {
+  const { random, ensemble, leader, tickMs } = scene
+  const victim = pick(random, scene.learners)
+  const watcher = await scene.open(leader, longTicks * tickMs)
+  const clients = await Promise.all(
+    lastRequests.map(async (sendLast) => {
+      const [path, timeoutMs] = [scene.newPath(), random.between(2 * tickMs, 10 * tickMs)]
+      return { path, timeoutMs, sendLast, handle: await openWithNode(scene, victim, timeoutMs, path) }
+    }),
+  )
+  if (typeof watcher !== "object") return
+  await sleep(random.between(0, 4 * tickMs))
+  const kind = pick(random, ["reset", "reset", "refused", "slow"] as const)
+  const delayMs = kind === "slow" ? random.between(tickMs / 4, (3 * tickMs) / 4) : random.between(0, tickMs / 20)
+  const [diedAtMs, firstLine] = [performance.now(), ensemble.entries.length]
+  setDelay(scene, leader, victim, delayMs)
+  const checks = clients.map(async ({ path, timeoutMs, sendLast, handle }, index) => {
+    if (handle?.isOpen() !== true) return
+    sendLast(handle)
+    handle.die()
+    await sleep(timeoutMs + 2 * tickMs + delayMs + (kind === "slow" && index > 0 ? (2 * timeoutMs) / 3 : 0))
+    const answer = await watcher.ask({ _tag: "exists", path, watch: false })
+    const hasLeaderStayed = !ensemble.entries.slice(firstLine).some(({ text }) => text.includes(" - LEADING leader="))
+    if (answer === undefined || !hasLeaderStayed) return
+    scene.count("dead clients")
+    if (answer.err === errorCode.ok)
+      scene.found(
+        `DeadSessionsEnd: a client of server ${victim.id} with a timeout of ${timeoutMs} ms has died at ${seconds(diedAtMs)}, and still has its node at ${seconds(performance.now())}`,
+      )
+  })
+  const disturb = async (): Promise<void> => {
+    const pauseMaxMs = pick(random, [1, 2, 4]) * tickMs
+    for (await sleep(random.skewed(0, tickMs)); !scene.isOver(); await sleep(random.between(tickMs / 4, pauseMaxMs))) {
+      ensemble.cut(victim.id, leader.id)
+      if (kind !== "refused") continue
+      setDelay(scene, leader, victim, delayMs, true)
+      await sleep(random.between(0, 2 * tickMs))
+      if (!scene.isOver()) setDelay(scene, leader, victim, delayMs)
+    }
+  }
+  if (kind !== "slow") void disturb()
+  await Promise.all(checks)
+}
+
+const scenes: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
+  "slow quorum": slowQuorum,
+  election,
+  "second handle": secondHandle,
+  "dead clients": deadClients,
+}
+
+/** Creates the faults of one run. */
+export const sessionFaults = (tickMs: number) => {
+  const wrong: string[] = []
+  let paths = 0
+
+  const start = async (play: (scene: Scene) => Promise<void>, options: FaultsOptions<SimulatedEnsemble>) => {
+    const { random, ensemble, count } = options
+    const { members } = ensemble
+    await until(async () =>
+      (await Promise.all(members.map(({ clientPort }) => statusOf(clientPort)))).every((one) => one?.mode !== undefined),
+    )
+    await sleep(quietMs)
+    const leader = members[((await options.leader()) ?? 0) - 1]
+    if (leader === undefined) return undefined
+    const handles: Handle[] = []
+    let isOver = false
+    const scene: Scene = {
+      random,
+      ensemble,
+      leader,
+      learners: members.filter((one) => one !== leader),
+      tickMs,
+      open: async ({ clientPort }, timeoutMs, session) => {
+        const handle = await openHandle(clientPort, timeoutMs, session)
+        if (typeof handle !== "object") return handle
+        if (isOver) return void handle.close()
+        handles.push(handle)
+        return handle
+      },
+      newPath: () => `/held-${(paths += 1)}`,
+      isOver: () => isOver,
+      count,
+      found: (what) => {
+        if (wrong.some((known) => known.split(":", 1)[0] === what.split(":", 1)[0])) return
+        wrong.push(what)
+        ensemble.note(what)
+      },
+    }
+    await play(scene)
+    isOver = true
+    for (const handle of handles) handle.close()
+    for (const learner of scene.learners) setDelay(scene, leader, learner, 0)
+    // The model of the other clients does not know these sessions, so their nodes must be gone at the end of the run.
+    await sleep((longTicks + 2) * tickMs)
+    return noEnd
+  }
+
+  return {
+    faults: Object.entries(scenes).map(([name, play]): SimulatedFault => ({ name: `sessions: ${name}`, start: (options) => start(play, options) })),
+    wrong: (): readonly string[] => wrong,
+  }
+}
