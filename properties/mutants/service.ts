@@ -4,6 +4,8 @@ import { mutant, type SourceMutants } from "./edit.ts"
 /** Leases and recorded moves hide some faults, and a third of the runs with `settings` have neither. */
 const withoutLeases = { conditions: ["settings"] } as const
 
+const withSessions = { conditions: ["sessions"] } as const
+
 export const serviceMutants: SourceMutants = {
   WatchAfterReply: mutant("watch events are sent after the next reply")`
 store/service/watching.ts
@@ -24,8 +26,8 @@ store/service/requests.ts
 +if (waitsFor === "turn")`,
   ReadOvertakesWrite: mutant("a read is executed before the preceding write, and answered after it")`
 store/service/requests.ts
--  const pending: Pending = { xid, type, receivedAtMs, awaits: waitsFor, bytes, copy, from: copy?.at ?? 0, create2Parts: parts }
-+  const pending = { xid, type, receivedAtMs, awaits: waitsFor, bytes, copy, from: copy?.at ?? 0, create2Parts: parts, early: undefined }
+-  const pending: Pending = { xid, type, receivedAtMs, identities, awaits: waitsFor, bytes, copy, from: copy?.at ?? 0, create2Parts: parts }
++  const pending = { xid, type, receivedAtMs, identities, awaits: waitsFor, bytes, copy, from: copy?.at ?? 0, create2Parts: parts, early: undefined }
 +  const { transport } = connection
 +  connection.transport = { ...transport, send: (answer) => (pending.early = answer.slice()) }
 +  if (reads.has(type)) answerRequest(context, connection, pending, reader)
@@ -206,4 +208,36 @@ store/service/request-copies.ts
 -      block = writerOf(copyBlockBytes)
 -      reader = readerOf(block.bytes, 0, 0, lengthMax)
 +      block.at = 0`,
+  LocalSessionKeepsWrites: mutant("a local session continues although the leader can still commit its earlier writes", withSessions)`
+store/service/holding.ts
+-    if (!sessions.isLocal(session)) continue
++    continue`,
+  RepeatsWithLaterIdentities: mutant("a repeated write has the identities that the client has added after it", withSessions)`
+store/service/requests.ts
+-if (pending.awaits === "commit") submit(context, connection, pending,
++if (pending.awaits === "commit") submit(context, connection, { ...pending, identities: connection.identities },`,
+  ReadsWithLaterIdentities: mutant("a read that has waited has the identities that the client has added after it", withSessions)`
+store/service/requests.ts
+-xid, type, reader, identities)
++xid, type, reader, connection.identities)`,
+  HeldCloseUnanswered: mutant("a server drops the answer to a closeSession that it applies between two roles", withSessions)`
+store/service/service-context.ts
+-context.hold.closing.push(end)
++end(false)`,
+  MoveClosesFirstHandle: mutant("the former server of a session disconnects an idle client", withSessions)`
+store/service/connecting.ts
+-if (awaitsCommit(connection)) closeConnection
++closeConnection`,
+  MovedHandleWrites: mutant("the former connection of a session takes the results of the new one for its own", withSessions)`
+store/service/requests.ts
+-  if (connection.hasMoved) return closeConnection(context, connection, "session_moved")`,
+  ReturnRenewsSessions: mutant("a learner renews all its sessions each time it returns to its leader", withSessions)`
+store/service/holding.ts
+-  if (isSameEpoch) rejoin(context)
+-  else {
++  if (isSameEpoch) rejoin(context)
++  {`,
+  AnswerRenewsForEver: mutant("an answer that waits for a lease renews its session again and again", withSessions)`
+store/service/gate.ts
+- && nowMs < connection.heardAtMs + 2 * leaseMsOf(connection)`,
 }

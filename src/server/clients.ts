@@ -128,19 +128,28 @@ type ServiceOptions = {
 }
 
 /**
+ * Calls `tick` at each multiple of the tick time, because sessions expire at these times. Returns the function that ends the calls.
+ *
  * Skips one tick after the process or the machine was suspended. The requests that clients have sent
  * meanwhile are still unread, so this tick would expire the sessions of live clients. A session lasts at least two ticks by default, and its client pings
  * after a third of that. So a pause that can end a session delays a tick by more than a quarter.
  */
-export const pauseAwareTick = (tick: () => void, tickTimeMs: number, elapsedMs: () => number): (() => void) => {
-  let last = elapsedMs()
+export const startTicks = (tick: () => void, tickTimeMs: number, clock: Clock): (() => void) => {
+  const { elapsedMs } = clocksOf(clock)
+  let timer: NodeJS.Timeout | undefined
   let isSkipped = false
-  return () => {
-    const now = elapsedMs()
-    isSkipped = !isSkipped && now - last > 1.25 * tickTimeMs
-    last = now
-    if (!isSkipped) tick()
+  const schedule = (): void => {
+    const nowMs = elapsedMs()
+    // After a pause, the server needs time to read the requests.
+    const dueMs = (Math.floor(nowMs / tickTimeMs + (isSkipped ? 0.75 : 0)) + 1) * tickTimeMs
+    timer = clock.setTimeout(() => {
+      isSkipped = !isSkipped && elapsedMs() - dueMs > tickTimeMs / 4
+      schedule()
+      if (!isSkipped) tick()
+    }, dueMs - nowMs)
   }
+  schedule()
+  return () => clock.clearTimeout(timer)
 }
 
 /** Creates the service, and calls its `tick` regularly until the scope closes. */
@@ -158,14 +167,14 @@ export const openService = ({
         !leaderServes && service.status.mode() === "leader" ? undefined : service.accept(transport)
       return {
         service: { ...service, accept },
-        ticking: clock.setInterval(pauseAwareTick(service.tick, settings.tickTimeMs, clocks.elapsedMs), settings.tickTimeMs),
+        endTicks: startTicks(service.tick, settings.tickTimeMs, clock),
         // After a pause of this process, the leader's PING may still be unread. So the event loop reads the sockets first.
         releasing: clock.setInterval(() => clock.setImmediate(service.releaseUnreported), settings.tickTimeMs / 4),
       }
     }),
-    ({ service, ticking, releasing }) =>
+    ({ service, endTicks, releasing }) =>
       Effect.sync(() => {
-        clock.clearInterval(ticking)
+        endTicks()
         clock.clearInterval(releasing)
         service.stop()
       }),

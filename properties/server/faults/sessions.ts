@@ -77,6 +77,7 @@ const reconnectingClient = async (scene: Scene, member: SimulatedMember): Promis
     const writes = someOf(random, failingWrites, random.between(1, 3))
     const answers = Promise.all(writes.map(({ request, err }) => expectAnswer(scene, handle, request, err)))
     await (random.chance(0.2) ? Promise.race([answers, sleep(random.between(0, tickMs))]) : answers)
+    if (handle.isOpen()) await sleep(random.between(0, tickMs / 4))
     handle.close()
   }
 }
@@ -85,7 +86,7 @@ const reconnectingClient = async (scene: Scene, member: SimulatedMember): Promis
 const shortSessions = async (scene: Scene, member: SimulatedMember, lost: () => void = () => undefined): Promise<void> => {
   const { random, tickMs, found } = scene
   const [early, late] = ["ann:1", "bob:2"] as const
-  for (; !scene.isOver(); await sleep(random.between(1, 100))) {
+  for (; !scene.isOver(); await sleep(random.between(1, tickMs / 2))) {
     const handle = await openWithNode(scene, member, longTicks * tickMs)
     if (handle === undefined) continue
     const [own, foreign] = [scene.newPath(), scene.newPath()]
@@ -140,7 +141,7 @@ const election = async (scene: Scene): Promise<void> => {
   }
   await sleep(random.between(500, 1000))
   await (random.chance(0.7) ? leader.process.kill() : leader.process.stop())
-  await sleep(1500)
+  await sleep(1000)
   for (const [index, member] of learners.entries()) {
     if ((await idle[index]?.ask({ _tag: "closeSession" })) === undefined) continue
     scene.count("servers that keep their clients during an election")
@@ -218,7 +219,7 @@ const deadClients = async (scene: Scene): Promise<void> => {
   })
   const disturb = async (): Promise<void> => {
     const pauseMaxMs = pick(random, [1, 2, 4]) * tickMs
-    for (await sleep(random.skewed(0, tickMs)); !scene.isOver(); await sleep(random.between(tickMs / 4, pauseMaxMs))) {
+    for (await sleep(random.skewed(2, tickMs)); !scene.isOver(); await sleep(random.between(tickMs / 4, pauseMaxMs))) {
       ensemble.cut(victim.id, leader.id)
       if (kind !== "refused") continue
       setDelay(scene, leader, victim, delayMs, true)
@@ -285,7 +286,10 @@ export const sessionFaults = (tickMs: number) => {
   }
 
   return {
-    faults: Object.entries(scenes).map(([name, play]): SimulatedFault => ({ name: `sessions: ${name}`, start: (options) => start(play, options) })),
+    faults: Object.entries(scenes).map(([name, play]): SimulatedFault => ({
+      name: `sessions: ${name}`,
+      start: (options) => start(play, options),
+    })),
     wrong: (): readonly string[] => wrong,
   }
 }

@@ -110,8 +110,8 @@ export const auditWrite = (
   if (audit === undefined) return
   const request = readRequest(readerOfCopy(pending), pending.type)
   if (request === undefined || Jute.isMalformed(request)) return
-  const { session, stats, identities } = connection
-  const user = identities
+  const { session, stats } = connection
+  const user = pending.identities
     .map(userOf)
     .filter((name) => name.trim() !== "")
     .join(",")

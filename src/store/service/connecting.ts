@@ -7,7 +7,7 @@ import { type ConnectRequest, readConnectRequest, writeConnectResponse } from ".
 import { heapExceeds } from "../tree/limits.ts"
 import * as Jute from "../wire/jute.ts"
 import type { SessionTimeout } from "../wire/quorum-packet-data.ts"
-import type { Connection } from "./connection.ts"
+import { awaitsCommit, type Connection } from "./connection.ts"
 import { leaseMsOf } from "./gate.ts"
 import { afterCommit } from "./leases.ts"
 import { recordMove } from "./ordering.ts"
@@ -30,6 +30,7 @@ export const openSession = (context: ServiceContext, connection: Connection): vo
   const { session, stats } = connection
   stats.lastOperation = "SESS"
   connection.greeting = undefined
+  connection.heardAtMs = context.dependencies.elapsedMs()
   // No other server can end a local session.
   if (connection.isLocal) connection.leaseEndsAtMs = Number.POSITIVE_INFINITY
   respond(context, connection, session, stats.timeoutMs, passwordOf(session))
@@ -88,10 +89,20 @@ export const takeOverSession = (
   const { sessions, dependencies, leases } = context
   const hasMoved = sessions.tracker().owner(sessionId) !== owner
   const isValid = !dependencies.tree().shared.has(sessionId) && sessions.revalidate(sessionId, owner, timeoutMs, dependencies.elapsedMs())
-  if (!leases.recordsMoves) return answer(isValid, context.proposed)
+  // No proposal concerns an unknown session, such as a local one that has ended.
+  if (!leases.recordsMoves || sessions.tracker().stateOf(sessionId) === "unknown") return answer(isValid, context.proposed)
   const answerAfter = (zxid: Zxid): void => afterCommit(context, leases.moves, zxid, () => answer(isValid, zxid))
   if (isValid && hasMoved) recordMove(context, sessionId, answerAfter)
   else answerAfter(context.proposed)
+}
+
+/**
+ * Handles the record that the session of a connection has moved to another server. A program can pass its session to a second handle. If the
+ * first one were disconnected, it would return and take the session back. So it stays until it writes, as on Apache's followers.
+ */
+export const sessionMoved = (context: ServiceContext, connection: Connection): void => {
+  connection.hasMoved = true
+  if (awaitsCommit(connection)) closeConnection(context, connection, "session_moved")
 }
 
 const resumeSession = (context: ServiceContext, connection: Connection, { sessionId, passwd }: ConnectRequest): void => {
@@ -167,6 +178,7 @@ export const connect = (context: ServiceContext, connection: Connection, reader:
   connection.stats.timeoutMs = Math.min(Math.max(request.timeOut, minSessionTimeoutMs), maxSessionTimeoutMs)
   connection.phase = "connecting"
   connection.stats.lastCxid = 0
+  connection.heardAtMs = context.dependencies.elapsedMs()
   // Read no requests until the session is confirmed.
   connection.transport.pause()
   connection.greeting = { ...request, passwd: request.passwd.slice() }

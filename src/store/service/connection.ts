@@ -14,6 +14,8 @@ export type Pending = {
   readonly type: number
   /** The time of its arrival, in milliseconds of a monotonic clock. */
   readonly receivedAtMs: number
+  /** The identities of the connection at that time. Later ones must not change the result. */
+  readonly identities: readonly Identity[]
   /** The event that the request waits for: its transaction, the leader's answer to a sync, or only the requests before it. */
   awaits: "commit" | "sync" | "turn"
   /** The length of the request without its header. */
@@ -48,6 +50,8 @@ export type Connection = {
    * request could otherwise get the result of an old one.
    */
   after: Zxid.Zxid
+  /** True if the session has moved to another server. Its further transactions belong to other connections, so this one may not write. */
+  hasMoved: boolean
   /** Queued requests, oldest first. The first `pendingFrom` entries are already answered. */
   pending: Pending[]
   pendingFrom: number
@@ -60,6 +64,8 @@ export type Connection = {
   paused: boolean
   /** The first request, until the session is confirmed. */
   greeting: ConnectRequest | undefined
+  /** The last time at which the client has shown that it is alive. */
+  heardAtMs: number
   /** The last time at which this server has renewed the session. */
   renewedAtMs: number
   /** The time until which the client may get output; infinite if it needs no lease. See gate.ts. */
@@ -94,11 +100,13 @@ export const newConnection = (transport: ClientTransport, nowOnWallMs: number): 
   sasl: undefined,
   awaitsLogin: false,
   after: Zxid.zero,
+  hasMoved: false,
   pending: [],
   pendingFrom: 0,
   touchedTick: -1,
   paused: false,
   greeting: undefined,
+  heardAtMs: Number.NEGATIVE_INFINITY,
   renewedAtMs: Number.NEGATIVE_INFINITY,
   leaseEndsAtMs: Number.POSITIVE_INFINITY,
   withheld: undefined,
@@ -118,6 +126,10 @@ export const readerOfCopy = ({ copy, from, bytes }: Pending): Reader => {
 
 /** True if every request is answered. */
 export const isIdle = ({ pending, pendingFrom }: Connection): boolean => pendingFrom === pending.length
+
+/** True if a write waits for its transaction. */
+export const awaitsCommit = ({ pending, pendingFrom }: Connection): boolean =>
+  pending.slice(pendingFrom).some(({ awaits }) => awaits === "commit")
 
 /**
  * Removes the oldest unanswered request. This takes constant time on average, because the other requests are copied only when at

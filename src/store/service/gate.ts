@@ -74,12 +74,14 @@ export const gateOf = ({ elapsedMs, renew, confirm, changed }: GateOptions): Gat
 
   /**
    * Lists a connection for the next confirmation. A client that waits for an answer cannot get one for its pings, so the answer renews its
-   * session. An event does not, or it would keep the session of a dead client alive: it waits for the client's next request.
+   * session, until the client must have given up. An event does not, or it would keep the session of a dead client alive: it waits for the
+   * client's next request.
    */
   const request = (connection: Connection): void => {
     if (isShut || confirming?.has(connection) === true) return
     const isOld = (share: number): boolean => nowMs >= connection.renewedAtMs + share * leaseMsOf(connection)
-    if (connection.withheld?.hasAnswer === true && isOld(0.5)) renew(connection)
+    const isAwaited = connection.withheld?.hasAnswer === true && nowMs < connection.heardAtMs + 2 * leaseMsOf(connection)
+    if (isAwaited && isOld(0.5)) renew(connection)
     if (!isOld(1)) waiting.add(connection)
   }
 

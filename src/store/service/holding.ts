@@ -16,6 +16,7 @@
 import { opCode } from "../request/request.ts"
 import { type Connection, isIdle } from "./connection.ts"
 import { beginSession } from "./connecting.ts"
+import { leaseMsOf } from "./gate.ts"
 import { repeatRequests } from "./requests.ts"
 import {
   closeConnection,
@@ -27,8 +28,14 @@ import {
 } from "./service-context.ts"
 import type { Mode } from "./statistics.ts"
 
-/** The epoch of the role that has ended, and the time until which its connections are held. */
-export type Hold = { readonly epoch: number; readonly endsAtMs: number }
+export type Hold = {
+  /** The epoch of the role that has ended. */
+  readonly epoch: number
+  /** The time until which the connections are held. */
+  readonly endsAtMs: number
+  /** Ends the connections whose last answer, such as that to closeSession, waits for the next role. The argument is true to send it first. */
+  readonly closing: ((isAnswered: boolean) => void)[]
+}
 
 /** The time for which connections are held: one tick, but at least this, in ms. Later, the clients do better to try another server. */
 const holdMinMs = 1000
@@ -37,7 +44,7 @@ const holdMinMs = 1000
 export const beginHold = (context: ServiceContext): void => {
   const { settings, dependencies, leases, epoch } = context
   if (!leases.recordsMoves) return
-  context.hold = { epoch, endsAtMs: dependencies.elapsedMs() + Math.max(settings.tickTimeMs, holdMinMs) }
+  context.hold = { epoch, closing: [], endsAtMs: dependencies.elapsedMs() + Math.max(settings.tickTimeMs, holdMinMs) }
   context.gate.shut()
   // A leader answers pings before earlier requests. From a learner, such an answer would keep a client whose write is stuck from moving.
   if (ordersTransactions(context))
@@ -50,6 +57,7 @@ export const beginHold = (context: ServiceContext): void => {
 /** Closes all connections, and drops all requests. (Spec: GiveUp in module Holding.) */
 export const closeAll = (context: ServiceContext): void => {
   for (const connection of context.connections) closeConnection(context, connection, "server_stops_serving")
+  for (const end of context.hold?.closing ?? []) end(false)
   context.hold = undefined
   context.gate.shut()
   context.abandoned.clear()
@@ -75,6 +83,30 @@ const isUncertain = ({ dependencies }: ServiceContext, connection: Connection, i
   return unanswered.some(({ awaits, type }) => awaits === "commit" && (isSameEpoch || type === opCode.reconfig))
 }
 
+/** The time after a client's last packet in which the return to the same leader may still renew its session, in ticks. */
+const renewsWithinTicks = 0.75
+
+/** Prepares the return to the same leader in the same epoch. This leader has kept the writes and the timeouts of the sessions. */
+const rejoin = (context: ServiceContext): void => {
+  const { connections, abandoned, bySession, sessions, dependencies, settings } = context
+  const recentMs = dependencies.elapsedMs() - renewsWithinTicks * settings.tickTimeMs
+  for (const connection of connections) {
+    // Only the confirmed renewals are known to have reached the leader.
+    connection.renewedAtMs = Math.min(connection.renewedAtMs, connection.leaseEndsAtMs - leaseMsOf(connection))
+    // An answer needs a renewal. If each return renewed the session, a dead client would keep it.
+    const needsRenewal = connection.phase === "connecting" || !isIdle(connection) || connection.withheld?.hasAnswer === true
+    if (needsRenewal && !connection.isLocal && connection.heardAtMs < recentMs) closeConnection(context, connection, "server_stops_serving")
+  }
+  // The leader can still commit these writes, and the next connection can use their xids again. The leader tells only a global session which
+  // transactions belong to its earlier connections, so a local one ends, as it does with each role in ZooKeeper.
+  for (const session of abandoned.keys()) {
+    if (!sessions.isLocal(session)) continue
+    sessions.endLocal(session)
+    const connection = bySession.get(session)
+    if (connection !== undefined) closeConnection(context, connection, "session_expired")
+  }
+}
+
 /** Continues with the held connections, after the service has got its new role. (Spec: EndHold in module Holding.) */
 export const endHold = (context: ServiceContext): void => {
   const { hold, connections, abandoned, sessions, dependencies } = context
@@ -83,18 +115,22 @@ export const endHold = (context: ServiceContext): void => {
   for (const connection of connections)
     if (connection.phase === "open" && isUncertain(context, connection, isSameEpoch))
       closeConnection(context, connection, "server_stops_serving")
+  if (isSameEpoch) rejoin(context)
+  else {
+    // A new leader begins all timeouts again, but the leases also rely on later renewals, which are lost with the former role.
+    const nowMs = dependencies.elapsedMs()
+    for (const { phase, session, stats } of connections) if (phase === "open") sessions.renew(session, stats.timeoutMs, nowMs)
+  }
   for (const writes of abandoned.values()) for (const write of writes) removeOutstanding(context, write)
   abandoned.clear()
-  // The renewals that this server had not reported are lost with its role.
-  const nowMs = dependencies.elapsedMs()
-  for (const { phase, session, stats } of connections) if (phase === "open") sessions.renew(session, stats.timeoutMs, nowMs)
   context.gate.open(connections)
+  for (const end of hold?.closing ?? []) end(true)
   for (const connection of connections) {
-    if (connection.phase === "connecting") beginSession(context, connection)
-    else if (connection.phase === "open") {
-      repeatRequests(context, connection)
-      continueReading(context, connection)
-    }
+    if (connection.phase !== "open") continue
+    repeatRequests(context, connection)
+    continueReading(context, connection)
   }
+  // A resumed session closes its former connection. The writes of that one count as abandoned, so they must have been repeated before.
+  for (const connection of connections) if (connection.phase === "connecting") beginSession(context, connection)
   resumeReading(context)
 }

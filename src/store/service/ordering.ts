@@ -66,11 +66,12 @@ export const createsEphemeral = (request: ParsedRequest): boolean => {
 const refused = (err: number): { readonly _tag: "refused"; readonly err: number } => ({ _tag: "refused", err })
 
 /** Returns the request if its session can send it now, and an error code otherwise. */
-const checkedRequest = (
-  { sessions }: ServiceContext,
-  { session, owner, request }: SubmittedWrite,
-): WriteRequest | ReturnType<typeof refused> => {
-  if (request === undefined || Jute.isMalformed(request)) return refused(errorCode.marshallingError)
+const checkedRequest = (context: ServiceContext, write: SubmittedWrite): WriteRequest | ReturnType<typeof refused> => {
+  const { sessions } = context
+  const { session, owner, request } = write
+  // The session's new server would take any other error for the result of a request with the same xid.
+  if (request === undefined || Jute.isMalformed(request))
+    return refused(hasMoved(context, write) ? errorCode.sessionMoved : errorCode.marshallingError)
   if (owner === "server" || request._tag === "createSession") return request
   const err = sessions.refusal(session, owner)
   if (err !== errorCode.ok) return refused(err)

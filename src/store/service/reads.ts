@@ -1,5 +1,5 @@
 /** Responses to reads, from this server's current tree. (Apache: FinalRequestProcessor.) */
-import { type AccessSettings, hasPermissionAt, maskedAcl, permission, userOf } from "../prepare/access.ts"
+import { type AccessSettings, hasPermissionAt, type Identity, maskedAcl, permission, userOf } from "../prepare/access.ts"
 import { errorCode } from "../request/error-code.ts"
 import { opCode, type ReadRequest, writePartHeader, writePartsEnd } from "../request/request.ts"
 import { readRequest } from "../request/reading.ts"
@@ -76,6 +76,7 @@ const answerPathRead = (
   xid: number,
   type: PathRead,
   reader: Jute.Reader,
+  identities: readonly Identity[],
 ): void => {
   const length = Jute.skipBuffer(reader, "path")
   const to = reader.at
@@ -85,7 +86,7 @@ const answerPathRead = (
   if (type === opCode.exists && (length === -1 || reader.bytes.subarray(from, to).includes(0)))
     return answerError(context, connection, tree, xid, errorCode.badArguments)
   const row = findPath(tree, reader.bytes, from, to)
-  if (row !== Row.none && !hasPermissionAt(tree, row, permission.read, connection.identities, access(context)))
+  if (row !== Row.none && !hasPermissionAt(tree, row, permission.read, identities, access(context)))
     return answerError(context, connection, tree, xid, errorCode.noAuth)
   if (row === Row.none) {
     // An exists request can set a watch on a missing node.
@@ -126,7 +127,7 @@ const contentBytes = ({ table: { rows } }: Tree, row: number, type: PathRead, wr
  */
 const writeMultiRead = (
   context: ServiceContext,
-  connection: Connection,
+  identities: readonly Identity[],
   tree: Tree,
   writer: Writer,
   { operations }: Extract<ReadRequest, { readonly _tag: "multiRead" }>,
@@ -144,7 +145,7 @@ const writeMultiRead = (
     const err =
       row === Row.none
         ? errorCode.noNode
-        : hasPermissionAt(tree, row, permission.read, connection.identities, access(context))
+        : hasPermissionAt(tree, row, permission.read, identities, access(context))
           ? errorCode.ok
           : errorCode.noAuth
     writePartHeader(writer, err === errorCode.ok ? opCode[_tag] : opCode.error, err)
@@ -170,9 +171,16 @@ const watchModes = ["persistent", "recursive"] as const
  * Writes the response to a read that `answerPathRead` does not handle. These requests are rare, so they are parsed into objects. Returns an
  * error code, or 0 if the response was written.
  */
-const writeRead = (context: ServiceContext, connection: Connection, tree: Tree, request: ReadRequest, begin: () => Writer): number => {
+const writeRead = (
+  context: ServiceContext,
+  connection: Connection,
+  tree: Tree,
+  request: ReadRequest,
+  identities: readonly Identity[],
+  begin: () => Writer,
+): number => {
   const { watches } = context
-  const may = (row: number, perms: number): boolean => hasPermissionAt(tree, row, perms, connection.identities, access(context))
+  const may = (row: number, perms: number): boolean => hasPermissionAt(tree, row, perms, identities, access(context))
   switch (request._tag) {
     case "getACL": {
       const row = findText(tree, request.path)
@@ -198,7 +206,7 @@ const writeRead = (context: ServiceContext, connection: Connection, tree: Tree, 
       return errorCode.ok
     }
     case "multiRead":
-      return writeMultiRead(context, connection, tree, begin(), request)
+      return writeMultiRead(context, identities, tree, begin(), request)
     case "checkWatches":
     case "removeWatches": {
       const kind = watchKinds[request.type]
@@ -232,7 +240,7 @@ const writeRead = (context: ServiceContext, connection: Connection, tree: Tree, 
   }
 }
 
-/** Answers a read. The reader is at the start of the request's body. */
+/** Answers a read with the permissions of these identities. The reader is at the start of the request's body. */
 export const answerRead = (
   context: ServiceContext,
   connection: Connection,
@@ -240,11 +248,12 @@ export const answerRead = (
   xid: number,
   type: number,
   reader: Jute.Reader,
+  identities: readonly Identity[],
 ): void => {
-  if (isPathRead(type)) return answerPathRead(context, connection, tree, xid, type, reader)
+  if (isPathRead(type)) return answerPathRead(context, connection, tree, xid, type, reader, identities)
   const request = readRequest(reader, type)
   if (request === undefined || Jute.isMalformed(request)) return answerError(context, connection, tree, xid, errorCode.marshallingError)
-  const err = writeRead(context, connection, tree, request as ReadRequest, () => beginReply(context, tree, xid))
+  const err = writeRead(context, connection, tree, request as ReadRequest, identities, () => beginReply(context, tree, xid))
   if (err !== errorCode.ok) return answerError(context, connection, tree, xid, err)
   send(context, connection)
 }

@@ -89,8 +89,8 @@ export const dequeue = (context: ServiceContext, connection: Connection, oldest:
 /** Sends a request to the leader. */
 const forward = (
   { dependencies }: ServiceContext,
-  { session, identities }: Connection,
-  { xid, type }: Pending,
+  { session }: Connection,
+  { xid, type, identities }: Pending,
   reader: Jute.Reader,
 ): void =>
   dependencies.forward({
@@ -104,17 +104,17 @@ const forward = (
 /** Asks for the transaction of a queued write. */
 const submit = (context: ServiceContext, connection: Connection, pending: Pending, reader: Jute.Reader): void => {
   if (!ordersTransactions(context)) return forward(context, connection, pending, reader)
-  const { session, identities } = connection
   orderRequest(context, {
-    session,
+    session: connection.session,
     cxid: pending.xid,
     owner: context.settings.serverId,
-    identities,
+    identities: pending.identities,
     request: parseWrite(reader, pending.type),
   })
 }
 
 const write = (context: ServiceContext, connection: Connection, pending: Pending, reader: Jute.Reader): void => {
+  if (connection.hasMoved) return closeConnection(context, connection, "session_moved")
   if (connection.isLocal && createsEphemeral(parseWrite({ ...reader }, pending.type)) && !upgrade(context, connection)) {
     enqueue(context, connection, { ...pending, awaits: "turn" })
     return answerReady(context, connection)
@@ -167,6 +167,7 @@ export const receivePing = (context: ServiceContext, connection: Connection, xid
     xid,
     type: opCode.ping,
     receivedAtMs,
+    identities: connection.identities,
     awaits: "turn",
     bytes: 0,
     copy: undefined,
@@ -178,7 +179,7 @@ export const receivePing = (context: ServiceContext, connection: Connection, xid
 const answerRequest = (
   context: ServiceContext,
   connection: Connection,
-  { xid, type, receivedAtMs }: Pending,
+  { xid, type, receivedAtMs, identities }: Pending,
   reader: Jute.Reader,
 ): void => {
   const tree = context.dependencies.tree()
@@ -192,7 +193,7 @@ const answerRequest = (
     // The response repeats the path of the request. The node need not exist.
     if (isValid) writeBytes(writer, reader.bytes, at, end)
     send(context, connection)
-  } else if (reads.has(type)) answerRead(context, connection, tree, xid, type, reader)
+  } else if (reads.has(type)) answerRead(context, connection, tree, xid, type, reader, identities)
   else {
     beginReply(context, tree, xid, context.mode === "read-only" ? errorCode.notReadOnly : errorCode.ephemeralOnLocalSession)
     send(context, connection)
@@ -234,11 +235,12 @@ export const receiveRequest = (
     return closeConnection(context, connection, "unknown_operation")
   }
   const bytes = reader.end - reader.at
+  const { identities } = connection
   if (waitsFor === "turn" && isIdle(connection))
     return answerRequest(
       context,
       connection,
-      { xid, type, receivedAtMs, awaits: waitsFor, bytes, copy: undefined, from: 0, create2Parts: noParts },
+      { xid, type, receivedAtMs, identities, awaits: waitsFor, bytes, copy: undefined, from: 0, create2Parts: noParts },
       reader,
     )
   const isWrite = waitsFor === "commit"
@@ -246,7 +248,7 @@ export const receiveRequest = (
   const { audit, failOver } = context.dependencies
   const copy = isWrite && audit === undefined && failOver === undefined ? undefined : context.copyRequest(reader)
   const parts = type === opCode.multi ? create2Parts(reader) : noParts
-  const pending: Pending = { xid, type, receivedAtMs, awaits: waitsFor, bytes, copy, from: copy?.at ?? 0, create2Parts: parts }
+  const pending: Pending = { xid, type, receivedAtMs, identities, awaits: waitsFor, bytes, copy, from: copy?.at ?? 0, create2Parts: parts }
   if (isWrite) return write(context, connection, pending, reader)
   enqueue(context, connection, pending)
   if (waitsFor === "sync") forwardSync(context, connection, pending, reader)

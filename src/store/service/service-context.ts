@@ -174,9 +174,8 @@ const reasonsWithAnswer: ReadonlySet<string> = new Set([
 /** Closes a connection after all queued data is sent, and removes its state. (Spec: Break in module Sessions.) */
 export const closeConnection = (context: ServiceContext, connection: Connection, reason: string, why?: string): void => {
   if (connection.phase === "closed") return
-  const isRefused = connection.phase === "connecting" || reasonsWithAnswer.has(reason)
+  const isConnecting = connection.phase === "connecting"
   connection.phase = "closed"
-  context.gate.forget(connection, isRefused)
   context.connections.delete(connection)
   context.pausedConnections.delete(connection)
   if (context.bySession.get(connection.session) === connection) context.bySession.delete(connection.session)
@@ -186,7 +185,13 @@ export const closeConnection = (context: ServiceContext, connection: Connection,
   connection.pendingFrom = 0
   resumeReading(context)
   context.counters.closed.set(reason, (context.counters.closed.get(reason) ?? 0) + 1)
-  connection.transport.close(reason, why)
+  const end = (isAnswered: boolean): void => {
+    context.gate.forget(connection, isAnswered)
+    connection.transport.close(reason, why)
+  }
+  if (!reasonsWithAnswer.has(reason)) end(isConnecting)
+  else if (context.hold === undefined) end(true)
+  else context.hold.closing.push(end)
 }
 
 /** Starts a frame. Write its fields into the returned writer. */

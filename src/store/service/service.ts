@@ -27,10 +27,10 @@ import type { Tree } from "../tree/tree.ts"
 import { watchesOf } from "./watch/watches.ts"
 import * as Jute from "../wire/jute.ts"
 import type { ForwardedRequest, SessionTimeout } from "../wire/quorum-packet-data.ts"
-import { connect, type MoveAnswer, openSession, revalidated, takeOverSession } from "./connecting.ts"
+import { connect, type MoveAnswer, openSession, revalidated, sessionMoved, takeOverSession } from "./connecting.ts"
 import { auditDeletions, auditWrite } from "./auditing.ts"
 import { answerCommit } from "./commits.ts"
-import { type Connection, firstPending, newConnection } from "./connection.ts"
+import { type Connection, firstPending, isIdle, newConnection } from "./connection.ts"
 import { gateOf } from "./gate.ts"
 import { beginHold, canContinue, closeAll, endHold } from "./holding.ts"
 import { confirmRenewals, leadConfirmed, noLeases, probeAnswered, probeSession, releaseWaiters, whenConfirmed } from "./leases.ts"
@@ -211,11 +211,17 @@ export const serviceOf = (
     return now
   }
 
+  /** Renews the session of a client that has shown that it is alive. Returns the current time. */
+  const heard = (connection: Connection): number => {
+    connection.heardAtMs = renewSession(connection)
+    return connection.heardAtMs
+  }
+
   const request = (connection: Connection, reader: Jute.Reader): void => {
     const xid = Jute.readInt(reader, "xid")
     const type = Jute.readInt(reader, "type")
     connection.stats.lastOperation = shortNames[type] ?? "NA"
-    const now = renewSession(connection)
+    const now = heard(connection)
     context.gate.heard(connection)
     if (type === opCode.auth) return authenticate(context, connection, xid, reader)
     if (type === opCode.sasl) return authenticateSasl(context, connection, xid, reader)
@@ -261,8 +267,10 @@ export const serviceOf = (
     if (pending?.awaits === "sync" && context.hold !== undefined) return closeConnection(context, connection, "server_stops_serving")
     if (pending?.awaits !== "commit" || pending.xid !== txn.cxid) return
     if (connection.after !== Zxid.zero && Zxid.compare(zxidOf(txn), connection.after) <= 0) return
-    dequeue(context, connection, pending)
     const { body } = txn
+    // An expiry has the xid 0, which some clients use, too.
+    if (body.type === txnType.closeSession && pending.type !== opCode.closeSession) return
+    dequeue(context, connection, pending)
     // The session has moved: the client continues on its other connection.
     if (body.type === txnType.error && body.err === errorCode.sessionMoved) return closeConnection(context, connection, "session_moved")
     answerCommit(context, connection, tree, pending, result)
@@ -311,7 +319,7 @@ export const serviceOf = (
         // The session was closed without a request on this connection: it has expired.
         if (ends) closeConnection(context, connection, "session_expired")
         else if (txn.cxid === moveXid && connection.phase === "open" && Zxid.compare(zxidOf(txn), connection.after) > 0)
-          closeConnection(context, connection, "session_moved")
+          sessionMoved(context, connection)
       }
     }
     if (context.ordered !== undefined) endOwn(context, session, txn.cxid, body)
@@ -325,9 +333,14 @@ export const serviceOf = (
   /** Ends the sessions whose clients were silent for too long. (Spec: Expire in module Sessions.) */
   const expireSessions = (): void => {
     if (context.mode === undefined) return
-    // Requests may be waiting in a paused connection, so its session stays active.
-    for (const connection of context.pausedConnections) renewSession(connection)
-    const { global, local } = sessions.expire(dependencies.elapsedMs())
+    // Pings may be waiting in a paused connection. Other clients can keep it paused for any time, so only its own requests keep its session.
+    for (const connection of context.pausedConnections) if (!isIdle(connection)) heard(connection)
+    const nowMs = dependencies.elapsedMs()
+    // A client that has moved may have left its connection open, and its session can last for any time.
+    for (const connection of context.connections)
+      if (connection.hasMoved && nowMs - connection.heardAtMs > connection.stats.timeoutMs)
+        closeConnection(context, connection, "session_moved")
+    const { global, local } = sessions.expire(nowMs)
     counters.sessionsExpired += global.length + local.length
     for (const session of global)
       orderRequest(context, { session, cxid: 0, owner: "server", identities: [], request: { _tag: "closeSession" } })
@@ -390,7 +403,7 @@ export const serviceOf = (
         frame: (bytes, from, to) => frame(connection, bytes, from, to),
         heard: () => {
           if (connection.phase !== "open") return
-          renewSession(connection)
+          heard(connection)
           context.gate.heard(connection)
         },
         // Clients that send four-letter words never ask for a session.

@@ -8,6 +8,7 @@ it("unanswered requests are removed in order, and each one is copied at most onc
   const count = 20_000
   const requestOf = (xid: number): Pending => ({
     xid,
+    identities: [],
     type: 4,
     receivedAtMs: 0,
     awaits: "turn",

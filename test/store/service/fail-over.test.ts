@@ -29,6 +29,7 @@ const follower = ({ recordsMoves = true, settings = {}, leaderServes = true } = 
     mode: "follower",
     holds: true,
     settings,
+    authentication: { authenticate: (scheme) => [{ scheme, id: "bob" }], sasl: undefined },
     leader: { forward: (request) => void forwarded.push(request), revalidate: ({ sessionId }) => void revalidations.push(sessionId) },
     failOver: { leaderServes, confirmLead: () => undefined, report: (all) => void reported.push(...all.map((one) => one.sessionId)) },
   })
@@ -84,6 +85,17 @@ describe("the lease of a session on a follower", () => {
     pass(4000)
     expect([confirm(), xids(client)]).toEqual([1, []])
     expect([confirm(), xids(client)]).toEqual([1, [1]])
+  })
+
+  it("is not renewed for an answer after two thirds of the timeout, when the client has given up", () => {
+    const { client, pass, confirm } = follower()
+    pass(5000)
+    client.say(asking(1, exists("/")))
+    const probes = [1, 2, 3].map(() => {
+      pass(4000)
+      return confirm()
+    })
+    expect([probes, xids(client)]).toEqual([[1, 1, 0], []])
   })
 
   it("lets an event pass for a third of the timeout after the last request, and then only after the next one", () => {
@@ -155,6 +167,12 @@ describe("a leader", () => {
     expect([xids(client), client.closed()]).toEqual([[], "server_stops_serving"])
   })
 
+  it("refuses an unknown session without waiting for its proposals", () => {
+    const { service, client } = leader()
+    client.say(asking(1, create("/a")))
+    expect(revalidate(service, 2, { sessionId: 7n, timeoutMs: timeOut })).toBe(false)
+  })
+
   it("names its last proposal in the answer to a move, which an observer does not know", () => {
     const { service, client, sessionId, flush } = leader()
     client.say(asking(1, create("/a")))
@@ -165,18 +183,137 @@ describe("a leader", () => {
     expect(zxids).toEqual([{ epoch: 0, counter: 3 }])
   })
 
-  it("confirms the move of a session when its record is committed, and then closes the former connection", () => {
+  it("confirms the move of a session when its record is committed, and closes the former connection at its next write", () => {
     const { service, client, sessionId, flush } = leader()
     const answers: boolean[] = []
     service.revalidate(2, { sessionId, timeoutMs: timeOut }, (isValid) => void answers.push(isValid))
     expect([answers, client.closed()]).toEqual([[], undefined])
     flush()
-    expect([answers, client.closed()]).toEqual([[true], "session_moved"])
+    client.say(asking(1, exists("/")))
+    expect([answers, xids(client), client.closed()]).toEqual([[true], [1], undefined])
+    client.say(asking(2, create("/a")))
+    expect(client.closed()).toBe("session_moved")
     expect(revalidate(service, 2, { sessionId, timeoutMs: timeOut })).toBe(true)
   })
 })
 
+describe("the former connection of a session that has moved", () => {
+  const moved = { _tag: "error", err: errorCode.sessionMoved } as const
+
+  it("does not take the result of the new connection's write with the same xid", () => {
+    const { client, apply, sessionId } = follower()
+    client.say(asking(1, create("/a")))
+    apply(sessionId, moveXid, moved)
+    apply(sessionId, 1, created("/b"))
+    expect([xids(client), client.closed()]).toEqual([[], "session_moved"])
+  })
+
+  it("is closed when its client has been silent for the timeout", () => {
+    const { client, apply, sessionId, pass } = follower()
+    apply(sessionId, moveXid, moved)
+    pass(timeOut - 1)
+    client.say(asking(-2, { _tag: "ping" }))
+    pass(timeOut)
+    expect(client.closed()).toBeUndefined()
+    pass(1)
+    expect(client.closed()).toBe("session_moved")
+  })
+})
+
+describe("a follower that returns to the same leader", () => {
+  const rejoin = ({ service }: ReturnType<typeof follower>): void => {
+    service.suspend()
+    service.serve("follower", 0)
+  }
+
+  it("renews no session of a silent client", () => {
+    const server = follower()
+    server.pass(1000)
+    rejoin(server)
+    expect([server.reported, server.service.takeTouched(), server.client.closed()]).toEqual([[], [], undefined])
+  })
+
+  it("takes no lease from a renewal that may be lost", () => {
+    const server = follower()
+    const { client, pass, apply, confirm } = server
+    pass(1500)
+    client.say(asking(1, exists("/a", true)))
+    rejoin(server)
+    confirm()
+    pass(3000)
+    apply(7n, 1, created("/a"))
+    expect([confirm(), xids(client)]).toEqual([0, [1]])
+  })
+
+  it.each([
+    [1500, [-2], undefined],
+    [1501, [], "server_stops_serving"],
+  ])("renews a session for an answer only soon after the request: %i ms", (passedMs, answers, closed) => {
+    const server = follower()
+    const { client, pass, confirm, reported } = server
+    pass(5000)
+    client.say(asking(-2, { _tag: "ping" }))
+    pass(passedMs)
+    server.revalidations.length = 0
+    reported.length = 0
+    rejoin(server)
+    confirm()
+    expect([xids(client), client.closed(), reported.length]).toEqual([answers, closed, answers.length])
+  })
+
+  it("ends a local session whose write the leader can still commit, and keeps an idle one", () => {
+    const settings = { localSessions: true }
+    const [writing, idle] = [follower({ settings }), follower({ settings })]
+    writing.client.say(asking(1, create("/a")))
+    for (const server of [writing, idle]) rejoin(server)
+    const again = writing.connect()
+    again.say(connecting({ sessionId: writing.sessionId }))
+    writing.service.revalidated(writing.sessionId, false)
+    expect([begun(again).timeOut, idle.client.closed()]).toEqual([0, undefined])
+  })
+})
+
 describe("a follower that loses its leader", () => {
+  it("repeats a write with the identities of its time", () => {
+    const { service, client, forwarded } = follower()
+    client.say(asking(1, create("/a")))
+    client.say(asking(-4, { _tag: "auth", scheme: "digest", auth: new Uint8Array(1) }))
+    client.say(asking(2, create("/b")))
+    forwarded.length = 0
+    service.suspend()
+    service.serve("follower", 1)
+    expect(forwarded.map(({ authinfo }) => authinfo?.map(({ scheme }) => scheme))).toEqual([["ip"], ["digest", "ip"]])
+  })
+
+  it.each([
+    ["answers closeSession from the new history", 1, [1]],
+    ["does not answer closeSession if it gives up its connections", 2, []],
+  ])("%s", (_, epoch, answers) => {
+    const { service, client, sessionId, apply } = follower()
+    client.say(asking(1, { _tag: "closeSession" }))
+    service.suspend()
+    apply(sessionId, 1, { _tag: "closeSession", paths: null })
+    expect([xids(client), client.closed()]).toEqual([[], undefined])
+    service.serve("follower", epoch)
+    expect([xids(client), client.closed()]).toEqual([answers, "client_closed_session"])
+  })
+
+  it("answers a write of a second connection that was accepted before the first one", () => {
+    const { service, connect, sessionId, apply, confirm, sent } = follower({ settings: { localSessions: true } })
+    const [second, first] = [connect(), connect()]
+    first.say(connecting({ sessionId }))
+    first.say(asking(1, create("/a")))
+    sent()
+    service.suspend()
+    second.say(connecting({ sessionId }))
+    service.serve("follower", 1)
+    confirm()
+    begun(second)
+    second.say(asking(1, create("/b")))
+    for (const [index, xid] of sent().entries()) apply(sessionId, xid, created(`/${index}`))
+    expect([xids(second), service.status.outstanding()]).toEqual([[1], 0])
+  })
+
   it("answers from the new history, repeats the other requests in order, and misses no event", () => {
     const { service, client, sessionId, apply, sent } = follower()
     const requests = [exists("/b", true), create("/a"), exists("/a"), create("/c"), { _tag: "sync", path: "/" } as const, create("/d")]

@@ -1,5 +1,6 @@
 /** Backpressure: the server pauses reading from clients with too many outstanding requests. */
 import { expect, it } from "vitest"
+import type { Zxid } from "../../../src/base/zxid.ts"
 import { opCode } from "../../../src/store/request/request.ts"
 import { openAcl } from "../../../src/store/tree/acl.ts"
 import { alone } from "./alone.ts"
@@ -70,4 +71,28 @@ it("outstanding syncs of a learner are discarded when it disconnects", () => {
   expect(service.status.pendingSyncs()).toBe(1)
   flush()
   expect(service.status.pendingSyncs()).toBe(0)
+})
+
+it("a silent client loses its session while the requests of others keep its connection paused", () => {
+  const proposals: ((zxid: Zxid) => Uint8Array)[] = []
+  const { connect, apply, pass, tree } = alone({ settings: { outstandingMax: 1 }, leading: { propose: (make) => proposals.push(make) } })
+  let counter = 0
+  const commit = (at: number): void => {
+    for (const make of proposals.splice(at, 1)) apply(make({ epoch: 0, counter: (counter += 1) }))
+  }
+  const [busy, silent] = [connect(), connect()]
+  for (const client of [busy, silent]) {
+    client.say(connecting({ timeOut: 4000 }))
+    commit(0)
+  }
+  busy.say(asking(1, create("/a", 0)))
+  silent.say(asking(1, create("/b", 0)))
+  commit(1)
+  expect(silent.isPaused()).toBe(true)
+  for (let times = 0; times < 3; times += 1) {
+    busy.sayLater()
+    pass(2000)
+  }
+  commit(1)
+  expect([...tree.sessions.keys()]).toEqual([begun(busy).sessionId])
 })
