@@ -44,12 +44,12 @@ store/service/connecting.ts
 +Math.max(request.timeOut, minSessionTimeoutMs)`,
   ReadsRenewNothing: deviation("expiry/reads", "reads do not keep a session alive")`
 store/service/service.ts
--    const now = heard(connection)
-+    const now = type === opCode.exists ? dependencies.elapsedMs() : heard(connection)`,
+-    const now = heard(context, connection)
++    const now = type === opCode.exists ? dependencies.elapsedMs() : heard(context, connection)`,
   PingsRenewNothing: deviation("expiry/pings", "pings do not keep a session alive")`
 store/service/service.ts
--    const now = heard(connection)
-+    const now = type === opCode.ping ? dependencies.elapsedMs() : heard(connection)`,
+-    const now = heard(context, connection)
++    const now = type === opCode.ping ? dependencies.elapsedMs() : heard(context, connection)`,
   NoExpiry: deviation("expiry/silent", "sessions never expire")`
 store/service/service.ts
 -      expireSessions()

@@ -263,7 +263,7 @@ export const sessionFaults = (tickMs: number) => {
       open: async ({ clientPort }, timeoutMs, session) => {
         const handle = await openHandle(clientPort, timeoutMs, session)
         if (typeof handle !== "object") return handle
-        if (isOver) return void handle.close()
+        if (isOver) handle.close()
         handles.push(handle)
         return handle
       },

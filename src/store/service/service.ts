@@ -147,6 +147,26 @@ const endRole = (context: ServiceContext): void => {
   context.preparation.forget()
 }
 
+/** Renews the session of a connection. Returns the current time, so that the caller does not read the clock again. */
+const renewSession = (context: ServiceContext, connection: Connection): number => {
+  const { dependencies, settings, sessions } = context
+  const now = dependencies.elapsedMs()
+  connection.renewedAtMs = now
+  const tick = Math.floor((now + connection.stats.timeoutMs) / settings.tickTimeMs)
+  // On the server that expires the session, a second renewal within a tick has no effect. A learner must record each
+  // request, because it clears its list of active sessions at every PING.
+  if (tick === connection.touchedTick && ordersTransactions(context)) return now
+  connection.touchedTick = tick
+  sessions.renew(connection.session, connection.stats.timeoutMs, now)
+  return now
+}
+
+/** Renews the session of a client that has shown that it is alive. Returns the current time. */
+const heard = (context: ServiceContext, connection: Connection): number => {
+  connection.heardAtMs = renewSession(context, connection)
+  return connection.heardAtMs
+}
+
 /** Creates a service that does not serve clients yet. */
 export const serviceOf = (
   settings: Settings,
@@ -166,7 +186,7 @@ export const serviceOf = (
     isCutOff: false,
     gate: gateOf({
       elapsedMs: dependencies.elapsedMs,
-      renew: (connection) => void renewSession(connection),
+      renew: (connection) => void renewSession(context, connection),
       confirm: (done) => confirmRenewals(context, done),
       changed: (connection, totalBytes) => {
         if (connection.withheld === undefined) return continueReading(context, connection)
@@ -198,30 +218,11 @@ export const serviceOf = (
   }
   const { sessions } = context
 
-  /** Renews the session of a connection. Returns the current time, so that the caller does not read the clock again. */
-  const renewSession = (connection: Connection): number => {
-    const now = dependencies.elapsedMs()
-    connection.renewedAtMs = now
-    const tick = Math.floor((now + connection.stats.timeoutMs) / settings.tickTimeMs)
-    // On the server that expires the session, a second renewal within a tick has no effect. A learner must record each
-    // request, because it clears its list of active sessions at every PING.
-    if (tick === connection.touchedTick && ordersTransactions(context)) return now
-    connection.touchedTick = tick
-    sessions.renew(connection.session, connection.stats.timeoutMs, now)
-    return now
-  }
-
-  /** Renews the session of a client that has shown that it is alive. Returns the current time. */
-  const heard = (connection: Connection): number => {
-    connection.heardAtMs = renewSession(connection)
-    return connection.heardAtMs
-  }
-
   const request = (connection: Connection, reader: Jute.Reader): void => {
     const xid = Jute.readInt(reader, "xid")
     const type = Jute.readInt(reader, "type")
     connection.stats.lastOperation = shortNames[type] ?? "NA"
-    const now = heard(connection)
+    const now = heard(context, connection)
     context.gate.heard(connection)
     if (type === opCode.auth) return authenticate(context, connection, xid, reader)
     if (type === opCode.sasl) return authenticateSasl(context, connection, xid, reader)
@@ -334,7 +335,7 @@ export const serviceOf = (
   const expireSessions = (): void => {
     if (context.mode === undefined) return
     // Pings may be waiting in a paused connection. Other clients can keep it paused for any time, so only its own requests keep its session.
-    for (const connection of context.pausedConnections) if (!isIdle(connection)) heard(connection)
+    for (const connection of context.pausedConnections) if (!isIdle(connection)) heard(context, connection)
     const nowMs = dependencies.elapsedMs()
     // A client that has moved may have left its connection open, and its session can last for any time.
     for (const connection of context.connections)
@@ -403,7 +404,7 @@ export const serviceOf = (
         frame: (bytes, from, to) => frame(connection, bytes, from, to),
         heard: () => {
           if (connection.phase !== "open") return
-          heard(connection)
+          heard(context, connection)
           context.gate.heard(connection)
         },
         // Clients that send four-letter words never ask for a session.
