@@ -2,7 +2,7 @@
 import { connect, ensurePath, retry } from "zoocheck/client"
 
 const client = await connect(process.argv[2] ?? "127.0.0.1:2181,127.0.0.1:2182,127.0.0.1:2183")
-await ensurePath(client, "/count")
+await retry(client, () => ensurePath(client, "/count"))
 for (let count = 1, longest = 0; ; count += 1) {
   const began = performance.now()
   // `retry` repeats the write if the killed server is the client's own one.

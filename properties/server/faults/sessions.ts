@@ -82,8 +82,8 @@ const reconnectingClient = async (scene: Scene, member: SimulatedMember): Promis
   }
 }
 
-/** A client that adds an identity while earlier requests wait, and then closes its session. Calls `lost` if that has no answer. */
-const shortSessions = async (scene: Scene, member: SimulatedMember, lost: () => void = () => undefined): Promise<void> => {
+/** A client that adds an identity while earlier requests wait, and then closes its session. */
+const shortSessions = async (scene: Scene, member: SimulatedMember): Promise<void> => {
   const { random, tickMs, found } = scene
   const [early, late] = ["ann:1", "bob:2"] as const
   for (; !scene.isOver(); await sleep(random.between(1, tickMs / 2))) {
@@ -103,7 +103,7 @@ const shortSessions = async (scene: Scene, member: SimulatedMember, lost: () => 
     const reply = (await handle.ask({ _tag: "getACL", path: own }))?.reply
     if (reply !== undefined && "acl" in reply && reply.acl.some(({ id }) => id !== idOf(early)))
       found(`IdentitiesOfTheirTime: a create on server ${member.id} gives rights to an identity that was added after it`)
-    if (handle.isOpen() && (await handle.ask({ _tag: "closeSession" })) === undefined && !scene.isOver()) lost()
+    await handle.ask({ _tag: "closeSession" })
     handle.close()
   }
 }
@@ -132,14 +132,20 @@ const slowQuorum = async (scene: Scene): Promise<void> => {
 /** The leader ends while requests are on their way. A server that keeps an idle client connected must also answer closeSession. */
 const election = async (scene: Scene): Promise<void> => {
   const { random, leader, learners, tickMs } = scene
-  const idle = await Promise.all(learners.map((member) => openWithNode(scene, member, longTicks * tickMs)))
+  const openOnEach = () => Promise.all(learners.map((member) => openWithNode(scene, member, longTicks * tickMs)))
+  const [idle, ...closing] = await Promise.all([openOnEach(), openOnEach(), openOnEach()])
   const unanswered = new Set<SimulatedMember>()
   for (const member of learners) {
     setDelay(scene, leader, member, random.between(10, 50))
-    void reconnectingClient(scene, member)
-    for (let left = 3; left > 0; left -= 1) void shortSessions(scene, member, () => unanswered.add(member))
+    for (const client of [reconnectingClient, shortSessions, shortSessions]) void client(scene, member)
   }
-  await sleep(random.between(500, 1000))
+  await sleep(random.between(300, 800))
+  for (const handles of closing)
+    for (const [index, handle] of handles.entries())
+      void sleep(random.between(0, 200)).then(async () => {
+        if (handle !== undefined && (await handle.ask({ _tag: "closeSession" })) === undefined) unanswered.add(learners[index]!)
+      })
+  await sleep(150)
   await (random.chance(0.7) ? leader.process.kill() : leader.process.stop())
   await sleep(1000)
   for (const [index, member] of learners.entries()) {
@@ -190,17 +196,19 @@ const lastRequests: readonly ((handle: Handle) => void)[] = [
 const deadClients = async (scene: Scene): Promise<void> => {
   const { random, ensemble, leader, tickMs } = scene
   const victim = pick(random, scene.learners)
+  const kind = pick(random, ["reset", "reset", "refused", "slow", "slow"] as const)
+  // On a slow link, the confirmation of a short lease takes longer than the lease.
+  const timeoutMaxMs = (kind === "slow" ? 4 : 10) * tickMs
   const watcher = await scene.open(leader, longTicks * tickMs)
   const clients = await Promise.all(
     lastRequests.map(async (sendLast) => {
-      const [path, timeoutMs] = [scene.newPath(), random.between(2 * tickMs, 10 * tickMs)]
+      const [path, timeoutMs] = [scene.newPath(), random.between(2 * tickMs, timeoutMaxMs)]
       return { path, timeoutMs, sendLast, handle: await openWithNode(scene, victim, timeoutMs, path) }
     }),
   )
   if (typeof watcher !== "object") return
   await sleep(random.between(0, 4 * tickMs))
-  const kind = pick(random, ["reset", "reset", "refused", "slow"] as const)
-  const delayMs = kind === "slow" ? random.between(tickMs / 4, (3 * tickMs) / 4) : random.between(0, tickMs / 20)
+  const delayMs = kind === "slow" ? random.between(tickMs / 2, (3 * tickMs) / 4) : random.between(0, tickMs / 20)
   const [diedAtMs, firstLine] = [performance.now(), ensemble.entries.length]
   setDelay(scene, leader, victim, delayMs)
   const checks = clients.map(async ({ path, timeoutMs, sendLast, handle }, index) => {

@@ -58,6 +58,12 @@ describe("a simulated run", () => {
     expect(outcome.counts["servers restarted for TLS"]).toBeGreaterThan(1)
   })
 
+  it("with the clients of the condition sessions finds nothing wrong", async () => {
+    const outcome = await players[0].play({ ...plan, seed: 1, seconds: 8, subject: "service", conditions: ["sessions"] })
+    expect(outcome.wrong).toEqual([])
+    expect(Object.keys(outcome.counts)).toContainEqual(expect.stringMatching(/^sessions: /))
+  })
+
   it.each([
     ["amounts", 301, "snapshots written"],
     ["standalone", 214, "standalone servers awaited by new ones"],
