@@ -24,17 +24,12 @@ export const returnsInEarlierEpoch: readonly Step[] = [
 /** Server 2 loses a transaction that only it and the leader have. */
 const losesCommit: readonly Step[] = [...establishes(1, [1, 2]), ["DoPropose", 1, transactions(1)], ...commits(1, [1, 2]), ["LoseDisk", 2]]
 
-/** Of four servers, server 4 loses a transaction that servers 1 and 3 have. */
-export const losesOneOfThree: readonly Step[] = [
-  ...establishes(1, [3, 1, 2, 4]),
+/** Of four servers, server 4 loses a transaction that servers 1 and 3 have. Servers 1 and 2 then continue without server 3. */
+export const fillsQuorum: readonly Step[] = [
+  ...establishes(1, [3, 1, 4]),
   ["DoPropose", 1, transactions(1)],
   ...commits(1, [3, 1, 4]),
   ["LoseDisk", 4],
-]
-
-/** Servers 1 and 2 then continue without server 3. */
-export const fillsQuorum: readonly Step[] = [
-  ...losesOneOfThree,
   ["DoChooseEpoch", 1, 2, { quorum: [4] }],
   ["DoAcceptEpoch", 2, 1, 2],
   ["DoAdoptEpoch", 1, 2, { quorum: [1, 2, 4] }],

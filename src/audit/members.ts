@@ -1,5 +1,7 @@
 /** Finds the members of an ensemble, including those whose files were not audited. */
 import { type Ensemble, isQuorum } from "../base/ensemble.ts"
+import { noId } from "../protocol/election/notification.ts"
+import { identityIn } from "../store/storage/identity-record.ts"
 import type { Facts } from "./facts.ts"
 
 /** The audited servers, and the ensemble that their configuration names. */
@@ -33,3 +35,17 @@ export const allMembers = (facts: Audited): Ensemble => {
 /** True if these servers are a quorum. */
 export const areQuorum = (ensemble: Ensemble, voters: readonly number[]): boolean =>
   isQuorum(ensemble, (position) => voters.includes(ensemble.members[position]?.id ?? -1))
+
+/**
+ * The ensemble of most servers with data, and the ids of the other ensembles by the positions of their servers. A server that has always been empty
+ * starts anew instead.
+ */
+export const ensemblesOf = ({ servers }: Audited): { readonly own: number; readonly others: ReadonlyMap<number, number> } => {
+  const known = servers.flatMap(({ facts: { names, state } }, position) => {
+    const { id } = identityIn(names.data.names)
+    return id === noId || state?.isEmpty === true ? [] : [[position, id] as const]
+  })
+  const countOf = (id: number): number => known.filter(([, other]) => other === id).length
+  const own = known.map(([, id]) => id).toSorted((one, other) => countOf(other) - countOf(one))[0] ?? noId
+  return { own, others: new Map(known.filter(([, id]) => id !== own)) }
+}

@@ -3,10 +3,19 @@ import { type Ensemble, isVoter } from "../base/ensemble.ts"
 import * as Zxid from "../base/zxid.ts"
 import type { Vote } from "../protocol/election/notification.ts"
 import { beats, mayLead, notificationOf } from "../protocol/election/vote.ts"
-import { atStart, isUnderRepair, revealsLoss, votedHistory } from "../protocol/machine/repair.ts"
+import {
+  areAllRestored,
+  atStart,
+  fillerHistory,
+  fillersAmong,
+  isUnderRepair,
+  revealsLoss,
+  votedHistory,
+} from "../protocol/machine/repair.ts"
+import { identityIn } from "../store/storage/identity-record.ts"
 import { lacksLogFolder, type Server } from "./data-folders.ts"
 import { historyOf } from "./history-comparison.ts"
-import { allMembers, areIdsKnown, areQuorum, type Audited, storedMembers } from "./members.ts"
+import { allMembers, areIdsKnown, areMembersKnown, areQuorum, type Audited, ensemblesOf, storedMembers } from "./members.ts"
 
 /** The state of an ensemble whose intact servers are no quorum. All numbers are ids of servers. */
 export type Shortage = {
@@ -14,7 +23,7 @@ export type Shortage = {
   readonly underRepair: readonly number[]
   /** The participants that were not audited, or that refuse to start. */
   readonly missing: readonly number[]
-  /** True if the servers continue without an operator: all of them start, and no loss is certain. */
+  /** True if the servers continue without an operator: all of them start, and no loss is certain or all have the same backup. */
   readonly endsByItself: boolean
   /** The servers on which an operator has to end the wait. Empty if that is not necessary, or not enough for a quorum. */
   readonly continueOn: readonly number[]
@@ -63,15 +72,18 @@ const membersOf = (facts: Audited): Ensemble => {
     : allMembers(facts)
 }
 
-/** The servers that start, each with its data and its first vote. */
-const startingIn = ({ servers, ids }: Audited) =>
-  servers.flatMap(({ facts: { starts, loss } }, position) => {
+/** The servers that start and belong to the ensemble, each with its data and its first vote. */
+const startingIn = (facts: Audited) =>
+  facts.servers.flatMap(({ facts: { starts, loss, names } }, position) => {
     const start = starts.zoocheck
     const data = loss ?? (start._tag === "Starts" ? start : undefined)
-    if (data === undefined) return []
-    const own = { position, leader: ids[position] ?? -1, zxid: data.last, peerEpoch: data.epochs.current }
+    if (data === undefined || ensemblesOf(facts).others.has(position)) return []
+    const own = { position, leader: facts.ids[position] ?? -1, zxid: data.last, peerEpoch: data.epochs.current }
     const repair = atStart(loss?.kind)
-    return [{ own, repair, loss: loss?.kind, first: { ...own, ...votedHistory(repair, own) } }]
+    const restored = loss?.mayBeRestored === true && !Zxid.equal(loss.last, Zxid.zero) ? loss.last : undefined
+    return [
+      { own, repair, loss: loss?.kind, restored, identity: identityIn(names.data.names), first: { ...own, ...votedHistory(repair, own) } },
+    ]
   })
 
 type Starting = ReturnType<typeof startingIn>[number]
@@ -83,7 +95,8 @@ const shortageOf = (facts: Audited, ensemble: Ensemble, intact: readonly Startin
   const missing = ensemble.members.flatMap(({ id }) => (isVoter(ensemble, id) && !present.includes(id) ? [id] : []))
   // If a directory has no myid, only the number of the members shows that one of them was not audited.
   const areAllAudited = areIdsKnown(facts) || (storedMembers(facts)?.members.length ?? 0) <= facts.servers.length
-  const endsByItself = missing.length === 0 && areAllAudited && lost.every(({ loss }) => loss !== "certain")
+  const isRestore = areAllRestored([...intact, ...lost].map(({ restored }) => restored))
+  const endsByItself = missing.length === 0 && areAllAudited && (isRestore || lost.every(({ loss }) => loss !== "certain"))
   const byData = lost.toSorted((a, b) => Zxid.compare(b.own.zxid, a.own.zxid))
   const suffices = (count: number): boolean => areQuorum(ensemble, idsOf([...intact, ...byData.slice(0, count)]))
   const needed = byData.slice(0, byData.findIndex((_, index) => suffices(index + 1)) + 1)
@@ -115,14 +128,21 @@ export const predictRepairs = (facts: Audited): Repairs => {
   const intact = starting.filter((one) => !lost.includes(one))
   const ensemble = lost.length === 0 ? facts.ensemble : membersOf(facts)
   const votersIn = (some: readonly Starting[]): readonly Starting[] => some.filter(({ own }) => isVoter(ensemble, own.leader))
-  const isShort = votersIn(lost).length > 0 && !areQuorum(ensemble, idsOf(intact))
+  const lacksQuorum = votersIn(lost).length > 0 && !areQuorum(ensemble, idsOf(intact))
+  // Members have a version only with reconfigEnabled.
+  const versions = facts.servers.flatMap(({ source, facts: { state } }) => [source.configuration?.version, state?.membership?.version])
+  const mayFill = lacksQuorum && areIdsKnown(facts) && areMembersKnown(facts) && versions.every((version = 0n) => version === 0n)
+  const identities = new Map(votersIn(intact).map(({ own, identity }) => [own.leader, identity]))
+  const fillers = mayFill ? fillersAmong(ensemble, identities, idsOf(votersIn(lost))) : []
+  const filling = lost.flatMap(({ own }) => (fillers.includes(own.leader) ? { ...own, ...fillerHistory } : []))
+  const isShort = lacksQuorum && fillers.length === 0
   // Logs that are merely in another folder must not lead to the advice to give up data.
   const isKnown = facts.servers.every(({ facts: server, source }) => !lacksLogFolder(server, source))
   const shortage = isShort && isKnown ? shortageOf(facts, ensemble, votersIn(intact), votersIn(lost)) : undefined
   return {
     underRepair: lost.map(({ own }) => own.position),
     ensemble,
-    votes: shortage?.endsByItself === true ? starting.map(({ own }) => own) : intact.map(({ first }) => first),
+    votes: shortage?.endsByItself === true ? starting.map(({ own }) => own) : [...intact.map(({ first }) => first), ...filling],
     shortage,
   }
 }

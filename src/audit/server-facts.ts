@@ -1,7 +1,7 @@
 /** Collects the facts about the files of one server: logs, snapshots, epochs, the recovered tree, and the predicted next start. */
 import * as Zxid from "../base/zxid.ts"
 import type { Membership } from "../server/config/membership.ts"
-import { certainDefect, lossOf, usableData } from "../server/disk/repair.ts"
+import { certainDefect, lossOf, mayBeRestored, usableData } from "../server/disk/repair.ts"
 import { membershipOfTree } from "../server/members.ts"
 import type { Loss } from "../protocol/machine/repair.ts"
 import {
@@ -24,7 +24,7 @@ import { type Epochs, recoveryRules } from "../store/storage/recovery-rules.ts"
 import { type ReplayedTree, type Replica, treeReplica } from "../store/storage/replica.ts"
 import { nodeCount } from "../store/tree/content.ts"
 import { fingerprintOf } from "../store/tree/difference.ts"
-import { ephemeralPathsOf } from "../store/tree/reading.ts"
+import { ephemeralPathsOf, hasAlwaysBeenEmpty } from "../store/tree/reading.ts"
 import { type LogsFacts, readLogs } from "./log-facts.ts"
 import { type DigestFacts, readSnapshots, type SnapshotFacts } from "./snapshot-facts.ts"
 import { type ApacheRelease, apacheReleases, apacheStart, type EpochFacts, findHidden, type Hidden, type Start } from "./start.ts"
@@ -38,6 +38,8 @@ export type StateFacts = {
   /** A text that is equal for equal trees and sessions. */
   readonly fingerprint: string
   readonly nodes: number
+  /** True if the tree has never had a node of a client. */
+  readonly isEmpty: boolean
   readonly sessions: number
   readonly orphans: readonly Orphans[]
   /** The members in the node `/zookeeper/config`; undefined if it is empty, as on a server that runs alone. */
@@ -63,7 +65,7 @@ export type ServerFacts = {
   /** The predicted next start with each release. */
   readonly starts: Readonly<Record<Release, Start>>
   /** The verdict of zoocheck on a member that may have lost files, and the data that it then uses; undefined for all other servers. */
-  readonly loss: { readonly kind: Loss; readonly last: Zxid.Zxid; readonly epochs: Epochs } | undefined
+  readonly loss: { readonly kind: Loss; readonly last: Zxid.Zxid; readonly epochs: Epochs; readonly mayBeRestored: boolean } | undefined
   /** The refusal for the newest log, with its first transaction, if this log is missing and the other files are usable. */
   readonly missingLog: { readonly refusal: Refusal; readonly first: Zxid.Zxid } | undefined
   /** The implementation that wrote the newest log. */
@@ -103,6 +105,7 @@ const stateOf = ({ tree }: ReplayedTree, last: Zxid.Zxid): StateFacts => ({
   last,
   fingerprint: fingerprintOf(tree),
   nodes: nodeCount(tree),
+  isEmpty: hasAlwaysBeenEmpty(tree),
   sessions: tree.sessions.size,
   membership: membershipOfTree(tree),
   orphans: [...tree.ephemerals.keys()]
@@ -148,7 +151,7 @@ function* zoocheckStart(names: FileNames, isMember: boolean) {
   const { count, first: differing } = usableData(earlier).state.differing
   return {
     starts: { zoocheck: defect === undefined ? startAfter(found) : refusedStart(defect), "earlier zoocheck": startAfter(earlier) },
-    loss: kind && { kind, last, epochs },
+    loss: kind && { kind, last, epochs, mayBeRestored: mayBeRestored(found) },
     missingLog:
       defect !== undefined && !hasGap && first !== undefined && earlier._tag === "Recovered" ? { refusal: defect, first } : undefined,
     state: state === undefined || earlier._tag === "Refused" ? state : { ...state, last: earlier.last },

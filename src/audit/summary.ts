@@ -77,7 +77,8 @@ const repairSummary = (facts: Facts): string | undefined => {
   if (underRepair.length === 0)
     return first.length === 0 ? undefined : `${capitalized(startAll(facts))}: without ${pronoun(first)}, they would begin a new ensemble.`
   const idsAt = (positions: readonly number[]): readonly number[] => positions.flatMap((position) => ids[position] ?? [])
-  const advice = `${capitalized(startAll(facts))}: the intact ones are a quorum, and their leader repairs ${serverList(idsAt(underRepair))}.`
+  const isFilled = repairs.votes.some(({ position }) => underRepair.includes(position))
+  const advice = `${capitalized(startAll(facts))}: the intact ones ${isFilled ? "have every acknowledged write" : "are a quorum"}, and their leader repairs ${serverList(idsAt(underRepair))}.`
   const unknown = underRepair.filter((position) => servers[position]?.facts.isRecorded === false)
   const complete = withAllAcknowledged(facts, new Set(underRepair))
   if (unknown.length === 0 || !canElectWithout(facts, complete)) return advice

@@ -216,3 +216,36 @@ it("files that a repair has kept are notes", async () => {
     ],
   })
 })
+
+describe("with the ids of ensembles", () => {
+  const of =
+    (id: string): Change =>
+    (files) =>
+      withFiles(files, { [`ensemble-${id}`]: new Uint8Array() })
+
+  it("a server of another ensemble is reported, and does not lead", async () => {
+    const report = await audited([member(1, of("0000000a")), member(2, of("0000000a")), member(3, of("0000000b"))])
+    expect(report.findings.filter(({ severity }) => severity === "error")).toMatchObject([
+      { rule: "histories-unrelated", what: "server 3 has the data of ensemble 0000000b, and others that of ensemble 0000000a" },
+    ])
+    expect(report.leaders).toMatchObject({ zoocheck: 2, "Apache 3.9.4": 3 })
+  })
+
+  it("a server that has no id yet is no error", async () => {
+    expect((await audited([member(1, of("0000000a")), member(2, of("0000000a")), member(3)])).verdict).toBe("consistent")
+  })
+})
+
+describe("with two intact servers of four", () => {
+  const formerVoters =
+    (name: string): Change =>
+    (files) =>
+      withFiles(files, { [name]: new Uint8Array() })
+  const shortageWith = async (name: string) =>
+    (await audited([member(1, formerVoters(name)), member(2, formerVoters(name)), member(3, damaged), member(4, damaged)])).shortage
+
+  it("nobody waits, unless two other former voters were a quorum", async () => {
+    expect(await shortageWith("voters-1-2-3")).toBeNull()
+    expect(await shortageWith("voters-2-3-4")).toMatchObject({ intact: [1, 2], endsByItself: false })
+  })
+})

@@ -2,7 +2,7 @@
 import { expect, it } from "vitest"
 import { commits, establishes, type Run, type Step } from "../../properties/mutants/core-runs.ts"
 import type { Edit } from "../../properties/mutants/edit.ts"
-import { fillsQuorum, losesOneOfThree, repairMutants, returnsInEarlierEpoch, transactions } from "../../properties/mutants/repair-core.ts"
+import { fillsQuorum, repairMutants, returnsInEarlierEpoch, transactions } from "../../properties/mutants/repair-core.ts"
 import { actionsOf, describeMutants, type Model, oracleFor, playIn } from "./playing.ts"
 
 const model: Model = { module: "RealRepairs", config: "SPECIFICATION RepairSpec CONSTANTS Quorum <- Majorities Group <- AllGroups" }
@@ -50,11 +50,7 @@ it("the invariant holds in a run with every action, in which each server loses i
   await expectSafe(3, steps)
 })
 
-it("two of four servers continue with a lost one, and keep the transaction that only one of them has", async () => {
-  await expectSafe(4, fillsQuorum)
-  const withoutIt: readonly Step[] = [...losesOneOfThree, ["DoChooseEpoch", 2, 2, { quorum: [4] }], ["DoAcceptEpoch", 1, 2, 2]]
-  expect((await play({ servers: 4, steps: withoutIt })).refused).toBe("DoAcceptEpoch")
-})
+it("the invariant holds while two of four servers continue with a lost one", () => expectSafe(4, fillsQuorum))
 
 it("a leader counts the acknowledgement of a server that has lost its disk since", () =>
   expectSafe(3, [

@@ -30,6 +30,7 @@ export type Bound = Partial<Conditions> & {
   readonly returns?: boolean
   /** Only for random runs: the servers that can lose their files. */
   readonly losses?: Setting["losses"]
+  readonly identities?: boolean
   /** Only for such runs: true if the servers begin without files. `history` and `logs` then have no effect. */
   readonly isNew?: boolean
   /** The counter of the transaction with which each leader hands over to a successor. */
@@ -163,6 +164,7 @@ export const settingOf = (bound: Bound, isForSubject = false): Setting => {
     removesLeaders: bound.removesLeaders ?? false,
     pauses: bound.pauses ?? false,
     losses: bound.losses,
+    identities: bound.identities ?? false,
     lastCounter: bound.lastCounter,
     promised: ensemble.members.map(({ id }) => bound.promised?.[id] ?? epoch),
     logs: ensemble.members.map(({ id }) => (logs?.[id] ?? history).map(txnOf)),

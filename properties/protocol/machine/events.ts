@@ -1,6 +1,6 @@
 /** The possible events in a state of complete servers. */
 import { isQuorum } from "../../../src/base/ensemble.ts"
-import { isUnderRepair } from "../../../src/protocol/machine/repair.ts"
+import { ignores, isUnderRepair } from "../../../src/protocol/machine/repair.ts"
 import { isSynchronized } from "../../../src/protocol/zab/state.ts"
 import { pairBit } from "../zab/world/world.ts"
 import { type Reader, whole } from "../../explorer/cached.ts"
@@ -112,8 +112,9 @@ const cutOf = ({ cut }: Rest): number => cut
 const repairs = ({ peer }: Server): boolean => isUnderRepair(peer?.repair)
 const isRequesting = (server: Server): boolean => server.isRequesting === true
 
-/** True if the end of the timer decides the election. A server under repair never decides so, even if its own weight is a quorum. */
-const waits = (server: Server): boolean => server.peer?.election.waiting === true && !repairs(server)
+/** True if the end of the timer decides the election. A server under repair never elects itself, even if its own weight is a quorum. */
+const waits = ({ peer }: Server): boolean =>
+  peer?.election.waiting === true && !(isUnderRepair(peer.repair) && ignores(peer.repair, peer.election, { _tag: "TimerEnded" }))
 
 /** The leader that a LOOKING server is about to elect, or -1. */
 const electing = (server: Server): Position => (waits(server) ? positionIn(server, server.peer?.election.vote.leader ?? 0) : -1)
@@ -196,7 +197,10 @@ const hasLostLeader = (reader: Reader, stage: Stage, at: Position): boolean => {
 /** The learners, as bits, that do not help to establish the epoch, because they had already promised it on an earlier connection. */
 const rejoinedTo = ({ peer }: Server): number =>
   peer?.zab.phase === "DISCOVERY"
-    ? peer.zab.learners.reduce((bits, learner, at) => (learner?.progress === "REJOINED" ? bits | (1 << at) : bits), 0)
+    ? peer.zab.learners.reduce(
+        (bits, learner, at) => (learner?.progress === "REJOINED" && learner.fills !== true ? bits | (1 << at) : bits),
+        0,
+      )
     : 0
 
 /** True if too few servers follow this leader, or are about to follow it, to establish its epoch. */

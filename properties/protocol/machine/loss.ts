@@ -1,5 +1,5 @@
 /** Disks that lose their files, and the limits within which a repair protects the ensemble. (Spec: module RepairCore.) */
-import { isQuorum } from "../../../src/base/ensemble.ts"
+import { isQuorum, meetsEveryQuorum } from "../../../src/base/ensemble.ts"
 import type { Loss } from "../../../src/protocol/machine/repair.ts"
 import type { State } from "../../../src/protocol/machine/state.ts"
 import { lastZxidOf } from "../../../src/protocol/zab/state.ts"
@@ -8,7 +8,7 @@ import { type Disk, durableOf, historyOf } from "../zab/world/world.ts"
 import type { Position, Server, Stage } from "./world.ts"
 
 /** The parts of a server that outlast its process. */
-export type Files = Pick<Server, "disk" | "loss" | "isLost" | "forgotten">
+export type Files = Pick<Server, "disk" | "loss" | "isLost" | "forgotten" | "identity">
 
 /** The verdict of the next start, and the epoch files that it finds. Until the loss is cleared, new epochs are only in memory. */
 export type PendingLoss = { readonly verdict: Loss; readonly epochs?: Pick<Disk, "accepted" | "current"> }
@@ -32,9 +32,9 @@ export const losses: readonly { readonly text: string; readonly of: (disk: Disk)
   },
 ]
 
-/** The files after the end of a process. Without epoch files, a start takes the epoch of the last transaction. */
-export const filesOf = ({ disk, loss, isLost, forgotten }: Files): Files => {
-  if (loss === undefined) return forgotten === undefined ? { disk } : { disk, forgotten }
+/** The files after the end of a process. Without epoch files, a start takes the epoch of the last transaction, and no identity. */
+export const filesOf = ({ disk, loss, isLost, forgotten, identity }: Files): Files => {
+  if (loss === undefined) return { disk, ...(forgotten === undefined ? {} : { forgotten }), ...(identity && { identity }) }
   const { epoch } = lastZxidOf(historyOf(disk))
   return {
     disk: { ...disk, accepted: epoch, current: epoch, ...loss.epochs },
@@ -57,6 +57,14 @@ export const isLost = (server: Server): boolean => server.isLost === true
 /** True if the intact servers are a quorum, also without the server `except`. */
 export const hasIntactQuorum = (reader: Reader, { ensemble, layout }: Stage, except?: Position): boolean =>
   isQuorum(ensemble, (at) => at !== except && reader.read(layout.server(at), isIntact))
+
+/** True if the intact servers need no repair of the others to continue: they are a quorum, or lost servers can fill theirs. */
+export const canContinue = (reader: Reader, stage: Stage): boolean => {
+  const { ensemble, layout, identities, handOverAt } = stage
+  const has = (id: number): boolean => reader.read(layout.server(ensemble.positions.get(id) ?? -1), isIntact)
+  // Hand-overs are reconfigurations here, with which nobody fills a quorum.
+  return identities && handOverAt === undefined ? meetsEveryQuorum(ensemble, has) : hasIntactQuorum(reader, stage)
+}
 
 /** True if the last notification of another server shows that the ensemble has had a leader. */
 const hasHeardOfHistory = ({ peers }: State): boolean => Object.values(peers).some(({ last }) => (last?.peerEpoch ?? 0) > 0)

@@ -2,10 +2,11 @@
 import { InvariantViolation } from "../../../src/base/assert.ts"
 import type * as Zxid from "../../../src/base/zxid.ts"
 import { isQuorum, withRoles } from "../../../src/base/ensemble.ts"
-import type { Notification } from "../../../src/protocol/election/notification.ts"
+import { noId, type Notification } from "../../../src/protocol/election/notification.ts"
 import type { Input as SubjectInput } from "../../../src/protocol/adapter.ts"
 import type { ServerOutput } from "../../../src/protocol/subject.ts"
 import { execute, type Host, type Timer, timerEnd } from "../../../src/protocol/machine/executor.ts"
+import { type FoundIdentity, idEpoch, originOf } from "../../../src/protocol/machine/identity.ts"
 import { isUnderRepair, type RepairTask } from "../../../src/protocol/machine/repair.ts"
 import type { ServingMode } from "../../../src/protocol/machine/roles.ts"
 import type { Input, Output, State, StepResult } from "../../../src/protocol/machine/state.ts"
@@ -30,6 +31,7 @@ import {
   otherTimers,
   type Position,
   roleSettings,
+  type Sent,
   type Server,
   silent,
   type Stage,
@@ -37,6 +39,10 @@ import {
 } from "./world.ts"
 
 const connectionLost = (other: number): Input => ({ _tag: "ConnectionLost", other, why: "closed", isReplaced: false })
+
+/** Adds the origin, as the election port does. No tree of this world counts as empty, so no server starts anew. */
+const withOrigin = (notification: Notification, sender: State | undefined): Sent =>
+  sender?.identity === undefined ? notification : { ...notification, origin: originOf(sender, false) }
 
 /** One event of a server: the inputs that it causes, and all their outputs. There are no clients. */
 class Turn implements Host {
@@ -74,9 +80,19 @@ class Turn implements Host {
     this.server = { ...this.server, disk, tree: historyOf(disk) }
     const own = settings[this.#at]
     const refuses = !zab.rules.disk.startsAheadOfEpoch && lastZxidOf(historyOf(disk)).epoch > disk.current
-    const recovered = { ...recoveredFrom(zab, disk), ...(loss && { loss: loss.verdict }) }
+    const recovered = {
+      ...recoveredFrom(zab, disk),
+      ...(loss && { loss: loss.verdict }),
+      ...(this.#stage.identities && { identity: this.#identity() }),
+    }
     if (own !== undefined && !refuses) this.#done(undefined, machine.start(own, recovered))
     this.#run()
+  }
+
+  /** The identity at a start. The new id differs from that of each other server, and from those that this one has stored. */
+  #identity(): FoundIdentity {
+    const { identity = { id: noId, voters: [] }, loss, disk } = this.server
+    return { ...identity, newId: this.#id + 8 * disk.accepted, mayBeRestored: loss?.verdict === "possible" }
   }
 
   /** Passes an input to the server, and then the further inputs that the server's outputs cause. */
@@ -144,7 +160,7 @@ class Turn implements Host {
   }
 
   notify(to: number, notification: Notification): void {
-    this.#draft.write(this.#stage.layout.wire(this.#at, this.#positionOf(to)), notification)
+    this.#draft.write(this.#stage.layout.wire(this.#at, this.#positionOf(to)), withOrigin(notification, this.server.peer))
   }
 
   connect(): void {
@@ -163,8 +179,8 @@ class Turn implements Host {
 
   /** Sends a packet if the connection is open. A learner that is not connected yet keeps the packet until its leader accepts the connection. */
   send(id: number, packet: Packet): void {
-    // A PING only shows that the connection is alive.
-    if (packet._tag === "PING") return
+    // Other PINGs only show that the connection is alive.
+    if (packet._tag === "PING" && packet.zxid.epoch !== idEpoch) return
     const { unsent } = this.server
     const to = this.#positionOf(id)
     const [leader, learner] = this.#before?.zab.role === "LEADING" ? [this.#at, to] : [to, this.#at]
@@ -212,7 +228,7 @@ class Turn implements Host {
 
   /** A saved tree is in a file that no server reads. */
   repair(task: RepairTask): void {
-    if (task._tag === "ClearLoss") this.server = { ...this.server, todo: [...this.server.todo, task] }
+    if (task._tag !== "SaveTree") this.server = { ...this.server, todo: [...this.server.todo, task] }
   }
 
   requestTransaction(): void {
@@ -276,9 +292,10 @@ const loseDisk = (draft: Draft, stage: Stage, at: Position, kind: number): void 
   const { layout, ensemble } = stage
   const server = draft.read(layout.server(at), whole)
   stop(draft, stage, at, afterLoss(server, kind))
-  for (const [other, { id }] of ensemble.members.entries())
-    if (other !== at && draft.read(layout.server(other), isUp))
-      draft.write(layout.wire(other, at), draft.read(layout.wire(other, at), whole) ?? server.peer?.peers[id]?.last)
+  for (const [other, { id }] of ensemble.members.entries()) {
+    const [sender, last] = [draft.read(layout.server(other), whole).peer, server.peer?.peers[id]?.last]
+    if (other !== at && sender !== undefined) draft.write(layout.wire(other, at), last && withOrigin(last, sender))
+  }
 }
 
 const zxidsOf = (txns: readonly Txn[]): readonly Zxid.Zxid[] => txns.map(({ zxid }) => zxid)
@@ -297,6 +314,10 @@ const duringLoss = (server: Server, { _tag }: Server["todo"][number]): Server =>
 const disk = (turn: Turn, stage: Stage): void => {
   const [task, ...todo] = turn.server.todo
   if (task === undefined) return
+  if (task._tag === "StoreIdentity") {
+    turn.server = { ...turn.server, todo, identity: { id: task.id, voters: task.voters } }
+    return turn.feed({ _tag: "IdentityStored", id: task.id })
+  }
   if (task._tag === "ClearLoss") {
     turn.server = { ...turn.server, todo, loss: undefined, isLost: undefined }
     return turn.feed({ _tag: "LossCleared" })
@@ -425,12 +446,13 @@ export const applyEvent = (stage: Stage, { _tag, server: at, other }: Event, dra
       turn.start()
       break
     case "Notify": {
-      const notification = draft.read(layout.wire(other, at), whole)
+      const sent = draft.read(layout.wire(other, at), whole)
       draft.write(layout.wire(other, at), undefined)
       if (turn.server.peer?.peers[id]?.connection !== "open") turn.feed({ _tag: "PeerConnected", peer: id })
       // A process decodes a new object each time. The server takes the same object for a vote that has waited.
-      if (notification !== undefined)
-        turn.feed({ _tag: "Notified", notification: { _tag: "Received", from: id, notification: { ...notification } } })
+      if (sent === undefined) break
+      const { origin, ...notification } = sent
+      turn.feed({ _tag: "Notified", notification: { _tag: "Received", from: id, notification }, ...(origin && { origin }) })
       break
     }
     case "TimerEnds":

@@ -8,11 +8,12 @@ import type { Settings as ServerSettings, Server as StateMachine, State } from "
 import type { Timer } from "../../../src/protocol/machine/executor.ts"
 import { createServer as createAdapted } from "../../../src/protocol/adapter.ts"
 import { pauses, type RoleSettings, type ServingMode } from "../../../src/protocol/machine/roles.ts"
+import type { StoredIdentity } from "../../../src/protocol/machine/identity.ts"
 import type { RepairTask } from "../../../src/protocol/machine/repair.ts"
 import { createServer } from "../../../src/protocol/machine/server.ts"
 import { type Rules as ServerRules, rules as serverRules } from "../../../src/protocol/machine/rules.ts"
 import { times } from "../../../src/protocol/election/election.ts"
-import type { Notification } from "../../../src/protocol/election/notification.ts"
+import type { Notification, Origin } from "../../../src/protocol/election/notification.ts"
 import type { Packet } from "../../../src/protocol/zab/packet.ts"
 import { createZab, type Zab as ZabMachine } from "../../../src/protocol/zab/zab.ts"
 import type { Place } from "../../explorer/cached.ts"
@@ -26,7 +27,7 @@ export type Position = Zab.Position
 /** One server. While it is down, it has only its disk. */
 export type Server = Pick<Zab.Server, "disk" | "tree" | "isLost" | "forgotten"> & {
   /** The unfinished tasks of the log thread. */
-  readonly todo: readonly (Task | Extract<RepairTask, { _tag: "ClearLoss" }>)[]
+  readonly todo: readonly (Task | Extract<RepairTask, { _tag: "ClearLoss" | "StoreIdentity" }>)[]
   /** The state of the process; undefined while the server is down. */
   readonly peer: State | undefined
   /** A learner's packets that wait until its leader accepts the connection; undefined if the server is not connecting to a leader. */
@@ -39,6 +40,8 @@ export type Server = Pick<Zab.Server, "disk" | "tree" | "isLost" | "forgotten"> 
   readonly serving: ServingMode | undefined
   /** Missing if the files are those of an intact server. */
   readonly loss?: PendingLoss | undefined
+  /** The records of the ensemble on the disk. */
+  readonly identity?: StoredIdentity | undefined
   /** True while a learner's request for a transaction is on its way to the leader. */
   readonly isRequesting?: boolean
   /** The assertion of the state machine that has failed. */
@@ -130,6 +133,8 @@ export type Setting = Omit<Zab.Setting, "rules" | "anyLeader" | "commitThread"> 
     readonly removesLeaders: boolean
     /** The servers that can lose their files: any, or only as many that the intact ones stay a quorum. Undefined for none. */
     readonly losses: "minority" | "any" | undefined
+    /** True if the servers know the ids of ensembles, and fill quorums. Otherwise they are like Apache's servers and earlier versions. */
+    readonly identities: boolean
     /** The highest counter of a zxid; undefined for the limit of real servers. */
     readonly lastCounter: number | undefined
     /** The accepted epochs at the start, by position. */
@@ -138,6 +143,9 @@ export type Setting = Omit<Zab.Setting, "rules" | "anyLeader" | "commitThread"> 
     readonly logs: readonly Zab.Disk["log"][]
   }
 
+/** A notification on its way. */
+export type Sent = Notification & { readonly origin?: Origin }
+
 /** The places of the parts in a state. `width` is the number of places. */
 export type Layout = {
   readonly width: number
@@ -145,7 +153,7 @@ export type Layout = {
   /** Packets from one server to another on the quorum port, the oldest first. */
   readonly channel: (from: Position, to: Position) => Place<readonly Packet[]>
   /** The newest notification from one server to another that has not arrived. A newer one replaces it, as in the send queue. */
-  readonly wire: (from: Position, to: Position) => Place<Notification | undefined>
+  readonly wire: (from: Position, to: Position) => Place<Sent | undefined>
   readonly rest: Place<Rest>
   readonly ghosts: Place<Ghosts>
 }

@@ -10,7 +10,8 @@ import type { Packing } from "./packing.ts"
 import { partOf, type Position, type Server, type Stage, type World } from "./world.ts"
 
 /** The tasks that the simulation of Zab also has. */
-export const tasksOfZab = (todo: Server["todo"]): Zab.Server["todo"] => todo.filter((task) => task._tag !== "ClearLoss")
+export const tasksOfZab = (todo: Server["todo"]): Zab.Server["todo"] =>
+  todo.filter((task) => task._tag !== "ClearLoss" && task._tag !== "StoreIdentity")
 
 /**
  * Converts a server to a server of the simulation of Zab. A server that is down, or that waits for its connection to a leader, is LOOKING

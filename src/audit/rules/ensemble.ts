@@ -1,13 +1,15 @@
 /** Rules for several servers together. */
 import { isQuorum } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
+import { idText } from "../../protocol/machine/identity.ts"
+import { idRecordName } from "../../store/storage/identity-record.ts"
 import { lossText, repairsItself, shortageAction, shortageText, startAll, capitalized, toStartFirst, usedReleases } from "../advice.ts"
 import { canRecover } from "../common-state.ts"
 import { lacksLogFolder } from "../data-folders.ts"
 import { canElectWithout, emptyServers, withAllAcknowledged } from "../election.ts"
 import type { Facts } from "../facts.ts"
 import { historyOf } from "../history-comparison.ts"
-import { absentMembers, areMembersKnown } from "../members.ts"
+import { absentMembers, areMembersKnown, ensemblesOf } from "../members.ts"
 import { type Problem, replaceOutsider, type Rule, serverList } from "../rule.ts"
 import { isCut } from "./logs.ts"
 import { differenceText } from "./snapshots.ts"
@@ -27,7 +29,10 @@ type Divergence = {
  * Finds histories that have different transactions with the same zxid, or that are equal again after a difference. Of two servers with
  * different histories, the one that differs from more servers is reported as wrong. Each server is reported at most once.
  */
-export const diverging = ({ servers, pairs }: Facts): readonly Divergence[] => {
+export const diverging = (facts: Facts): readonly Divergence[] => {
+  const { servers } = facts
+  const { others } = ensemblesOf(facts)
+  const pairs = facts.pairs.filter(({ first, second }) => others.get(first) === others.get(second))
   const wrong = pairs.filter(({ difference, rejoins }) => difference !== undefined && (rejoins || difference.kind === "different"))
   const count = (position: number): number => wrong.filter(({ first, second }) => first === position || second === position).length
   const found = wrong.flatMap(({ first, second, difference, shared }): readonly Divergence[] => {
@@ -45,9 +50,10 @@ export const diverging = ({ servers, pairs }: Facts): readonly Divergence[] => {
 const isUnrelated = ({ shared, difference }: Facts["pairs"][number]): boolean =>
   Zxid.equal(shared, Zxid.zero) && difference !== undefined && difference.zxid.epoch === 0
 
-/** True if a server has no transaction in common with any other server. */
-const isForeign = ({ pairs }: Facts, server: number): boolean => {
-  const others = pairs.filter(({ first, second }) => first === server || second === server)
+/** True if a server has the id of another ensemble, or no transaction in common with any other server. */
+const isForeign = (facts: Facts, server: number): boolean => {
+  if (ensemblesOf(facts).others.has(server)) return true
+  const others = facts.pairs.filter(({ first, second }) => first === server || second === server)
   return others.length > 0 && others.every(isUnrelated)
 }
 
@@ -156,6 +162,19 @@ export const ensembleRules: readonly Rule[] = [
     check: (facts) =>
       facts.servers.flatMap((_, server) => {
         if (!isForeign(facts, server)) return []
+        const { own, others } = ensemblesOf(facts)
+        const id = others.get(server)
+        if (id !== undefined)
+          return [
+            {
+              server,
+              file: idRecordName(id),
+              what: `${nameOf(facts, server)} has the data of ensemble ${idText(id)}, and others that of ensemble ${idText(own)}`,
+              consequence:
+                "Servers of this version ignore each other, and keep their data. With Apache ZooKeeper or an earlier version, one tree replaces the other.",
+              action: "Give the server its own volume. Or rename its folders version-2: it then gets the data from the leader.",
+            },
+          ]
         return [
           {
             server,

@@ -1,6 +1,6 @@
 /**
  * Keeps the servers of different ensembles apart. A volume that is mixed up, or an address that is reused, must not let foreign data win an
- * election. (Spec: module Identity. Apache's servers have no such protection.)
+ * election. Apache's servers have no such protection. (Spec: module Identity.)
  *
  * - A leader draws the *id* of its ensemble when all voters follow it, and none has an id. It stores the id, and then sends it to its learners.
  *   A later leader without the id takes it from a learner. So an ensemble never gets a second id while one of its voters has the first.

@@ -16,14 +16,14 @@
  * If the intact servers are no quorum, but meet every quorum, they have every committed write. A server under repair then *fills* their quorum: it
  * votes for the best of them, and returns with that leader's new epoch. (Spec: ReturnAsFiller. zab/leader.ts has the leader's part.)
  */
-import { isQuorumOf, isVoter, majority, meetsEveryQuorum, nobody, type ServerId } from "../../base/ensemble.ts"
+import { type Ensemble, isQuorumOf, isVoter, majority, meetsEveryQuorum, nobody, type ServerId } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
 import type { Input as ElectionInput, State as Election } from "../election/election.ts"
-import type { Notification, Vote } from "../election/notification.ts"
+import { noId, type Notification, type Origin, type Vote } from "../election/notification.ts"
 import { mayLead } from "../election/vote.ts"
 import type { Packet } from "../zab/packet.ts"
 import { isEstablished, type Output as ZabOutput, type State as Zab } from "../zab/state.ts"
-import { filesOf, hasBackup, originOfPeer, restoredHistory, type StoredIdentity, votersOf } from "./identity.ts"
+import { hasBackup, originOf, originOfPeer, restoredHistory, type StoredIdentity, votersOf } from "./identity.ts"
 import type { State } from "./state.ts"
 import { otherVoters, peerOf } from "./voting.ts"
 
@@ -108,13 +108,15 @@ export const isUnderRepair = (repair: Repair | undefined): repair is UnderRepair
 /** The peerEpoch with which a server tells the others that its loss is certain. */
 const certainEpoch = -1
 
+/** The history in the vote of a filler. Every vote of an intact server is better. */
+export const fillerHistory: History = { zxid: Zxid.zero, peerEpoch: certainEpoch }
+
 /** True for the notification of a server under repair, or of an Apache server without a database. */
 export const isWithoutVote = ({ state, zxid }: Notification): boolean => state === "LOOKING" && Zxid.equal(zxid, Zxid.uninitialized)
 
 /** The history in the server's own vote. With peerEpoch 0, servers that may be new recognize each other, also with restored data. */
 export const votedHistory = (repair: Repair | undefined, own: History): History => {
-  // Every vote of an intact server is better than that of a filler.
-  if (isUnderRepair(repair) && repair.fills === true) return { zxid: Zxid.zero, peerEpoch: certainEpoch }
+  if (isUnderRepair(repair) && repair.fills === true) return fillerHistory
   if (isUnderRepair(repair)) return { zxid: Zxid.uninitialized, peerEpoch: repair.loss === "certain" ? certainEpoch : 0 }
   return repair === undefined || repair.atLeast !== undefined ? own : { zxid: own.zxid, peerEpoch: 0 }
 }
@@ -183,25 +185,48 @@ const presentVoters = ({ repair, election, peers }: State): ReadonlyMap<ServerId
 }
 
 /**
- * The fewest servers under repair that are a quorum with the intact ones, if these meet every quorum that can have committed or promised something.
- * After a change of the members by restarts, these are also the quorums of the voters that each intact server has known before. With
- * `reconfigEnabled`, the missing servers may have removed an intact one, so only a quorum is enough.
+ * The fewest of the lost servers that are a quorum with the intact ones; empty unless these meet every quorum that can have committed or promised
+ * something. After a change of the members by restarts, those are also the quorums of the voters that an intact server has known before.
  */
+export const fillersAmong = (
+  ensemble: Ensemble,
+  intact: ReadonlyMap<ServerId, Pick<StoredIdentity, "voters">>,
+  lost: readonly ServerId[],
+): readonly ServerId[] => {
+  const present = votersOf(ensemble).join()
+  const former = [...intact.values()].flatMap(({ voters }) => (voters.length === 0 || voters.join() === present ? [] : majority(voters)))
+  if (![ensemble, ...former].every((one) => meetsEveryQuorum(one, (id) => intact.has(id)))) return []
+  const last = lost.findIndex((_, at) => isQuorumOf(ensemble, (id) => intact.has(id) || lost.slice(0, at + 1).includes(id)))
+  return lost.slice(0, last + 1)
+}
+
+/** The fillers among the servers that send origins. With `reconfigEnabled` there are none: the missing servers may have removed an intact one. */
 const fillersFor = (state: State, voting: readonly ServerId[], lost: readonly ServerId[]): readonly ServerId[] => {
   const { identity, members, election } = state
   if (identity === undefined || members !== undefined) return []
   const { ensemble, self } = election.settings
-  const originOf = (id: ServerId) => (id === self ? { files: filesOf(state), voters: identity.voters } : originOfPeer(state, id))
-  const intact = voting.filter((id) => originOf(id)?.files === "intact" || originOf(id)?.files === "unrecorded")
-  const isIntact = (id: ServerId): boolean => intact.includes(id)
-  const former = intact.map((id) => originOf(id)?.voters ?? []).filter((ids) => ids.length > 0 && ids.join() !== votersOf(ensemble).join())
-  if (![ensemble, ...former.map((ids) => majority(ids))].every((one) => meetsEveryQuorum(one, isIntact))) return []
+  const originFor = (id: ServerId): Origin | undefined => (id === self ? originOf(state, identity.isEmpty) : originOfPeer(state, id))
+  const intact = new Map(
+    voting.flatMap((id) => {
+      const origin = originFor(id)
+      return origin?.files === "intact" || origin?.files === "unrecorded" ? [[id, origin] as const] : []
+    }),
+  )
   // Empty servers start anew for a backup.
-  if (hasBackup(state) && intact.every((id) => originOfPeer(state, id)?.isEmpty)) return []
-  const able = lost.filter((id) => originOf(id) !== undefined)
-  const last = able.findIndex((_, at) => isQuorumOf(ensemble, (id) => isIntact(id) || able.slice(0, at + 1).includes(id)))
-  return able.slice(0, last + 1)
+  if (hasBackup(state) && [...intact.values()].every(({ isEmpty }) => isEmpty)) return []
+  return fillersAmong(
+    ensemble,
+    intact,
+    lost.filter((id) => originFor(id) !== undefined),
+  )
 }
+
+/**
+ * True if all servers have the same restored history. A script that knows only ZooKeeper's files leaves the records of later logs behind, so each
+ * loss looks certain.
+ */
+export const areAllRestored = (lasts: readonly (Zxid.Zxid | undefined)[]): boolean =>
+  lasts.every((last) => last !== undefined && Zxid.equal(last, lasts[0] ?? last))
 
 /** The shortage of intact voters; undefined if they are a quorum, or if no server is under repair. */
 export const shortageOf = (state: State): Shortage | undefined => {
@@ -223,18 +248,15 @@ export const shortageOf = (state: State): Shortage | undefined => {
     .at(-1)
   const restoredOf = (id: ServerId): History | undefined => (id === self ? restoredHistory(state) : originOfPeer(state, id)?.restored)
   const backups = lost.flatMap((id) => (mayLead(ensemble, id) ? (restoredOf(id) ?? []) : []))
-  // A script that knows only ZooKeeper's files leaves the records of later logs behind. Equal histories on all servers are such a restore.
-  const areAllRestored = [...votes.keys(), ...lost].every((id) =>
-    Zxid.equal(restoredOf(id)?.zxid ?? Zxid.none, backups[0]?.zxid ?? Zxid.zero),
-  )
+  const isRestore = areAllRestored([...votes.keys(), ...lost].map((id) => restoredOf(id)?.zxid))
   const isCertain = ([id, last]: readonly [ServerId, Notification]): boolean =>
     last.peerEpoch === certainEpoch || (lost.includes(id) && !isWithoutVote(last))
   // A server without an id cannot tell which of two ensembles is its own.
-  const ids = new Set([...votes.keys()].map((id) => originOfPeer(state, id)?.id ?? 0).filter((id) => id !== 0))
+  const ids = new Set([...votes.keys()].map((id) => originOfPeer(state, id)?.id ?? noId).filter((id) => id !== noId))
   return {
     missing: otherVoters(election).filter((id) => !votes.has(id) && !lost.includes(id)),
     lost,
-    hasCertainLoss: ids.size > 1 || (!areAllRestored && (election.own.peerEpoch === certainEpoch || [...present].some(isCertain))),
+    hasCertainLoss: ids.size > 1 || (!isRestore && (election.own.peerEpoch === certainEpoch || [...present].some(isCertain))),
     best,
     newest: [...(best === undefined ? [] : [best]), ...backups].toSorted(compare).at(-1),
     fillers: ids.size > 1 ? [] : fillersFor(state, [...votes.keys()], lost),

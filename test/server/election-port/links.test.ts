@@ -1,6 +1,9 @@
 import { afterEach, describe, expect, it, vi } from "vitest"
 import { InvariantViolation } from "../../../src/base/assert.ts"
 import { defaultSettings } from "../../../src/server/election-port/election-port.ts"
+import { type Origin, originVersion } from "../../../src/protocol/election/notification.ts"
+import { encodeNotification, frame } from "../../../src/store/wire/notification.ts"
+import { withOrigin } from "../../../src/store/wire/origin.ts"
 import { encodeHandshake } from "../../../src/store/wire/handshake.ts"
 import { freePort, introducedCaller, rawCaller } from "./raw-peer.ts"
 import { member, note, openPort, openRawServer } from "./harness.ts"
@@ -101,6 +104,22 @@ describe("the connection to a larger id", () => {
     peer.socket.destroy()
     expect(await claimants[1]?.notification()).toEqual(note(1))
     expect(port.events.entries.some(({ _tag }) => _tag === "Disconnected")).toBe(false)
+  })
+
+  it("stays if the server with the same id in another ensemble calls, which gets the last notification", async () => {
+    const own: Origin = { id: 1, files: "intact", isEmpty: false, restored: undefined, voters: [] }
+    const origins = { own: () => own, isForeign: (origin: Origin | undefined) => origin?.id === 2 }
+    const port = await openPort({ self: 1, members: [member(1), member(2, 1)], origins })
+    const peer = await introducedCaller(port.address.port, 2)
+    await port.untilEvent("Connected")
+    port.send(2, note(1))
+    const announcing = { ...note(1), version: originVersion }
+    expect(await peer.notification()).toEqual(announcing)
+    const foreign = await introducedCaller(port.address.port, 2)
+    foreign.write(frame(withOrigin(encodeNotification(announcing), { ...own, id: 2 })))
+    expect(await foreign.notification()).toEqual(announcing)
+    await foreign.closed
+    expect([port.counters.rejected["other-ensemble"], port.counters.replaced, port.receivedFrom(2)]).toEqual([1, 0, []])
   })
 
   it("accepts an old server, which sends only its id", async () => {

@@ -21,7 +21,7 @@ import { anyRound, codeOf, type Event, isFault, type Tag, tags } from "../events
 import { beginningIn } from "../exploration.ts"
 import { serverIn, uncheckedText } from "../hosting.ts"
 import { ofServers, serverProperties, servesAtRest } from "../invariants.ts"
-import { hasIntactQuorum, isIntact, isLost } from "../loss.ts"
+import { canContinue, isIntact, isLost } from "../loss.ts"
 import { after, possible, readerOf } from "../running.ts"
 import { otherTimers, partOf, type World } from "../world.ts"
 import { asZabWorld, zabWorldAfter } from "../zab-checks.ts"
@@ -55,6 +55,18 @@ const withLosses: fc.Arbitrary<Partial<Bound>> = fc.record({
   losses: among("minority", "minority", "any"),
   isNew: among(false, false, false, true),
   apacheLeaders: among(false, false, false, true),
+})
+
+/**
+ * The same with ids of ensembles, mostly with an even number of voters, of which lost ones can fill a quorum. There is no observer: it could keep
+ * an id that all voters have lost.
+ */
+const withIdentities: fc.Arbitrary<Partial<Bound>> = fc.record({
+  voters: among(2, 3, 4, 4, 4, 6),
+  observers: fc.constant(0),
+  losses: among("minority", "any", "any"),
+  isNew: among(false, false, true),
+  identities: fc.constant(true),
 })
 
 /** The constants of a run. The specification uses four bits for the counter of a zxid. */
@@ -160,10 +172,11 @@ const phasesWithLosses = fc.array(
   { minLength: 1, maxLength: 5 },
 )
 
-/** The scenarios for the protocol, a mutant or another implementation. Every fourth seed has lost files, which other implementations do not know. */
+/** The scenarios for the protocol, a mutant or another implementation. Half of the seeds have lost files, which other implementations do not know. */
 const scenariosFor = ({ mutant, subject }: RunOptions, seed: number): fc.Arbitrary<Scenario<World, Event, Bound>> => {
   const ensembles = ensemblesWith(special)
   if (subject !== undefined) return scenariosOf(ensembles.map(serverIn(subject).supported), phases)
+  if (mutant === undefined && seed % 4 === 2) return scenariosOf(ensemblesWith(withIdentities), phasesWithLosses)
   const hasLosses = mutant === undefined ? seed % 4 === 0 : isRepairMutant(mutant)
   return hasLosses ? scenariosOf(ensemblesWith(withLosses), phasesWithLosses) : scenariosOf(ensembles, phases)
 }
@@ -218,7 +231,7 @@ const awaitsElection = (world: World): boolean => {
 }
 
 /**
- * True if an ensemble need not serve, because of lost files: the intact servers are no quorum, or only one voter is intact. After an outdated
+ * True if an ensemble need not serve, because of lost files: the intact servers cannot continue, or only one voter is intact. After an outdated
  * better vote, even a server whose own weight is a quorum needs a proposal of another one.
  */
 const mayWait = ({ stage, parts }: World): boolean => {
@@ -226,7 +239,7 @@ const mayWait = ({ stage, parts }: World): boolean => {
   const { layout, ensemble } = stage
   if (!ensemble.members.some((_, at) => reader.read(layout.server(at), isLost))) return false
   const intact = ensemble.voters.filter((at) => reader.read(layout.server(at), isIntact))
-  return !hasIntactQuorum(reader, stage) || intact.length === 1
+  return !canContinue(reader, stage) || intact.length === 1
 }
 
 /** Limit of the steps in a phase without faults. Ensembles need up to a few hundred. */

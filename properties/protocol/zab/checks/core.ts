@@ -43,6 +43,8 @@ type Epoch = {
   readonly beforeLoss: number[]
   /** True if a server has returned in this epoch. */
   isRepaired: boolean
+  /** The servers that a candidate has accepted as fillers, as bits. */
+  fillers: number
 }
 
 type Server = {
@@ -53,6 +55,8 @@ type Server = {
   isLost: boolean
   /** The servers whose promises this candidate counts, as bits; 0 if the server is no candidate. */
   supporters: number
+  /** The fillers that have answered this candidate, as bits. */
+  filled: number
   /** The epoch and the leader of the last role, also while the server finishes the disk tasks of a role that has ended. */
   role: { readonly epoch: number; readonly leader: Position | undefined }
 }
@@ -89,6 +93,7 @@ export class CoreRun {
       shown: [],
       isLost: false,
       supporters: 0,
+      filled: 0,
       role: noRole,
     }))
     for (const [at, { peer }] of first.servers.entries()) this.#takeRole(at, peer)
@@ -139,6 +144,7 @@ export class CoreRun {
         committed: -1,
         beforeLoss: acked.map(() => 0),
         isRepaired: false,
+        fillers: 0,
       }
       this.epochs.set(number, epoch)
     }
@@ -169,7 +175,7 @@ export class CoreRun {
   brokenBy(at: Position, was: Simulated, is: Simulated): CoreRule | RepairRule | undefined {
     const { peer } = is
     this.#takeRole(at, peer)
-    this.#ofLearners(was.peer, peer)
+    this.#ofLearners(at, was.peer, peer)
     const ofDisk = is.isLost === true || this.servers[at]!.isLost ? this.#ofLost(at, was, is) : this.#ofDisk(at, is)
     return ofDisk ?? this.#ofLeader(at, was.peer, peer) ?? this.#ofTree(at, is)
   }
@@ -191,16 +197,18 @@ export class CoreRun {
     return undefined
   }
 
-  /** The acknowledgements that the server has withheld follow its return. (Spec: Return, Log.) */
+  /** The acknowledgements that the server has withheld follow its return. (Spec: Return, ReturnAsFiller, Log.) */
   #return(at: Position, disk: Simulated["disk"]): RepairRule | undefined {
     const { accepted, current } = disk
     const history = durableOn(disk)
     const epoch = this.#epoch(current)
     const hasFresh = Math.min(epoch.committed, history.length) > Math.max(epoch.initial, epoch.beforeLoss[at]!)
-    if (accepted !== current || !hasFresh || shared(history, epoch.log) < history.length) return "ReturnsAfterFreshCommit"
+    const isTaken = !isQuorum(this.#ensemble, (one) => epoch.acked[one]! < epoch.initial)
+    const hasFilled = (epoch.fillers & (1 << at)) !== 0 && epoch.leader !== undefined && isTaken && history.length >= epoch.initial
+    if (accepted !== current || !(hasFresh || hasFilled) || shared(history, epoch.log) < history.length) return "ReturnsAfterFreshCommit"
     Object.assign(this.servers[at]!, { isLost: false, accepted, current, history })
     epoch.isRepaired = true
-    this.#took("Return")
+    this.#took(hasFresh ? "Return" : "ReturnAsFiller")
     epoch.acked[at] = Math.max(epoch.acked[at]!, history.length)
     this.#took("Log")
     return undefined
@@ -227,7 +235,7 @@ export class CoreRun {
     const known = candidate === undefined ? 0 : (promised.get(candidate) ?? 0)
     const isProposed = candidate !== undefined && this.servers[candidate]!.role.epoch === number
     const isCounted = isProposed && (candidate === at || (this.#isCandidate(candidate, number) && !this.#isNewer(at, candidate)))
-    this.servers[at]!.supporters = 0
+    Object.assign(this.servers[at]!, { supporters: 0, filled: 0 })
     if (isCounted) {
       promised.set(candidate, known | (1 << at))
       this.servers[candidate]!.supporters |= 1 << at
@@ -251,10 +259,13 @@ export class CoreRun {
   /** (Spec: AdoptEpoch, TakeEpoch.) */
   #adopt(at: Position, number: number): CoreRule | undefined {
     const server = this.servers[at]!
-    const { accepted, history, role, supporters } = server
+    const { accepted, history, role, supporters, filled } = server
     const epoch = this.#epoch(number)
     const adopts = role.leader === at && role.epoch === number
-    const isPromised = adopts ? isQuorum(this.#ensemble, (one) => (supporters & (1 << one)) !== 0) : epoch.leader !== undefined
+    const isElected =
+      isQuorum(this.#ensemble, (one) => ((supporters | filled) & (1 << one)) !== 0) &&
+      !isQuorum(this.#ensemble, (one) => (supporters & (1 << one)) === 0)
+    const isPromised = adopts ? isElected : epoch.leader !== undefined
     if (accepted !== number || !isPromised) return "AdoptsWithPromises"
     if (adopts) {
       epoch.leader = at
@@ -300,11 +311,13 @@ export class CoreRun {
    * Only the acknowledgements of the initial history and of committed transactions still count while a leader synchronizes a learner again. The others
    * count again after the learner has acknowledged NEWLEADER. (Spec: Rejoin, Log.)
    */
-  #ofLearners(was: Peer, peer: Peer): void {
+  #ofLearners(at: Position, was: Peer, peer: Peer): void {
     if (peer?.role !== "LEADING" || peer.learners === was?.learners) return
     const { acked, committed, initial, log } = this.#epoch(peer.epoch)
     for (const [learner, one] of peer.learners.entries()) {
       const progress = was?.role === "LEADING" ? was.learners[learner]?.progress : undefined
+      if (one?.fills === true && peer.epoch !== 0) this.#epoch(peer.epoch).fillers |= 1 << learner
+      if (one?.fills === true && one.progress === "REJOINED") this.servers[at]!.filled |= 1 << learner
       if (one === undefined || one.progress === progress) continue
       if (one.progress === "SYNCING" && acked[learner]! > Math.max(committed, initial)) {
         acked[learner] = Math.max(committed, initial)

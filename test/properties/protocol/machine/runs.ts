@@ -18,7 +18,13 @@ export const seedsWithLosses = (count: number, isWanted: (constants: Bound) => b
   const seeds: number[] = []
   for (let seed = 1; seeds.length < count; seed++) {
     const { constants } = scenarioOf(machineWalk, usual, seed)
-    if (constants.losses !== undefined && constants.voters === 3 && constants.handOverAt === undefined && isWanted(constants))
+    if (
+      constants.losses !== undefined &&
+      constants.identities !== true &&
+      constants.voters === 3 &&
+      constants.handOverAt === undefined &&
+      isWanted(constants)
+    )
       seeds.push(seed)
   }
   return seeds
@@ -62,7 +68,7 @@ export const seedWith = async (isRare: (step: Step<World, Event>) => boolean): P
   for (let seed = 1; seed <= 5000; seed++) {
     let isFound = false
     const { constants } = await runSeed(machineWalk, { ...usual, only: "none" }, seed, (step) => void (isFound ||= isRare(step)))
-    if (isFound && constants.apacheLeaders !== true) return seed
+    if (isFound && constants.apacheLeaders !== true && constants.identities !== true) return seed
   }
   throw new Error("no run has such a step")
 }

@@ -1,0 +1,20 @@
+import { expect, it } from "vitest"
+import { identityIn, recordIdentity } from "../../../src/store/storage/identity-record.ts"
+
+const records = ["ensemble-00c0ffee", "voters-0-2-30"]
+
+it("the records count beside an epoch file", () => {
+  expect(identityIn([...records, "currentEpoch"])).toEqual({ id: 0xc0ffee, voters: [0, 2, 30] })
+})
+
+it.each([
+  ["without epoch files", records, { id: 0, voters: [] }],
+  ["beside another id", [...records, "ensemble-00000001", "currentEpoch"], { id: 0, voters: [0, 2, 30] }],
+])("a record does not count %s, and a start removes it", (_, names, identity) => {
+  expect(identityIn(names)).toEqual(identity)
+  expect(recordIdentity(names, identity)).toContainEqual({ _tag: "Unlink", file: { folder: "data", name: records[0] } })
+})
+
+it("voters that are too many for a name are not recorded", () => {
+  expect(recordIdentity([], { id: 0, voters: Array.from({ length: 100 }, (_, at) => 1000 + at) })).toEqual([])
+})
