@@ -127,7 +127,7 @@ Return(s, e, h) ==
 (***************************************************************************)
 ReturnAsFiller(s, e) ==
     /\ admitted[s] = e /\ e # 0
-    /\ \A q \in Quorum : \E v \in q : HasTaken(v, e)
+    /\ ~\E q \in Quorum : \A v \in q : ~HasTaken(v, e)
     /\ \E g \in Past(log[e]) :
           /\ Prefix(initial[e], g)
           /\ history' = [history EXCEPT ![s] = g]
@@ -174,7 +174,7 @@ DoAcceptEpoch(f, l, e) ==
 
 DoAdoptEpoch(l, e, q) ==
     /\ \A s \in q : s \in supporters[l]
-    /\ \A r \in Quorum : \E w \in r : w \in supporters[l] \ fillers[l]
+    /\ ~\E r \in Quorum : \A s \in r : s \notin supporters[l] \ fillers[l]
     /\ AdoptEpoch(l, e, q)
     /\ EndsCandidacy(l)
     /\ admitted' = [s \in Server |-> IF l \in fills[s] THEN e ELSE admitted[s]]
