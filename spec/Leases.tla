@@ -69,7 +69,9 @@ Renew ==
 
 (***************************************************************************)
 (* The leader sends a numbered PING that a quorum echoes. This is only     *)
-(* possible while no later epoch is established.                           *)
+(* possible while no later epoch is established. If the members change     *)
+(* meanwhile, the echoes count for the quorums of the new configuration,   *)
+(* as acknowledgements do: these meet all quorums of the one before.       *)
 (*                                                                         *)
 (*   LeadNotConfirmed: the leader asks no quorum, as Apache's leaders.     *)
 (***************************************************************************)

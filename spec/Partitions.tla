@@ -171,6 +171,10 @@ Synchronize(s) ==
 (* The leader names a follower that has its whole history. The message can *)
 (* be lost for any follower, also for the successor.                       *)
 (*                                                                         *)
+(* A leader that stops takes this step with any links. At an operator's    *)
+(* request, the code first tries the connections to the successor. That    *)
+(* trial changes no variable, and only leaves out some of these steps.     *)
+(*                                                                         *)
 (*   SuccessorLacksHistory: the leader does not wait for the follower.     *)
 (***************************************************************************)
 HandOver(l) ==

@@ -52,6 +52,9 @@ const campaigns: readonly CampaignName[] = ["server", "service", "server", "memb
 /** The number of runs in which a campaign has each of its conditions once. */
 const conditionRounds = 4
 
+/** The conditions that get further runs of their own, because they would replace the others. */
+const replacingConditions: readonly string[] = ["names", "successors", "changes"]
+
 /** The progress of a measurement. `seconds` is processor time. */
 export type Measured = { readonly coverage: readonly ModuleCoverage[]; readonly runs: number; readonly seconds: number }
 
@@ -76,9 +79,12 @@ export const measure = async (seed: number, isEnough: (measured: Measured) => bo
       const number = played.get(campaign) ?? 0
       played.set(campaign, number + 1)
       // A run with an operator has no other condition.
-      const conditions = conditionsOf(campaign)
-        .filter((one) => one !== "operator")
-        .filter((_, index) => index % conditionRounds === number % conditionRounds)
+      const alone = conditionsOf(campaign).filter((one) => replacingConditions.includes(one))
+      const round = number % (conditionRounds + alone.length)
+      const shared = conditionsOf(campaign)
+        .filter((one) => one !== "operator" && !alone.includes(one))
+        .filter((_, index) => index % conditionRounds === round)
+      const conditions = round < conditionRounds ? shared : [alone[round - conditionRounds]!]
       const plan = { seed: runSeed, seconds: 0, leftOut: [], skipsSyncs: false, subject: campaign, conditions }
       const [violation] = await thread.call("servers", plan)
       if (violation !== undefined) console.error(`npm run campaign -- ${campaign} --replay ${replayOf(plan)} has a violation: ${violation}`)

@@ -1,6 +1,8 @@
 /** The mutants of reconfiguration. (Spec: the mutants of module Reconfiguration.) */
 import { mutant, type SourceMutants } from "./edit.ts"
 
+const withChanges = { conditions: ["changes"] } as const
+
 export const membersMutants: SourceMutants = {
   AnyChange: mutant("a change may replace any number of participants at once, so old and new quorums may share no server")`
 protocol/machine/reconfiguration-plan.ts
@@ -28,4 +30,19 @@ protocol/machine/membership.ts
 protocol/machine/membership.ts
 -last: members.appended ?? newest(members.inFiles, input.configuration)
 +last: newest(members.inFiles, input.configuration)`,
+  EchoesNotRecounted: mutant("a leader does not count the echoes of its confirmation again when the members change", withChanges)`
+protocol/machine/server.ts
+-add(step, Confirmation.recounted(step.state))
++void step`,
+  DoubtsWithOldMembers: mutant(
+    "a follower gives up a silent leader only with a quorum of the members that its role began with",
+    withChanges,
+  )`
+protocol/machine/steps.ts
+-next?.ensemble.positions.has(zab.leader) === true
++false`,
+  NewMembersNotGreeted: mutant("servers announce no heartbeats to a member that joins during their role", withChanges)`
+protocol/machine/server.ts
+-Beats.greetNewPartners(step, state)
++void step`,
 }

@@ -6,6 +6,7 @@ const withOperator = { conditions: ["amounts", "administration"] } as const
 const withFailOvers = { conditions: ["failover"] } as const
 /** Heartbeats hide some faults, and a third of the runs with `settings` have none. */
 const withoutHeartbeats = (...others: readonly Condition[]) => ({ conditions: ["settings", ...others] as const })
+const withNames = { conditions: ["names"] } as const
 const withShortages = { conditions: ["shortages"] } as const
 
 export const runtimeMutants: SourceMutants = {
@@ -264,6 +265,23 @@ store/service/own-requests.ts
 protocol/machine/steps.ts
 -if (why !== undefined) step.outputs.push({ _tag: "Repair", task: { _tag: "SaveTree", why } })
 +void why`,
+  ForgetsAddresses: mutant("a server cannot connect to its next leader without the name service", withNames)`
+server/known-hosts.ts
+-if (!members().includes(host)) return network.lookup
++return network.lookup`,
+  KeepsFirstAddress: mutant("a server never uses a new address of another one", withNames)`
+server/known-hosts.ts
+-known.set(key, found)
++if (known.has(key)) return known.get(key)
++known.set(key, found)`,
+  AwaitsOldAddress: mutant("a learner waits until initLimit for the former address of its leader", withNames)`
+server/quorum-port/leader-connection.ts
+-if (count === 1 && host !== address.host)
++if (false)`,
+  HandsOverUntried: mutant("a leader hands over to a server at which the others cannot log in", { conditions: ["successors"] })`
+protocol/machine/hand-over.ts
+-const awaited = untried(step.state)
++const awaited = []`,
   UnfitVotesCount: mutant("votes count for a server that hears nobody", withFailOvers)`
 protocol/machine/reach.ts
 - && selects(state) && isUnfit(state, leader)

@@ -27,6 +27,9 @@ const conditions = {
   outages: "all faults are hangs and partial partitions, and last long enough to show if writes continue",
   failover: "single failures of a leader or a link, in which clients must stay connected and wait only briefly",
   sessions: "clients reuse the numbers of requests, add identities late, close or pass on their sessions, and die",
+  names: "servers have host names; leaders fail while the name service does, and servers return with new addresses",
+  successors: "leaders are asked to hand over while the KDC or a firewall keeps servers from the successor",
+  changes: "the members change while followers are frozen, or before the leader freezes",
   scrubbing: "servers check their files every few ticks, and bytes of these files flip",
   losses: "a minority of the servers lose files, or bytes in them change, also during a repair",
   shortages: "at the end, too few servers are intact: first all are present, and then an operator continues without the leader",
@@ -59,6 +62,8 @@ const available: Readonly<Record<CampaignName, readonly Condition[]>> = {
     "shortages",
     "kerberos",
     "failover",
+    "names",
+    "successors",
   ],
   service: [
     "counters",
@@ -87,7 +92,7 @@ const available: Readonly<Record<CampaignName, readonly Condition[]>> = {
     "administration",
     "losses",
   ],
-  members: ["counters", "acknowledgements", "amounts"],
+  members: ["counters", "acknowledgements", "amounts", "changes"],
 }
 
 /** The conditions that select three, four or five voters. Without them, each run draws this number. */
@@ -114,6 +119,9 @@ const furtherShares: { readonly [condition in Condition]?: number } = {
   outages: 0,
   failover: 0,
   sessions: 0,
+  names: 0,
+  successors: 0,
+  changes: 0,
   scrubbing: 0,
   losses: 0.15,
   shortages: 0,

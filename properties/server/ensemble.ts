@@ -237,6 +237,8 @@ export const serverProcessOf = (
 export type SimulatedOptions = EnsembleOptions & { readonly [name in "membersAtFirst" | "tls" | "hasLogDir"]?: Shape[name] | undefined } & {
   /** The services of the servers. */
   readonly system: System
+  /** Returns the host in the `server.N` line of a server; by default its address. */
+  readonly configuredHost?: ((id: number) => string) | undefined
   /** Lines for zoo.cfg. */
   readonly settings: readonly string[]
 }
@@ -255,6 +257,7 @@ export const openSimulated = (
     membersAtFirst = Number.POSITIVE_INFINITY,
     tls,
     hasLogDir = false,
+    configuredHost = hostOf,
   }: SimulatedOptions,
 ): SimulatedEnsemble => {
   const { world, tree, network } = simulation
@@ -267,7 +270,7 @@ export const openSimulated = (
   const blockingCalls: string[] = []
   const troubles = troublesOf(world.now)
   const lineOf: Ensemble["lineOf"] = (id, role) =>
-    `server.${id}=${hostOf(id)}:${quorumPort}:${electionPort}:${role};${firstClientPort + id}`
+    `server.${id}=${configuredHost(id)}:${quorumPort}:${electionPort}:${role};${firstClientPort + id}`
   const between = (from: number, to: number): string => `${hostOf(from)}-${hostOf(to)}`
 
   const members = ids.map((id): SimulatedMember => {

@@ -35,8 +35,11 @@ import { endlessProblem, leaderProblems, notificationCount, refusalProblems, sil
 import { kerberosOf } from "./faults/kerberos.ts"
 import { checkLimits } from "./checks/limits.ts"
 import { loseOf, lossFaults } from "./faults/losses.ts"
+import { memberChanges } from "./faults/member-changes.ts"
 import { memberFault } from "./faults/member-faults.ts"
 import { minorityFaults } from "./faults/minority-faults.ts"
+import { nameOf, simulatedNames } from "./system/names.ts"
+import { addressChanges, rowsOfSuccessors, rowsWithoutNames } from "./faults/outside.ts"
 import { networkOf } from "./system/network.ts"
 import { playOperator } from "./operator/run.ts"
 import { operatorAnswers } from "./checks/operator-answers.ts"
@@ -90,6 +93,8 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     hangsLong = false,
     hasFailOvers = false,
     hasSessionFaults = false,
+    hasNames = false,
+    hasMemberChanges = false,
     certainFault,
     tickTimeMs,
     firstCounter,
@@ -204,7 +209,9 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
   const kerberos = hasKerberos
     ? kerberosOf(simulation, { random: new Random(seed * 10_000 + 9150), servesAlways, hasTls: tls !== undefined })
     : undefined
-  const system = simulatedSystem(scene, serverSizesOf(constants, firstCounter), kerberos?.gss)
+  const names = hasNames ? simulatedNames(simulation) : undefined
+  const withoutNames = simulatedSystem(scene, serverSizesOf(constants, firstCounter), kerberos?.gss)
+  const system = names?.within(withoutNames) ?? withoutNames
   const checkServers = async (): Promise<readonly string[]> => {
     if (ensemble === undefined) return []
     const problems = checkedLimits === undefined ? [] : await checkLimits(world, ensemble.members, checkedLimits)
@@ -215,7 +222,10 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
   const drawn = sparesQuorum
     ? minorityFaults([...faults, ...hangs], shape.participants, tickTimeMs)
     : [...drawFaults(new Random(seed), faults, shape.faultKinds), ...faults.filter(({ name }) => name === certainFault), ...hangs]
-  const failOvers = hasFailOvers ? failOverFaults(simulation, shape.participants, tickTimeMs) : undefined
+  const rows = names ? rowsWithoutNames(names) : kerberos && rowsOfSuccessors(kerberos.silenceKdc)
+  const failOvers = hasFailOvers ? failOverFaults(simulation, shape.participants, tickTimeMs, rows) : undefined
+  const moves = names && addressChanges(simulation, names)
+  const changes = hasMemberChanges ? memberChanges(simulation, timeLimits) : undefined
   const sessions = hasSessionFaults ? sessionFaults(tickTimeMs) : undefined
   const lose = loseOf(simulation, durability, () => repairs!)
   const losses = hasLosses && !sparesQuorum ? lossFaults({ ...shape, lose, repairs: () => repairs!, tickTimeMs, others: faults }) : []
@@ -252,7 +262,15 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
       skipsFlushes: skipsSyncs,
       open: async (options) => {
         const settings = [...shape.settings, ...(hasOperator ? administrationLines : []), `tickTime=${tickTimeMs}`]
-        ensemble = openSimulated(simulation, { ...options, system, settings, membersAtFirst: shape.membersAtFirst, tls, hasLogDir })
+        ensemble = openSimulated(simulation, {
+          ...options,
+          system,
+          settings,
+          membersAtFirst: shape.membersAtFirst,
+          configuredHost: names && nameOf,
+          tls,
+          hasLogDir,
+        })
         repairs = repairsOf(tree, ensemble, {
           keepsQuorum: !hasShortages && standalone === undefined && (hasLosses || !shape.reconfigures),
           removesFiles: standalone === "shrunk",
@@ -272,11 +290,12 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
       ...((checkedLimits ?? credentials ?? kerberos) && { checkServers }),
       // With many other kinds of faults, losses would be rare.
       faults: [
-        ...(failOvers?.faults ?? sessions?.faults ?? drawn),
+        ...((failOvers ?? sessions ?? changes)?.faults ?? drawn),
+        ...(moves?.faults ?? []),
         ...losses,
         ...(drawn.length > 10 ? [...losses, ...losses] : []),
         ...(tls === "switched on" ? [tlsChange()] : []),
-        ...((credentials ?? kerberos)?.faults ?? []),
+        ...(hasFailOvers ? [] : ((credentials ?? kerberos)?.faults ?? [])),
       ],
       acknowledged: (zxid) => {
         traffic.acknowledged(zxid)
@@ -312,6 +331,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     ...(probe?.wrong() ?? []),
     ...(failOvers?.wrong() ?? []),
     ...(sessions?.wrong() ?? []),
+    ...((moves ?? changes)?.wrong ?? []),
     ...(ensemble?.blockingCalls.slice(0, 1) ?? []),
     ...stopProblems(log, ensemble?.troubles.all ?? [], timeLimits),
     ...leaderProblems(log),

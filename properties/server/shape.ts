@@ -31,6 +31,10 @@ export type Shape = Required<
   readonly hasFailOvers?: boolean
   /** True if the only faults are those of sessions.ts. */
   readonly hasSessionFaults?: boolean
+  /** True if the `server.N` lines have host names. */
+  readonly hasNames?: boolean
+  /** True if the only faults are those of member-changes.ts. */
+  readonly hasMemberChanges?: boolean
   /** True for faults that are useful only in long runs. */
   readonly hasLongFaults?: boolean
   /** True for clients that use the recipes of `src/client`. */
@@ -280,11 +284,15 @@ const replacing: readonly (readonly [Condition, (random: Random, shape: Shape) =
   ["shortages", () => ({ hasShortages: true, hasOperator: false, reconfigures: false })],
 ]
 
+/** The conditions whose runs have single failures, with limits for the pauses of clients. */
+const failOverConditions: readonly Condition[] = ["failover", "names", "successors"]
+
 /** The servers of a run whose conditions select them. Losses and partitions have other effects with each number of voters, so these are equally frequent. */
 const sizeIn = (random: Random, conditions: readonly Condition[]): Partial<Shape> => {
   const all = [3, 4, 5]
   const selected = all.filter((_, at) => conditions.includes(sizeConditions[at]!))
-  if (selected.length === 0 && !conditions.some((one) => one === "losses" || one === "shortages" || one === "failover")) return {}
+  if (selected.length === 0 && !conditions.some((one) => one === "losses" || one === "shortages" || failOverConditions.includes(one)))
+    return {}
   return { participants: pick(random, selected.length === 0 ? all : selected), observers: random.chance(0.25) ? 1 : 0 }
 }
 
@@ -320,13 +328,17 @@ const withKerberos = (shape: Shape): Shape =>
 /** The targets of a fail-over hold for an ordinary zoo.cfg, and without other faults. So only the size and TLS remain of the other conditions. */
 const failOverShape = ({ conditions = [], ...plan }: Drawing): Shape => {
   const shape = firstShapeOf({ ...plan, conditions: [] })
+  // Simulated principals contain addresses.
+  const hasKerberos = conditions.includes("successors") && !conditions.includes("names")
   return {
     ...shape,
     ...sizeIn(new Random(plan.seed * 10_000 + 9400), conditions),
     ...(conditions.includes("tls") && { tls: "always" }),
     hasFailOvers: true,
     // The disks are in memory.
-    settings: ["preAllocSize=16"],
+    settings: ["preAllocSize=16", ...(hasKerberos ? [loginLine] : [])],
+    hasKerberos,
+    hasNames: conditions.includes("names"),
     reconfigures: false,
     faultMaxMs: shape.tickTimeMs,
   }
@@ -351,9 +363,20 @@ const sessionsShape = ({ conditions = [], ...plan }: Drawing): Shape => {
   }
 }
 
+/** The faults of the condition `changes` need heartbeats and leases, and a tick that is much longer than a fail-over. */
+const changesShape = (plan: Drawing): Shape => ({
+  ...firstShapeOf({ ...plan, tickTimeMs: defaultTickMs, conditions: [] }),
+  hasMemberChanges: true,
+  settings: ["preAllocSize=16", "standaloneEnabled=false"],
+  clients: 2,
+  pauseMs: defaultTickMs,
+  faultMaxMs: defaultTickMs,
+})
+
 /** Draws the servers, clients and faults of a run. */
 export const shapeOf = (plan: Drawing): Shape => {
-  if (plan.conditions?.includes("failover") === true) return failOverShape(plan)
+  if (plan.conditions?.some((one) => failOverConditions.includes(one)) === true) return failOverShape(plan)
+  if (plan.conditions?.includes("changes") === true) return changesShape(plan)
   if (plan.conditions?.includes("sessions") === true) return sessionsShape(plan)
   let shape = firstShapeOf(plan)
   for (const [index, [condition, change]] of replacing.entries())

@@ -49,6 +49,7 @@ import { openEndpoints } from "./endpoints.ts"
 import { eventLogOf } from "./event-log.ts"
 import { DiskError, openFiles } from "./files.ts"
 import { openHandOver } from "./hand-over.ts"
+import { openKnownHosts } from "./known-hosts.ts"
 import type { Log } from "./log/log.ts"
 import { openAuthentication, openPeerLogins } from "./logins.ts"
 import { electionPortSettings, quorumPortSettings, stateMachineSettings } from "./part-settings.ts"
@@ -221,6 +222,7 @@ export const open = Effect.fnUntraced(function* ({
       const servers = reconfiguration.servers()
       electionPort.configure(servers)
       zabHost.connections.configure(servers)
+      knownHosts.learn()
     },
     askStandalone: (question) => void standalone.ask(question).then((zxids) => driver.feed({ _tag: "StandaloneFound", zxids })),
     awaitStandalone: standalone.warn,
@@ -244,6 +246,11 @@ export const open = Effect.fnUntraced(function* ({
     stopReading: service.stopReading,
     cutOff: service.cutOff,
     handOverRefused,
+    trySuccessor: (successor) =>
+      zabHost.connections.tryLeader(successor, (why) => {
+        if (why !== undefined) log("WARN", `could not follow server ${successor} after a hand-over: ${why}`)
+        driver.feed({ _tag: "SuccessorTried", successor, why })
+      }),
     leadConfirmed: service.leadConfirmed,
     // The last packets for the followers are sent at the end of this turn of the event loop.
     readyToStop: () => void clock.setImmediate(() => Deferred.doneUnsafe(readyToStop, Effect.void)),
@@ -304,9 +311,10 @@ export const open = Effect.fnUntraced(function* ({
   // notice at once that their leader stops.
   const peers = yield* Scope.fork(yield* Effect.scope)
   const hosts = (): readonly string[] => reconfiguration.servers().map((line) => line.host)
+  const knownHosts = yield* openKnownHosts(system, hosts, log).pipe(Scope.provide(peers))
   const security = yield* openPeerSecurity(
     settings.peerTls,
-    yield* openPeerLogins(settings, hosts, log, system.network),
+    yield* openPeerLogins(settings, hosts, log, knownHosts.forLogins),
     hosts,
     log,
     system,
@@ -332,7 +340,12 @@ export const open = Effect.fnUntraced(function* ({
     },
     clients: service,
     questions: stopCheck.received,
-    settings: { ...quorumPortSettings(config, isNew(database.recovered)), treeBytes: () => contentBytesOf(tree()), security, system },
+    settings: {
+      ...quorumPortSettings(config, isNew(database.recovered)),
+      treeBytes: () => contentBytesOf(tree()),
+      security,
+      system: knownHosts.system,
+    },
   }).pipe(Scope.provide(peers))
   const electionPort = yield* ElectionPort.open({
     self: own.id,
@@ -353,9 +366,10 @@ export const open = Effect.fnUntraced(function* ({
       if (event._tag === "Connected") driver.feed({ _tag: "PeerConnected", peer: event.peer })
       else if (event._tag === "Disconnected") driver.feed({ _tag: "PeerDisconnected", peer: event.peer })
       else if (event._tag === "DialFailed") driver.feed({ _tag: "PeerUnreachable", peer: event.peer })
+      if (event._tag === "Connected") knownHosts.learn()
       eventLog.electionPort(event)
     },
-    settings: { ...electionPortSettings(config), security, system },
+    settings: { ...electionPortSettings(config), security, system: knownHosts.system },
   }).pipe(Scope.provide(peers))
   const ensemble = { state: driver.state, connections: zabHost.connections, okToStop: stopCheck.ask }
   yield* openEndpoints({

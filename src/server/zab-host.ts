@@ -9,6 +9,7 @@ import * as Zxid from "../base/zxid.ts"
 import { opCode } from "../store/request/request.ts"
 import type { Host, ZabHost } from "../protocol/machine/executor.ts"
 import { isNumbered } from "../protocol/machine/confirmation.ts"
+import { isOfTrial } from "../protocol/machine/hand-over.ts"
 import { senderOfClientTraffic } from "../protocol/machine/roles.ts"
 import type { Input, Output, State } from "../protocol/machine/state.ts"
 import type { Service } from "../store/service/service.ts"
@@ -129,7 +130,7 @@ export const openZabHost = Effect.fnUntraced(function* (
         if (packet._tag === "REQUEST") clients.forwarded(peer, packet.body)
         else if (packet._tag === "PING" && "body" in packet) {
           clients.touched(packet.body)
-          return !isNumbered(packet.zxid)
+          return !isNumbered(packet.zxid) && !isOfTrial(packet.zxid)
         } else if (packet._tag === "REVALIDATE" && !("valid" in packet.body)) {
           const { sessionId } = packet.body
           // Sends the zxid of the last proposal. Transactions of the session up to this zxid belong to requests of its earlier connections,

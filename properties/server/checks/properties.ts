@@ -41,6 +41,8 @@ const general = {
   StalledFollowersLeave: /still follows, but has acknowledged nothing/,
   StopIsBrief: /is stopped, and refuses writes/,
   FailOverIsBrief: /^after "[^"]+" of server \d+ at /,
+  HealthyServersAnswer: /^server \d+ calls itself /,
+  NewAddressIsFound: /^the name of server \d+ is right /,
   NewServersWait: /^the new servers have established |does not report the standalone server/,
   CredentialsApply: /^a visit of server /,
   TicketsDecide: /^at server \d+, /,

@@ -19,7 +19,7 @@ import { seconds } from "../troubles.ts"
 type Options = FaultsOptions<SimulatedEnsemble>
 
 /** Asks a leader to hand over, as `zkServer.sh hand-over` does. The leader finds the request within a second. */
-const askToHandOver = ({ id, machine }: SimulatedMember, { ensemble }: Options, to?: number): void => {
+export const askToHandOver = ({ id, machine }: SimulatedMember, { ensemble }: Options, to?: number): void => {
   // The request waits if the server loses its role first, or if its disk is slow.
   const listener: Listener = {
     logged: (member, line) => {
@@ -79,7 +79,7 @@ const writerAt = ({ clientPort }: SimulatedMember, request: (typeof requests)[nu
 }
 
 /** A failure and its targets. */
-type Row = {
+export type Row = {
   readonly victim: "leader" | "follower"
   /** The longest pause of the clients of the other servers, in ms. */
   readonly pauseMs: number
@@ -93,6 +93,12 @@ type Row = {
   readonly start: (victim: SimulatedMember, leader: SimulatedMember, options: Options) => EndFault | Promise<EndFault>
 }
 
+export type Rows = Readonly<Record<string, Row>>
+
+/** True if all these servers report a role. */
+export const serveAll = async (members: readonly SimulatedMember[]): Promise<boolean> =>
+  (await Promise.all(members.map(({ clientPort }) => statusOf(clientPort)))).every((one) => one?.mode !== undefined)
+
 const losing = (isLost: (from: number, to: number, victim: number, leader: number) => boolean): Row["start"] => {
   return (victim, leader, { ensemble }) => setDirections(ensemble, (from, to) => !isLost(from, to, victim.id, leader.id))
 }
@@ -101,7 +107,7 @@ const silent = { victim: "leader", pauseMs: 1200, elections: 1 } as const
 const planned = { victim: "leader", pauseMs: 200, elections: 1, line: / - hands over to server / } as const
 const cutOff = { victim: "follower", pauseMs: 200, elections: 0, own: 2000 } as const
 
-const rows: Readonly<Record<string, Row>> = {
+export const failOverRows = {
   kill: { ...silent, pauseMs: 300, start: ({ process }) => process.kill().then(() => process.start) },
   restart: { ...planned, start: ({ process }) => process.stop().then(() => process.start) },
   "hand-over": {
@@ -131,7 +137,7 @@ const rows: Readonly<Record<string, Row>> = {
   },
   "one link": { ...cutOff, start: losing((from, to, victim, leader) => [from, to].includes(victim) && [from, to].includes(leader)) },
   "isolated follower": { ...cutOff, start: losing((from, to, victim) => from === victim || to === victim) },
-}
+} satisfies Rows
 
 /** A request to hand over among other faults, to any server or to none. */
 export const handOverFault: SimulatedFault = {
@@ -147,15 +153,13 @@ export const handOverFault: SimulatedFault = {
 }
 
 /** Creates the faults of an ensemble whose participants have the ids from 1 to `participants`. */
-export const failOverFaults = ({ world }: Simulation, participants: number, tickMs: number) => {
+export const failOverFaults = ({ world }: Simulation, participants: number, tickMs: number, rows: Rows = failOverRows) => {
   const wrong: string[] = []
 
   const play = async (name: string, row: Row, options: Options): Promise<EndFault | undefined> => {
     const { random, ensemble } = options
     const { members, entries } = ensemble
-    await until(async () =>
-      (await Promise.all(members.map(({ clientPort }) => statusOf(clientPort)))).every((one) => one?.mode !== undefined),
-    )
+    await until(() => serveAll(members))
     await sleep(quietMs)
     const leader = members[((await options.leader()) ?? 0) - 1]
     if (leader === undefined) return undefined
@@ -168,22 +172,28 @@ export const failOverFaults = ({ world }: Simulation, participants: number, tick
     const endFault = await row.start(victim, leader, options)
     await sleep(watchedMs)
 
+    const lines = entries.slice(firstLine)
+    // A mute leader can hear the next election before it knows that its links have failed. It then follows the winner in vain, and holds its
+    // connections for a tick, as in any election. It looks for the end of a hold four times in a tick.
+    const followed = lines.find(({ server, text }) => name === "mute" && server === victim.id && text.includes(" - FOLLOWING leader="))
+    const followedMs = Math.ceil((followed?.atMs ?? Number.POSITIVE_INFINITY) - beganAt)
     const problems = writers.flatMap(({ member, end }): readonly string[] => {
       const { pauseMs, endedAt } = end()
       const client = `the client of server ${member.id}`
-      if (member === victim && typeof row.own === "number")
-        return (endedAt ?? world.now()) - beganAt > row.own ? [`${client} stays connected for more than ${row.own} ms`] : []
+      if (member === victim && typeof row.own === "number") {
+        const mostMs = followedMs <= row.pauseMs ? followedMs + 1.25 * tickMs + writeEveryMs : row.own
+        return (endedAt ?? world.now()) - beganAt > mostMs ? [`${client} stays connected for more than ${mostMs} ms`] : []
+      }
       if (member === victim ? row.own === undefined && row.isStar !== true : row.isStar === true && endedAt !== undefined) return []
       if (endedAt !== undefined) return [`${client} is disconnected at ${seconds(endedAt)}`]
       const mostMs = row.pauseMs + (member.id > participants ? observerDelayMs : 0)
       return pauseMs > mostMs ? [`${client} waits for ${Math.round(pauseMs)} ms, instead of at most ${mostMs}`] : []
     })
-    const lines = entries.slice(firstLine)
     const known = new Set(entries.slice(0, firstLine).map(({ text }) => / epoch (\d+) is established$/.exec(text)?.[1]))
     const epochs = new Set(lines.map(({ text }) => / epoch (\d+) is established$/.exec(text)?.[1]).filter((epoch) => !known.has(epoch)))
     if (epochs.size !== row.elections) problems.push(`${epochs.size} epochs begin, instead of ${row.elections}`)
     if (row.line !== undefined && !lines.some(({ server, text }) => server === victim.id && row.line?.test(text)))
-      problems.push(`server ${victim.id} names no successor`)
+      problems.push(`server ${victim.id} logs no line like ${row.line}`)
     for (const problem of problems.slice(0, wrong.length === 0 ? 1 : 0)) {
       wrong.push(`FailOverIsBrief: after "${name}" of server ${victim.id} at ${seconds(beganAt)}, ${problem}`)
       ensemble.note(wrong[0]!)

@@ -48,7 +48,7 @@ export type KerberosOptions = {
 
 /** Creates the faults and checks of a run. `install` must be called before the servers start. */
 export const kerberosOf = ({ world, tree }: Simulation, { random, servesAlways, hasTls }: KerberosOptions) => {
-  const { gss, state } = simulatedKerberos(world, random)
+  const { gss, state, expireTickets } = simulatedKerberos(world, random)
   // Visitors have no services. They get the library in this way, also in the client.
   const visitorsCode: typeof code = {
     ...code,
@@ -177,6 +177,12 @@ export const kerberosOf = ({ world, tree }: Simulation, { random, servesAlways, 
     gss,
     // They compete with many other faults.
     faults: [...faults, ...faults],
+    /** Lets all tickets expire while the KDC is silent. Returns the function that lets it answer again. */
+    silenceKdc: (): (() => void) => {
+      expireTickets()
+      state.kdc = "silent"
+      return () => void (state.kdc = "answers")
+    },
     install: ({ members }: SimulatedEnsemble): void => {
       for (const member of members) {
         const folder = `/${member.machine.host}`

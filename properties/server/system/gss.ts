@@ -98,5 +98,5 @@ export const simulatedKerberos = (world: World, random: Random) => {
       return { _tag: "Done", context, bytes: Uint8Array.from(signed.bytes) } as const
     }),
   }
-  return { gss, state }
+  return { gss, state, expireTickets: () => tickets.clear() }
 }

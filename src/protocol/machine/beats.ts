@@ -1,12 +1,13 @@
 /** The steps of a server at its beats and at the heartbeats of others. heartbeats.ts and reach.ts have the decisions. */
 import { isVoter, type ServerId } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
+import { standing } from "../election/election.ts"
 import { type Heartbeat, type Standing, standingFlags } from "../election/notification.ts"
 import * as Links from "./heartbeats.ts"
 import * as Reach from "./reach.ts"
 import { servesInRole } from "./roles.ts"
 import type { State } from "./state.ts"
-import { type Draft, elect, leaveLeader, notified, resign, startRound, update } from "./steps.ts"
+import { type Draft, elect, isRemembered, leaveLeader, notified, resign, startRound, update } from "./steps.ts"
 import * as Voting from "./voting.ts"
 
 /** Every link is used after this many beats, so that a lost connection is opened again before a leader fails. */
@@ -95,6 +96,19 @@ export const beat = (step: Draft, busyMs: number): void => {
     const isDue = step.state.zab.role !== "LOOKING" && (connection === "lost" || (connection === "gone" && isSlow))
     if (isDue && Links.hasAnnounced(step.state, id) === true) step.outputs.push({ _tag: "Call", peer: id })
   }
+}
+
+/**
+ * Sends a notification to the partners that a change of the members has added during this role. Heartbeats flow only after both sides have
+ * announced them, and servers that have a leader send no other notifications.
+ */
+export const greetNewPartners = (step: Draft, before: State): void => {
+  const { next, election, heartbeats } = step.state
+  if (next === undefined || heartbeats === undefined) return
+  const { self } = election.settings
+  for (const { id: to } of next.ensemble.members)
+    if (to !== self && !isRemembered(before, to) && (isVoter(next.ensemble, to) || isVoter(next.ensemble, self)))
+      step.outputs.push({ _tag: "Election", output: { _tag: "Send", to, notification: standing(election) } })
 }
 
 /** Handles the heartbeat of another server. */

@@ -15,7 +15,7 @@ const numberedEpoch = -2
 /** True for the zxid of a numbered PING. */
 export const isNumbered = ({ epoch }: Zxid): boolean => epoch === numberedEpoch
 
-/** The PINGs of the open confirmation. A leader repeats them, because its quorum can change while it waits. */
+/** The PINGs of the open confirmation. A leader repeats them, because it can get new followers while it waits. */
 export const pingsOf = ({ zab: { settings, learners }, confirmation }: State): readonly Output[] => {
   if (confirmation?.echoed === undefined) return []
   const { counter, echoed } = confirmation
@@ -40,6 +40,12 @@ export const begun = (before: State): Change => {
   const { state, outputs } = withEchoes(before, ((before.confirmation?.counter ?? 0) + 1) >>> 0, [])
   return { state, outputs: [...outputs, ...pingsOf(state)] }
 }
+
+/** Counts the echoes of the open confirmation again, because the members have changed. They can be a quorum now, and then no further echo comes. */
+export const recounted = (state: State): Change =>
+  state.confirmation?.echoed === undefined
+    ? { state, outputs: [] }
+    : withEchoes(state, state.confirmation.counter, state.confirmation.echoed)
 
 /** Counts a learner's echo. */
 export const echoed = (state: State, learner: ServerId, { counter }: Zxid): Change =>

@@ -43,6 +43,7 @@ export type Host = ZabHost & {
   connect(leader: ServerId): void
   disconnect(wasEstablished: boolean): void
   dropFollower?(follower: ServerId, why: string): void
+  trySuccessor?(successor: ServerId): void
   membersChanged?(): void
   askStandalone?(question: OutputOf<"AskStandalone">): void
   awaitStandalone?(member: OutputOf<"AwaitStandalone">): void
@@ -110,6 +111,8 @@ export const execute = (host: Host, output: Output): void => {
       return host.disconnect(output.wasEstablished)
     case "DropFollower":
       return host.dropFollower?.(output.follower, output.why)
+    case "TrySuccessor":
+      return host.trySuccessor?.(output.successor)
     case "MembersChanged":
       return host.membersChanged?.()
     case "AskStandalone":

@@ -75,10 +75,13 @@ export const withLink = (heartbeats: Heartbeats, id: ServerId, link: Link): Hear
   links: { ...heartbeats.links, [id]: link },
 })
 
-/** True if a server has announced heartbeats, false if it has not, and undefined if no notification has arrived from it. */
-export const hasAnnounced = ({ peers }: State, id: ServerId): boolean | undefined => {
+/**
+ * True if a server has announced heartbeats, false if it has not, and undefined if nothing has arrived from it. The notifications of a server that
+ * is no member yet are not remembered, so its heartbeats count instead.
+ */
+export const hasAnnounced = ({ peers, heartbeats }: State, id: ServerId): boolean | undefined => {
   const last = peers[id]?.last
-  return last && last.version === heartbeatVersion
+  return last === undefined ? linkOf(heartbeats, id).last && true : last.version === heartbeatVersion
 }
 
 /** The number of beats for which a link has failed in one of its directions. */

@@ -17,7 +17,16 @@ import { initial as zabInitial } from "../zab/state.ts"
 import { createZab, type Zab } from "../zab/zab.ts"
 import * as Beats from "./beats.ts"
 import * as Confirmation from "./confirmation.ts"
-import { continueShutdown, handOverRequested, shutdownTimerEnded, stopRequested } from "./hand-over.ts"
+import {
+  continueShutdown,
+  continueTrial,
+  handOverRequested,
+  isOfTrial,
+  shutdownTimerEnded,
+  stopRequested,
+  successorTried,
+  trialPingReceived,
+} from "./hand-over.ts"
 import { identityAtStart } from "./identity.ts"
 import * as Ids from "./identity-steps.ts"
 import * as Membership from "./membership.ts"
@@ -92,6 +101,7 @@ export const take = (step: Draft, input: Input): void => {
   switch (input._tag) {
     case "Received":
       Beats.messageReceived(step, input.from)
+      if (input.packet._tag === "PING" && isOfTrial(input.packet.zxid)) return trialPingReceived(step, input.from, input.packet.zxid)
       return leaving || !Ids.acceptsPacket(step, input.from, input.packet) ? undefined : received(step, input.from, input.packet)
     case "Propose":
       return propose(step, input.payload)
@@ -162,6 +172,8 @@ export const take = (step: Draft, input: Input): void => {
       return stopRequested(step)
     case "HandOverRequested":
       return handOverRequested(step, input.to)
+    case "SuccessorTried":
+      return successorTried(step, input.successor, input.why)
   }
 }
 
@@ -215,6 +227,9 @@ export const machineOf = <Given>(rules: Rules, zab: Zab, handle: (step: Draft, i
       const step = draftOf(state)
       handle(step, input)
       if (step.action === "HearNewLeaderAck" || step.action === "WriteCurrentEpoch") Ids.spreadId(step)
+      if (step.state.zab.settings !== state.zab.settings && Roles.leads(step.state)) add(step, Confirmation.recounted(step.state))
+      if (step.state.next !== state.next) Beats.greetNewPartners(step, state)
+      if (step.state.trial !== undefined) continueTrial(step)
       if (step.state.shutdown !== "none") continueShutdown(step)
       if (concernsHeartbeats(state, step.state)) Beats.review(step)
       return resultOf(step)

@@ -90,6 +90,8 @@ export type State = {
   readonly heartbeats?: Heartbeats | undefined
   /** Present while `shutdown` is not the end of the process, but a hand-over at an operator's request. */
   readonly transfer?: { readonly to: ServerId | undefined } | undefined
+  /** Present before such a hand-over, while this leader and its learners try to connect to the successor. */
+  readonly trial?: { readonly successor: ServerId; readonly asked: readonly ServerId[]; readonly passed: readonly ServerId[] } | undefined
 }
 
 /**
@@ -130,6 +132,8 @@ export type Input =
   | { readonly _tag: "StopRequested" }
   /** An operator asks this leader to hand over, to the server `to` or to any. */
   | { readonly _tag: "HandOverRequested"; readonly to: ServerId | undefined }
+  /** The answer to `TrySuccessor`. `why` is the reason for a failure. */
+  | { readonly _tag: "SuccessorTried"; readonly successor: ServerId; readonly why: string | undefined }
   /** `beatMs` have passed. `busyMs` is the longest step that the process expects. */
   | { readonly _tag: "Beat"; readonly busyMs: number }
   | { readonly _tag: "HeartbeatReceived"; readonly from: ServerId; readonly heartbeat: Heartbeat }
@@ -211,6 +215,8 @@ export type Output =
   | { readonly _tag: "CutOff"; readonly isCutOff: boolean }
   /** Sends a heartbeat on the election port, if that is possible at once. */
   | { readonly _tag: "Heartbeat"; readonly to: ServerId; readonly heartbeat: Heartbeat }
+  /** Connects and logs in to the quorum port of another server, and closes the connection. `SuccessorTried` follows, unless the role ends. */
+  | { readonly _tag: "TrySuccessor"; readonly successor: ServerId }
   /** The answer to `HandOverRequested`, unless the hand-over begins. `why` is for the operator. */
   | { readonly _tag: "HandOverRefused"; readonly why: string }
   /** No later epoch was established at the time of the last `ConfirmationRequested`. */

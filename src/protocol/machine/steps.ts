@@ -174,7 +174,8 @@ export const notified = (step: Draft, from: ServerId, notification: Notification
   const { zab, isSuccessor, peers } = step.state
   // The followers of a successor still look for a leader, and follow it then without another notification.
   const awaitsVoters = zab.role === "LEADING" && zab.phase === "DISCOVERY" && !isSuccessor
-  if (awaitsVoters && Voting.isAbandoned(peers, step.state.election)) resign(step, "lost its quorum: other voters look for a leader again")
+  if (awaitsVoters && Voting.isAbandoned(peers, step.state.election, (id) => isBroken(step.state, id)))
+    resign(step, "lost its quorum: other voters look for a leader again")
 }
 
 /** Handles the end of the election's timer. Before the first role, other checks may have to end first. */
@@ -670,10 +671,13 @@ export const changeMembers = (step: Draft, event: Membership.MembersInput): void
 
 /** Ends the role of this server if a committed configuration gives it a different one, or none. */
 export const committed = (step: Draft, configuration: Pick<Membership.VersionedConfiguration, "ensemble" | "version">): void => {
-  const { zab, end, leaving } = step.state
+  const { zab, end, leaving, next } = step.state
   const { self } = zab.settings
   if (zab.role === "FOLLOWING" && Membership.hasOtherRole(configuration, zab))
     return leaveLeader(step, `lost its leader: this server is ${Membership.roleNameIn(configuration, self)}`)
+  // From now on, a learner needs a quorum of these members to give up a silent leader.
+  if (zab.role === "FOLLOWING" && next?.ensemble.positions.has(zab.leader) === true)
+    update(step, { election: Membership.withConfiguration(step.state, next).election })
   if (zab.role !== "LEADING" || leaving || isVoter(configuration.ensemble, self)) return
   const removed = Roles.afterRemoval(end)
   update(step, { end: removed.end })

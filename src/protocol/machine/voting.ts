@@ -161,12 +161,16 @@ export const earlyVotes = (peers: Peers, { clock }: Election): readonly (readonl
     connection === "open" && last?.state === "LOOKING" && last.electionEpoch >= clock ? [[Number(id), last] as const] : [],
   )
 
-/** True if this server leads, but the voters that look for another leader prevent a quorum of followers. */
-export const isAbandoned = (peers: Peers, { state, clock, settings: { ensemble, self } }: Election): boolean => {
+/** True if this server leads, but the voters that are gone, silent or look for another leader prevent a quorum of followers. */
+export const isAbandoned = (
+  peers: Peers,
+  { state, clock, settings: { ensemble, self } }: Election,
+  isSilent?: (id: ServerId) => boolean,
+): boolean => {
   const mayFollow = (id: ServerId): boolean => {
     const { last, connection, isLearner } = peerOf(peers, id)
     if (id === self || isLearner) return true
-    if (last === undefined || connection === "gone") return false
+    if (last === undefined || connection === "gone" || isSilent?.(id) === true) return false
     return last.state !== "LOOKING" || last.electionEpoch < clock || (last.electionEpoch === clock && last.leader === self)
   }
   return state === "LEADING" && !isQuorum(ensemble, (position) => mayFollow(ensemble.members[position]?.id ?? nobody))

@@ -67,9 +67,9 @@ export const isPowerOfTen = (n: number): boolean => /^10*$/.test(String(n))
 
 /**
  * Reasons that also occur in a healthy ensemble, and are no warnings: two servers connect to each other at the same time and drop one
- * connection, or clients connect before the server serves them.
+ * connection, clients connect before the server serves them, or a server tries the quorum port before a hand-over.
  */
-const harmless: ReadonlySet<string> = new Set(["handshake-missing", "not_serving"])
+const harmless: ReadonlySet<string> = new Set(["handshake-missing", "not_serving", "ended"])
 
 /** Reasons with a line for each connection. Only a client with a trusted certificate can cause them, and its operator needs its address. */
 const alwaysLogged: ReadonlySet<string> = new Set(["certificate_name"])

@@ -21,7 +21,7 @@ const otherEndings = [
   "snapshot-failed",
   /** The first packet was neither FOLLOWERINFO nor OBSERVERINFO, or a second packet came before this leader answered the first. */
   "introduction",
-  /** No complete FOLLOWERINFO or OBSERVERINFO has arrived within initLimit, or the connection ended before this server became leader. */
+  /** No complete FOLLOWERINFO or OBSERVERINFO has arrived within initLimit. */
   "unintroduced",
   /** Too many connections had not sent FOLLOWERINFO or OBSERVERINFO, and this one was the oldest. */
   "flood",

@@ -15,6 +15,7 @@ import { type ChannelCounters, type Connection, type ConnectionEvent, newChannel
 import { connectToLeader } from "./leader-connection.ts"
 import { learnerConnections } from "./learner-connections.ts"
 import { defaultSettings, type Settings, tcpOptions } from "./settings.ts"
+import { tryConnection } from "./trial.ts"
 
 /** An attempt to listen on the quorum port has failed. `listen` fails with this error only after the last attempt. */
 export class QuorumPortError extends Data.TaggedError("QuorumPortError")<{
@@ -102,6 +103,8 @@ export type Connections = {
   readonly lead: () => void
   /** Connects to this leader. */
   readonly follow: (leader: ServerId) => void
+  /** Tries to connect and log in to a server, and keeps the role. `done` gets the reason for a failure. A later call cancels this one. */
+  readonly tryLeader: (peer: ServerId, done: (why: string | undefined) => void) => void
   /** Closes the connections to the leader and to all learners, because this server looks for a leader. */
   readonly look: () => void
   /**
@@ -148,7 +151,16 @@ export const open = ({
   let leader: Connection | undefined
   const learners = learnerConnections({ self, isMember: (sid) => addresses.has(sid), settings, counters, newId, on: report })
 
+  let cancelTrial: (() => void) | undefined
+  const tryLeader: Connections["tryLeader"] = (peer, done) => {
+    cancelTrial?.()
+    const address = addresses.get(peer)
+    if (address === undefined) done(`server ${peer} is in no server.N line`)
+    else cancelTrial = tryConnection(address, settings, done)
+  }
+
   const disconnectFromLeader = (): void => {
+    cancelTrial?.()
     leader?.close({ reason: "left", detail: "this server changed its role" })
     leader = undefined
   }
@@ -203,6 +215,7 @@ export const open = ({
     address: { host: own.host, port },
     lead,
     follow,
+    tryLeader,
     look,
     established: learners.established,
     with: (peer) => (leader?.peer === peer ? leader : learners.of(peer)),

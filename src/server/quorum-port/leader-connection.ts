@@ -17,6 +17,9 @@ export type LeaderConnectionOptions = {
   readonly on: (event: ConnectionEvent) => void
 }
 
+/** The time after which the leader's name is looked up again while its address does not answer, in ms. */
+const lookAgainMs = 1000
+
 /** Connects to the leader. `on` is called only after this function has returned. */
 export const connectToLeader = ({ leader, address, settings, counters, id, on }: LeaderConnectionOptions): Connection => {
   const { system } = settings
@@ -97,6 +100,14 @@ export const connectToLeader = ({ leader, address, settings, counters, id, on }:
     socket = dialed
     const shareMs = settings.initLimitMs / settings.connectAttempts / count
     if (count > 1) shareEnds = clock.setTimeout(() => dialed.destroy(new Error(`no answer within ${Math.round(shareMs)} ms`)), shareMs)
+    // An old address is often silent, and the name service may have the new one long before initLimit is over.
+    const lookAgain = (): void => {
+      shareEnds = clock.setTimeout(lookAgain, lookAgainMs)
+      findAddresses(address.host, network.lookup, (now) => {
+        if (dialed.connecting && now.length > 0 && !now.includes(host)) dialed.destroy(new Error(`${host} is its former address`))
+      })
+    }
+    if (count === 1 && host !== address.host) shareEnds = clock.setTimeout(lookAgain, lookAgainMs)
     const noted = (error: NodeJS.ErrnoException): void => {
       why = error.code ?? error.message
     }

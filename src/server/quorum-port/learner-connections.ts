@@ -254,7 +254,7 @@ export const learnerConnections = ({ self, isMember, settings, counters, newId, 
     socket.on("error", () => undefined)
     socket.once("close", () => {
       if (caller.channel === undefined && callers.has(caller))
-        reject(caller, "unintroduced", "the connection ended before this server became leader")
+        reject(caller, "ended", "the connection ended before this server became leader")
     })
     const [oldest] = callers
     if (oldest !== undefined && callers.size >= settings.callersMax) {

@@ -3,7 +3,7 @@ import { expect, it } from "vitest"
 import { type Heartbeat, heartbeatVersion } from "../../../src/protocol/election/notification.ts"
 import type { Input, State } from "../../../src/protocol/machine/state.ts"
 import { says, voteFor } from "../election/conversation.ts"
-import { heartbeat, looking, run, tags } from "./leading.ts"
+import { heartbeat, leading, looking, run, tags } from "./leading.ts"
 
 const beat: Input = { _tag: "Beat", busyMs: 0 }
 const beats = (count: number): readonly Input[] => Array.from({ length: count }, () => beat)
@@ -49,6 +49,11 @@ it("it leaves for a later epoch, but not for that of its leader, which has not h
 it("it sends no heartbeats to servers that have not announced them, and does not miss theirs", () => {
   expect(tags(run(following(2), ...beats(20)))).not.toContain("Heartbeat")
   expect(beatsUntilEnd(following(2), agrees)).toBeUndefined()
+})
+
+it("a leader answers the heartbeats of a learner that is no member, although it has not remembered its notifications", () => {
+  const { state } = run(leading, beat, { _tag: "LearnerConnected", learner: 9, role: "observer" })
+  expect(run(state, heartbeat(9, { asks: true })).outputs).toContainEqual(expect.objectContaining({ _tag: "Heartbeat", to: 9 }))
 })
 
 it("it waits longer for a leader that expects long steps", () => {

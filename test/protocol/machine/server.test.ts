@@ -325,6 +325,12 @@ describe("a changed configuration", () => {
     expect(tags(all.outputs)).toContain("Deliver")
   })
 
+  it("ends a confirmation whose echoes are a quorum of the new members", () => {
+    const alone: Input = { _tag: "Configured", configuration: { ensemble: majority([1]), text: "version=5" } }
+    const waiting = take(established(), { _tag: "ConfirmationRequested" })
+    expect([alone, configured].map((input) => tags(step(waiting, input).outputs).includes("LeadConfirmed"))).toEqual([true, false])
+  })
+
   it("lets a server that is not a member follow without a vote", () => {
     const leader = established()
     const { ensemble } = take(leader, { _tag: "LearnerConnected", learner: 9, role: "observer" }).zab.settings
