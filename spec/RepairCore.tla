@@ -78,6 +78,9 @@ StopsFilling(s) == fills' = [fills EXCEPT ![s] = {}] /\ admitted' = [admitted EX
 \* Candidate l has the promise of f, and no supporter of l has returned in an earlier epoch.
 Supports(f, l) == f \in supporters[l] /\ missed[l] = Empty /\ outrun[l] = 0
 
+\* Each quorum has a supporter of l that is no filler.
+IntactMeetAll(l) == ~\E r \in Quorum : \A s \in r : s \notin supporters[l] \ fillers[l]
+
 \* The server has acknowledged NEWLEADER of the epoch, or leads it.
 HasTaken(s, e) == Empty \in acked[s][e]
 
@@ -174,7 +177,7 @@ DoAcceptEpoch(f, l, e) ==
 
 DoAdoptEpoch(l, e, q) ==
     /\ \A s \in q : s \in supporters[l]
-    /\ ~\E r \in Quorum : \A s \in r : s \notin supporters[l] \ fillers[l]
+    /\ IntactMeetAll(l)
     /\ AdoptEpoch(l, e, q)
     /\ EndsCandidacy(l)
     /\ admitted' = [s \in Server |-> IF l \in fills[s] THEN e ELSE admitted[s]]

@@ -197,6 +197,11 @@ MissedIsRefused ==
     \A f, l \in Server :
         (IsCandidate(l) /\ missed[l] # Empty /\ f \notin lost /\ missed[l] \in acked[f][EpochOf(missed[l])]) => MoreRecent(f, l)
 
+\* A candidate that can adopt its epoch holds no forgotten promise, and has a witness in each quorum.
+AdoptersAreWitnessed ==
+    \A l \in Server : \A q, r \in Quorum :
+        (IsCandidate(l) /\ (\A s \in q : s \in supporters[l]) /\ IntactMeetAll(l)) => \E w \in r : Witnesses(w, l)
+
 THEOREM RepairSpec => []Inv
-THEOREM Inv => Safety /\ MissedIsRefused
+THEOREM Inv => Safety /\ MissedIsRefused /\ AdoptersAreWitnessed
 =============================================================================

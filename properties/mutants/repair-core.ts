@@ -122,7 +122,7 @@ export const repairMutants: Readonly<Record<string, MutantWithRun>> = {
   FillsAnyQuorum: {
     ...mutant("a lost server fills a quorum whose other members do not meet every quorum")`
 ../spec/RepairCore.tla
--    /\\ ~\\E r \\in Quorum : \\A s \\in r : s \\notin supporters[l] \\ fillers[l]
+-    /\\ IntactMeetAll(l)
 +    /\\ TRUE`,
     breaks: ["DoAdoptEpoch", "LeadersAreElected"],
     violates: "LeaderComplete",
