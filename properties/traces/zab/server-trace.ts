@@ -168,17 +168,22 @@ const headerIn = (value: unknown, servers: readonly number[], members: unknown):
 function* withoutFilledRoles(events: Iterable<Recorded>): Generator<Recorded> {
   let isFilled = false
   let isUnderRepair = false
-  let base: PlainData = 0
+  let snapshot: PlainData = 0
   for (const event of events) {
     const { action, server, loss, disk: atStart, after: now } = event.record as EventRecord & Partial<Record<"disk" | "after", EventRecord>>
-    if (action === "Start") [isUnderRepair, base] = [loss === "certain", atStart!["base"]!]
+    if (action === "Start") [isUnderRepair, snapshot] = [loss === "certain", atStart!["base"]!]
     else if (action === "BeginRepair" || action === "StopWaiting" || action === "Return") isUnderRepair = action === "BeginRepair"
-    else if (action === "InstallSnapshot") base = now?.["logged"] ?? base
+    else if (action === "InstallSnapshot") snapshot = now?.["logged"] ?? snapshot
     isFilled ||= event.text.includes('"fills"')
     if (!isFilled) yield event
     else if (action === "Start" || action === "LeaveLeader" || action === "LeaveOffice") {
       isFilled = false
-      const files = atStart ?? { accepted: now?.["accepted"] ?? 0, current: now?.["current"] ?? 0, logged: now?.["logged"] ?? 0, base }
+      const files = atStart ?? {
+        accepted: now?.["accepted"] ?? 0,
+        current: now?.["current"] ?? 0,
+        logged: now?.["logged"] ?? 0,
+        base: snapshot,
+      }
       yield { ...event, record: { action: "Start", server: server!, disk: files, loss: isUnderRepair ? "certain" : "possible" } }
     }
   }
