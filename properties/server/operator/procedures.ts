@@ -52,11 +52,14 @@ const leaderAmong = async (servers: readonly Server[]): Promise<Server | undefin
 
 // Steps
 
-/** Starts the servers in a random order, within this time. */
-const start = async ({ random }: Operator, servers: readonly Server[], withinMs = togetherMs): Promise<void> => {
-  for (const [index, { process }] of shuffled(random, servers).entries()) {
+/** Starts the servers in a random order, within about this time. Sometimes the last one crashes in its first steps, and starts again. */
+const start = async ({ site, random, count }: Operator, servers: readonly Server[], withinMs = togetherMs): Promise<void> => {
+  const ordered = shuffled(random, servers)
+  for (const [index, server] of ordered.entries()) {
     if (index > 0) await sleep(random.skewed(0, withinMs / servers.length))
-    process.start()
+    if (index === ordered.length - 1 && random.chance(0.2) && (await site.startAndCrash(server, random)))
+      count("crashes soon after a start")
+    server.process.start()
   }
 }
 

@@ -1,5 +1,6 @@
 /** The machines of an operator: several ensembles in one network, whose servers are configured, started and stopped one by one. */
 import { mkdirSync } from "node:fs"
+import { setTimeout as sleep } from "node:timers/promises"
 import type { Random } from "../../../src/base/random.ts"
 import type { System } from "../../../src/server/system/system.ts"
 import type { LogEntry } from "../checks/judging.ts"
@@ -40,6 +41,9 @@ export type Installation = {
 const numbersEach = 100
 const firstClientPort = 2180
 const loopback = "127.0.0.1"
+
+/** A start and a synchronization take about this number of system calls, and this time in ms. */
+const [crashCallsMax, crashMaxMs] = [300, 1000]
 
 /** Finds the target of an address. A port of the operator's machine leads to the server with this client port. */
 export const routeAmong =
@@ -101,6 +105,11 @@ export const siteOf = (simulation: Simulation, { system, settings, hasLogDir, sk
     return server
   }
 
+  const losePower = (machine: Machine, random: Random): void => {
+    network.losePower(machine)
+    tree.losePower(machine.host, random)
+  }
+
   /** Writes the zoo.cfg for the next start of a server. */
   const configure = ({ home }: Server, members: readonly Server[]): void => {
     const lines = members.map(({ id, machine, clientPort }) => `server.${id}=${machine.host}:${quorumPort}:${electionPort};${clientPort}`)
@@ -131,6 +140,20 @@ export const siteOf = (simulation: Simulation, { system, settings, hasLogDir, sk
       for (const member of members) configure(member, members)
       return { name, members, nodes: noNodes(), serverOf }
     },
+    /** Starts a server, and kills it at one of its first system calls, sometimes with a power loss. Returns false if it makes too few of them. */
+    startAndCrash: async ({ number, process, machine }: Server, random: Random): Promise<boolean> => {
+      const endThreat = process.expectEnd()
+      process.start()
+      const running = process.running()!
+      running.callsLeft = random.between(1, crashCallsMax)
+      await Promise.race([process.ended(), sleep(crashMaxMs)])
+      running.callsLeft = Number.POSITIVE_INFINITY
+      endThreat()
+      if (process.isRunning()) return false
+      note(`server ${number} has crashed`)
+      if (random.chance(0.5)) losePower(machine, random)
+      return true
+    },
     /** Stops a server. Sometimes kills it instead, or takes its power. */
     stop: async ({ number, process, machine }: Server, random: Random): Promise<void> => {
       if (!process.isRunning()) return
@@ -138,9 +161,7 @@ export const siteOf = (simulation: Simulation, { system, settings, hasLogDir, sk
       const losesPower = isKilled && random.chance(0.3)
       note(`server ${number} ${losesPower ? "loses power" : isKilled ? "is killed" : "is stopped"}`)
       await (isKilled ? process.kill() : process.stop())
-      if (!losesPower) return
-      network.losePower(machine)
-      tree.losePower(machine.host, random)
+      if (losesPower) losePower(machine, random)
     },
   }
 }
