@@ -87,8 +87,6 @@ export const checksOf = (site: Site) => {
       if (world.now() > untilMs) return undefined
     }
   }
-  const areUp = (servers: readonly Server[], ms: number): Promise<true | undefined> =>
-    within(ms, async () => (await Promise.all(servers.map(isUp))).every(Boolean))
 
   const unserved = async (servers: readonly Server[]): Promise<never> => {
     const states = await Promise.all(
@@ -101,7 +99,9 @@ export const checksOf = (site: Site) => {
   }
 
   /** Waits until the servers lead or follow. Opens no session, so the ensemble gets no transaction. */
-  const expectUp = async (servers: readonly Server[]): Promise<void> => void ((await areUp(servers, soonMs)) ?? (await unserved(servers)))
+  const expectUp = async (servers: readonly Server[]): Promise<void> => {
+    if ((await within(soonMs, async () => (await Promise.all(servers.map(isUp))).every(Boolean))) === undefined) await unserved(servers)
+  }
 
   /** Waits until a server answers, and returns its nodes. */
   const servedBy = async (server: Server): Promise<ReadonlySet<string>> => (await within(soonMs, () => read(server))) ?? unserved([server])
@@ -128,10 +128,7 @@ export const checksOf = (site: Site) => {
   return {
     totals,
     expectUp,
-    servedBy,
     expectServed,
-    /** Waits for servers that need not serve. */
-    waitFor: async (servers: readonly Server[], ms: number): Promise<void> => void (await areUp(servers, ms)),
 
     /** Runs steps while a client writes and reads on these servers. Any answer must come from the ensemble's own history. */
     underLoad: async (
@@ -171,13 +168,15 @@ export const checksOf = (site: Site) => {
      * function checks that each of these writes is served, or is in a file that a warning names. A server that stays outside the ensemble and
      * warns need not name files that are still in their places.
      */
-    noteFiles: (servers: readonly Server[]): ((witness: Server) => Promise<void>) => {
+    noteFiles: (servers: readonly Server[]): (() => Promise<void>) => {
       const held = servers.map((server) => ({ server, from: server.log.length, nodes: nodesIn(filesOf(site, server).filter(isHistory)) }))
-      return async (witness) => {
-        const traceable = new Set(await servedBy(witness))
+      return async () => {
+        const traceable = new Set<string>()
         for (const { server, from } of held) {
           const warnings = server.log.slice(from).filter((line) => warning.test(line))
-          const staysOutside = warnings.length > 0 && !(await isUp(server))
+          const serves = await isUp(server)
+          if (serves) for (const node of await servedBy(server)) traceable.add(node)
+          const staysOutside = !serves && warnings.some((line) => !line.includes("zoo.cfg"))
           const named = filesOf(site, server).filter((file) =>
             isHistory(file) ? staysOutside : warnings.some((line) => names(line, `${server.home}/${file.path}`)),
           )

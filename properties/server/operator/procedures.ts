@@ -144,6 +144,8 @@ const asInManual: Script = { removed: "the whole volume", copied: "the snapshots
 
 const wholeVolume: Script = { removed: "the whole volume", copied: "the whole volume" }
 
+const withApacheScript: Script = { removed: "Apache's files", copied: "the snapshots and logs" }
+
 const scriptOf = (random: Random): Script =>
   random.chance(0.3)
     ? { removed: "Apache's files", copied: pick(random, ["the snapshots and logs", "Apache's files"] as const) }
@@ -244,13 +246,13 @@ const restoreIntoNew = async (operator: Operator): Promise<void> => {
     // An ensemble that serves need not give way, so only the weaker property holds. The operator then reads the manual.
     count("restores beside an empty ensemble that serves")
     await checks.expectUp(others)
-    await expectTraceable(others[0]!)
+    await expectTraceable()
     return restoreEverywhere(operator, backup, asInManual)
   }
   returnTo(operator, backup)
   await start(operator, others)
   await checks.expectUp(others)
-  await expectTraceable(others[0] ?? restored[0]!)
+  await expectTraceable()
   await checks.expectServed(main, main.members)
 }
 
@@ -262,7 +264,7 @@ const foreignVolume = async (operator: Operator): Promise<void> => {
   const victims = minorityOf(operator)
   await checks.underLoad(main, main.members, random, async () => {
     const others = await takeOut(operator, victims)
-    restore(operator, victims, backup, random.chance(0.5) ? wholeVolume : scriptOf(random))
+    restore(operator, victims, backup, pick(random, [wholeVolume, wholeVolume, asInManual, withApacheScript]))
     const expectTraceable = checks.noteFiles(main.members)
     await checks.withoutElection(others, async () => {
       await start(operator, victims)
@@ -270,7 +272,7 @@ const foreignVolume = async (operator: Operator): Promise<void> => {
     })
     await age(operator, main, others, 2)
     await checks.expectServed(main, others)
-    await expectTraceable(others[0]!)
+    await expectTraceable()
     // The remedy of docs/disks.md.
     await stop(operator, victims)
     await checks.expectUp(others)
@@ -278,6 +280,24 @@ const foreignVolume = async (operator: Operator): Promise<void> => {
     await start(operator, victims)
     await checks.expectServed(main, main.members)
   })
+}
+
+/**
+ * Apache's files contain no id of their ensemble, and with the epoch files they are those of an intact member. So the foreign history can win an
+ * election, and only the weaker property holds. The operator then restores a backup.
+ */
+const foreignFilesWithoutId = async (operator: Operator): Promise<void> => {
+  const { random, main, backups, checks } = operator
+  const backup = await backupOfOther(operator)
+  const victims = minorityOf(operator)
+  const others = await takeOut(operator, victims)
+  restore(operator, victims, backup, { removed: pick(random, ["the whole volume", "Apache's files"] as const), copied: "Apache's files" })
+  const expectTraceable = checks.noteFiles(main.members)
+  await start(operator, victims)
+  await sleep(random.between(1000, 5000))
+  await restartLeader(operator, main, others)
+  await expectTraceable()
+  await restoreEverywhere(operator, backups.at(-1)!, asInManual)
 }
 
 /** Each ensemble has the address in its zoo.cfg, so the stranger and the members of the main ensemble connect to each other. */
@@ -400,6 +420,7 @@ export const procedures = {
   "restore a backup on a majority": restoreOnMajority,
   "restore a backup into a new installation": restoreIntoNew,
   "give a minority the files of another ensemble": foreignVolume,
+  "give a minority the files of another ensemble, but not its id": foreignFilesWithoutId,
   "give the address of a dead member to another ensemble": reusedAddress,
   "keep three logs and three snapshots": cleanUp,
   "add a member, and then remove a dead one": replaceDead,

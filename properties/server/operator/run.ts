@@ -26,7 +26,7 @@ const secondsEach = 10
 const endlessMs = 3_600_000
 
 /** The default of snapCount lets a quiet ensemble run without snapshots. */
-const choices = { preAllocSize: [0, 1, 16], snapCount: [20, 200, 100_000, 100_000], initLimit: [10, 20] }
+const choices = { preAllocSize: [0, 1, 16], snapCount: [20, 200, 100_000, 100_000] }
 
 export const playOperator = async (
   enterWorld: EnterWorld,
