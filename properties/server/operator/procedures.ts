@@ -144,8 +144,6 @@ const asInManual: Script = { removed: "the whole volume", copied: "the snapshots
 
 const wholeVolume: Script = { removed: "the whole volume", copied: "the whole volume" }
 
-const withApacheScript: Script = { removed: "Apache's files", copied: "the snapshots and logs" }
-
 const scriptOf = (random: Random): Script =>
   random.chance(0.3)
     ? { removed: "Apache's files", copied: pick(random, ["the snapshots and logs", "Apache's files"] as const) }
@@ -258,13 +256,22 @@ const restoreIntoNew = async (operator: Operator): Promise<void> => {
 
 // Other ensembles
 
+/** The scripts after which the files show that they come from elsewhere. */
+const foreignScripts: readonly Script[] = [
+  wholeVolume,
+  wholeVolume,
+  asInManual,
+  { removed: "the whole volume", copied: "Apache's files" },
+  { removed: "Apache's files", copied: "the snapshots and logs" },
+]
+
 const foreignVolume = async (operator: Operator): Promise<void> => {
   const { random, main, checks } = operator
   const backup = await backupOfOther(operator)
   const victims = minorityOf(operator)
   await checks.underLoad(main, main.members, random, async () => {
     const others = await takeOut(operator, victims)
-    restore(operator, victims, backup, pick(random, [wholeVolume, wholeVolume, asInManual, withApacheScript]))
+    restore(operator, victims, backup, pick(random, foreignScripts))
     const expectTraceable = checks.noteFiles(main.members)
     await checks.withoutElection(others, async () => {
       await start(operator, victims)
@@ -283,15 +290,15 @@ const foreignVolume = async (operator: Operator): Promise<void> => {
 }
 
 /**
- * Apache's files contain no id of their ensemble, and with the epoch files they are those of an intact member. So the foreign history can win an
- * election, and only the weaker property holds. The operator then restores a backup.
+ * A script replaces only Apache's files, so the server keeps the id of its ensemble. With the foreign epoch files it can look like an intact
+ * member, and win an election. So only the weaker property holds, and the operator then restores a backup.
  */
 const foreignFilesWithoutId = async (operator: Operator): Promise<void> => {
   const { random, main, backups, checks } = operator
   const backup = await backupOfOther(operator)
   const victims = minorityOf(operator)
   const others = await takeOut(operator, victims)
-  restore(operator, victims, backup, { removed: pick(random, ["the whole volume", "Apache's files"] as const), copied: "Apache's files" })
+  restore(operator, victims, backup, { removed: "Apache's files", copied: "Apache's files" })
   const expectTraceable = checks.noteFiles(main.members)
   await start(operator, victims)
   await sleep(random.between(1000, 5000))
