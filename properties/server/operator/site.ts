@@ -72,7 +72,7 @@ export type Site = ReturnType<typeof siteOf>
 
 /** Creates a site without ensembles. Its functions must be called by the operator's process. */
 export const siteOf = (simulation: Simulation, { system, settings, hasLogDir, skipsSyncs }: SiteOptions) => {
-  const { world, tree, network } = simulation
+  const { world, tree } = simulation
   const servers: Server[] = []
   const entries: LogEntry[] = []
   const wrong: string[] = []
@@ -105,10 +105,8 @@ export const siteOf = (simulation: Simulation, { system, settings, hasLogDir, sk
     return server
   }
 
-  const losePower = (machine: Machine, random: Random): void => {
-    network.losePower(machine)
-    tree.losePower(machine.host, random)
-  }
+  /** Concerns only the disk. The operator restarts a machine at once, and its half-open connections would keep other servers waiting for initLimit. */
+  const losePower = ({ host }: Machine, random: Random): void => void tree.losePower(host, random)
 
   /** Writes the zoo.cfg for the next start of a server. */
   const configure = ({ home }: Server, members: readonly Server[]): void => {
