@@ -89,7 +89,11 @@ const isFree = (state: State): boolean => {
     const followsAnother = leader?.state === "FOLLOWING" && leader.epoch > zab.currentEpoch
     return isUnfit(state, zab.leader) || (leader?.state === "LEADING" && leader.isFree) || followsAnother
   }
-  if (!isEstablished(zab)) return !isFit(state) || (isSuccessor && zab.epoch === 0 && beatsInState(state) > appointedBeatsMax)
+  // A server can also be elected by outdated votes, while the others establish an epoch without it.
+  const isOvertaken = (): boolean =>
+    voterWith(state, (other) => other.epoch > zab.acceptedEpoch && isOwn(state, other.ensembleId)) !== undefined
+  if (!isEstablished(zab))
+    return isOvertaken() || !isFit(state) || (isSuccessor && zab.epoch === 0 && beatsInState(state) > appointedBeatsMax)
   const { members } = zab.settings.ensemble
   return !isQuorum(zab.settings.ensemble, (position) => {
     const id = members[position]?.id ?? nobody

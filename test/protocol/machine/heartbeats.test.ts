@@ -3,7 +3,7 @@ import { expect, it } from "vitest"
 import { type Heartbeat, heartbeatVersion } from "../../../src/protocol/election/notification.ts"
 import type { Input, State } from "../../../src/protocol/machine/state.ts"
 import { says, voteFor } from "../election/conversation.ts"
-import { heartbeat, leading, looking, run, tags } from "./leading.ts"
+import { heartbeat, leading, looking, run, tags, vote as voteOf } from "./leading.ts"
 
 const beat: Input = { _tag: "Beat", busyMs: 0 }
 const beats = (count: number): readonly Input[] => Array.from({ length: count }, () => beat)
@@ -64,4 +64,10 @@ it("it waits longer after a delay of the link, but not after an outage or its ow
   expect(beatsUntilEnd(run(healthy, ...beats(5), ofLeader()).state, agrees)).toBe(12)
   expect(beatsUntilEnd(run(healthy, ...beats(25), ofLeader()).state, agrees)).toBe(4)
   expect(beatsUntilEnd(run(healthy, ofLeader({ silentBeats: 10 }), ofLeader()).state, agrees)).toBe(4)
+})
+
+it("a server that is elected by outdated votes resigns when another one serves an epoch that it has not promised", () => {
+  const { state } = run(looking, beat, voteOf(2, 1), voteOf(3, 1))
+  expect(tags(run(state, heartbeat(2, { epoch: 2 })))).not.toContain("RoleEnds")
+  expect(tags(run(state, heartbeat(2, { epoch: 3 })))).toContain("RoleEnds")
 })
