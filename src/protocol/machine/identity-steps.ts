@@ -49,6 +49,11 @@ export const acceptsNotification = (step: Draft, input: Extract<Input, { _tag: "
     refused: { ...identity.refused, [from]: undefined },
   }
   change(step, { isEmpty, ...known })
+  if (origin !== undefined && Identity.isCopy(step.state.zab.settings.self, Identity.filesOf(step.state), origin)) {
+    // A copy is a backup with epoch files.
+    change(step, { isUnrecorded: false, mayBeRestored: true })
+    beginRepair(step)
+  }
   const refusal = Identity.refusalOf(step.state, notification, origin)
   if (refusal !== undefined) refuse(step, from, refusal)
   if (Identity.mustStartAnew(step.state, from, notification)) {
@@ -56,10 +61,6 @@ export const acceptsNotification = (step: Draft, input: Extract<Input, { _tag: "
     step.outputs.push({ _tag: "StartAnew", why: `server ${from} has other data, and the tree of this server has always been empty` })
   }
   const { election } = step.state
-  if (refusal === undefined && origin?.isEmpty === false && Identity.isCopy(election.settings.self, Identity.filesOf(step.state), origin)) {
-    change(step, { isUnrecorded: false })
-    beginRepair(step)
-  }
   const isIgnored = refusal !== undefined || Identity.isOutsider(step.state, from)
   // The answer tells the sender why it is ignored. Only a server with a role answers, so two servers never answer each other endlessly.
   if (isIgnored && notification.state === "LOOKING" && election.state !== "LOOKING")

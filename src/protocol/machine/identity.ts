@@ -121,8 +121,7 @@ export const hasBackup = (state: State): boolean => state.identity?.isEmpty === 
 export const refusalOf = (state: State, { state: role }: Notification, origin: Origin | undefined): Refusal | undefined => {
   if (origin === undefined) return undefined
   if (isForeign(state, origin.id)) return { _tag: "OtherEnsemble", id: origin.id }
-  const hasCopy = state.identity?.isEmpty === false && isCopy(state.zab.settings.self, filesOf(state), origin)
-  return role === "LEADING" && origin.isEmpty && (hasCopy || hasBackup(state)) ? { _tag: "EmptyLeader" } : undefined
+  return role === "LEADING" && origin.isEmpty && hasBackup(state) ? { _tag: "EmptyLeader" } : undefined
 }
 
 /** True if a connected server must neither vote nor get a vote. Servers without an id pass the votes for such a server on. */

@@ -23,7 +23,7 @@ import type { Zab } from "../zab/zab.ts"
 import * as Abstention from "./abstention.ts"
 import * as Confirmation from "./confirmation.ts"
 import { isBroken } from "./heartbeats.ts"
-import { needsSnapshot } from "./identity.ts"
+import { needsSnapshot, originOfPeer } from "./identity.ts"
 import * as Membership from "./membership.ts"
 import { isForUnfit, reachesQuorum } from "./reach.ts"
 import * as Repair from "./repair.ts"
@@ -559,7 +559,8 @@ export const learnerLost = (step: Draft, learner: ServerId): void => {
 /** True if the leader resigns, because a learner has promised a later epoch. */
 const resignsFor = (step: Draft, learner: ServerId, acceptedEpoch: number): boolean => {
   const { zab, peers, next, members } = step.state
-  if (acceptedEpoch <= zab.epoch) return false
+  // The vote of a restored server hides that its history is ahead, and so belongs to another ensemble.
+  if (acceptedEpoch <= zab.epoch || (originOfPeer(step.state, learner)?.restored?.peerEpoch ?? 0) > zab.epoch) return false
   const { ensemble } = next ?? zab.settings
   const isNeeded = Voting.needsElection(
     peers,

@@ -220,7 +220,8 @@ const recoverFolders = async (
   const repair = repairOf({ folders, disk, names, read }, onDisk)
   const first = usableData(onDisk, sizes)
   const present = (await names()).data.names
-  const stored = identityIn(present)
+  // A script that restores older epoch files leaves the records of the replaced data behind.
+  const stored = identityIn(first.loss?.epochDefect === undefined ? present : [])
   // Outdated records are removed first, because they would count again beside new epoch files.
   await disk.run([...recordIdentity(present, stored), ...first.steps])
   const usable = repair.hasDamagedFiles() ? undefined : await names()
