@@ -8,6 +8,7 @@ const withFailOvers = { conditions: ["failover"] } as const
 const withoutHeartbeats = (...others: readonly Condition[]) => ({ conditions: ["settings", ...others] as const })
 const withNames = { conditions: ["names"] } as const
 const withShortages = { conditions: ["shortages"] } as const
+const withProcedures = { conditions: ["operator"] } as const
 
 export const runtimeMutants: SourceMutants = {
   EpochsUnsynced: mutant("epoch files and snapshots are not synced")`
@@ -298,4 +299,26 @@ store/service/leaving.ts
 protocol/machine/repair.ts
 -shortage?.missing.length === 0 && !shortage.hasCertainLoss
 +shortage !== undefined && !shortage.hasCertainLoss`,
+  ForeignEpochDeposes: mutant("the heartbeat of another ensemble's server in a later epoch ends the roles of all", withProcedures)`
+protocol/machine/identity.ts
+-id !== noId && id !== identity.id
++false
+protocol/machine/reach.ts
+-epoch > known && isOwn(state, ensembleId)
++epoch > known`,
+  ForeignVolumeVotes: mutant("a server with the volume of another ensemble votes, and can lead", withProcedures)`
+protocol/machine/identity.ts
+-id !== noId && id !== identity.id
++false`,
+  EmptyTreeWins: mutant("a new installation defends its empty tree against a restored backup", withProcedures)`
+protocol/machine/identity.ts
+-if (identity?.isEmpty !== true || !hasPast) return false
++if (true) return false
+protocol/machine/identity.ts
+-state.identity?.isEmpty === false && restoredHistory(state) !== undefined
++false`,
+  ReplacedFilesDeleted: mutant("a server deletes the history that its leader's snapshot replaces", withProcedures)`
+server/disk/database.ts
+-await keepFiles(zxid, received)
++void keepFiles`,
 }

@@ -131,8 +131,12 @@ const furtherShares: { readonly [condition in Condition]?: number } = {
 /** The share of all runs with the condition `hangs`. */
 const hangsShare = 0.4
 
+/** One of this number of runs of the campaign `server` has an operator. Such a run takes the time of several others. */
+const operatorInterval = 16
+
 /** The conditions of a run in a campaign. Every other run has each condition in turn, and possibly further ones. Any run can have hangs. */
 export const conditionsIn = (campaign: CampaignName, seed: number, number: number): readonly Condition[] => {
+  if (campaign === "server" && number % operatorInterval === operatorInterval - 2) return ["operator"]
   const hangs: readonly Condition[] = new Random(seed * 10_000 + 9300).chance(hangsShare) ? ["hangs"] : []
   if (number % 2 === 0) return hangs
   const random = new Random(seed * 10_000 + 3)

@@ -166,14 +166,14 @@ export const checksOf = (site: Site) => {
     /**
      * Notes the acknowledged writes in the logs and snapshots of these servers, when the operator has finished with their files. The returned
      * function checks that each of these writes is served, or is in a file that a warning names. A server that stays outside the ensemble and
-     * warns need not name files that are still in their places.
+     * warns need not name files that are still in their places. `level` selects the lines that count as warnings.
      */
-    noteFiles: (servers: readonly Server[]): (() => Promise<void>) => {
+    noteFiles: (servers: readonly Server[], level = warning): (() => Promise<void>) => {
       const held = servers.map((server) => ({ server, from: server.log.length, nodes: nodesIn(filesOf(site, server).filter(isHistory)) }))
       return async () => {
         const traceable = new Set<string>()
         for (const { server, from } of held) {
-          const warnings = server.log.slice(from).filter((line) => warning.test(line))
+          const warnings = server.log.slice(from).filter((line) => level.test(line))
           const serves = await isUp(server)
           if (serves) for (const node of await servedBy(server)) traceable.add(node)
           const staysOutside = !serves && warnings.some((line) => !line.includes("zoo.cfg"))

@@ -249,7 +249,7 @@ const restoreIntoNew = async (operator: Operator): Promise<void> => {
   }
   returnTo(operator, backup)
   await start(operator, others)
-  await checks.expectUp(others)
+  await checks.expectUp(main.members)
   await expectTraceable()
   await checks.expectServed(main, main.members)
 }
@@ -299,7 +299,8 @@ const foreignFilesWithoutId = async (operator: Operator): Promise<void> => {
   const victims = minorityOf(operator)
   const others = await takeOut(operator, victims)
   restore(operator, victims, backup, { removed: "Apache's files", copied: "Apache's files" })
-  const expectTraceable = checks.noteFiles(main.members)
+  // The lost writes can look like an uncommitted tail, whose files a server keeps without a warning.
+  const expectTraceable = checks.noteFiles(main.members, / - (?:INFO|WARN|ERROR) /)
   await start(operator, victims)
   await sleep(random.between(1000, 5000))
   await restartLeader(operator, main, others)

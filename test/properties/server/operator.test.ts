@@ -1,0 +1,47 @@
+/** A simulated operator restores backups, confuses volumes and addresses, removes old files, and changes the members. */
+import { afterAll, expect, it, onTestFinished } from "vitest"
+import { conditionsIn } from "../../../properties/server/campaigns.ts"
+import { procedures } from "../../../properties/server/operator/procedures.ts"
+import type { Plan } from "../../../properties/server/plan.ts"
+import { playerOf } from "../../../properties/server/player.ts"
+
+const player = playerOf(undefined)
+afterAll(() => player.close())
+
+const planOf = (seed: number, seconds = 0): Plan => ({ seed, seconds, leftOut: [], skipsSyncs: false, conditions: ["operator"] })
+
+it("every procedure ends with an ensemble that serves the right tree", async () => {
+  let missing = Object.keys(procedures)
+  for (let seed = 1; seed <= 100 && missing.length > 0; seed += 1) {
+    const { wrong, counts } = await player.play(planOf(seed, 20))
+    expect(wrong).toEqual([])
+    missing = missing.filter((name) => counts[name] === undefined)
+  }
+  expect(missing).toEqual([])
+})
+
+it("a run repeats itself, and can leave out a procedure", async () => {
+  const both = await player.play(planOf(1, 10))
+  expect(both.faults).toBe(2)
+  expect(await player.play({ ...planOf(1, 10), leftOut: [2] })).toEqual(await player.play(planOf(1)))
+  expect(await player.play(planOf(1, 10))).toEqual(both)
+})
+
+it("the campaign server has such runs without an option", () => {
+  expect(Array.from({ length: 16 }, (_, number) => conditionsIn("server", 1, number))).toContainEqual(["operator"])
+})
+
+it.each([
+  ["ForeignEpochDeposes", 25, /^LeaderStays: .*address of a dead member/],
+  ["ForeignVolumeVotes", 22, /^NoForeignNodes: .*files of another ensemble\)/],
+  ["EmptyTreeWins", 4, /^WritesAreServed: .*new installation/],
+  ["ReplacedFilesDeleted", 68, /^WritesAreTraceable: /],
+] as const)("the mutant %s is found", async (mutant, first, violation) => {
+  const faulty = playerOf(mutant)
+  onTestFinished(() => faulty.close())
+  // Each change of the server can change what happens in a run, so the fault can need a later seed.
+  let found: string | undefined
+  for (let seed = first; seed < first + 200 && found === undefined; seed += 1)
+    found = (await faulty.play(planOf(seed))).wrong.find((what) => violation.test(what))
+  expect(found).toBeDefined()
+})
