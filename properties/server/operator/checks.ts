@@ -99,8 +99,9 @@ export const checksOf = (site: Site) => {
   }
 
   /** Waits until the servers lead or follow. Opens no session, so the ensemble gets no transaction. */
-  const expectUp = async (servers: readonly Server[]): Promise<void> => {
-    if ((await within(soonMs, async () => (await Promise.all(servers.map(isUp))).every(Boolean))) === undefined) await unserved(servers)
+  const expectUp = async (servers: readonly Server[], furtherMs = 0): Promise<void> => {
+    if ((await within(soonMs + furtherMs, async () => (await Promise.all(servers.map(isUp))).every(Boolean))) === undefined)
+      await unserved(servers)
   }
 
   /** Waits until a server answers, and returns its nodes. */

@@ -367,6 +367,8 @@ const changeTo = async (operator: Operator, members: readonly Server[], dead: re
   const [joining, leaving] = [without(members, main.members), without(main.members, members)]
   const all = without([...main.members, ...joining], dead)
   const living = without(members, dead)
+  // Disjoint quorums can give one epoch two leaders. A server that one of them has left behind can then wait for initLimit.
+  const mayHaveTwoLeaders = leaving.length > 1 || joining.filter((one) => filesOf(site, one).some(isHistory)).length > 1
   site.note(`the members change from ${namesOf(main.members)} to ${namesOf(members)}`)
   const change = async (): Promise<void> => {
     for (const [index, server] of shuffled(random, all).entries()) {
@@ -377,7 +379,7 @@ const changeTo = async (operator: Operator, members: readonly Server[], dead: re
       server.process.start()
     }
     main.members = members
-    await checks.expectUp(living)
+    await checks.expectUp(living, mayHaveTwoLeaders ? site.initLimitMs : 0)
   }
   // With one member more or less, each former quorum meets each new one.
   await (joining.length + leaving.length === 1 ? checks.underLoad(main, all, random, change) : change())

@@ -47,8 +47,8 @@ export const playOperator = async (
   })
   const system = simulatedSystem(enterWorld(world, tree, network), serverSizesOf())
   const random = new Random(seed * 10_000)
-  const settings = [`tickTime=${tickTimeMs}`, ...linesOf(drawSettings(random, choices))]
-  const site = siteOf({ world, tree, network }, { system, settings, hasLogDir: random.chance(0.3), skipsSyncs })
+  const settings = linesOf(drawSettings(random, choices))
+  const site = siteOf({ world, tree, network }, { system, tickTimeMs, settings, hasLogDir: random.chance(0.3), skipsSyncs })
   const sizes = [3, 4, 5].filter((_, at) => conditions.includes(sizeConditions[at]!))
   const size = pick(random, sizes.length > 0 ? sizes : [3, 3, 3, 3, 4, 5])
   const checks = checksOf(site)

@@ -5,6 +5,7 @@ import type { Random } from "../../../src/base/random.ts"
 import type { System } from "../../../src/server/system/system.ts"
 import type { LogEntry } from "../checks/judging.ts"
 import { commonSettings, electionPort, quorumPort, serverProcessOf, type SimulatedServer, type Simulation } from "../ensemble.ts"
+import { timeLimitsOf } from "../settings.ts"
 import type { Route } from "../system/network.ts"
 import type { Machine, SimulatedProcess } from "../system/world.ts"
 
@@ -61,6 +62,7 @@ export const namesOf = (servers: readonly Server[]): string =>
 
 export type SiteOptions = {
   readonly system: System
+  readonly tickTimeMs: number
   /** Lines for every zoo.cfg. */
   readonly settings: readonly string[]
   /** True if dataLogDir is another folder than dataDir. */
@@ -71,7 +73,7 @@ export type SiteOptions = {
 export type Site = ReturnType<typeof siteOf>
 
 /** Creates a site without ensembles. Its functions must be called by the operator's process. */
-export const siteOf = (simulation: Simulation, { system, settings, hasLogDir, skipsSyncs }: SiteOptions) => {
+export const siteOf = (simulation: Simulation, { system, tickTimeMs, settings, hasLogDir, skipsSyncs }: SiteOptions) => {
   const { world, tree } = simulation
   const servers: Server[] = []
   const entries: LogEntry[] = []
@@ -112,12 +114,16 @@ export const siteOf = (simulation: Simulation, { system, settings, hasLogDir, sk
   const configure = ({ home }: Server, members: readonly Server[]): void => {
     const lines = members.map(({ id, machine, clientPort }) => `server.${id}=${machine.host}:${quorumPort}:${electionPort};${clientPort}`)
     const folders = [`dataDir=${home}/data`, ...(hasLogDir ? [`dataLogDir=${home}/datalog`] : [])]
-    tree.replace(`${home}/zoo.cfg`, [...commonSettings, ...settings, ...folders, ...lines, ""].join("\n"), world.now())
+    tree.replace(
+      `${home}/zoo.cfg`,
+      [...commonSettings, `tickTime=${tickTimeMs}`, ...settings, ...folders, ...lines, ""].join("\n"),
+      world.now(),
+    )
   }
 
   return {
     ...simulation,
-    hasLogDir,
+    initLimitMs: timeLimitsOf(settings, tickTimeMs).initLimitMs,
     servers: servers as readonly Server[],
     /** The log lines of all servers, and the operator's actions. */
     entries: entries as readonly LogEntry[],
