@@ -163,10 +163,10 @@ const empty = ({ site }: Operator, servers: readonly Server[]): void => {
   for (const server of servers) clear(site, server, "the whole volume")
 }
 
-/** Makes a backup the history of the main ensemble. Later backups, and the volumes of former members, belong to the abandoned one. */
+/** Makes a backup the history of the main ensemble. It can get a new id, so the other backups and the volumes of former members are given up. */
 const returnTo = ({ site, main, backups }: Operator, backup: Backup): void => {
   main.nodes = { acknowledged: new Set(backup.nodes.acknowledged), requested: new Set(backup.nodes.requested) }
-  backups.splice(backups.indexOf(backup) + 1)
+  backups.length = 0
   const former = without(site.servers, main.members).filter(({ id, number }) => id === number)
   for (const server of former) clear(site, server, "the whole volume")
 }
