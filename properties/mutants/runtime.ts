@@ -297,8 +297,8 @@ store/service/leaving.ts
 +  return`,
   MissingNotAwaited: mutant("a server under repair votes although a server is missing", withShortages)`
 protocol/machine/repair.ts
--shortage?.missing.length === 0 && !shortage.hasCertainLoss
-+shortage !== undefined && !shortage.hasCertainLoss`,
+-shortage?.missing.length === 0 && shortage.fillers
++shortage !== undefined && shortage.fillers`,
   ForeignEpochDeposes: mutant("the heartbeat of another ensemble's server in a later epoch ends the roles of all", withProcedures)`
 protocol/machine/identity.ts
 -id !== noId && id !== identity.id
