@@ -22,6 +22,7 @@ const general = {
   NewestDataWins: /and no server was missing$/,
   ShortagesWait: /^server \d+ serves without server /,
   DiscardedIsSaved: /without saving and reporting it$/,
+  WarnsOfLoss: /^server \d+ reports lost writes, /,
   LinksStay: /although nothing was faulty$/,
   LimitsHold: /^server \d+ ignores /,
   LivingSessionsStay: /has ended without a fault$/,
