@@ -7,9 +7,10 @@
  */
 import type { Sizes } from "../../base/sizes.ts"
 import * as Zxid from "../../base/zxid.ts"
+import { find } from "../tree/node-table.ts"
 import { kind } from "../tree/owner.ts"
 import * as Row from "../tree/row.ts"
-import { pathView, rowAt, type Tree } from "../tree/tree.ts"
+import { pathView, type Tree } from "../tree/tree.ts"
 
 type Pausing<A> = Generator<void, A, undefined>
 
@@ -45,9 +46,11 @@ const creationOf = (tree: Tree, row: number): Change => ({ zxid: zxidOf(tree, ro
 const updateOf = (tree: Tree, row: number): Change => ({ zxid: zxidOf(tree, row, Row.mzxid), timeMs: timeOf(tree, row, Row.mtime) })
 const childChangeOf = (tree: Tree, row: number): Change => ({ zxid: zxidOf(tree, row, Row.pzxid), timeMs: unknownMs })
 
-const isSame = (one: Change, other: Change): boolean => Zxid.equal(one.zxid, other.zxid) && one.timeMs === other.timeMs
-
 const isAfter = (change: Change, zxid: Zxid.Zxid): boolean => Zxid.compare(change.zxid, zxid) > 0
+
+/** True if a zxid in a stat is higher than `zxid`. Creates no object, because it runs for every node. */
+const exceeds = (tree: Tree, row: number, field: number, { epoch, counter }: Zxid.Zxid): boolean =>
+  (fieldOf(tree, row, field) - epoch || (fieldOf(tree, row, field + 1) >>> 0) - counter) > 0
 
 /** The lower zxid and the earlier time of two changes. */
 const older = (one: Change | undefined, other: Change): Change =>
@@ -76,10 +79,9 @@ function* surveyed(tree: Tree, sizes: Sizes["storage"], visit: (row: number) => 
   const parents: number[] = []
   let [zxid, timeMs] = [Zxid.zero, 0]
   const note = (row: number): void => {
-    const [update, childChange] = [updateOf(tree, row), childChangeOf(tree, row)]
-    if (isAfter(update, zxid)) ({ zxid } = update)
-    if (isAfter(childChange, zxid)) ({ zxid } = childChange)
-    timeMs = Math.max(timeMs, update.timeMs)
+    if (exceeds(tree, row, Row.mzxid, zxid)) zxid = zxidOf(tree, row, Row.mzxid)
+    if (exceeds(tree, row, Row.pzxid, zxid)) zxid = zxidOf(tree, row, Row.pzxid)
+    if (timeOf(tree, row, Row.mtime) > timeMs) timeMs = timeOf(tree, row, Row.mtime)
     if (fieldOf(tree, row, Row.childCount) > 0) parents.push(row)
     visit(row)
   }
@@ -93,11 +95,12 @@ export function* compareWithPrefix(old: Tree, zxid: Zxid.Zxid, sizes: Sizes["sto
   let lost: Change | undefined
   let [hasData, isRelated] = [false, false]
   const newest = yield* surveyed(old, sizes, (row) => {
-    const creation = creationOf(old, row)
-    for (const change of [creation, updateOf(old, row), childChangeOf(old, row)]) if (isAfter(change, zxid)) lost = older(lost, change)
+    const isLost = exceeds(old, row, Row.czxid, zxid)
+    if (exceeds(old, row, Row.mzxid, zxid)) lost = older(lost, (isLost ? creationOf : updateOf)(old, row))
+    if (exceeds(old, row, Row.pzxid, zxid)) lost = older(lost, childChangeOf(old, row))
     if (row === old.root) return
     hasData ||= isPersistent(old, row)
-    isRelated ||= !isAfter(creation, zxid)
+    isRelated ||= !isLost
   })
   // A change of an access control list leaves no zxid in the stat.
   return { mayLose: hasData || lost !== undefined, lost, isUnrelated: hasData && !isRelated, newest }
@@ -115,15 +118,16 @@ export function* compareWithTree(old: Tree, next: Tree, sizes: Sizes["storage"])
   let [mayLose, isMissing] = [false, false]
   // The id of a session contains the time at which its server has started.
   let isRelated = [...old.sessions.keys()].some((session) => next.sessions.has(session))
-  const isLater = (change: Change): boolean => isAfter(change, newest.zxid)
+  const isLater = (twin: number, field: number): boolean => exceeds(next, twin, field, newest.zxid)
   /** The growth of a counter, which can wrap around. */
   const growthOf = (row: number, twin: number, field: number): number => (fieldOf(next, twin, field) - fieldOf(old, row, field)) | 0
+  const isSame = (row: number, twin: number, field: number): boolean =>
+    growthOf(row, twin, field) === 0 && growthOf(row, twin, field + 1) === 0
 
   const compareNodes = (row: number, twin: number): void => {
-    const [before, after] = [updateOf(old, row), updateOf(next, twin)]
-    if (isPersistent(old, row) && !isSame(before, after)) {
+    if (isPersistent(old, row) && !(isSame(row, twin, Row.mzxid) && isSame(row, twin, Row.mtime))) {
       mayLose = true
-      if (!isLater(after) || growthOf(row, twin, Row.version) <= 0) lost = older(lost, before)
+      if (!isLater(twin, Row.mzxid) || growthOf(row, twin, Row.version) <= 0) lost = older(lost, updateOf(old, row))
     }
     mayLose ||= growthOf(row, twin, Row.aversion) !== 0
     if (fieldOf(old, row, Row.childCount) + fieldOf(next, twin, Row.childCount) > 0) parents.push([row, twin])
@@ -134,24 +138,25 @@ export function* compareWithTree(old: Tree, next: Tree, sizes: Sizes["storage"])
     let missing = undefined as Change | undefined
     let shared = 0
     yield* visitChildren(old, parent, (row) => {
-      const [path, creation] = [pathView(old, row), creationOf(old, row)]
-      const twin = rowAt(next, path, 0, path.length)
-      if (twin !== Row.none && isSame(creation, creationOf(next, twin))) {
+      const path = pathView(old, row)
+      const twin = find(next.table, next.heap, fieldOf(old, row, Row.pathCrc), path, 0, path.length)
+      if (twin !== Row.none && isSame(row, twin, Row.czxid) && isSame(row, twin, Row.ctime)) {
         isRelated = true
         if (isPersistent(old, row)) shared += 1
         compareNodes(row, twin)
-      } else if (isPersistent(old, row)) missing = older(missing, creation)
+      } else if (isPersistent(old, row)) missing = older(missing, creationOf(old, row))
     })
+    if (missing === undefined && isSame(parent, twinParent, Row.pzxid)) return
     /** The children that later transactions have created, and the persistent ones that the old tree must have seen. */
     let [added, earlier] = [0, 0]
     yield* visitChildren(next, twinParent, (twin) => {
-      if (isLater(creationOf(next, twin))) added += 1
+      if (isLater(twin, Row.czxid)) added += 1
       else if (isPersistent(next, twin)) earlier += 1
     })
     if (missing === undefined && earlier === shared) return
     mayLose = true
     isMissing ||= missing !== undefined
-    if (missing !== undefined && !isLater(childChangeOf(next, twinParent))) lost = older(lost, missing)
+    if (missing !== undefined && !isLater(twinParent, Row.pzxid)) lost = older(lost, missing)
     // A deleted child is back, or too few children were created. The lost change is unknown, but not newer than the last one.
     else if (earlier > shared || growthOf(parent, twinParent, Row.cversion) < added) lost = older(lost, childChangeOf(old, parent))
   }
