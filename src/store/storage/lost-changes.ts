@@ -124,6 +124,20 @@ export function* compareWithTree(old: Tree, next: Tree, sizes: Sizes["storage"])
   const isSame = (row: number, twin: number, field: number): boolean =>
     growthOf(row, twin, field) === 0 && growthOf(row, twin, field + 1) === 0
 
+  const isTwin = (row: number, twin: number): boolean =>
+    twin !== Row.none && growthOf(row, twin, Row.pathCrc) === 0 && isSame(row, twin, Row.czxid) && isSame(row, twin, Row.ctime)
+
+  /** The same node in the new tree, or `none`. Siblings mostly keep or reverse their order, which saves the slow search by path. */
+  const twinOf = (row: number, neighbour: number): number => {
+    if (neighbour !== Row.none) {
+      if (isTwin(row, fieldOf(next, neighbour, Row.nextSibling))) return fieldOf(next, neighbour, Row.nextSibling)
+      if (isTwin(row, fieldOf(next, neighbour, Row.previousSibling))) return fieldOf(next, neighbour, Row.previousSibling)
+    }
+    const path = pathView(old, row)
+    const found = find(next.table, next.heap, fieldOf(old, row, Row.pathCrc), path, 0, path.length)
+    return isTwin(row, found) ? found : Row.none
+  }
+
   const compareNodes = (row: number, twin: number): void => {
     if (isPersistent(old, row) && !(isSame(row, twin, Row.mzxid) && isSame(row, twin, Row.mtime))) {
       mayLose = true
@@ -137,10 +151,11 @@ export function* compareWithTree(old: Tree, next: Tree, sizes: Sizes["storage"])
     /** The oldest persistent child that the new tree lacks, and the number of those that it has. */
     let missing = undefined as Change | undefined
     let shared = 0
+    let neighbour = Row.none
     yield* visitChildren(old, parent, (row) => {
-      const path = pathView(old, row)
-      const twin = find(next.table, next.heap, fieldOf(old, row, Row.pathCrc), path, 0, path.length)
-      if (twin !== Row.none && isSame(row, twin, Row.czxid) && isSame(row, twin, Row.ctime)) {
+      const twin = twinOf(row, neighbour)
+      if (twin !== Row.none) {
+        neighbour = twin
         isRelated = true
         if (isPersistent(old, row)) shared += 1
         compareNodes(row, twin)
