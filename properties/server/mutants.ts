@@ -2,7 +2,7 @@
  * `npm run campaign -- server-mutants`, `service-mutants`, `members-mutants` and `recipes-mutants`: run the simulation with each mutant of a part of
  * `src` until a check fails. `--record` stores the results in properties/mutants.
  * With the default options, OldConnectionRemovesNew and ForgetsAsked survive: they need `--seed 2`, and the first one also `--seconds 150`.
- * ErrorIgnored needs `--seed 5`, and EmptyTreeWins `--seed 17`. No known run finds LearnerNotLost, TruncationStopsReading and BackupBeginsLate.
+ * ErrorIgnored needs `--seed 5`, and EmptyTreeWins `--seed 25`. No known run finds LearnerNotLost, TruncationStopsReading and BackupBeginsLate.
  */
 import { writeFileSync } from "node:fs"
 import { readResults } from "../campaign/walk/mutants.ts"
