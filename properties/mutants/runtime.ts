@@ -223,6 +223,14 @@ server/administration/backups.ts
 server/administration/ok-to-stop.ts
 -isNew(processed) && areQuorum((at) => defectAt(at) === undefined)
 +areQuorum((at) => knownDefect(state, idAt(at)) === undefined)`,
+  LoadForgetsSessions: mutant("a measurement of the load drops the sessions that it has merged", withOperator)`
+store/service/load.ts
+-formerSessions = sessionLines()
++formerSessions = []`,
+  DiskIsLookedAtOnce: mutant("a server looks at its free space only at its start", { conditions: ["administration"] })`
+server/disk/disk-space.ts
+-() => void look(), lookEveryMs
++() => undefined, lookEveryMs`,
   ServesUntilDiskIsIdle: mutant("a server whose role has ended serves clients until its disk has finished", { conditions: ["hangs"] })`
 protocol/machine/steps.ts
 -if (isEstablished(step.state.zab)) step.outputs.push

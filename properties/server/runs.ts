@@ -233,6 +233,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
   // An epoch with a high first counter can end at any time.
   const answers = operatorAnswers(world, {
     random: new Random(seed * 10_000 + 9250),
+    isUnderRepair: (id) => repairs?.isUnderRepair(id) === true,
     tree,
     durability,
     participants,

@@ -15,6 +15,7 @@ export type OperatorAnswersOptions = {
   readonly durability: Durability
   /** The number of voters; undefined if they change during the run. */
   readonly participants: number | undefined
+  readonly isUnderRepair: (id: number) => boolean
   /** True if no fault can have had an effect since this time. */
   readonly isCalmSince: (atMs: number) => boolean
 }
@@ -22,8 +23,16 @@ export type OperatorAnswersOptions = {
 /** The time within which a server without faults reports a disk that fills, in ms. */
 const warnsWithinMs = 10_000
 
+const reportOf = async ({ clientPort }: SimulatedMember): Promise<LoadReport | undefined> => {
+  const answer = await ask(clientPort, "load")
+  return answer.endsWith("}\n") ? (JSON.parse(answer) as LoadReport) : undefined
+}
+
 /** Creates the check. */
-export const operatorAnswers = (world: World, { random, tree, durability, participants, isCalmSince }: OperatorAnswersOptions) => {
+export const operatorAnswers = (
+  world: World,
+  { random, tree, durability, participants, isUnderRepair, isCalmSince }: OperatorAnswersOptions,
+) => {
   const wrong: string[] = []
   /** The newest write whose client has received the answer. */
   let acknowledged = 0
@@ -31,27 +40,28 @@ export const operatorAnswers = (world: World, { random, tree, durability, partic
 
   const askOkToStop = async ({ members }: SimulatedEnsemble, member: SimulatedMember): Promise<void> => {
     const [askedAtMs, written] = [world.now(), acknowledged]
-    const down = members.filter(({ process }) => !process.isRunning())
+    const isAway = ({ id, process }: SimulatedMember): boolean => !process.isRunning() || isUnderRepair(id)
+    const away = members.filter(isAway)
     const answer = (await ask(member.clientPort, "okts")).trim()
     // The limits of a run can refuse the connection.
     if (participants === undefined || answer === "") return
     const others = members.slice(0, participants).filter((one) => one !== member)
-    const wasAway = (one: SimulatedMember): boolean => down.includes(one) && one.process.startedAtMs() <= askedAtMs
+    const wasAway = (one: SimulatedMember): boolean => away.includes(one) && isAway(one) && one.process.startedAtMs() <= askedAtMs
     const hasWrite = ({ folder }: SimulatedMember): boolean =>
       written === 0 || durability.holds(folder, written) || durability.heldBeforeLoss(folder, written)
     const fit = others.filter((one) => !wasAway(one) && hasWrite(one))
     const begin = `server ${member.id} answers the question of ${seconds(askedAtMs)} with "${answer}"`
     if (answer.startsWith("yes") && 2 * fit.length <= participants)
-      wrong.push(`${begin}, but only ${fit.length} other voters have run since, and have all acknowledged writes`)
+      wrong.push(`${begin}, but only ${fit.length} other voters have been running and intact since, and have all acknowledged writes`)
     if (!answer.startsWith("yes") && 2 * others.length > participants && written > 0 && isCalmSince(askedAtMs))
       wrong.push(`${begin}, although there is no fault`)
   }
 
   /** Sessions and paths divide the same requests. Only paths also get the bytes and the time of events. */
-  const askLoad = async ({ id, clientPort }: SimulatedMember): Promise<void> => {
-    const answer = await ask(clientPort, "load")
-    if (!answer.endsWith("}\n")) return
-    const { sessions, paths, duration_ms: duration } = JSON.parse(answer) as LoadReport
+  const askLoad = async (member: SimulatedMember): Promise<void> => {
+    const report = await reportOf(member)
+    if (report === undefined) return
+    const { sessions, paths, duration_ms: duration } = report
     const sum = (lines: LoadReport["paths"], measure: "requests" | "bytes" | "ms"): number =>
       lines.reduce((all, one) => all + one[measure], 0)
     const isRight =
@@ -59,15 +69,20 @@ export const operatorAnswers = (world: World, { random, tree, durability, partic
       sum(sessions, "bytes") <= sum(paths, "bytes") &&
       sum(paths, "ms") <= duration + 1 &&
       [...sessions, ...paths].every(({ bytes, ms }) => bytes >= 0 && ms >= 0)
-    if (!isRight) wrong.push(`server ${id} answers /load with wrong sums: ${answer.trim()}`)
+    if (!isRight) wrong.push(`server ${member.id} answers /load with wrong sums: ${JSON.stringify(report)}`)
   }
 
   /** Lets a disk report little space for a while. */
-  const fill = async ({ entries }: SimulatedEnsemble, { id, machine }: SimulatedMember): Promise<void> => {
+  const fill = async ({ entries }: SimulatedEnsemble, member: SimulatedMember): Promise<void> => {
+    const { id, machine } = member
     const [disk, fromMs, known] = [tree.diskOf(machine.host), world.now(), entries.length]
     if (filled.has(id)) return
     filled.add(id)
     disk.isNearlyFull = true
+    // The second measurement begins after this moment, and lasts longer than the pause between two looks at the disk.
+    const reports = [await reportOf(member), await reportOf(member)]
+    if (reports[0] !== undefined && (reports[1]?.free_bytes ?? 0) > 2 ** 30)
+      wrong.push(`server ${id} does not warn of the disk that fills since ${seconds(fromMs)}, and still reports its former space`)
     await sleep(warnsWithinMs)
     const isWarned = entries.slice(known).some(({ server, text }) => server === id && text.includes("the disk fills"))
     if (!isWarned && isCalmSince(fromMs)) wrong.push(`server ${id} does not warn of the disk that fills since ${seconds(fromMs)}`)
