@@ -5,7 +5,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises"
 import { statusOf } from "../../../src/audit/live/clients/status.ts"
-import type { Random } from "../../../src/base/random.ts"
+import { Random } from "../../../src/base/random.ts"
 import { errorCode } from "../../../src/store/request/error-code.ts"
 import type { Request } from "../../../src/store/request/request.ts"
 import { type Acl, openAcl } from "../../../src/store/tree/acl.ts"
@@ -252,7 +252,9 @@ export const sessionFaults = (tickMs: number) => {
   let paths = 0
 
   const start = async (play: (scene: Scene) => Promise<void>, options: FaultsOptions<SimulatedEnsemble>) => {
-    const { random, ensemble, count } = options
+    const { ensemble, count } = options
+    // The number of draws depends on the timing of the servers, which must not change the next faults of a stored run.
+    const random = new Random(options.random.between(0, 2 ** 30))
     const { members } = ensemble
     await until(async () =>
       (await Promise.all(members.map(({ clientPort }) => statusOf(clientPort)))).every((one) => one?.mode !== undefined),
