@@ -283,10 +283,6 @@ server/known-hosts.ts
 -known.set(key, found)
 +if (known.has(key)) return known.get(key)
 +known.set(key, found)`,
-  AwaitsOldAddress: mutant("a learner waits until initLimit for the former address of its leader", withNames)`
-server/quorum-port/leader-connection.ts
--if (count === 1 && host !== address.host)
-+if (false)`,
   HandsOverUntried: mutant("a leader hands over to a server at which the others cannot log in", { conditions: ["successors"] })`
 protocol/machine/hand-over.ts
 -const awaited = untried(step.state)

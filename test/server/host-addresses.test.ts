@@ -12,7 +12,7 @@ import { freePorts } from "../../properties/processes/real/ports.ts"
 import { silenceAddress } from "./silent-address.ts"
 
 const { lookup } = dns
-const addresses: Readonly<Record<string, readonly string[]>> = {
+const addresses: Record<string, readonly string[]> = {
   // Nothing listens at 127.0.0.3.
   "zoo2.test": ["127.0.0.2", "127.0.0.3", "127.0.0.1"],
   "silent.test": ["127.0.0.3", "127.0.0.2"],
@@ -88,6 +88,13 @@ describe("a server whose name has several addresses", () => {
       await releaseSlow()
       expect(reached).toEqual(reach === called ? "127.0.0.4" : expect.objectContaining({ _tag: "Connected" }))
     }
+  })
+
+  it("is reached by a learner that has first got its former, silent address", async () => {
+    addresses["moved.test"] = ["127.0.0.2"]
+    const reached = followed("moved.test", 15_000)
+    addresses["moved.test"] = ["127.0.0.1"]
+    expect(await reached).toMatchObject({ _tag: "Connected" })
   })
 
   it("is reached by a learner", async () => {
