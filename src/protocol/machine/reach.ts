@@ -126,12 +126,17 @@ export const ownStanding = (state: State): Standing => {
   }
 }
 
-/** True for an appointed leader that waits in vain. Servers under repair join only an established epoch, or fill the quorum of an election. */
-const lacksIntactVoters = (state: State): boolean =>
-  state.isSuccessor &&
-  state.zab.role === "LEADING" &&
-  state.zab.epoch === 0 &&
-  !isQuorumWith(state, (id) => standingOf(state, id)?.isIntact !== false)
+/**
+ * True for a leader that waits in vain. Servers under repair join only an established epoch, or fill the quorum of an election. So none of them
+ * comes to an appointed leader. An elected one can have counted the vote of a filler that has left this task to a later server.
+ */
+const lacksIntactVoters = (state: State): boolean => {
+  const staysAway = (id: ServerId): boolean => {
+    const other = standingOf(state, id)
+    return other?.isIntact === false && (state.isSuccessor || (other.state === "LOOKING" && beatsInState(state) >= lookingBeatsMax))
+  }
+  return state.zab.role === "LEADING" && state.zab.epoch === 0 && !isQuorumWith(state, (id) => !staysAway(id))
+}
 
 /** The reason for which a server ends its role before syncLimit; undefined if it stays. */
 export const reasonToLeave = (state: State, own: Standing): string | undefined => {
