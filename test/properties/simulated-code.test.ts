@@ -52,9 +52,10 @@ const instruments = new Set([
   "src/base/random.ts: Random",
   // Only for stored runs of earlier versions.
   "src/protocol/adapter.ts: createServer",
-  "src/base/ensemble.ts: majority",
   "src/base/plural.ts: counted",
   "src/protocol/machine/state.ts: actions",
+  "src/store/storage/directory.ts: directoryOf",
+  "src/store/storage/directory.ts: oneDirectory",
   "src/store/storage/log-scan.ts: scanLog",
   "src/store/tree/content.ts: childrenOf",
   "src/store/tree/content.ts: contentOf",

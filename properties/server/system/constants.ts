@@ -107,7 +107,7 @@ export const notLowered: Readonly<Record<string, RegExp>> = {
   "it belongs to the flush thread of Node.js, whose test has flushes of both sizes": /^server\/(?:thread|polled)BytesMax$/,
   "it is a default for tools, which servers do not use": /^tree\/chunkBytesDefault$/,
   "a format or the system defines it":
-    /\/(?:counterMax|numberMax|successorMax|xidMax|timerMax|backlogMax|sectorBytes|preAllocSizeMax|largeMax|pagesMax)$/,
+    /\/(?:counterMax|idMax|numberMax|successorMax|xidMax|timerMax|backlogMax|sectorBytes|preAllocSizeMax|largeMax|pagesMax)$/,
   "larger input is refused, which tests of the limit check":
     /^server\/(?:answer|backup|header|held|response|store|text|token)BytesMax|^client\/frameBytesMax$|\/(?:entries|tries|limitsBytes)Max$/,
   "only damaged files reach it, which the campaign `disk` checks":

@@ -137,6 +137,8 @@ const specificationOf = async (
       Epoch: setOf(epochsIn(steps)),
       Quorum: setOf(quorums.filter((quorum) => isQuorum(ensemble, (at) => quorum.includes(at))).map(setOf)),
       History: setOf([...histories.values()]),
+      // These runs have no fillers.
+      ...(proof === "RepairProof" && { Group: setOf([setOf([])]) }),
     },
   )
 }
