@@ -275,6 +275,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
         repairs = repairsOf(tree, ensemble, {
           keepsQuorum: !hasShortages && standalone === undefined && (hasLosses || !shape.reconfigures),
           removesFiles: standalone === "shrunk",
+          restores: hasOperator,
         })
         credentials?.install(ensemble)
         kerberos?.install(ensemble)

@@ -39,10 +39,12 @@ export type RepairsOptions = {
   readonly keepsQuorum: boolean
   /** True if an operator removes files without a call of `loses`. */
   readonly removesFiles: boolean
+  /** True if an operator restores a backup into the running ensemble. A server that has missed this rightly reports the lost writes. */
+  readonly restores: boolean
 }
 
 /** Begins to follow an ensemble. */
-export const repairsOf = (tree: FileTree, ensemble: SimulatedEnsemble, { keepsQuorum, removesFiles }: RepairsOptions) => {
+export const repairsOf = (tree: FileTree, ensemble: SimulatedEnsemble, { keepsQuorum, removesFiles, restores }: RepairsOptions) => {
   const underRepair = new Set<number>()
   /** The servers that have led or followed as intact ones, and whose files had no fault since. */
   const intact = new Set<number>()
@@ -90,7 +92,7 @@ export const repairsOf = (tree: FileTree, ensemble: SimulatedEnsemble, { keepsQu
         unproven.add(id)
         if (keepsQuorum) wrong.push(`ShortagesWait: server ${id} votes before its repair, although only a minority has lost files`)
       } else if (event === "trees saved") {
-        if (keepsQuorum && !removesFiles && line.includes(", which was committed;"))
+        if (keepsQuorum && !removesFiles && !restores && line.includes(", which was committed;"))
           wrong.push(`WarnsOfLoss: server ${id} reports lost writes, although a quorum has kept its files: ${line}`)
       } else if (event === "starts with damaged files")
         for (const { name, file } of filesOf(tree, member).filter((one) => isLog(one) || isSnapshot(one)))
