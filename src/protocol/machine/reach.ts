@@ -128,14 +128,15 @@ export const ownStanding = (state: State): Standing => {
 
 /**
  * True for a leader that waits in vain. Servers under repair join only an established epoch, or fill the quorum of an election. So none of them
- * comes to an appointed leader. An elected one can have counted the vote of a filler that has left this task to a later server.
+ * comes to an appointed leader. Any leader can have counted a filler that has withdrawn since, or a learner that has lost its files.
  */
 const lacksIntactVoters = (state: State): boolean => {
+  const awaitsFirstLearners = state.isSuccessor && state.zab.epoch === 0
   const staysAway = (id: ServerId): boolean => {
     const other = standingOf(state, id)
-    return other?.isIntact === false && (state.isSuccessor || (other.state === "LOOKING" && beatsInState(state) >= lookingBeatsMax))
+    return other?.isIntact === false && (awaitsFirstLearners || (other.state === "LOOKING" && beatsInState(state) >= lookingBeatsMax))
   }
-  return state.zab.role === "LEADING" && state.zab.epoch === 0 && !isQuorumWith(state, (id) => !staysAway(id))
+  return state.zab.role === "LEADING" && !isEstablished(state.zab) && !isQuorumWith(state, (id) => !staysAway(id))
 }
 
 /** The reason for which a server ends its role before syncLimit; undefined if it stays. */
