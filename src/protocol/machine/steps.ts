@@ -219,7 +219,8 @@ const clearLoss = (step: Draft): void => submit(step, { _tag: "ClearLoss" })
  */
 export const beginRepair = (step: Draft): void => {
   if (step.state.isReadOnly) step.outputs.push({ _tag: "StopServing" })
-  update(step, { repair: Repair.underRepair("possible"), isReadOnly: false })
+  // A server that abstains would hide its repair from the others.
+  update(step, { repair: Repair.underRepair("possible"), isReadOnly: false, abstainsMs: 0 })
   if (step.state.zab.role === "LOOKING") startRound(step, "LookForLeader")
   else resign(step, "resigned: another member has a history that this server lacks")
 }
