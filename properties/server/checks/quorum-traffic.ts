@@ -2,6 +2,7 @@
  * Checks the claims in the packets that servers send to each other. A server may acknowledge only transactions and epochs that a power loss cannot take
  * from its disk, and a leader may commit only what is durable on a majority.
  */
+import { fillerVersion } from "../../../src/protocol/zab/packet.ts"
 import { packetText } from "../../../src/audit/wire/observed-connection.ts"
 import type { EpochFile } from "../../../src/store/storage/number-file.ts"
 import { txnType } from "../../../src/store/tree/txn.ts"
@@ -38,6 +39,8 @@ export const quorumTraffic = ({ durability, folderOf, participants, repairs, fou
   const serving = new WeakSet<Endpoint>()
   /** The epoch that a leader has sent on each of its endpoints. */
   const offered = new WeakMap<Endpoint, number>()
+  /** The leaders' endpoints whose learner is a filler. The rule `epoch-quorum` judges these. */
+  const filled = new WeakSet<Endpoint>()
   const wrong = new Map<string, string>()
   /** The newest transaction that was checked for durability on a majority. Earlier transactions are not checked any more. */
   let committed = 0
@@ -91,7 +94,7 @@ export const quorumTraffic = ({ durability, folderOf, participants, repairs, fou
   /** A server under repair keeps its epochs in memory, so none of its answers may count for a quorum. */
   const repairProblem = ({ peer }: Endpoint, folder: string, packet: WirePacket): string | undefined => {
     if (packet._tag === "LEADERINFO" || (packet._tag === "ACK" && packet.zxid.counter > 0)) return "but it is under repair"
-    if (packet._tag !== "ACKEPOCH") return undefined
+    if (packet._tag !== "ACKEPOCH" || (peer !== undefined && filled.has(peer))) return undefined
     const epoch = (peer && offered.get(peer)) ?? 0
     if (repairs()?.isEstablished(epoch) !== true) return `but it is under repair, and epoch ${epoch} is not established`
     return packet.lastZxid.counter > 0 ? txnProblem(folder, numberOf(packet.lastZxid)) : undefined
@@ -142,6 +145,7 @@ export const quorumTraffic = ({ durability, folderOf, participants, repairs, fou
     sent: (endpoint: Endpoint, packet: WirePacket): void => {
       const { host } = endpoint.process.machine
       if (packet._tag === "LEADERINFO") offered.set(endpoint, packet.epoch)
+      if (packet._tag === "LEADERINFO" && packet.protocolVersion === fillerVersion) filled.add(endpoint)
       const why = wrong.has(host) ? undefined : problemOf(endpoint, folderOf(host), packet)
       if (why === undefined) return
       const what = `server ${idOf(host)} sends ${packetText(packet)} to server ${idOf(endpoint.remote.address)}, ${why}`

@@ -99,7 +99,8 @@ export const shortagesOf = ({ world, tree }: Simulation, { lose, participants, c
     // A stop completes the leader's log.
     await missing.process.stop()
     for (const { process } of followers) await process.kill()
-    const victims = followers.slice(0, participants - quorum)
+    // With the leader, the victims are a quorum. Fewer would put no write at risk.
+    const victims = followers.slice(0, quorum - 1)
     await loseAll(steps, victims, ["all files", "all logs"])
     for (const { process } of followers) process.start()
     await sleep(random.between(0, waitMaxMs))
@@ -108,9 +109,12 @@ export const shortagesOf = ({ world, tree }: Simulation, { lose, participants, c
       return `ShortagesWait: server ${chosen.id} does not report that too few intact servers exist`
     for (const one of followers) if (await isServing(one)) return `ShortagesWait: server ${one.id} serves without server ${missing.id}`
 
-    ensemble.note(`an operator continues on server ${chosen.id} without server ${missing.id}`)
     continues()
-    tree.replace(`/${chosen.machine.host}/data/${continueFile}`, "", world.now())
+    const lacking = quorum - (followers.length - victims.length)
+    for (const { id, machine } of [chosen, ...victims.filter((one) => one !== chosen)].slice(0, lacking)) {
+      ensemble.note(`an operator continues on server ${id} without server ${missing.id}`)
+      tree.replace(`/${machine.host}/data/${continueFile}`, "", world.now())
+    }
     if (!(await create(followers, later))) return `ShortagesWait: the servers acknowledge no write after the operator's command`
     count("shortages ended by an operator")
     missing.process.start()

@@ -4,6 +4,7 @@
  * Learner.registerWithLeader, Learner.syncWithLeader, LearnerHandler.run.)
  */
 import type { ServerId } from "../../base/ensemble.ts"
+import { fillerVersion } from "../../protocol/zab/packet.ts"
 import type { PacketSender } from "../../store/wire/quorum-packet.ts"
 import type { WirePacket } from "../../store/wire/quorum-packet-contents.ts"
 import { numberOf, zxidText } from "../live/clients/history.ts"
@@ -140,6 +141,8 @@ export const quorumConnection = (
   let acknowledgedTo = 0
   /** True while the learner is under repair. Its answers then count for no quorum. */
   let isLost = false
+  /** True if the leader has asked the learner to fill its quorum. Such a learner is intact after its ACK of NEWLEADER. */
+  let isFiller = false
   /** The last transaction before UPTODATE. The commit of a later one ends a repair. */
   let freshAfter = Number.POSITIVE_INFINITY
   let syncs = 0
@@ -185,6 +188,10 @@ export const quorumConnection = (
       if (term !== undefined && zxid === markerOf(term.epoch)) {
         // Observers need not have a log.
         if (learner !== undefined && !hasAdopted) terms.adopts(learner, term.epoch, isObserver ? 0 : committedAtNewLeader)
+        if (learner !== undefined && isFiller) {
+          isLost = false
+          terms.returns(learner)
+        }
         hasAdopted = true
         return undefined
       }
@@ -233,6 +240,7 @@ export const quorumConnection = (
       case "LEADERINFO": {
         const proposed = terms.proposes(leader, packet.epoch)
         term = proposed.term
+        isFiller = packet.protocolVersion === fillerVersion
         return proposed.problem
       }
       case "ACKEPOCH": {
@@ -256,7 +264,7 @@ export const quorumConnection = (
         lastProposal = packet._tag === "SNAP" ? undefined : end
         committedEnd = end
         firstEnd = end
-        return term === undefined ? undefined : terms.synchronizes(term)
+        return term === undefined ? undefined : terms.synchronizes(term, isFiller)
       case "PROPOSAL": {
         const zxid = numberOf(packet.txn.zxid)
         uncommitted.add(zxid)
@@ -324,7 +332,8 @@ export const quorumConnection = (
           terms.introduced(leader, learner, packet.acceptedEpoch)
           break
         case "ACKEPOCH":
-          if (packet.epoch !== -1 && !isLost) term?.promised.add(learner)
+          if (isFiller) term?.fillers.add(learner)
+          else if (packet.epoch !== -1 && !isLost) term?.promised.add(learner)
           break
         case "TRUNC":
         case "SNAP":

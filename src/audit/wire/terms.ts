@@ -3,7 +3,7 @@
  * committed transactions. A learner that the audit cannot observe may have sent any answer, so it counts for every quorum.
  * (Spec: OneLeaderPerEpoch, EpochFilesSane, CommittedIsDurable and LeaderIsComplete in module SyncProperties.)
  */
-import { type Ensemble, isQuorum, type ServerId } from "../../base/ensemble.ts"
+import { type Ensemble, isQuorum, meetsEveryQuorum, type ServerId } from "../../base/ensemble.ts"
 import { nounFor } from "../../base/plural.ts"
 import { firstCounter } from "../../base/zxid.ts"
 import type { Notification } from "../../protocol/election/notification.ts"
@@ -29,6 +29,8 @@ export type Term = {
   readonly epoch: number
   /** The learners whose promise to follow this leader has arrived. */
   readonly promised: Set<ServerId>
+  /** The learners under repair whose answer as fillers has arrived. (See protocol/zab/leader.ts.) */
+  readonly fillers: Set<ServerId>
   /** The learners whose ACK of NEWLEADER has arrived. */
   readonly adopted: Set<ServerId>
   /** The last transaction that each learner has acknowledged. */
@@ -106,7 +108,7 @@ export type Terms = {
   /** The learner promises the epoch, and reports its history. `current` is its currentEpoch, or -1 if it had promised this epoch before. */
   readonly promises: (learner: ServerId, epoch: number, current: number, last: number) => Problem | undefined
   /** The leader starts to synchronize a learner. */
-  readonly synchronizes: (term: Term) => Problem | undefined
+  readonly synchronizes: (term: Term, isFiller?: boolean) => Problem | undefined
   /** The leader has sent its history up to `last`, and NEWLEADER. */
   readonly leads: (term: Term, last: number) => Problem | undefined
   /** The learner has the leader's history up to `last` on its disk. */
@@ -205,6 +207,11 @@ export const termsOf = ({ ensemble: given, isObserved, accepts, onLeader, onLoss
     const without = term.isOlder ? undefined : missingFor(term.leader, has)
     return without === undefined ? undefined : unlessAccepted("epoch-quorum", `no quorum has ${missing}: ${names(without)} did not`)
   }
+  /** Adds the fillers to these learners, if the learners and the leader meet every quorum. */
+  const withFillers = ({ leader, fillers }: Term, intact: ReadonlySet<ServerId>): ((server: ServerId) => boolean) => {
+    const mayFill = ensemble !== undefined && meetsEveryQuorum(ensemble, (id) => id === leader || intact.has(id) || !isObserved(id))
+    return (server) => intact.has(server) || (mayFill && fillers.has(server))
+  }
 
   return {
     setEnsemble: (next) => {
@@ -249,6 +256,7 @@ export const termsOf = ({ ensemble: given, isObserved, accepts, onLeader, onLoss
         leader,
         epoch,
         promised: new Set(),
+        fillers: new Set(),
         adopted: new Set(),
         acknowledged: new Map(),
         initial: Number.POSITIVE_INFINITY,
@@ -274,7 +282,11 @@ export const termsOf = ({ ensemble: given, isObserved, accepts, onLeader, onLoss
       disk.accepted = Math.max(disk.accepted, epoch)
       return unlessLost(learner, historyProblem(learner, current, last), epoch)
     },
-    synchronizes: (term) => quorumProblem(term, (server) => term.promised.has(server), `promised epoch ${term.epoch}`),
+    synchronizes: (term, isFiller) =>
+      quorumProblem(term, withFillers(term, term.promised), `promised epoch ${term.epoch}`) ??
+      (isFiller === true
+        ? quorumProblem(term, withFillers(term, term.adopted), `acknowledged NEWLEADER of epoch ${term.epoch}`)
+        : undefined),
     leads: (term, last) => {
       const { leader, epoch } = term
       const other = leaders.get(epoch)

@@ -2,6 +2,7 @@
 import { describe, expect, it } from "vitest"
 import { majority } from "../../../src/base/ensemble.ts"
 import { uninitialized } from "../../../src/base/zxid.ts"
+import { fillerVersion } from "../../../src/protocol/zab/packet.ts"
 import { wireChecker } from "../../../src/audit/wire/checker.ts"
 import { transactionsSeen } from "../../../src/audit/wire/transactions.ts"
 import { type WireRule, wireRules, type WireViolation } from "../../../src/audit/wire/violation.ts"
@@ -228,6 +229,17 @@ describe("the checks of packets between servers", () => {
   it.each(wrong)("find a violation of %s: %s", (rule, _name, lines) => {
     expect(violationsIn(lines.slice(0, -1))).toEqual([])
     expect(violationsIn(lines).map((violation) => violation.rule)).toEqual([rule])
+  })
+
+  it("let a filler count only if the intact servers meet every quorum, and only after them", () => {
+    const rulesIn = (lines: readonly (Line | Vote)[], voters: number[]) => violationsIn(lines, undefined, voters).map(({ rule }) => rule)
+    const answer = [first.leads({ _tag: "LEADERINFO", epoch: 1, protocolVersion: fillerVersion }), first.promise(-1, empty)]
+    const promised = [withoutVote, first.info(0), second.info(0), ...answer, second.epoch(1), second.promise(0, empty)]
+    const synchronized = (one: typeof first) => [one.diff(0, 0), one.newLeader(1), one.ack(1, 0)]
+    const filled = [...synchronized(second), ...synchronized(first), first.uptodate, first.proposal(1, 1), first.ack(1, 1)]
+    expect(rulesIn([...promised, ...filled], [1, 2, 3, 4])).toEqual([])
+    expect(rulesIn([...promised, first.diff(0, 0)], [1, 2, 3, 4])).toEqual(["epoch-quorum"])
+    expect(rulesIn([...promised, second.diff(0, 0)], [1, 2, 3, 4, 5])).toEqual(["epoch-quorum"])
   })
 
   it("continue after a violation of an accepted rule, without others that follow from it", () => {

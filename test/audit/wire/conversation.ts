@@ -76,11 +76,15 @@ const voteBytes = ({ voter, zxid }: Vote): Uint8Array =>
     frame(encodeNotification(notificationOf("LOOKING", { leader: voter, zxid, peerEpoch: 0 }, 1, ""))),
   ])
 
-/** Lets the audit read these packets of an ensemble with three participants. Each pair of servers has one connection. */
-export const violationsIn = (lines: readonly (Line | Vote)[], accepts?: ReadonlySet<WireRule>): readonly WireViolation[] => {
+/** Lets the audit read these packets of an ensemble of these voters. Each pair of servers has one connection. */
+export const violationsIn = (
+  lines: readonly (Line | Vote)[],
+  accepts?: ReadonlySet<WireRule>,
+  voters = [1, 2, 3],
+): readonly WireViolation[] => {
   const violations: WireViolation[] = []
   const checker = wireChecker({
-    ensemble: majority([1, 2, 3]),
+    ensemble: majority(voters),
     isObserved: () => true,
     accepts,
     onViolation: (violation) => void violations.push(violation),
