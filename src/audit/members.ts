@@ -41,8 +41,8 @@ export const areQuorum = (ensemble: Ensemble, voters: readonly number[]): boolea
  * starts anew instead.
  */
 export const ensemblesOf = ({ servers }: Audited): { readonly own: number; readonly others: ReadonlyMap<number, number> } => {
-  const known = servers.flatMap(({ facts: { names, state } }, position) => {
-    const { id } = identityIn(names.data.names)
+  const known = servers.flatMap(({ facts: { names, state, loss } }, position) => {
+    const { id } = identityIn(names.data.names, loss)
     return id === noId || state?.isEmpty === true ? [] : [[position, id] as const]
   })
   const countOf = (id: number): number => known.filter(([, other]) => other === id).length

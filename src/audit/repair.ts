@@ -82,7 +82,14 @@ const startingIn = (facts: Audited) =>
     const repair = atStart(loss?.kind)
     const restored = loss?.mayBeRestored === true && !Zxid.equal(loss.last, Zxid.zero) ? loss.last : undefined
     return [
-      { own, repair, loss: loss?.kind, restored, identity: identityIn(names.data.names), first: { ...own, ...votedHistory(repair, own) } },
+      {
+        own,
+        repair,
+        loss: loss?.kind,
+        restored,
+        identity: identityIn(names.data.names, loss),
+        first: { ...own, ...votedHistory(repair, own) },
+      },
     ]
   })
 

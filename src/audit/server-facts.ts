@@ -65,7 +65,15 @@ export type ServerFacts = {
   /** The predicted next start with each release. */
   readonly starts: Readonly<Record<Release, Start>>
   /** The verdict of zoocheck on a member that may have lost files, and the data that it then uses; undefined for all other servers. */
-  readonly loss: { readonly kind: Loss; readonly last: Zxid.Zxid; readonly epochs: Epochs; readonly mayBeRestored: boolean } | undefined
+  readonly loss:
+    | {
+        readonly kind: Loss
+        readonly last: Zxid.Zxid
+        readonly epochs: Epochs
+        readonly mayBeRestored: boolean
+        readonly epochDefect: string | undefined
+      }
+    | undefined
   /** The refusal for the newest log, with its first transaction, if this log is missing and the other files are usable. */
   readonly missingLog: { readonly refusal: Refusal; readonly first: Zxid.Zxid } | undefined
   /** The implementation that wrote the newest log. */
@@ -147,11 +155,11 @@ function* zoocheckStart(names: FileNames, isMember: boolean) {
   const earlier = mayLackLog || hasGap ? yield* recovery(withoutRecords(names), replica, settings) : found
   const defect = certainDefect(found)
   const kind = isMember && defect?.isMistake !== true ? lossOf(found) : undefined
-  const { last, epochs } = usableData(found)
+  const { last, epochs, loss } = usableData(found)
   const { count, first: differing } = usableData(earlier).state.differing
   return {
     starts: { zoocheck: defect === undefined ? startAfter(found) : refusedStart(defect), "earlier zoocheck": startAfter(earlier) },
-    loss: kind && { kind, last, epochs, mayBeRestored: mayBeRestored(found) },
+    loss: kind && { kind, last, epochs, mayBeRestored: mayBeRestored(found), epochDefect: loss?.epochDefect },
     missingLog:
       defect !== undefined && !hasGap && first !== undefined && earlier._tag === "Recovered" ? { refusal: defect, first } : undefined,
     state: state === undefined || earlier._tag === "Refused" ? state : { ...state, last: earlier.last },

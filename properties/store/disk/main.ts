@@ -25,15 +25,17 @@ export const testers = (threads: number, mutant?: string): Threads<Tests> =>
   simulationThreads(new URL("damage.ts", import.meta.url), threads, mutant)
 
 /**
- * The mutants that this campaign tests: those of the storage, and those of the server process that concern files, unless only a hang shows them.
- * Its sequences are too short to start the flush thread.
+ * The mutants that this campaign tests: those of the storage, and those of the server process that concern files, unless only a hang or
+ * an operator shows them. Its sequences are too short to start the flush thread.
  */
 const diskMutants: SourceMutants = {
   ...storageMutants,
   ...Object.fromEntries(
     Object.entries(runtimeMutants).filter(
       ([name, { edits, conditions }]) =>
-        name !== "PartialFlush" && !conditions?.includes("hangs") && edits.every(({ file }) => file.startsWith("server/disk/")),
+        name !== "PartialFlush" &&
+        !conditions?.some((one) => one === "hangs" || one === "administration") &&
+        edits.every(({ file }) => file.startsWith("server/disk/")),
     ),
   ),
 }

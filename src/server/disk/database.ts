@@ -220,8 +220,7 @@ const recoverFolders = async (
   const repair = repairOf({ folders, disk, names, read }, onDisk)
   const first = usableData(onDisk, sizes)
   const present = (await names()).data.names
-  // A script that restores older epoch files leaves the records of the replaced data behind.
-  const stored = identityIn(first.loss?.epochDefect === undefined ? present : [])
+  const stored = identityIn(present, first.loss)
   // Outdated records are removed first, because they would count again beside new epoch files.
   await disk.run([...recordIdentity(present, stored), ...first.steps])
   const usable = repair.hasDamagedFiles() ? undefined : await names()

@@ -25,11 +25,11 @@ const onlyMatch = (names: readonly string[], pattern: RegExp): string | undefine
 }
 
 /**
- * The records among the file names of dataDir. They count only beside an epoch file: a script that knows only ZooKeeper's files leaves them behind
- * when it replaces the data.
+ * The records among the file names of dataDir. They count only beside epoch files that fit the data: a script that knows only ZooKeeper's files
+ * leaves them behind when it replaces the data.
  */
-export const identityIn = (names: readonly string[]): IdentityRecord => {
-  const valid = epochFiles.some((file) => names.includes(file)) ? names : []
+export const identityIn = (names: readonly string[], loss?: { readonly epochDefect: string | undefined }): IdentityRecord => {
+  const valid = loss?.epochDefect === undefined && epochFiles.some((file) => names.includes(file)) ? names : []
   return {
     id: Number.parseInt(onlyMatch(valid, idPattern) ?? "0", 16),
     voters: onlyMatch(valid, votersPattern)?.slice(1).split("-").map(Number) ?? [],
