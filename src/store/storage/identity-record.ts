@@ -29,7 +29,9 @@ const onlyMatch = (names: readonly string[], pattern: RegExp): string | undefine
  * leaves them behind when it replaces the data.
  */
 export const identityIn = (names: readonly string[], loss?: { readonly epochDefect: string | undefined }): IdentityRecord => {
-  const valid = loss?.epochDefect === undefined && epochFiles.some((file) => names.includes(file)) ? names : []
+  // Two ensembles often have the same voters, so only the ids reveal a folder that was copied over another one.
+  const isMixed = names.filter((name) => idPattern.test(name)).length > 1
+  const valid = !isMixed && loss?.epochDefect === undefined && epochFiles.some((file) => names.includes(file)) ? names : []
   return {
     id: Number.parseInt(onlyMatch(valid, idPattern) ?? "0", 16),
     voters: onlyMatch(valid, votersPattern)?.slice(1).split("-").map(Number) ?? [],

@@ -9,7 +9,7 @@ it("the records count beside an epoch file", () => {
 
 it.each([
   ["without epoch files", records, { id: 0, voters: [] }],
-  ["beside another id", [...records, "ensemble-00000001", "currentEpoch"], { id: 0, voters: [0, 2, 30] }],
+  ["beside another id", [...records, "ensemble-00000001", "currentEpoch"], { id: 0, voters: [] }],
 ])("a record does not count %s, and a start removes it", (_, names, identity) => {
   expect(identityIn(names)).toEqual(identity)
   expect(recordIdentity(names, identity)).toContainEqual({ _tag: "Unlink", file: { folder: "data", name: records[0] } })
