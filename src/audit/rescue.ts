@@ -114,6 +114,26 @@ const lastAtTime = async (servers: readonly Server[], timeMs: number): Promise<Z
 }
 
 /**
+ * Refuses a zxid that the history skips or has not reached. With a digit too few, the result would be an empty tree.
+ * @throws NotAudited
+ */
+const checkZxid = async (facts: Facts, { label }: Base, until: Zxid.Zxid): Promise<void> => {
+  const found: { last: Zxid.Zxid; next?: Zxid.Zxid } = { last: label }
+  const add = (txn: Uint8Array): void => {
+    if (Zxid.compare(zxidOf(txn), until) > 0) found.next ??= zxidOf(txn)
+    else found.last = zxidOf(txn)
+  }
+  await copyHistory(ordered(facts), { last: label, add }, noPause)
+  // The counter 0 stands for the time before the first transaction of its epoch.
+  if (Zxid.equal(found.last, until) || (until.counter === 0 && found.next?.epoch === until.epoch)) return
+  // Damage can hide the transaction. The report names that loss.
+  if (found.next === undefined && Object.values(lostAfter(facts, found.last)).flat().length > 0) return
+  throw new NotAudited(
+    `the history has no transaction ${Zxid.format(until)}, and the last one before it is ${Zxid.format(found.last)}; \`audit history\` shows the zxids`,
+  )
+}
+
+/**
  * The bases without changes after `until`. A snapshot of Apache's can contain a part of the transaction after its `reach`, so one that ends
  * exactly there is the last choice.
  */
@@ -212,6 +232,7 @@ export const rescue = async (
     )
   if (base === undefined)
     throw new NotAudited("no snapshot is usable, and no log begins with the first transaction: there is nothing to save")
+  if (until !== undefined && !(until instanceof Date)) await checkZxid(facts, base, until)
 
   const folders = foldersOf(to, to)
   attempt(to, () => makeFolder(folders.data))

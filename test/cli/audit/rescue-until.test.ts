@@ -41,7 +41,7 @@ it.each([
   ["0x3", "0x3", 2, ["/a", "/b", "/c"]],
   ["1970-01-01T00:00:00.003Z", "0x3", 2, ["/a", "/b", "/c"]],
   ["1970-01-01T01:00:00.004+01:00", "0x4", 1, ["/b", "/c"]],
-  ["0x99", "0x5", 0, ["/c"]],
+  ["0x5", "0x5", 0, ["/c"]],
   ["2026-01-01 12:00", "0x5", 0, ["/c"]],
 ])("--until %s ends with %s, in the directory and in one snapshot", async (until, last, leftOut, paths) => {
   const { status, to, report } = await rescue(history(), until)
@@ -60,6 +60,13 @@ it.each([
   for (const name of ["snapshot.0", "log.1"]) rmSync(join(folder, "version-2", name))
   const { status, stderr, to } = await rescue(folder, until)
   expect([status, stderr, readdirSync(to)]).toEqual([2, expect.stringContaining(message), []])
+})
+
+it.each(["0x10000007", "0x1000000007"])("--until %s is refused, because it is a typing error for 0x100000007", async (until) => {
+  const folder = join(golden, "ensemble-data", "stage-A", "node1")
+  const { status, stderr, to } = await rescue(folder, until)
+  expect([status, stderr, readdirSync(to)]).toEqual([2, expect.stringContaining(`the history has no transaction ${until}`), []])
+  for (const right of ["0x100000000", "0x100000007"]) expect((await rescue(folder, right)).status).toBe(0)
 })
 
 it("reports damage before the end, and ignores damage after it", async () => {
