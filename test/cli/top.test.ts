@@ -20,6 +20,7 @@ it("names the path and the client that cause the load, by the word and by the Ad
   await using server = await standalone({ config: admin })
   await using client = await connect(server.connectString, { sessionTimeoutMs: 120_000 })
   await client.addAuth("digest", "\u001B[2J\u009Bshop:secret")
+  await client.addAuth("digest", "a-secret-without-a-user")
   await client.create("/queue", "x".repeat(10_000))
   const load = { isOn: true }
   const loading = (async () => {
@@ -30,12 +31,12 @@ it("names the path and the client that cause the load, by the word and by the Ad
   await loading
   expect(screen).toEqual({
     code: 0,
-    text: expect.stringMatching(/ standalone .* free\n\n.*\n.* 127\.0\.0\.1 +digest:\?\[2J\?shop +\/queue\n\n.*\n.* \/queue\n/),
+    text: expect.stringMatching(/ standalone .* free\n\n.*\n.* 127\.0\.0\.1 +digest: digest:\?\[2J\?shop +\/queue\n\n.*\n.* \/queue\n/),
   })
   expect(json).toEqual({ code: 1, text: expect.stringMatching(/^[ -~]+\n$/) })
   expect(JSON.parse(json.text)).toMatchObject({
     servers: [{ role: "standalone", clients: 1 }, { role: "down" }],
-    sessions: [{ address: "127.0.0.1", identity: "digest:\u001B[2J\u009Bshop", path: "/queue" }],
+    sessions: [{ address: "127.0.0.1", identity: "digest: digest:\u001B[2J\u009Bshop", path: "/queue" }],
   })
 })
 

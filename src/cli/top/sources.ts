@@ -158,7 +158,7 @@ export const adminSource = (server: Pick<AdminRequest, "url" | "ca" | "cert">): 
     status: async () => {
       const answer = await ask("server_stats")
       const found = objectIn(answer)
-      if (found === undefined) throw new Error("this is no AdminServer, or its commands have another path")
+      if (found === undefined) throw new Error("this is not an AdminServer, or its commands have another path")
       const stats = found["server_stats"] as Readonly<Record<string, unknown>> | null | undefined
       if (stats === undefined || stats === null) return "it has no leader"
       // `JSON.parse` would round a high zxid.

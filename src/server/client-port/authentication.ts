@@ -30,8 +30,9 @@ const digest = (
   auth: Uint8Array,
 ): readonly Identity[] | undefined => {
   if (!enabled) return undefined
-  const id = digestOf(Buffer.from(auth).toString(), algorithm)
-  return [...(id === superDigest ? [superUser] : []), { scheme: "digest", id }]
+  const credentials = Buffer.from(auth).toString()
+  const id = digestOf(credentials, algorithm)
+  return [...(id === superDigest ? [superUser] : []), { scheme: "digest", id, ...(!credentials.includes(":") && { isSecret: true }) }]
 }
 
 /** The parts of the authentication that only a running server has. */

@@ -109,7 +109,8 @@ export const watchDiskSpace = Effect.fnUntraced(function* ({
   return { freeBytes: (folder) => free.get(folders[folder]) }
 })
 
-const purgeAdvice = "for example with `zoocheck purge zoo.cfg`, but delete no snapshot or log by hand"
+const purgeAdvice =
+  "for example with `zoocheck purge zoo.cfg` or by deleting the files replaced-*, but delete no other snapshot or log by hand"
 
 const remedies: Readonly<Record<string, string>> = {
   ENOSPC: `free some space there, ${purgeAdvice}`,

@@ -6,7 +6,12 @@ import type { Tree } from "../tree/tree.ts"
 import { isInRange, isRange } from "./ip-ranges.ts"
 
 /** An authenticated identity of a client. (zookeeper.jute: Id.) An identity with the scheme "super" has all permissions. */
-export type Identity = { readonly scheme: string; readonly id: string }
+export type Identity = {
+  readonly scheme: string
+  readonly id: string
+  /** True for digest credentials without a colon. Their user name is also their password. */
+  readonly isSecret?: true
+}
 
 /**
  * The public part of an identity: the user name for digest, nothing for super, the whole id otherwise. (Apache:

@@ -163,7 +163,9 @@ const nameInChange = ({ bytes, txn: { body } }: Applied): string => {
 const identityOf = ({ identities }: Connection): string =>
   identities
     .slice(0, 4)
-    .flatMap((identity) => (identity.scheme === "ip" ? [] : `${identity.scheme}:${userOf(identity).slice(0, nameLengthMax)}`))
+    .flatMap((identity) =>
+      identity.scheme === "ip" ? [] : `${identity.scheme}:${identity.isSecret ? "" : userOf(identity).slice(0, nameLengthMax)}`,
+    )
     .join(" ")
 
 /** The lines of a measurement. `record` adds to those of a path, and of a connection's session. */
