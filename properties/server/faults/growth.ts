@@ -141,7 +141,9 @@ export const growthOf = ({ world, tree }: Simulation, { participants, shrinks, f
     const missing = new RegExp(`, and server ${kept.id} is missing;`)
     const silent = (): SimulatedMember | undefined => {
       const intact = voters.filter((member) => !hasLogged(ensemble, member, repairLines["repairs begun"]))
-      return 2 * intact.length > participants
+      // Half of the voters are enough if an emptied server fills their quorum.
+      const isFilled = voters.some((member) => hasLogged(ensemble, member, / votes for the best intact server/))
+      return 2 * intact.length > participants || isFilled
         ? intact.find((member) => !hasLogged(ensemble, member, waits))
         : voters.find((member) => !intact.includes(member) && !hasLogged(ensemble, member, missing))
     }
