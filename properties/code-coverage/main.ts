@@ -53,7 +53,7 @@ const campaigns: readonly CampaignName[] = ["server", "service", "server", "memb
 const conditionRounds = 4
 
 /** The conditions that get further runs of their own, because they would replace the others. */
-const replacingConditions: readonly string[] = ["names", "successors", "changes"]
+const replacingConditions: readonly string[] = ["sessions", "names", "successors", "changes"]
 
 /** The progress of a measurement. `seconds` is processor time. */
 export type Measured = { readonly coverage: readonly ModuleCoverage[]; readonly runs: number; readonly seconds: number }
