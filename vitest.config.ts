@@ -55,7 +55,7 @@ const isolated = ["**/{log-resume,lifecycle}.test.ts", "**/differential/**", "te
  * run, but without an earlier run it only knows their sizes.
  */
 const long =
-  /\/(?:properties\/(?:invariants|corpus)|graph-equality|properties\/server\/(?:server|members|stored-runs)|live\/lies|kazoo-suite|learners)\.test\.ts$/
+  /\/(?:properties\/(?:invariants|corpus|simulated-code)|graph-equality|properties\/server\/(?:server|members|stored-runs)|live\/lies|kazoo-suite|learners)\.test\.ts$/
 
 /**
  * Vitest only keeps a process with its compiled modules if the next file belongs to the same project and is not isolated. So these files follow one

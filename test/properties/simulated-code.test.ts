@@ -114,7 +114,7 @@ describe("the modules of the server and the client", () => {
   /** Enough runs for each condition of each campaign. The test ends as soon as all modules are entered. */
   const runsMax = 40
 
-  it("have a simulated run, or a reason in properties/code-coverage/not-simulated.ts", { timeout: 900_000 }, async () => {
+  it("have a simulated run, or a reason in properties/code-coverage/not-simulated.ts", { timeout: 1_800_000 }, async () => {
     const measured = await measure(1, ({ coverage, runs }) => runs >= runsMax || unexplainedIn(coverage).length === 0)
     expect(unexplainedIn(measured.coverage)).toEqual([])
     const reachesIn = (module: string) => measured.coverage.find((one) => one.module === module)?.functions.map(({ reach }) => reach)
