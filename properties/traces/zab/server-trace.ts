@@ -1,5 +1,5 @@
 /** Reads the trace in which one server has recorded its steps of Zab. (Spec: module ServerTrace.) */
-import type * as Zxid from "../../../src/base/zxid.ts"
+import * as Zxid from "../../../src/base/zxid.ts"
 import type { PlainData } from "../../../packages/tla/src/index.ts"
 import * as Read from "../fields.ts"
 import { linesOf, readBytes } from "../lines.ts"
@@ -36,6 +36,10 @@ const packetIn = packetReading({ epoch, zxid }, counterLimit, true)
 
 /** A received packet. The environment sends snapshots that contain only the last transaction. */
 const receivedIn: Read.Reading = (key, value) => {
+  // A server that refuses a synchronization for another reason than its snapshot records a TRUNC below all zxids.
+  const { type, zxid: given } = (value ?? {}) as EventRecord
+  if (type === "TRUNC" && given === Zxid.format(Zxid.uninitialized))
+    return { ...(packetIn(key, { type, zxid: "0x0" }) as EventRecord), zxid: -1 }
   const packet = packetIn(key, value) as EventRecord
   if (packet["type"] !== "SNAP") return packet
   return { ...packet, history: packet["zxid"] === 0 ? [] : [{ zxid: packet["zxid"]! }] }
