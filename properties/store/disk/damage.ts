@@ -206,8 +206,8 @@ type Cases<Result = void> = AsyncGenerator<Case, Result, undefined>
 
 const neverRot = Number.MAX_SAFE_INTEGER
 
-/** True if the server has stopped after an error, has refused its files, or makes no progress. */
-const isReported = ({ property }: Violation): boolean => property === "Continues" || property === "Restartable"
+/** True if the server has stopped after an error, has refused its files, reports a loss at a restart, or makes no progress. */
+const isReported = ({ property }: Violation): boolean => ["Continues", "Restartable", "CrashIsNoLoss"].includes(property)
 
 /** A violation without damage, or during it. Some operations read the files, such as a truncation, and can report damage before the next start. */
 const verdictOf = (violation: Violation): Verdict =>
