@@ -4,6 +4,7 @@
  */
 import { snapshotsIn } from "../../../src/store/storage/directory.ts"
 import type { EnterWorld } from "../../server/system/install.ts"
+import { stillInUse } from "./harm.ts"
 import { type Expectation, expectationKey, judgeCrash, nothing, type Recovery, type Violation } from "./judging.ts"
 import { contentKey, copyOf, directoriesOf, digestOf, filesIn, type Image, imageKey } from "./images.ts"
 import { type Machine, machineOf, Stuck } from "./machine.ts"
@@ -124,9 +125,11 @@ export const attempt = async (
     const verdict = judgeCrash(recovery, expected)
     if (verdict._tag === "Violated") return { ...verdict.violation, causes: crashes }
     if (crashes.length >= most) return undefined
+    const inUse = stillInUse(image)
+    const kept = expected.kept.filter((digest) => !inUse.includes(digest))
     for (const from of continuations(script, operation)) {
       if (isKnown(`${from} ${imageKey(image)} ${expectationKey(expected)}`)) continue
-      const failure = await runFrom(image, from, expected, crashes)
+      const failure = await runFrom(image, from, { ...expected, kept }, crashes)
       if (failure !== undefined) return failure
     }
     return undefined

@@ -33,3 +33,11 @@ export const keptIn = (image: Image, isDamaged: boolean): readonly string[] =>
   filesIn(image)
     .filter(({ name }) => isComplete(name) || (isDamaged && logsIn([name]).length + snapshotsIn([name]).length > 0))
     .map(({ bytes }) => digestOfBytes(bytes))
+
+/** The digests of logs that were set aside as links, and that a crash has left in use. The next start continues such a log, under both names. */
+export const stillInUse = (image: Image): readonly string[] => {
+  const digestsOf = (has: (name: string) => boolean): readonly string[] =>
+    filesIn(image).flatMap(({ name, bytes }) => (has(name) ? digestOfBytes(bytes) : []))
+  const linked = digestsOf((name) => isKept(name) && !isComplete(name))
+  return linked.length === 0 ? [] : digestsOf((name) => logsIn([name]).length > 0).filter((digest) => linked.includes(digest))
+}
