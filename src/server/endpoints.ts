@@ -75,6 +75,9 @@ export const openEndpoints = Effect.fnUntraced(function* ({
   const space = yield* watchDiskSpace({ system, folders, configFile: given.config.file, log })
   const status: ServerStatus = {
     ...given,
+    get ensemble() {
+      return given.ensemble
+    },
     service: service.status,
     clientPort: () => counters,
     load: loadMeterOf(service, system.clock),

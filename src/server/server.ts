@@ -373,7 +373,16 @@ export const open = Effect.fnUntraced(function* ({
   }).pipe(Scope.provide(peers))
   const ensemble = { state: driver.state, connections: zabHost.connections, okToStop: stopCheck.ask }
   yield* openEndpoints({
-    status: { system, config: reconfiguration.config, replica: database.state, ensemble, stats },
+    status: {
+      system,
+      config: reconfiguration.config,
+      replica: database.state,
+      stats,
+      // The ports open before the state machine starts, and probes arrive at once.
+      get ensemble() {
+        return started ? ensemble : null
+      },
+    },
     service,
     database,
     log,
