@@ -378,6 +378,7 @@ export const open = Effect.fnUntraced(function* ({
       config: reconfiguration.config,
       replica: database.state,
       stats,
+      isMember: true,
       // The ports open before the state machine starts, and probes arrive at once.
       get ensemble() {
         return started ? ensemble : null

@@ -44,7 +44,8 @@ const answerOf = ({ kind, server }: Finding): StopAnswer => {
 }
 
 /** The answer of any server. */
-export const okToStop = ({ ensemble }: ServerStatus): Promise<StopAnswer> => ensemble?.okToStop() ?? Promise.resolve(standaloneAnswer)
+export const okToStop = ({ ensemble, isMember }: ServerStatus): Promise<StopAnswer> =>
+  ensemble?.okToStop() ?? Promise.resolve(isMember === true ? { verdict: "not yet", reason: "this server is starting" } : standaloneAnswer)
 
 /** The finding at present about the voters besides `stopped`. Transactions after `asked` are new. */
 const findingOf = (state: State, stopped: ServerId, asked: Zxid.Zxid): Finding => {

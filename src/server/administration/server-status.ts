@@ -37,6 +37,8 @@ export type ServerStatus = {
   readonly replica: () => Pick<ReplayedTree, "tree" | "differing">
   /** Null for a standalone server. */
   readonly ensemble: EnsembleStatus | null
+  /** True for a member of an ensemble. Its `ensemble` is null until its state machine has started. */
+  readonly isMember?: true
   readonly stats: ServerStats
   /** Measures the load of the next seconds. `ms` is their length. */
   readonly load: () => Promise<Load & { readonly ms: number }>
