@@ -123,7 +123,8 @@ const prometheusType = "text/plain; version=0.0.4; charset=utf-8"
  * because the ensemble may need it for a quorum. A standalone server of ZooKeeper does not start in this case. A standalone server of
  * zoocheck starts if the port is the default, 8080, because other programs often use that port.
  */
-const startsWithoutAdminServer = ({ isMember }: ServerStatus, port: number): boolean => isMember === true || port === defaultPort
+const startsWithoutAdminServer = ({ ensemble, isMember }: ServerStatus, port: number): boolean =>
+  ensemble !== null || isMember === true || port === defaultPort
 
 /** The longest backup that can be restored, in bytes. */
 const backupBytesMax = 2 ** 30
