@@ -6,46 +6,46 @@ import { known, runWithHelp, UsageError } from "./options.ts"
 const usage = `npm run campaign -- NAME [options]
 npm run campaign -- --subject FILE [options]
 
-Runs random tests with faults. --subject tests another implementation of the protocol (docs/implementations.md), in the campaign for the parts that it has.
-The names are:
+Runs random tests with faults. The main campaigns are:
 
-  simulated servers
-    invariants       the three main promises: one leader for each epoch, prefix agreement, and recovery
-    elections        leader election, checked against the specification
-    zab              discovery, synchronization and broadcast, checked against the specification
-    failover         zab with leaders that fail as soon as they serve
-    catch-up         zab with servers that miss transactions and return
-    recovery         zab with crashes and power losses
-    zab-soak         zab in long runs, in which phases with and without faults alternate
-    machine          the state machine of complete servers: elections, Zab and disks together
-    disk             crashes and damaged files of one server
-    server           the complete server: ensembles with clients, under faults of disks, connections and clocks
-    service          the complete server, with clients that move their sessions and send many requests at a time
-    members          the complete server, while its members change
-    soak             the complete server in long runs, in which phases with and without faults alternate
-    audit            the audit of healthy and damaged data directories
+  invariants      the main promises of the protocol, judged by the formulas of the specification
+  elections       leader election, step by step against the specification
+  zab             discovery, synchronization and broadcast, step by step against the specification
+  server          complete servers with clients, under simulated faults of disks, connections and clocks
+  real            server processes with clients, under faults: no acknowledged write may be lost
+  all             all simulated campaigns, one after the other, with a new seed
 
-  real servers
-    real             server processes with clients, under faults: no acknowledged write may be lost
-    large            restart and synchronization with a large tree, while clients write
-    applications     Kafka and other applications, while the leader is killed
-    replacement      a running ensemble of Apache ZooKeeper is replaced by zoocheck, and back
-    answers          the same random requests to Apache ZooKeeper and to zoocheck: all replies must be equal
+--subject FILE tests another implementation of the protocol (docs/implementations.md), in the campaign for the parts that it has.
+NAME --help lists the options of a campaign. With --html, every campaign prints its result as a page for a browser.`
 
-    all              all simulated campaigns, one after the other, with a new seed
+const otherNames = `Further simulations:
 
-  the tests themselves
-    lies             replies that a correct server never gives: zoocheck audit live must find them
-    interruptions    healthy servers behind connections that are cut, delayed and split: zoocheck audit live must find nothing
-    mutants, zab-mutants, service-mutants, server-mutants, members-mutants, recipes-mutants
-                     the code with each seeded fault, until a campaign finds it
-    coverage         the functions of the server and the client that no simulated run enters, or only without faults
-    faults           lists the seeded faults, with the results of the checks that find them
-    differential     the TLA+ evaluator compared with TLC
-    prover           the prover for TLA+ compared with the checker
-    sets             the checker's symbolic sets compared with the lists of their elements
+  machine         the state machine of complete servers: elections, Zab and disks together
+  disk            crashes and damaged files of one server
+  service         complete servers, with clients that move their sessions and send many requests at a time
+  members         complete servers, while their members change
+  soak            complete servers in long runs, in which phases with and without faults alternate
 
-npm run campaign -- NAME --help lists the options. With --html, every campaign prints its result as a page for a browser.`
+Further campaigns with real servers:
+
+  large           restart and synchronization with a large tree, while clients write
+  applications    Kafka and other applications, while the leader is killed
+  replacement     a running ensemble of Apache ZooKeeper is replaced by zoocheck, and back
+  answers         the same random requests to Apache ZooKeeper and to zoocheck: all replies must be equal
+
+For contributors, the tests of the checks and tools themselves:
+
+  mutants NAME    each seeded fault of elections, zab, server, service, members or recipes, until a campaign finds it
+  faults          lists the seeded faults, with the results of the checks that find them
+  coverage        lists the functions of the server and the client that no simulated run enters, or only without faults
+  audit           the audit of healthy and damaged data directories
+  lies            replies that a correct server never gives: zoocheck audit live must find them
+  interruptions   healthy servers behind connections that are cut, delayed and split: zoocheck audit live must find nothing
+  differential    the TLA+ evaluator compared with TLC
+  prover          the prover for TLA+ compared with the checker
+  sets            the checker's symbolic sets compared with the lists of their elements
+
+Aliases: failover, catch-up, recovery and zab-soak for zab --with NAME, and NAME-mutants for mutants NAME.`
 
 /** Runs a campaign with its arguments, and returns the exit code. */
 type Run = (args: readonly string[]) => number | Promise<number>
@@ -62,6 +62,28 @@ const simulation =
   async (args) =>
     (await import("./server/main.ts")).simulationCampaign(name, args)
 
+const serverMutants =
+  (family: "server" | "service" | "members" | "recipes"): Run =>
+  async (args) =>
+    (await import("./server/mutants.ts")).mutantsCommand(family, args)
+
+/** The campaigns that search for seeded faults, by the part of the code that has the faults. */
+const mutantsOf = {
+  elections: async (args) => (await import("./protocol/elections/campaign/mutants.ts")).mutantsCommand(args),
+  zab: async (args) => (await import("./protocol/zab/campaign/mutants.ts")).zabMutantsCommand(args),
+  server: serverMutants("server"),
+  service: serverMutants("service"),
+  members: serverMutants("members"),
+  recipes: serverMutants("recipes"),
+} satisfies Readonly<Record<string, Run>>
+
+/** `mutants NAME`. Without a name, it runs the mutants of elections. */
+const mutants: Run = (args) => {
+  const [name, ...rest] = args
+  if (name === undefined || name.startsWith("-")) return mutantsOf.elections(args)
+  return mutantsOf[known("part", name, Object.keys(mutantsOf) as (keyof typeof mutantsOf)[])](rest)
+}
+
 /** True for options that only the simulation of Zab has. With them, `soak` is an alias of `zab-soak`, so that released command lines keep working. */
 const isForZab = (args: readonly string[]): boolean =>
   args.some((one) => /^--(?:trace|validate|formulas|pairs)(?:=|$)/.test(one) || isZabMutantName(one.replace("--mutant=", "")))
@@ -70,26 +92,16 @@ const isForZab = (args: readonly string[]): boolean =>
 const campaigns: ReadonlyMap<string, Run> = new Map<string, Run>([
   ["invariants", async (args) => (await import("./protocol/invariants/main.ts")).invariantsCampaign(args)],
   ["elections", async (args) => (await import("./protocol/elections/campaign/main.ts")).elections(args)],
-  ["mutants", async (args) => (await import("./protocol/elections/campaign/mutants.ts")).mutantsCommand(args)],
   ["zab", zab("zab")],
-  ["failover", zab("failover")],
-  ["catch-up", zab("catch-up")],
-  ["recovery", zab("recovery")],
-  ["zab-soak", zab("soak")],
   ["soak", (args) => (isForZab(args) ? zab("soak") : simulation("soak"))(args)],
-  ["zab-mutants", async (args) => (await import("./protocol/zab/campaign/mutants.ts")).zabMutantsCommand(args)],
   ["service", simulation("service")],
-  ["service-mutants", async (args) => (await import("./server/mutants.ts")).mutantsCommand("service", args)],
   ["members", simulation("members")],
-  ["members-mutants", async (args) => (await import("./server/mutants.ts")).mutantsCommand("members", args)],
-  ["recipes-mutants", async (args) => (await import("./server/mutants.ts")).mutantsCommand("recipes", args)],
   ["machine", async (args) => (await import("./protocol/machine/campaign/main.ts")).machine(args)],
   ["disk", async (args) => (await import("./store/disk/main.ts")).disk(args)],
   ["audit", async (args) => (await import("./audit/main.ts")).audit(args)],
   ["lies", async (args) => (await import("./audit/lies/main.ts")).lying(args)],
   ["interruptions", async (args) => (await import("./audit/interruptions/main.ts")).interruptions(args)],
   ["server", simulation("server")],
-  ["server-mutants", async (args) => (await import("./server/mutants.ts")).mutantsCommand("server", args)],
   ["real", async (args) => (await import("./processes/real/main.ts")).real(args)],
   ["large", async (args) => (await import("./processes/large/main.ts")).large(args)],
   ["answers", async (args) => (await import("./processes/answers/main.ts")).answers(args)],
@@ -101,6 +113,17 @@ const campaigns: ReadonlyMap<string, Run> = new Map<string, Run>([
   ["differential", async (args) => (await import("./tla/differential.ts")).differential(args)],
   ["prover", async (args) => (await import("./tla/own-campaigns.ts")).proverCampaign(args)],
   ["sets", async (args) => (await import("./tla/own-campaigns.ts")).setsCampaign(args)],
+  ["mutants", mutants],
+  // Aliases of `zab --with NAME` and `mutants NAME`.
+  ["failover", zab("failover")],
+  ["catch-up", zab("catch-up")],
+  ["recovery", zab("recovery")],
+  ["zab-soak", zab("soak")],
+  ["zab-mutants", mutantsOf.zab],
+  ["server-mutants", mutantsOf.server],
+  ["service-mutants", mutantsOf.service],
+  ["members-mutants", mutantsOf.members],
+  ["recipes-mutants", mutantsOf.recipes],
 ])
 
 /** The campaigns that store violating runs in the corpus, and draw them with `--html`. */
@@ -136,7 +159,12 @@ const run = async (name: string, args: readonly string[]): Promise<number> => {
 
 const args = process.argv.slice(2)
 
-void runWithHelp([(args[0] ?? "").replace(/^-h$/, "--help")], usage, async () => {
+const help = args.includes("--all") ? `${usage}\n\n${otherNames}` : `${usage}\n--help --all lists the other campaigns.`
+
+/** `--help` after the name of a campaign belongs to that campaign. */
+const asksForHelp = ["--help", "-h", "--all"].includes(args[0] ?? "")
+
+void runWithHelp(asksForHelp ? ["--help"] : [], help, async () => {
   const [name = "", ...rest] = await withWorld("campaign", args)
   if (name === "") throw new UsageError("the name of a campaign is missing")
   return run(name, rest)

@@ -67,10 +67,13 @@ describe("documentation", () => {
   })
 })
 
-describe("docs/campaigns.md", () => {
-  it("names every campaign", () => {
+describe("docs/campaigns.md and the self-tests in docs/contributing.md", () => {
+  it("name every campaign", () => {
     const campaigns = Array.from(read("properties/main.ts").matchAll(/^ {2}\["([\w-]+)", /gm), ([, name = ""]) => name)
-    const named = new Set(Array.from(read("docs/campaigns.md").matchAll(/`(?:npm run campaign -- )?([\w-]+)`/g), ([, name = ""]) => name))
+    const selfTests = /^## Test the checks$.*?^## /ms.exec(read("docs/contributing.md"))?.[0] ?? ""
+    const named = new Set(
+      Array.from((read("docs/campaigns.md") + selfTests).matchAll(/`(?:npm run campaign -- )?([\w-]+)`/g), ([, name = ""]) => name),
+    )
     expect(campaigns.length).toBeGreaterThan(10)
     expect(campaigns.filter((name) => !named.has(name))).toEqual([])
   })

@@ -1,5 +1,5 @@
 /**
- * `npm run campaign -- server-mutants`, `service-mutants`, `members-mutants` and `recipes-mutants`: run the simulation with each mutant of a part of
+ * `npm run campaign -- mutants server|service|members|recipes`: runs the simulation with each mutant of a part of
  * `src` until a check fails. `--record` stores the results in properties/mutants.
  * With the default options, OldConnectionRemovesNew and ForgetsAsked survive: they need `--seed 2`, and the first one also `--seconds 150`.
  * ErrorIgnored needs `--seed 5`, and EmptyTreeWins `--seed 25`. No known run finds LearnerNotLost, TruncationStopsReading and BackupBeginsLate.
@@ -67,7 +67,7 @@ export const mutantNamesOf = (campaign: CampaignName): readonly string[] => {
 }
 
 const commandFor = (family: FamilyName) => ({
-  usage: `npm run campaign -- ${family}-mutants [options]`,
+  usage: `npm run campaign -- mutants ${family} [options]\nalias: npm run campaign -- ${family}-mutants`,
   about: `Runs the simulated server with each seeded fault of ${families[family].about} until a check fails.`,
   options: {
     mutant: someOf("runs only these mutants", Object.keys(families[family].mutants)),

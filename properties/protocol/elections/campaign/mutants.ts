@@ -1,4 +1,4 @@
-/** `npm run campaign -- mutants`: runs every mutant of the election until it violates its property. */
+/** `npm run campaign -- mutants elections`: runs every mutant of the election until it violates its property. */
 import { type MutantRecords, readResults, walkMutants } from "../../../campaign/walk/mutants.ts"
 import { type MutantName, mutantNamed, mutantNames } from "../../../mutants/registry.ts"
 import { electionWalk } from "./walk.ts"
@@ -13,9 +13,9 @@ const breaksOf = (name: MutantName): string | undefined => mutantNamed(name).bre
 
 export const mutantsCommand = walkMutants(electionWalk, {
   command: {
-    usage: "npm run campaign -- mutants [options]",
+    usage: "npm run campaign -- mutants [elections] [options]",
     about: `Runs each mutant, a copy of the election with one seeded fault, until it violates its property. Controls are mutants that violate no
-safety property.`,
+safety property. The mutants of other parts have their own options: mutants zab, server, service, members or recipes.`,
     notes:
       "Exit codes: 0 every mutant is found, except the controls, which must not violate a safety property; 1 otherwise; 2 invalid usage.",
   },

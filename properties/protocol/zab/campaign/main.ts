@@ -1,7 +1,7 @@
-/** `npm run campaign -- zab|failover|catch-up|recovery|zab-soak`: random runs of Zab with faults, checked by the specification. */
+/** `npm run campaign -- zab`: random runs of Zab with faults, checked by the specification. */
 import { walkCommand, walkOptions, walkOptionsIn } from "../../../campaign/walk/command.ts"
 import { zabMutantNames } from "../../../mutants/zab.ts"
-import { flag, helpOf, integer, known, option, readOptions as read, text, UsageError } from "../../../options.ts"
+import { flag, helpOf, integer, known, oneOf, option, readOptions as read, text, UsageError } from "../../../options.ts"
 import type { Event } from "../world/step.ts"
 import type { World } from "../world/world.ts"
 import { pairs as runPairs } from "./pairs.ts"
@@ -9,6 +9,7 @@ import { missingIn } from "./sometimes.ts"
 import { type Constants, type Options, propertyNames, type Tally, zabWalk } from "./walk.ts"
 
 const options = {
+  with: oneOf("runs only this variant", ["failover", "catch-up", "recovery", "soak"]),
   ...walkOptions<Event, Constants, string>("Zab", propertyNames, zabMutantNames, ({ constants }) =>
     Array.isArray(constants?.members) ? constants : undefined,
   ),
@@ -25,26 +26,28 @@ const options = {
   pairs: flag("runs all pairs of mutants, for --seconds in total, and lists the pairs in which one mutant hides the other"),
 }
 
-/** Reads the command line. @throws UsageError if it is invalid */
+/** Reads the command line. `about` is the variant without `--with`. @throws UsageError if it is invalid */
 export const readOptions = (about: Options["about"], args: readonly string[]) => {
-  const { formulas, pairs, ...values } = read(args, options)
+  const { with: variant = about, formulas, pairs, ...values } = read(args, options)
   const given = walkOptionsIn(values)
   if (pairs && (given.mutant ?? given.subject) !== undefined)
     throw new UsageError(`--pairs runs all mutants, so it excludes ${given.mutant === undefined ? "--subject" : "--mutant"}`)
-  return { ...given, about, formulas, pairs }
+  return { ...given, about: variant, formulas, pairs }
 }
 
 export const zabCampaign = (about: Options["about"], args: readonly string[]): Promise<number> =>
   walkCommand<World, Event, Constants, ReturnType<typeof readOptions>, Tally>(zabWalk, {
     help: helpOf({
-      usage: "npm run campaign -- zab|failover|catch-up|recovery|zab-soak [options]",
-      about: `Simulates discovery, synchronization and broadcast with faults, and checks every state and the end of every run.
+      usage: "npm run campaign -- zab [options]",
+      about: `Simulates discovery, synchronization and broadcast with faults, and checks every state and the end of every run. By default, the
+runs mix elections with faults and the first three of these variants:
 
-  zab        elections with faults, failover, catch-up and recovery, in random order
-  failover   leaders fail as soon as they serve
-  catch-up   servers miss transactions, return, and synchronize by DIFF, TRUNC or SNAP
-  recovery   crashes and power losses, mostly during disk operations
-  zab-soak   long runs, in which phases with and without faults alternate`,
+  --with failover   leaders fail as soon as they serve
+  --with catch-up   servers miss transactions, return, and synchronize by DIFF, TRUNC or SNAP
+  --with recovery   crashes and power losses, mostly during disk operations
+  --with soak       long runs, in which phases with and without faults alternate
+
+The campaigns failover, catch-up, recovery and zab-soak are aliases of these variants.`,
       options,
       notes: `Exit codes: 0 no violation; 1 a violation, or an expected situation never occurred; 2 too few runs to
 decide, or invalid usage. With --pairs: 0 every pair violates a property; 1 a pair violates none; 2 not enough time for all pairs, or invalid usage.`,

@@ -1,4 +1,4 @@
-/** `npm run campaign -- zab-mutants`: runs every mutant of Zab until it violates an invariant. */
+/** `npm run campaign -- mutants zab`: runs every mutant of Zab until it violates an invariant. */
 import { anySafety } from "../../../campaign/conformance.ts"
 import { type MutantRecords, readResults, walkMutants } from "../../../campaign/walk/mutants.ts"
 import { zabMutantNamed, type ZabMutantName, zabMutantNames } from "../../../mutants/zab.ts"
@@ -15,7 +15,7 @@ const controlRuns = 1000
 
 export const zabMutantsCommand = walkMutants(zabWalk, {
   command: {
-    usage: "npm run campaign -- zab-mutants [options]",
+    usage: "npm run campaign -- mutants zab [options]\nalias: npm run campaign -- zab-mutants",
     about: "Runs each mutant of Zab until it violates an invariant. Some mutants are controls, which must violate none.",
     notes: "Exit codes: 0 all mutants are found, and no control violates an invariant; 1 otherwise; 2 invalid usage.",
   },

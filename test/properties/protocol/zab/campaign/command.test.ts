@@ -117,7 +117,7 @@ describe("npm run campaign", () => {
   it("prints its usage, and refuses unknown options", async () => {
     const { code, out } = await run("recovery", "--help")
     expect(code).toBe(0)
-    expect(out).toContain("npm run campaign -- zab|failover|catch-up|recovery|zab-soak")
+    expect(out).toContain("npm run campaign -- zab [options]")
     const wrong = await run("recovery", "--what")
     expect(wrong.code).toBe(2)
     expect(wrong.err).toContain("--help lists the options")

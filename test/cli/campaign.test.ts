@@ -1,0 +1,45 @@
+/** The names of `npm run campaign`: its two help texts, variants and aliases. */
+import { spawnSync } from "node:child_process"
+import { readFileSync } from "node:fs"
+import { expect, it } from "vitest"
+import { readOptions } from "../../properties/protocol/zab/campaign/main.ts"
+import { asFromSources, executable } from "./zk-server/process.ts"
+
+const campaign = (...args: readonly string[]) => {
+  const { status, stdout, stderr } = spawnSync(executable, ["campaign", ...args], { encoding: "utf8" })
+  return { status, output: asFromSources(stdout + stderr) }
+}
+
+const listedIn = (help: string): readonly string[] => Array.from(help.matchAll(/^ {2}([a-z]+) /gm), ([, name = ""]) => name)
+
+it("lists the main campaigns with --help", () => {
+  const { status, output } = campaign("--help")
+  expect(listedIn(output)).toEqual(["invariants", "elections", "zab", "server", "real", "all"])
+  expect(output).toContain("--help --all")
+  expect(status).toBe(0)
+})
+
+it("lists all campaigns except the aliases with --help --all", () => {
+  const source = readFileSync(new URL("../../properties/main.ts", import.meta.url), "utf8")
+  const [beforeAliases = ""] = source.split("// Aliases")
+  const names = Array.from(beforeAliases.matchAll(/^ {2}\["([\w-]+)", /gm), ([, name = ""]) => name)
+  expect(listedIn(campaign("--help", "--all").output).toSorted()).toEqual(names.toSorted())
+})
+
+it.each(["failover", "catch-up", "recovery", "soak"] as const)("reads zab --with %s like its alias", (variant) => {
+  expect(readOptions("zab", ["--with", variant, "--seed", "1"])).toEqual(readOptions(variant, ["--seed", "1"]))
+})
+
+it.each([
+  ["elections", "mutants"],
+  ["zab", "zab-mutants"],
+  ["recipes", "recipes-mutants"],
+])("starts the same command for mutants %s and for %s", (part, alias) => {
+  const help = campaign("mutants", part, "--help")
+  expect(help.output.split("\n")[0]).toContain(part)
+  expect(campaign(alias, "--help")).toEqual({ ...help, status: 0 })
+})
+
+it("refuses the mutants of an unknown part", () => {
+  expect(campaign("mutants", "servers")).toEqual({ status: 2, output: expect.stringContaining("did you mean server?") as unknown })
+})
