@@ -128,7 +128,7 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
       part: someOf("parts", releaseParts, "all"),
       rounds: roundsOf("alternating measurements of both versions", 5),
       requests: integer("requests of each kind in each measurement of servers", 1, 30_000),
-      write,
+      write: flag("has no effect, because the manual has no table of this benchmark"),
     },
     ({ part = releaseParts, ...values }) => benchRelease({ ...values, parts: part }),
   ),

@@ -36,7 +36,7 @@ export const withTable = (page: string, name: string, table: Table, caption: str
 }
 
 /** The tables that are not in docs/performance.md. */
-const otherPages: Readonly<Record<string, string>> = { failover: "failover", limit: "benchmarks", release: "benchmarks" }
+const otherPages: Readonly<Record<string, string>> = { failover: "failover", limit: "benchmarks" }
 
 /** The page with a table. */
 export const pageWith = (name: string): string => fileURLToPath(new URL(`../docs/${otherPages[name] ?? "performance"}.md`, import.meta.url))

@@ -1,16 +1,13 @@
 /** The benchmark `release`: compares the speed of the server and of the simulated campaigns with the last release, on the same machine. */
 import { execFileSync } from "node:child_process"
 import { machineText } from "../machine.ts"
-import { linesOf, shown, type Table, writeTable } from "../page.ts"
+import { linesOf, shown, type Table } from "../page.ts"
 import { measurePart } from "../service/measurements.ts"
 import { zoocheckIn } from "../service/product.ts"
 import { nameOf, rowsOf, standardParts } from "../service/rows.ts"
 import { isRepeated, measureInTurns } from "../service/turns.ts"
 import { median } from "../statistics.ts"
 import { buildRelease, release, root } from "./released.ts"
-
-/** The page lists only the figures that differ by more than this share. */
-const noise = 0.1
 
 /** A figure whose ratio is below this limit fails the benchmark. Smaller differences can come from other programs. */
 const slowest = 2 / 3
@@ -99,12 +96,11 @@ export type ReleaseBench = {
   readonly rounds: number
   /** The number of requests of each kind in each measurement of servers. */
   readonly requests: number
-  readonly write: boolean
   readonly json: boolean
 }
 
 /** Runs the benchmark. Returns the exit code 1 if a figure is much worse than in the last release. */
-export const benchRelease = async ({ parts, rounds, requests, write, json }: ReleaseBench): Promise<number> => {
+export const benchRelease = async ({ parts, rounds, requests, json }: ReleaseBench): Promise<number> => {
   for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => process.exit(2))
   const folder = buildRelease()
   const comparisons: Comparison[] = []
@@ -127,10 +123,5 @@ export const benchRelease = async ({ parts, rounds, requests, write, json }: Rel
   const table = tableOf(comparisons)
   if (json) process.stdout.write(`${JSON.stringify({ release, machine, comparisons }, undefined, 2)}\n`)
   else process.stdout.write([...linesOf(table), "", machine, ""].join("\n"))
-  if (write) {
-    const measured = new Set(comparisons.map(({ what }) => what))
-    const changed = comparisons.filter(({ ratio }) => Math.abs(ratio - 1) > noise)
-    writeTable("release", tableOf(changed), machine, (name) => !measured.has(name))
-  }
   return comparisons.some(({ ratio }) => ratio < slowest) ? 1 : 0
 }

@@ -1,7 +1,7 @@
 /** The benchmark `service`: compares zoocheck with Apache ZooKeeper, with the same clients and configuration, in alternating rounds. */
 import { counted } from "../../src/base/plural.ts"
 import { machineText } from "../machine.ts"
-import { linesOf, type Table, writeTable } from "../page.ts"
+import { linesOf, writeTable } from "../page.ts"
 import { killAll } from "./cluster.ts"
 import { type ComparedRow, figureTable, type PartPause, pauseTable } from "./comparison.ts"
 import { requireResources, withinMinutes } from "./limits.ts"
@@ -22,20 +22,13 @@ export type ServiceBench = Sizes & {
 }
 
 /** Writes the tables to their pages. The rows of parts that were not measured remain. */
-const writeTables = (
-  parts: readonly ServicePart[],
-  table: readonly ComparedRow[],
-  pauses: Table,
-  apacheName: string,
-  machine: string,
-): void => {
+const writeTables = (parts: readonly ServicePart[], table: readonly ComparedRow[], apacheName: string, machine: string): void => {
   const others = serviceParts.filter((part) => !parts.includes(part))
   for (const page of new Set(parts.map(pageTableOf))) {
     const rows = table.filter(({ row }) => parts.some((part) => pageTableOf(part) === page && rowsOf[part].includes(row)))
     const kept = new Set(others.flatMap((part) => rowsOf[part].map(nameOf)))
     writeTable(page, figureTable(rows, apacheName), machine, (name) => kept.has(name))
   }
-  writeTable("pauses", pauses, machine, (name) => others.some((part) => name === part || name.startsWith(`${part}: `)))
 }
 
 type PartResult = { readonly table: readonly ComparedRow[]; readonly pauses: readonly PartPause[] }
@@ -103,7 +96,7 @@ export const benchService = async (options: ServiceBench): Promise<number> => {
   } else {
     const pausesFound = pauseTable(measured, pauses)
     process.stdout.write([...linesOf(figureTable(table, apacheName)), "", ...linesOf(pausesFound), "", machine, ""].join("\n"))
-    if (write) writeTables(measured, table, pausesFound, apacheName, machine)
+    if (write) writeTables(measured, table, apacheName, machine)
   }
   return results.size === parts.length ? 0 : 2
 }

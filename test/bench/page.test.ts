@@ -48,6 +48,6 @@ it("refuses a page without a place for the table", () => {
 })
 
 it("finds a place for each part on its page", () => {
-  for (const name of ["failover", "pauses", "limit", "release", ...serviceParts.map(pageTableOf)])
+  for (const name of ["failover", "limit", ...serviceParts.map(pageTableOf)])
     expect(readFileSync(pageWith(name), "utf8")).toContain(`<!-- figures ${name} -->\n`)
 })
