@@ -61,9 +61,9 @@ describe("documentation", () => {
     expect(pages.filter((page) => page !== "README.md" && !linked.has(page))).toEqual([])
   })
 
-  it("lists every page of the manual in the README", () => {
-    const listed = new Set(links.flatMap(({ page, target }) => (page === "README.md" ? [target] : [])))
-    expect(filesIn(["docs"], ".md").filter((page) => !listed.has(page))).toEqual([])
+  it("lists every page of the manual in its index", () => {
+    const listed = new Set(links.flatMap(({ page, target }) => (page === "docs/README.md" ? [target] : [])))
+    expect(filesIn(["docs"], ".md").filter((page) => !listed.has(page))).toEqual(["docs/README.md"])
   })
 })
 
