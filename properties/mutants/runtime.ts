@@ -289,11 +289,11 @@ protocol/machine/hand-over.ts
 +const awaited = []`,
   UnfitVotesCount: mutant("votes count for a server that hears nobody", withFailOvers)`
 protocol/machine/reach.ts
-- && selects(state) && isUnfit(state, leader)
-+ && selects(state) && false`,
+- && filtersCandidates(state) && isUnelectable(state, leader)
++ && filtersCandidates(state) && false`,
   NoAppointment: mutant("the centre of a star waits for the votes of servers that cannot lead", withFailOvers)`
 protocol/machine/reach.ts
--own.isFit && hasSilentQuorum(state) ? self
+-own.isElectable && hasSilentQuorum(state) ? self
 +false ? self`,
   CutOffKeepsClients: mutant("a server that is cut off keeps its clients", withFailOvers)`
 store/service/leaving.ts

@@ -1,7 +1,7 @@
 /** Predicts the next election: the leader, and the transactions that the servers would lose or commit because of it. */
 import { type Ensemble, isQuorum } from "../base/ensemble.ts"
 import * as Zxid from "../base/zxid.ts"
-import { beats, mayLead } from "../protocol/election/vote.ts"
+import { outranks, mayLead } from "../protocol/election/vote.ts"
 import type { Shared } from "./common-state.ts"
 import type { Server } from "./data-folders.ts"
 import type { Facts } from "./facts.ts"
@@ -130,7 +130,7 @@ const outcomeOf = (given: ElectionFacts, release: Release): Outcome => {
   const starting = votes.map(({ position }) => position)
   const suffice = (voters: typeof votes): boolean =>
     isQuorum(ensemble, (member) => voters.some(({ leader }) => leader === ensemble.members[member]?.id))
-  const candidates = votes.filter(({ leader }) => mayLead(ensemble, leader)).toSorted((a, b) => (beats(a, b) ? -1 : 1))
+  const candidates = votes.filter(({ leader }) => mayLead(ensemble, leader)).toSorted((a, b) => (outranks(a, b) ? -1 : 1))
   const [best, ...others] = candidates
   const byDefault = votes.filter(({ isDefault }) => isDefault)
   const defaultLeader = suffice(byDefault) ? candidates.find(({ isDefault }) => isDefault)?.position : undefined
@@ -140,7 +140,7 @@ const outcomeOf = (given: ElectionFacts, release: Release): Outcome => {
   // Another server leads if the servers with better votes do not start, and the remaining servers are a quorum.
   // Servers under repair wait for all others before they vote.
   const needsAll = release === "zoocheck" && repairs.shortage !== undefined
-  const possible = others.filter((other) => !needsAll && suffice(votes.filter((vote) => !beats(vote, other))))
+  const possible = others.filter((other) => !needsAll && suffice(votes.filter((vote) => !outranks(vote, other))))
   const [own, known] = [shared(best.position, best.position), acknowledgedIn(facts, best.position)]
   return {
     starting,

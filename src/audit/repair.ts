@@ -2,7 +2,7 @@
 import { type Ensemble, isVoter } from "../base/ensemble.ts"
 import * as Zxid from "../base/zxid.ts"
 import type { Vote } from "../protocol/election/notification.ts"
-import { beats, mayLead, notificationOf } from "../protocol/election/vote.ts"
+import { outranks, mayLead, notificationOf } from "../protocol/election/vote.ts"
 import {
   areAllRestored,
   atStart,
@@ -110,7 +110,7 @@ const shortageOf = (facts: Audited, ensemble: Ensemble, intact: readonly Startin
   const [winner] = (needed.length === 0 ? [] : [...intact, ...needed])
     .map(({ own }) => own)
     .filter(({ leader }) => mayLead(ensemble, leader))
-    .toSorted((a, b) => (beats(a, b) ? -1 : 1))
+    .toSorted((a, b) => (outranks(a, b) ? -1 : 1))
   const newest = (zxids: readonly Zxid.Zxid[]): Zxid.Zxid | undefined =>
     newestOf(zxids.filter((zxid) => Zxid.compare(zxid, winner?.zxid ?? Zxid.zero) > 0))
   const readable = facts.servers.flatMap(readableIn)

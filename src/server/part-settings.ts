@@ -2,7 +2,7 @@
 import { usualSizes } from "../base/sizes.ts"
 import { epochMax } from "../base/zxid.ts"
 import { times } from "../protocol/election/election.ts"
-import { foundingMs } from "../protocol/machine/voting.ts"
+import { bootstrapMs } from "../protocol/machine/voting.ts"
 import { effectiveConfiguration, type Members } from "../protocol/machine/membership.ts"
 import { pauses } from "../protocol/machine/roles.ts"
 import type { Settings } from "../protocol/machine/state.ts"
@@ -78,7 +78,7 @@ export const quorumPortSettings = ({ settings }: ServerConfig, isNew: boolean): 
     // 20 attempts take 2 seconds. On a busy machine, a new leader can need longer to accept connections than the default of half a second.
     // If the learner gave up, the leader might miss its quorum, and wait in vain until initLimit is over.
     connectAttempts: 20,
-    ...(isNew ? { firstCallerWaitMs: foundingMs } : {}),
+    ...(isNew ? { firstCallerWaitMs: bootstrapMs } : {}),
     acceptWhileFollowing: settings.reconfigEnabled || settings.service.sessions.keepConnections,
     nonMembersMax,
     limits: { ...defaultLimits, dataBytesMax: Math.max(defaultLimits.dataBytesMax, 2 * settings.service.clientPort.frameBytesMax) },

@@ -20,7 +20,7 @@ export type QuorumTrafficOptions = {
   /** The folders of the participants; undefined if they change during the run. The packets then show who they are. */
   readonly participants: () => readonly string[] | undefined
   /** Undefined before the ensemble exists. */
-  readonly repairs: () => Pick<Repairs, "isUnderRepair" | "isUnproven" | "isEstablished"> | undefined
+  readonly repairs: () => Pick<Repairs, "isUnderRepair" | "isPossiblyNew" | "isEstablished"> | undefined
   /** Called with each wrong claim as soon as a server makes it. */
   readonly found?: (what: string) => void
 }
@@ -107,7 +107,7 @@ export const quorumTraffic = ({ durability, folderOf, participants, repairs, fou
     switch (packet._tag) {
       case "FOLLOWERINFO":
         // Such a server can have data without epoch files. It writes them before its first promise.
-        if (repairs()?.isUnproven(id) === true) return undefined
+        if (repairs()?.isPossiblyNew(id) === true) return undefined
         return epochProblem(folder, "acceptedEpoch", packet.acceptedEpoch)
       case "LEADERINFO":
         return epochProblem(folder, "acceptedEpoch", packet.epoch)

@@ -49,7 +49,7 @@ export const repairsOf = (tree: FileTree, ensemble: SimulatedEnsemble, { keepsQu
   /** The servers that have led or followed as intact ones, and whose files had no fault since. */
   const intact = new Set<number>()
   /** The servers that have stopped waiting for a quorum of intact ones, and have not followed an established epoch since. */
-  const unproven = new Set<number>()
+  const possiblyNew = new Set<number>()
   const epochs = new Set<number>()
   const counts = new Map<string, number>()
   /** The files that each server has promised to keep, with their content. */
@@ -89,7 +89,7 @@ export const repairsOf = (tree: FileTree, ensemble: SimulatedEnsemble, { keepsQu
       } else if (event === "repairs completed") setUnderRepair(id, false)
       else if (event === "repairs ended without a quorum of intact servers") {
         setUnderRepair(id, false)
-        unproven.add(id)
+        possiblyNew.add(id)
         if (keepsQuorum) wrong.push(`ShortagesWait: server ${id} votes before its repair, although only a minority has lost files`)
       } else if (event === "trees saved") {
         if (keepsQuorum && !removesFiles && !restores && line.includes(", which was committed;"))
@@ -102,13 +102,13 @@ export const repairsOf = (tree: FileTree, ensemble: SimulatedEnsemble, { keepsQu
       if (epoch !== undefined) epochs.add(Number(epoch))
       if (epoch === undefined && event !== "repairs completed") return
       intact.add(id)
-      unproven.delete(id)
+      possiblyNew.delete(id)
     },
   })
 
   return {
     isUnderRepair: (id: number): boolean => underRepair.has(id),
-    isUnproven: (id: number): boolean => unproven.has(id),
+    isPossiblyNew: (id: number): boolean => possiblyNew.has(id),
     isIntact: (id: number): boolean => intact.has(id),
     /** True if a server that is not under repair has reported this epoch as established. */
     isEstablished: (epoch: number): boolean => epochs.has(epoch),

@@ -47,8 +47,8 @@ export type Origin = {
   readonly voters: readonly ServerId[]
 }
 
-/** The other message of the election port. Only servers of zoocheck exchange it; src/protocol/machine/heartbeats.ts and reach.ts explain the fields. */
-export type Heartbeat = Standing & {
+/** The other message of the election port. Only servers of zoocheck exchange it; see src/protocol/machine/heartbeats.ts. */
+export type Heartbeat = SentStatus & {
   /** True if the receiver must answer with its own heartbeat. */
   readonly asks: boolean
   /** The number of beats for which the sender has waited in vain for the receiver. */
@@ -59,12 +59,12 @@ export type Heartbeat = Standing & {
   readonly ensembleId?: number | undefined
 }
 
-/** The boolean fields of a standing, in the order of their bits in a heartbeat. */
-export const standingFlags = ["isIntact", "doubts", "isFree", "isReady", "isFit", "isAppointed"] as const
+/** The boolean fields of a status, in the order of their bits in a heartbeat. */
+export const statusFlags = ["isIntact", "doubts", "isFree", "isReady", "isFit", "isAppointed"] as const
 
-/** The situation of a server. `zxid` and `peerEpoch` are its history while it may become leader. */
-export type Standing = Pick<Vote, "zxid" | "peerEpoch"> &
-  Readonly<Record<(typeof standingFlags)[number], boolean>> & {
+/** The sender's situation in a heartbeat. `PeerStatus` in src/protocol/machine/peer-status.ts explains the fields. */
+export type SentStatus = Pick<Vote, "zxid" | "peerEpoch"> &
+  Readonly<Record<(typeof statusFlags)[number], boolean>> & {
     readonly state: ServerState
     /** The established epoch in which the server has its role; otherwise 0. */
     readonly epoch: number

@@ -4,7 +4,7 @@
  */
 import { type Ensemble, isQuorum, isVoter, type ServerId } from "../../base/ensemble.ts"
 import type { Notification, Vote } from "./notification.ts"
-import { beats, mayLead, sameVote, sameVoteInRound } from "./vote.ts"
+import { outranks, mayLead, sameVote, sameVoteInRound } from "./vote.ts"
 
 /** The latest notification of each member, in the order of `Ensemble.members`. */
 export type Table = readonly (Notification | undefined)[]
@@ -32,7 +32,7 @@ export type Rules = {
 
 /** The decisions of the protocol. */
 export const rules: Rules = {
-  better: (ensemble, challenger, current) => mayLead(ensemble, challenger.leader) && beats(challenger, current),
+  better: (ensemble, challenger, current) => mayLead(ensemble, challenger.leader) && outranks(challenger, current),
   hears: isVoter,
   suffices: isQuorum,
   sameVote,

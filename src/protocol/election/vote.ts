@@ -34,7 +34,7 @@ export const equal = (a: Vote, b: Vote): boolean =>
 export const mayLead = (ensemble: Ensemble, id: number): boolean => isVoter(ensemble, id) && weightOf(ensemble, id) > 0
 
 /** The vote order: higher epoch, then higher zxid, then higher id. A vote that names nobody is lower than any other vote. (Spec: Beats.) */
-export const beats = (challenger: Vote, current: Vote): boolean => {
+export const outranks = (challenger: Vote, current: Vote): boolean => {
   if ((challenger.leader === nobody) !== (current.leader === nobody)) return current.leader === nobody
   if (challenger.peerEpoch !== current.peerEpoch) return challenger.peerEpoch > current.peerEpoch
   const order = Zxid.compare(challenger.zxid, current.zxid)

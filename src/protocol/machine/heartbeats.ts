@@ -10,7 +10,8 @@
  * longest step that the other process expects.
  */
 import type { ServerId } from "../../base/ensemble.ts"
-import { type Heartbeat, heartbeatVersion, type Standing } from "../election/notification.ts"
+import { type Heartbeat, heartbeatVersion, type SentStatus } from "../election/notification.ts"
+import { type PeerStatus, statusIn } from "./peer-status.ts"
 import type { State } from "./state.ts"
 
 /** The time between two beats, in ms. */
@@ -52,10 +53,11 @@ export type Heartbeats = {
   readonly beats: number
   /** The longest step that this server expects of its own process, in ms. */
   readonly busyMs: number
-  /** The standing in the last heartbeats of this server. */
-  readonly told: Standing | undefined
-  /** The beats at which `told.state` and `told.isFree` have last changed. */
+  /** The status in the last heartbeats of this server. */
+  readonly told: SentStatus | undefined
+  /** The beat at which `told.state` has last changed. */
   readonly stateSince: number
+  /** The beat at which this server has last become leaderless, or has ceased to be. */
   readonly freeSince: number
   /** True while the clients of this server must use another one. */
   readonly isCutOff: boolean
@@ -85,34 +87,37 @@ export const hasAnnounced = ({ peers, heartbeats }: State, id: ServerId): boolea
 }
 
 /** The number of beats for which a link has failed in one of its directions. */
-export const lapseOf = ({ silentBeats, last }: Link): number => Math.max(silentBeats, last?.silentBeats ?? 0)
+export const missedBeats = ({ silentBeats, last }: Link): number => Math.max(silentBeats, last?.silentBeats ?? 0)
 
 /** True if a link has failed for longer than its limit. The link to a server without heartbeats never counts as broken. */
 export const isBroken = (state: State, id: ServerId): boolean => {
   const link = linkOf(state.heartbeats, id)
-  return lapseOf(link) * beatMs > silenceMinMs + link.addedMs + (link.last?.busyMs ?? 0) && hasAnnounced(state, id) !== false
+  return missedBeats(link) * beatMs > silenceMinMs + link.addedMs + (link.last?.busyMs ?? 0) && hasAnnounced(state, id) !== false
 }
 
 /**
- * The standing of a server, if the link is known to work now. The heartbeats that have waited during a pause of this process do not count,
+ * The status of a server, if the link is known to work now. The heartbeats that have waited during a pause of this process do not count,
  * because their sender has judged without this server.
  */
-export const standingOf = (state: State, id: ServerId): Heartbeat | undefined => {
+export const statusOf = (state: State, id: ServerId): PeerStatus | undefined => {
   const { last, isFresh } = linkOf(state.heartbeats, id)
-  return isFresh && last !== undefined && last.silentBeats <= usualBeats && !isBroken(state, id) ? last : undefined
+  return isFresh && last !== undefined && last.silentBeats <= usualBeats && !isBroken(state, id) ? statusIn(last) : undefined
 }
+
+/** The status in the last heartbeats of this server. */
+export const toldStatus = ({ heartbeats }: State): PeerStatus | undefined => heartbeats?.told && statusIn(heartbeats.told)
 
 /** A link after a beat. */
 export const afterBeat = (link: Link, isWatched: boolean): Link => {
   const next = { ...link, silentBeats: link.silentBeats + Number(isWatched), isFresh: link.isFresh && isWatched }
-  return { ...next, lateBeats: link.lateBeats + Number(isWatched && lapseOf(next) > usualBeats), addedMs: link.addedMs * decay }
+  return { ...next, lateBeats: link.lateBeats + Number(isWatched && missedBeats(next) > usualBeats), addedMs: link.addedMs * decay }
 }
 
 /** A link after any message has arrived on it. A silence that ends on the same connection was a delay. */
 export const afterMessage = (link: Link, heartbeat?: Heartbeat): Link => {
   const heard: Link = { ...link, silentBeats: 0, ...(heartbeat && { last: heartbeat, isFresh: true }) }
-  if (lapseOf(heard) > usualBeats) return heard
-  const delayMs = link.last === undefined || lapseOf(link) >= outageBeats ? 0 : link.lateBeats * beatMs
+  if (missedBeats(heard) > usualBeats) return heard
+  const delayMs = link.last === undefined || missedBeats(link) >= outageBeats ? 0 : link.lateBeats * beatMs
   return { ...heard, lateBeats: 0, addedMs: Math.max(link.addedMs, delayFactor * delayMs) }
 }
 

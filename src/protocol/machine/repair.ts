@@ -2,7 +2,7 @@
  * Keeps a server that may have lost files out of all quorums, until it has everything that it may have promised or acknowledged. (Spec: LoseDisk
  * and Return.)
  *
- *   loss: possible ──► Unproven ───────────── first promise ─────────────► intact
+ *   loss: possible ──► PossiblyNew ────────── first promise ─────────────► intact
  *                       │    ▲                                               ▲
  *       another member  │    │ nobody is missing,                            │
  *       has a history   ▼    │ or the operator continues                     │
@@ -47,7 +47,7 @@ export type RepairResult = { readonly _tag: "IdentityStored"; readonly id: numbe
 type History = Pick<Vote, "peerEpoch" | "zxid">
 
 /** A server that may be new. It votes, but only with servers of its kind, or for at least the history `atLeast`. */
-export type Unproven = { readonly _tag: "Unproven"; readonly atLeast: History | undefined }
+export type PossiblyNew = { readonly _tag: "Unproven"; readonly atLeast: History | undefined }
 
 export type UnderRepair = {
   readonly _tag: "UnderRepair"
@@ -68,7 +68,7 @@ export type UnderRepair = {
 }
 
 /** The state of a server that is not known to be intact. */
-export type Repair = Unproven | UnderRepair
+export type Repair = PossiblyNew | UnderRepair
 
 /** The decisions that a mutant can replace. */
 export type RepairRules = {
@@ -100,6 +100,9 @@ export const underRepair = (loss: Loss): UnderRepair => ({
 export const atStart = (loss: Loss | undefined): Repair | undefined =>
   loss === "possible" ? { _tag: "Unproven", atLeast: undefined } : loss && underRepair(loss)
 
+/** True while a server cannot tell a first start from a loss of its files. */
+export const isPossiblyNew = (repair: Repair | undefined): repair is PossiblyNew => repair?._tag === "Unproven"
+
 /** True while a server counts for no quorum. */
 export const isUnderRepair = (repair: Repair | undefined): repair is UnderRepair => repair?._tag === "UnderRepair"
 
@@ -123,12 +126,12 @@ export const votedHistory = (repair: Repair | undefined, own: History): History 
 
 /** True if a member's notification shows that this server's missing history may be a loss: the ensemble has had a leader before. */
 export const revealsLoss = (repair: Repair | undefined, { peerEpoch }: Notification): boolean =>
-  repair?._tag === "Unproven" && repair.atLeast === undefined && (peerEpoch > 0 || peerEpoch === certainEpoch)
+  isPossiblyNew(repair) && repair.atLeast === undefined && (peerEpoch > 0 || peerEpoch === certainEpoch)
 
 /** True if an empty server that may be new must wait for the backup of a member under repair, instead of founding an ensemble without it. */
 export const revealsBackup = (state: State, from: ServerId): boolean => {
   const origin = originOfPeer(state, from)
-  const isNew = state.repair?._tag === "Unproven" && state.repair.atLeast === undefined && state.identity?.isEmpty === true
+  const isNew = isPossiblyNew(state.repair) && state.repair.atLeast === undefined && state.identity?.isEmpty === true
   return isNew && origin?.files === "lost" && origin.restored !== undefined && !origin.isEmpty
 }
 
@@ -148,8 +151,8 @@ export const ignores = (
 const compare = (one: History, other: History): number => one.peerEpoch - other.peerEpoch || Zxid.compare(one.zxid, other.zxid)
 
 /** True if a quorum is about to elect a server that lacks a history which this server has heard of. */
-export const electsTooLittle = ({ repair, election }: State): boolean =>
-  repair?._tag === "Unproven" && repair.atLeast !== undefined && election.waiting && compare(election.vote, repair.atLeast) < 0
+export const wouldLoseHistory = ({ repair, election }: State): boolean =>
+  isPossiblyNew(repair) && repair.atLeast !== undefined && election.waiting && compare(election.vote, repair.atLeast) < 0
 
 // The wait for a quorum of intact servers
 
@@ -282,7 +285,7 @@ export const polled = (repair: UnderRepair, shortage: Shortage | undefined): Und
 export const settledPolls = 3
 
 /** The state of a server that stops waiting for a quorum of intact servers. */
-export const unproven = (shortage: Shortage | undefined): Unproven => ({
+export const possiblyNew = (shortage: Shortage | undefined): PossiblyNew => ({
   _tag: "Unproven",
   atLeast: shortage?.newest ?? { peerEpoch: 0, zxid: Zxid.zero },
 })

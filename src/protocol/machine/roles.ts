@@ -35,7 +35,7 @@ export type RoleSettings = {
   readonly observerDelayMs: number
   /** The time without a leader after which the server accepts read-only clients; null if it never does. */
   readonly readOnlyAfterMs: number | null
-  /** True if the server looks for standalone members before its first role; see `Founding`. */
+  /** True if the server looks for standalone members before its first role; see `Bootstrap`. */
   readonly asksStandalone: boolean
 }
 

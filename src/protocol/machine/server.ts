@@ -6,7 +6,7 @@
  *      ▲                            │ resign, leaveLeader        │
  *      └──── leave ◄── disk is idle ┴────────────────────────────┘
  *
- * `take` passes each input to a function of steps.ts, beats.ts or hand-over.ts. A server stops serving clients at the moment at which its role
+ * `take` passes each input to a function of steps.ts, heartbeat-steps.ts or hand-over.ts. A server stops serving clients at the moment at which its role
  * ends. It leaves the role only after the disk has finished all tasks, so that its next vote matches its disk.
  */
 import type { Zxid } from "../../base/zxid.ts"
@@ -15,7 +15,6 @@ import { nextZxid } from "../zab/leader.ts"
 import { isFollowing } from "../zab/learner.ts"
 import { initial as zabInitial } from "../zab/state.ts"
 import { createZab, type Zab } from "../zab/zab.ts"
-import * as Beats from "./beats.ts"
 import * as Confirmation from "./confirmation.ts"
 import {
   continueShutdown,
@@ -27,6 +26,7 @@ import {
   successorTried,
   trialPingReceived,
 } from "./hand-over.ts"
+import * as Heartbeats from "./heartbeat-steps.ts"
 import { identityAtStart } from "./identity.ts"
 import * as Ids from "./identity-steps.ts"
 import * as Membership from "./membership.ts"
@@ -100,7 +100,7 @@ export const take = (step: Draft, input: Input): void => {
   const { leaving } = state
   switch (input._tag) {
     case "Received":
-      Beats.messageReceived(step, input.from)
+      Heartbeats.messageReceived(step, input.from)
       if (input.packet._tag === "PING" && isOfTrial(input.packet.zxid)) return trialPingReceived(step, input.from, input.packet.zxid)
       return leaving || !Ids.acceptsPacket(step, input.from, input.packet) ? undefined : received(step, input.from, input.packet)
     case "Propose":
@@ -141,13 +141,13 @@ export const take = (step: Draft, input: Input): void => {
       return leaving ? withdraw(step) : halfTick(step, input.unloggedBytes ?? 0)
     case "Notified":
       if (!Ids.acceptsNotification(step, input)) return
-      Beats.messageReceived(step, input.notification.from)
+      Heartbeats.messageReceived(step, input.notification.from)
       return notified(step, input.notification.from, input.notification.notification)
     case "Beat":
-      return Beats.beat(step, input.busyMs)
+      return Heartbeats.beat(step, input.busyMs)
     case "HeartbeatReceived":
       return Ids.acceptsHeartbeat(step, input.from, input.heartbeat)
-        ? Beats.heartbeatReceived(step, input.from, input.heartbeat)
+        ? Heartbeats.heartbeatReceived(step, input.from, input.heartbeat)
         : undefined
     case "TimerEnded":
       return electionTimerEnded(step)
@@ -158,7 +158,7 @@ export const take = (step: Draft, input: Input): void => {
     case "PeerDisconnected":
       if (!isRemembered(state, input.peer)) return
       add(step, Voting.peerDisconnected(state, input.peer))
-      Beats.connectionEnded(step, input.peer)
+      Heartbeats.connectionEnded(step, input.peer)
       return input.peer === Voting.nextLeader(state.election) ? releaseVotes(step) : undefined
     case "PeerUnreachable":
       return isRemembered(state, input.peer) ? add(step, Voting.peerUnreachable(state, input.peer)) : undefined
@@ -192,7 +192,7 @@ export const initial = (settings: Settings, recovered: Recovered): State => ({
   members: settings.members,
   reader: settings.reader,
   held: undefined,
-  founding: Voting.foundingOf(settings.role.asksStandalone),
+  founding: Voting.bootstrapOf(settings.role.asksStandalone),
   isReadOnly: false,
   shutdown: "none",
   synchronizedLast: [],
@@ -228,10 +228,10 @@ export const machineOf = <Given>(rules: Rules, zab: Zab, handle: (step: Draft, i
       handle(step, input)
       if (step.action === "HearNewLeaderAck" || step.action === "WriteCurrentEpoch") Ids.spreadId(step)
       if (step.state.zab.settings !== state.zab.settings && Roles.leads(step.state)) add(step, Confirmation.recounted(step.state))
-      if (step.state.next !== state.next) Beats.greetNewPartners(step, state)
+      if (step.state.next !== state.next) Heartbeats.greetNewPartners(step, state)
       if (step.state.trial !== undefined) continueTrial(step)
       if (step.state.shutdown !== "none") continueShutdown(step)
-      if (concernsHeartbeats(state, step.state)) Beats.review(step)
+      if (concernsHeartbeats(state, step.state)) Heartbeats.review(step)
       return resultOf(step)
     },
   }

@@ -26,7 +26,7 @@ import type { Configuration, ConfigurationReader, Members, VersionedConfiguratio
 import type { KnownCommit, Loss, Repair, RepairResult, RepairTask } from "./repair.ts"
 import type { RoleEnd, RoleSettings, ServingMode, Shutdown } from "./roles.ts"
 import type { Stalls } from "./stalls.ts"
-import type { Founding, Peers } from "./voting.ts"
+import type { Bootstrap, Peers } from "./voting.ts"
 
 /** The settings of a server. Only a reconfiguration changes them. */
 export type Settings = {
@@ -70,7 +70,7 @@ export type State = {
   /** The fuzzy snapshot that this learner holds back until NEWLEADER. */
   readonly held: HeldSnapshot | undefined
   /** The checks before the first role. */
-  readonly founding: Founding
+  readonly founding: Bootstrap
   /** True while this server has no leader, and serves read-only clients. */
   readonly isReadOnly: boolean
   readonly shutdown: Shutdown

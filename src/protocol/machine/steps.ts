@@ -25,7 +25,7 @@ import * as Confirmation from "./confirmation.ts"
 import { isBroken } from "./heartbeats.ts"
 import { needsSnapshot, originOfPeer } from "./identity.ts"
 import * as Membership from "./membership.ts"
-import { isForUnfit, reachesQuorum } from "./reach.ts"
+import { isForUnelectable, reachesQuorum } from "./reach.ts"
 import * as Repair from "./repair.ts"
 import * as Roles from "./roles.ts"
 import type { Rules } from "./rules.ts"
@@ -146,7 +146,7 @@ const isIgnoredBySender = ({ election, reader }: State, from: ServerId, notifica
   return senders !== undefined && isVoter(senders.ensemble, from) && !isVoter(senders.ensemble, self)
 }
 
-/** Lets a vote for an unfit candidate wait. Its round counts at once, because the sender ignores the votes of earlier rounds. */
+/** Lets a vote for an unelectable candidate wait. Its round counts at once, because the sender ignores the votes of earlier rounds. */
 const setAside = (step: Draft, from: ServerId, notification: Notification): void => {
   remember(step, from, { isWaiting: true })
   if (notification.electionEpoch > step.state.election.clock)
@@ -160,7 +160,7 @@ export const notified = (step: Draft, from: ServerId, notification: Notification
   const { state } = step
   if (isRemembered(state, from)) {
     update(step, { peers: Voting.withNotification(state.peers, from, notification) })
-    if (isForUnfit(step.state, notification)) return setAside(step, from, notification)
+    if (isForUnelectable(step.state, notification)) return setAside(step, from, notification)
     if (Voting.mustWait(state.peers, state.election, from, notification)) {
       remember(step, from, { isWaiting: true })
       // The proposed leader gets the usual time to accept the vote.
@@ -182,12 +182,12 @@ export const notified = (step: Draft, from: ServerId, notification: Notification
 export const electionTimerEnded = (step: Draft): void => {
   // Polls repeat the vote of a server under repair. The intact servers make the checks before the first role.
   if (Repair.isUnderRepair(step.state.repair)) return step.state.election.waiting ? elect(step, { _tag: "TimerEnded" }) : undefined
-  if (Repair.electsTooLittle(step.state)) return beginRepair(step)
+  if (Repair.wouldLoseHistory(step.state)) return beginRepair(step)
   return Voting.isDeciding(step.state) ? add(step, Voting.decisionDue(step.state)) : elect(step, { _tag: "TimerEnded" })
 }
 
 /** Continues the first election with the zxids of the standalone members. */
-export const standaloneFound = (step: Draft, zxids: Voting.Founding["newer"]): void => {
+export const standaloneFound = (step: Draft, zxids: Voting.Bootstrap["newer"]): void => {
   // A notification has arrived in the meantime, and the timer of the election runs again.
   if (!step.state.founding.isDue) return
   const waits = Voting.answered(step.state, zxids)
@@ -233,7 +233,7 @@ const hearOfHistory = (step: Draft, from: ServerId, notification: Notification):
 
 /** Lets a server vote although no quorum of intact servers exists. */
 const stopWaiting = (step: Draft): void => {
-  update(step, { repair: Repair.unproven(Repair.shortageOf(step.state)) })
+  update(step, { repair: Repair.possiblyNew(Repair.shortageOf(step.state)) })
   startRound(step, "LookForLeader")
   startReadOnlyTimer(step)
 }
@@ -450,12 +450,12 @@ export const roleTimerEnded = (step: Draft): void => {
 
 /** Handles an output of a server that is not known to be intact. Returns true if the output must wait. */
 const isWithheld = (step: Draft, repair: Repair.Repair, output: ZabOutput): boolean => {
-  if (repair._tag === "Unproven" && output._tag === "Do") {
+  if (Repair.isPossiblyNew(repair) && output._tag === "Do") {
     update(step, { repair: undefined })
     clearLoss(step)
   }
   const zxid = Repair.acknowledgedBy(repair, output)
-  if (repair._tag === "Unproven" || zxid === undefined) return false
+  if (Repair.isPossiblyNew(repair) || zxid === undefined) return false
   update(step, { repair: { ...repair, withheld: [...repair.withheld, zxid] } })
   return true
 }

@@ -1,6 +1,6 @@
 /**
  * Decides when an election ends, from the last notifications of the other servers and the connections to them. Usually it ends sooner than
- * ZooKeeper's, and no server leads in vain. Only the first election waits longer; see `Founding`.
+ * ZooKeeper's, and no server leads in vain. Only the first election waits longer; see `Bootstrap`.
  *
  * ZooKeeper waits in three situations, even if there is nothing to wait for. In the first two, it waits 200 ms:
  *
@@ -17,7 +17,7 @@ import { type Ensemble, isQuorum, isVoter, nobody, type ServerId } from "../../b
 import * as Zxid from "../../base/zxid.ts"
 import type { State as Election } from "../election/election.ts"
 import type { Notification, Vote } from "../election/notification.ts"
-import { beats, equal, mayLead } from "../election/vote.ts"
+import { outranks, equal, mayLead } from "../election/vote.ts"
 import type { Recovered, State as Zab } from "../zab/state.ts"
 import { type Change, electionTimer, type Output, setTimer, type State } from "./state.ts"
 
@@ -109,7 +109,7 @@ const behind = (peers: Peers, election: Election): readonly ServerId[] =>
     ? []
     : otherVoters(election).filter((id) => {
         const { last, isAnswered } = peerOf(peers, id)
-        return !isAnswered && last?.state === "LOOKING" && last.electionEpoch === election.clock && beats(election.vote, last)
+        return !isAnswered && last?.state === "LOOKING" && last.electionEpoch === election.clock && outranks(election.vote, last)
       })
 
 /** The length of the election timer. `usualMs` is the delay that the protocol asks for. */
@@ -264,7 +264,7 @@ const askBrieflyMs = 500
  * open. An Apache server in the same ensemble does not wait for missing members, so it may connect to its leader before that server leads.
  * If the connection were closed, the Apache server would search in vain for another leader until initLimit is over.
  */
-export const foundingMs = startingMs + 2 * askEveryMs
+export const bootstrapMs = startingMs + 2 * askEveryMs
 
 /**
  * The checks of a server that has not had an established leader since its start.
@@ -277,7 +277,7 @@ export const foundingMs = startingMs + 2 * askEveryMs
  * them runs in standalone mode with newer data than the proposed leader, the server waits. If no server has a transaction yet, it also waits
  * briefly for members that are about to start.
  */
-export type Founding = {
+export type Bootstrap = {
   /** False once this server has led or followed in an established epoch: later elections need not wait for members that are down. */
   readonly isActive: boolean
   /** The wait for members that are about to start. It begins when a quorum first agrees on a leader without data. */
@@ -295,7 +295,7 @@ export type Founding = {
 export const isNew = ({ currentEpoch }: Pick<Recovered, "currentEpoch">): boolean => currentEpoch === 0
 
 /** The checks of a server that has just started. */
-export const foundingOf = (isActive: boolean): Founding => ({ isActive, starting: "later", isDue: false, newer: {} })
+export const bootstrapOf = (isActive: boolean): Bootstrap => ({ isActive, starting: "later", isDue: false, newer: {} })
 
 /**
  * The standalone members that have newer data than the proposed leader, which may have received the data meanwhile, for example with a copy of
@@ -319,7 +319,7 @@ export const mustAsk = (state: State): boolean =>
 export const isDeciding = (state: State): boolean => state.election.state === "LOOKING" && state.election.waiting && mustAsk(state)
 
 /** True if `isDeciding` returns true, and the proposed leader has no transaction. */
-const isFounding = (state: State): boolean => {
+const isBootstrapping = (state: State): boolean => {
   const { vote } = state.election
   return isDeciding(state) && vote.peerEpoch === 0 && Zxid.equal(vote.zxid, Zxid.zero)
 }
@@ -328,7 +328,7 @@ const isFounding = (state: State): boolean => {
 export const electionTimerSet = (state: State): Change => {
   const { founding } = state
   if (!founding.isActive) return { state, outputs: [] }
-  const begins = founding.starting === "later" && isFounding(state)
+  const begins = founding.starting === "later" && isBootstrapping(state)
   if (!begins && !founding.isDue) return { state, outputs: [] }
   return {
     state: { ...state, founding: { ...founding, isDue: false, starting: begins ? "now" : founding.starting } },
@@ -346,7 +346,7 @@ const awaitStandalone = (state: State): Change | undefined => {
 /** Handles the end of the election's timer while `isDeciding` returns true. */
 export const decisionDue = (state: State): Change => {
   const now = { ...state, founding: { ...state.founding, isDue: true } }
-  const hasNoData = isFounding(state)
+  const hasNoData = isBootstrapping(state)
   if (hasNoData && state.founding.starting === "now") return { state: now, outputs: [] }
   const servers = unheard(state.peers, state.election)
   return (
@@ -358,5 +358,5 @@ export const decisionDue = (state: State): Change => {
  * Handles the answers of other servers: the last zxids of those that run in standalone mode. Returns undefined if the election can be
  * completed.
  */
-export const answered = (state: State, zxids: Founding["newer"]): Change | undefined =>
+export const answered = (state: State, zxids: Bootstrap["newer"]): Change | undefined =>
   awaitStandalone({ ...state, founding: { ...state.founding, newer: { ...state.founding.newer, ...zxids } } })

@@ -1,6 +1,6 @@
 /** Converts the steps of a server to trace events. (Format: spec/traces/README.md.) */
 import type { ServerId } from "../../base/ensemble.ts"
-import { isUnderRepair } from "../machine/repair.ts"
+import { isPossiblyNew, isUnderRepair } from "../machine/repair.ts"
 import type { ElectionMove, Recovered, Step } from "../machine/state.ts"
 import type { TraceEvent } from "./event.ts"
 import { peerStateOf } from "./peer-state.ts"
@@ -45,7 +45,7 @@ export const eventsOf = (
   const returns = first?.repair !== undefined && last.repair === undefined
   if (returns && isUnderRepair(first.repair)) events.push({ action: "Return", server: self })
   // In a role, a repair begins without a round.
-  if (first?.repair?._tag === "Unproven" && first.zab.role !== "LOOKING" && isUnderRepair(last.repair))
+  if (first !== undefined && isPossiblyNew(first.repair) && first.zab.role !== "LOOKING" && isUnderRepair(last.repair))
     events.push({ action: "BeginRepair", server: self })
   for (const move of moves) {
     const { action, state: moved, received, outputs } = move

@@ -1,6 +1,6 @@
 /** The voters on which a leader can count, and the number of them that may fail. */
 import type { Ensemble, ServerId } from "../../base/ensemble.ts"
-import { isBroken, standingOf } from "../../protocol/machine/heartbeats.ts"
+import { isBroken, statusOf } from "../../protocol/machine/heartbeats.ts"
 import type { State } from "../../protocol/machine/state.ts"
 
 /** A voter is up to date if it logs a new transaction within this time, in ms. */
@@ -17,7 +17,7 @@ export const knownDefect = (state: State, id: ServerId): Exclude<Defect, "behind
   if (id === settings.self) return state.shutdown === "none" ? undefined : "not intact"
   const position = settings.ensemble.positions.get(id) ?? -1
   const learner = learners[position]
-  if (standingOf(state, id)?.isIntact === false) return "not intact"
+  if (statusOf(state, id)?.isIntact === false) return "not intact"
   // After a reconfiguration, a new participant still follows as an observer until it connects again.
   if (learner === undefined || settings.ensemble.members[position]?.role !== "participant") return "absent"
   return learner.progress === "SERVING" ? undefined : "synchronizing"

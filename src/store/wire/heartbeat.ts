@@ -4,7 +4,7 @@
  *
  *     0 mark | 4 state | 5 asks | 6 flags | 8 silentBeats | 12 busyMs | 16 epoch | 20 peerEpoch | 24 zxid | 32 ensembleId
  */
-import { type Heartbeat, standingFlags } from "../../protocol/election/notification.ts"
+import { type Heartbeat, statusFlags } from "../../protocol/election/notification.ts"
 import { decoded, type Decoding, readZxid, refused, viewOf, writeZxid } from "./decoding.ts"
 import { serverStates } from "./notification.ts"
 
@@ -22,7 +22,7 @@ export const isHeartbeat = (bytes: Uint8Array): boolean => bytes.length >= 4 && 
 export const encodeHeartbeat = (heartbeat: Heartbeat): Uint8Array => {
   const bytes = new Uint8Array(heartbeatBytes + (heartbeat.ensembleId === undefined ? 0 : idBytes))
   const view = viewOf(bytes)
-  const flags = standingFlags.reduce((all, flag, bit) => all | (Number(heartbeat[flag]) << bit), 0)
+  const flags = statusFlags.reduce((all, flag, bit) => all | (Number(heartbeat[flag]) << bit), 0)
   view.setInt32(0, mark)
   view.setUint8(4, serverStates.indexOf(heartbeat.state))
   view.setUint8(5, Number(heartbeat.asks))
@@ -43,7 +43,7 @@ export const decodeHeartbeat = (bytes: Uint8Array): Decoding<Heartbeat> => {
   const view = viewOf(bytes)
   const state = serverStates[view.getUint8(4)]
   if (state === undefined) return refused("notification-state", `the server state is ${view.getUint8(4)}; it must be between 0 and 3`)
-  const has = (flag: (typeof standingFlags)[number]): boolean => ((view.getUint16(6) >> standingFlags.indexOf(flag)) & 1) === 1
+  const has = (flag: (typeof statusFlags)[number]): boolean => ((view.getUint16(6) >> statusFlags.indexOf(flag)) & 1) === 1
   return decoded({
     state,
     asks: view.getUint8(5) !== 0,

@@ -69,7 +69,7 @@ describe("a packet between servers", () => {
   })
 
   describe("of a learner under repair", () => {
-    const repairs = { isUnderRepair: (id: number) => id === 2, isUnproven: () => false, isEstablished: (epoch: number) => epoch === 1 }
+    const repairs = { isUnderRepair: (id: number) => id === 2, isPossiblyNew: () => false, isEstablished: (epoch: number) => epoch === 1 }
     const problemsOf = (epoch: number, packet: WirePacket): readonly string[] => {
       const offer = { from: leader, packet: { _tag: "LEADERINFO", epoch, protocolVersion: 1 } } as const
       return problemsAfter([offer, { from: learner, packet }], { epochIn: (folder) => (folder === leader ? epoch : 0) }, undefined, repairs)

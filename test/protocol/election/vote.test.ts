@@ -6,7 +6,7 @@ import { ensembleOf, nobody } from "../../../src/base/ensemble.ts"
 import * as Zxid from "../../../src/base/zxid.ts"
 import type { Notification, Vote } from "../../../src/protocol/election/notification.ts"
 import { rules } from "../../../src/protocol/election/rules.ts"
-import { beats, equal, mayLead, notificationOf, noVote, sameVote, sameVoteInRound, voteIn } from "../../../src/protocol/election/vote.ts"
+import { outranks, equal, mayLead, notificationOf, noVote, sameVote, sameVoteInRound, voteIn } from "../../../src/protocol/election/vote.ts"
 import type { PlainData, Spec } from "../../../packages/tla/src/index.ts"
 import { ask, quorumConstants } from "../../base/spec-text.ts"
 import { longs, notifications, votes } from "./arbitrary-notifications.ts"
@@ -37,7 +37,7 @@ describe("votes", () => {
     fc.assert(
       fc.property(pairs, (asked) => {
         const ours = asked.map(([one, other]) => [
-          beats(one, other),
+          outranks(one, other),
           rules.better(ensemble, one, other),
           mayLead(ensemble, one.leader),
           sameVote(one, other),
@@ -71,28 +71,28 @@ describe("the order of votes (Apache: totalOrderPredicate)", () => {
     const mixed = fc.oneof(any, votes)
     fc.assert(
       fc.property(mixed, mixed, mixed, (a, b, c) => {
-        expect(beats(a, a)).toBe(false)
-        expect(Number(beats(a, b)) + Number(beats(b, a)) + Number(equal(a, b))).toBe(1)
-        if (beats(a, b) && beats(b, c)) expect(beats(a, c)).toBe(true)
+        expect(outranks(a, a)).toBe(false)
+        expect(Number(outranks(a, b)) + Number(outranks(b, a)) + Number(equal(a, b))).toBe(1)
+        if (outranks(a, b) && outranks(b, c)) expect(outranks(a, c)).toBe(true)
       }),
       { examples: [[guest(0), guest(1), vote(1, "0x0", 0)]] },
     )
   })
 
   it("compares the peerEpoch before the zxid", () => {
-    expect(beats(vote(1, "0x100000001", 2), vote(3, "0x1000000ff", 1))).toBe(true)
+    expect(outranks(vote(1, "0x100000001", 2), vote(3, "0x1000000ff", 1))).toBe(true)
   })
 
   it("compares the zxid before the id", () => {
-    expect(beats(vote(1, "0x100000002", 1), vote(3, "0x100000001", 1))).toBe(true)
+    expect(outranks(vote(1, "0x100000002", 1), vote(3, "0x100000001", 1))).toBe(true)
   })
 
   it("prefers the greater id if the histories are equal", () => {
-    expect(beats(vote(3, "0x0", 0), vote(2, "0x0", 0))).toBe(true)
+    expect(outranks(vote(3, "0x0", 0), vote(2, "0x0", 0))).toBe(true)
   })
 
   it("compares zxids as signed numbers: -1 is less than 0", () => {
-    expect(beats(vote(1, "0x0", 0), vote(3, "0xffffffffffffffff", 0))).toBe(true)
+    expect(outranks(vote(1, "0x0", 0), vote(3, "0xffffffffffffffff", 0))).toBe(true)
   })
 
   it("excludes servers with weight 0, observers and unknown servers", () => {
@@ -104,8 +104,8 @@ describe("the order of votes (Apache: totalOrderPredicate)", () => {
   it("prefers every valid vote to the initial vote of an observer", () => {
     fc.assert(
       fc.property(votes, (named) => {
-        expect(beats(noVote, named)).toBe(false)
-        expect(beats(named, noVote)).toBe(!equal(named, noVote))
+        expect(outranks(noVote, named)).toBe(false)
+        expect(outranks(named, noVote)).toBe(!equal(named, noVote))
       }),
     )
   })

@@ -5,7 +5,8 @@ import { ensembleOf, isQuorum, majority } from "../../../src/base/ensemble.ts"
 import { zero } from "../../../src/base/zxid.ts"
 import { nodeClock } from "../../../src/platform/clock.ts"
 import { afterMessage, linkOf, noHeartbeats, withLink } from "../../../src/protocol/machine/heartbeats.ts"
-import { ownStanding } from "../../../src/protocol/machine/reach.ts"
+import { asSent } from "../../../src/protocol/machine/peer-status.ts"
+import { ownStatus } from "../../../src/protocol/machine/reach.ts"
 import type { State } from "../../../src/protocol/machine/state.ts"
 import type { LearnerProgress } from "../../../src/protocol/zab/state.ts"
 import { runAwaitedCommand } from "../../../src/server/administration/commands.ts"
@@ -37,7 +38,7 @@ const leaderState = ({ logging, voters = [1, 2, 3], progress = {}, notIntact }: 
     const at = id in progress ? progress[id] : "SERVING"
     return id === 3 || at === undefined ? undefined : { progress: at, told: reached(id) }
   })
-  const heartbeat = { ...ownStanding(following), isIntact: false, asks: false, silentBeats: 0, busyMs: 0 }
+  const heartbeat = { ...asSent(ownStatus(following)), isIntact: false, asks: false, silentBeats: 0, busyMs: 0 }
   const settings = { ...leading.zab.settings, ensemble }
   const processed = hasProposed && 2 * logging.length > voters.length ? fresh : old
   const window = [{ zxid: processed, payload: null }]

@@ -1,13 +1,13 @@
 import fc from "fast-check"
 import { expect, it } from "vitest"
-import { type Heartbeat, standingFlags } from "../../../src/protocol/election/notification.ts"
+import { type Heartbeat, statusFlags } from "../../../src/protocol/election/notification.ts"
 import { decodeHeartbeat, encodeHeartbeat, isHeartbeat } from "../../../src/store/wire/heartbeat.ts"
 import { encodeNotification, serverStates } from "../../../src/store/wire/notification.ts"
 import { arbitraryNotification } from "./arbitrary-messages.ts"
 
 const [epoch, unsigned] = [fc.nat(2 ** 31 - 1), fc.nat(2 ** 32 - 1)]
 const arbitraryHeartbeat = fc.record({
-  ...Object.fromEntries(["asks", ...standingFlags].map((flag) => [flag, fc.boolean()])),
+  ...Object.fromEntries(["asks", ...statusFlags].map((flag) => [flag, fc.boolean()])),
   state: fc.constantFrom(...serverStates),
   silentBeats: unsigned,
   ensembleId: unsigned,

@@ -2,8 +2,9 @@
 import { isVoter, type ServerId } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
 import { standing } from "../election/election.ts"
-import { type Heartbeat, type Standing, standingFlags } from "../election/notification.ts"
+import { type Heartbeat, type SentStatus, statusFlags } from "../election/notification.ts"
 import * as Links from "./heartbeats.ts"
+import { asSent, type PeerStatus } from "./peer-status.ts"
 import * as Reach from "./reach.ts"
 import { servesInRole } from "./roles.ts"
 import type { State } from "./state.ts"
@@ -20,13 +21,13 @@ const partnersOf = ({ election: { settings } }: State): readonly ServerId[] =>
   )
 
 /** True if a server asks for an answer at each beat. A follower need not while it hears its leader. */
-const asksAll = ({ state, doubts }: Standing): boolean => doubts || state === "LEADING"
+const asksAll = ({ state, suspectsLeader }: PeerStatus): boolean => suspectsLeader || state === "LEADING"
 
-const send = (step: Draft, to: ServerId, own: Standing, asks: boolean): void => {
+const send = (step: Draft, to: ServerId, own: PeerStatus, asks: boolean): void => {
   const { heartbeats, identity } = step.state
   if (heartbeats === undefined || Links.hasAnnounced(step.state, to) !== true) return
   const heartbeat = {
-    ...own,
+    ...asSent(own),
     asks,
     silentBeats: Links.linkOf(heartbeats, to).silentBeats,
     busyMs: heartbeats.busyMs,
@@ -35,43 +36,44 @@ const send = (step: Draft, to: ServerId, own: Standing, asks: boolean): void => 
   step.outputs.push({ _tag: "Heartbeat", to, heartbeat })
 }
 
-const isSame = (one: Standing, other: Standing | undefined): boolean =>
+const isSame = (one: SentStatus, other: SentStatus | undefined): boolean =>
   one.state === other?.state &&
   one.epoch === other.epoch &&
   one.peerEpoch === other.peerEpoch &&
   Zxid.equal(one.zxid, other.zxid) &&
-  standingFlags.every((flag) => one[flag] === other[flag])
+  statusFlags.every((flag) => one[flag] === other[flag])
 
-/** Takes back a vote for an unfit candidate, counts the votes that need not wait any more, and takes a leader without votes. */
+/** Takes back a vote for an unelectable candidate, counts the votes that need not wait any more, and takes a leader without votes. */
 const reviewElection = (step: Draft): void => {
-  if (Reach.isForUnfit(step.state, { state: step.state.election.state, leader: step.state.election.vote.leader }))
+  if (Reach.isForUnelectable(step.state, { state: step.state.election.state, leader: step.state.election.vote.leader }))
     startRound(step, "LookForLeader")
-  const leader = Reach.appointedLeader(step.state, Reach.ownStanding(step.state))
+  const leader = Reach.appointedLeader(step.state, Reach.ownStatus(step.state))
   if (leader !== undefined) elect(step, { _tag: "Appointed", leader })
   for (const [from, vote] of Voting.waitingVotes(step.state.peers)) {
     const { peers, election } = step.state
     const stillWaits = Voting.peerOf(peers, from).isWaiting
-    if (stillWaits && !Reach.isForUnfit(step.state, vote) && !Voting.mustWait(peers, election, from, vote)) notified(step, from, vote)
+    if (stillWaits && !Reach.isForUnelectable(step.state, vote) && !Voting.mustWait(peers, election, from, vote)) notified(step, from, vote)
   }
 }
 
-/** Draws the conclusions from a change of the links or the role. Returns true if it has sent a new standing to all others. */
+/** Draws the conclusions from a change of the links or the role. Returns true if it has sent a new status to all others. */
 export const review = (step: Draft): boolean => {
-  const why = Reach.reasonToLeave(step.state, Reach.ownStanding(step.state))
+  const why = Reach.reasonToLeave(step.state, Reach.ownStatus(step.state))
   if (why !== undefined) (step.state.zab.role === "LEADING" ? resign : leaveLeader)(step, why)
   reviewElection(step)
   const { state } = step
   const { heartbeats = Links.noHeartbeats } = state
-  const { told, beats } = heartbeats
-  const own = Reach.ownStanding(state)
+  const { beats } = heartbeats
+  const told = Links.toldStatus(state)
+  const own = Reach.ownStatus(state)
   const isCutOff = Reach.isCutOff(state, own)
   // The service forgets this with the next role.
   if (isCutOff !== heartbeats.isCutOff && (isCutOff || servesInRole(state))) step.outputs.push({ _tag: "CutOff", isCutOff })
-  const isNew = !isSame(own, told)
+  const isNew = !isSame(asSent(own), heartbeats.told)
   if (!isNew && isCutOff === heartbeats.isCutOff) return false
   const stateSince = own.state === told?.state ? heartbeats.stateSince : beats
-  const freeSince = own.isFree === told?.isFree ? heartbeats.freeSince : beats
-  update(step, { heartbeats: { ...heartbeats, told: own, stateSince, freeSince, isCutOff } })
+  const freeSince = own.isLeaderless === told?.isLeaderless ? heartbeats.freeSince : beats
+  update(step, { heartbeats: { ...heartbeats, told: asSent(own), stateSince, freeSince, isCutOff } })
   if (isNew) for (const id of partnersOf(state)) send(step, id, own, asksAll(own))
   return isNew
 }
@@ -79,7 +81,7 @@ export const review = (step: Draft): boolean => {
 /** Counts a beat, and sends the heartbeats that are due. */
 export const beat = (step: Draft, busyMs: number): void => {
   const { heartbeats = Links.noHeartbeats, zab } = step.state
-  const { told } = heartbeats
+  const told = Links.toldStatus(step.state)
   const beats = heartbeats.beats + 1
   const isSlow = beats % slowBeats === 0
   const partners = partnersOf(step.state)
@@ -88,7 +90,7 @@ export const beat = (step: Draft, busyMs: number): void => {
   update(step, { heartbeats: { ...heartbeats, links, beats, busyMs } })
   if (isSlow && Reach.isVoterMisled(step.state)) startRound(step, "LookForLeader")
   const hasSent = review(step)
-  const own = step.state.heartbeats?.told
+  const own = Links.toldStatus(step.state)
   if (own !== undefined && !hasSent && (isSlow || asksAll(own))) for (const id of partners) send(step, id, own, asksAll(own))
   for (const id of partners) {
     const { connection } = Voting.peerOf(step.state.peers, id)
@@ -117,7 +119,7 @@ export const heartbeatReceived = (step: Draft, from: ServerId, heartbeat: Heartb
   if (heartbeats === undefined || !partnersOf(step.state).includes(from)) return
   update(step, { heartbeats: Links.withLink(heartbeats, from, Links.afterMessage(Links.linkOf(heartbeats, from), heartbeat)) })
   const hasSent = review(step)
-  const own = step.state.heartbeats?.told
+  const own = Links.toldStatus(step.state)
   if (heartbeat.asks && !hasSent && own !== undefined) send(step, from, own, false)
 }
 
