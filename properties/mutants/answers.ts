@@ -118,8 +118,8 @@ store/service/watching.ts
 +index < changeCount && txn.body.type !== -11 &&`,
   ChildWatchesNotRestored: deviation("watches/restored-children", "setWatches drops the watches of children")`
 store/service/watching.ts
--of oneTimeLists) for
-+of ["data", "exist"]) for`,
+-of oneTimeLists)
++of ["data", "exist"])`,
   MissedChangesIgnored: deviation("watches/missed-data", "setWatches sends no event for a missed change")`
 store/service/watching.ts
 -!isAfter(tree.table.rows,

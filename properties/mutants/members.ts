@@ -16,8 +16,8 @@ protocol/machine/membership.ts
 -last: newest(inFiles, inLog),
 +last: inFiles,
 protocol/machine/membership.ts
--members : { ...members, appended: input.configuration, last: input.configuration }
-+members : { ...members, appended: input.configuration }
+-: { ...members, appended: input.configuration, last: input.configuration }
++: { ...members, appended: input.configuration }
 protocol/machine/membership.ts
 -  return role === own.role ? members : { ...members, own: { ...own, role } }
 +  return { ...members, last: newest(members.last, committedConfiguration(members)), own: { ...own, role } }`,
@@ -43,6 +43,6 @@ protocol/machine/steps.ts
 +false`,
   NewMembersNotGreeted: mutant("servers announce no heartbeats to a member that joins during their role", withChanges)`
 protocol/machine/server.ts
--Beats.greetNewPartners(step, state)
+-Heartbeats.greetNewPartners(step, state)
 +void step`,
 }

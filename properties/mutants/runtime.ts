@@ -130,7 +130,9 @@ protocol/zab/leader.ts
 +    if (Zxid.isMarker(zxid) && !Zxid.equal(zxid, markerOf(state.epoch))) {`,
   EarlyAckRefused: mutant("a leader closes the connection of a learner that acknowledges a proposal before NEWLEADER")`
 protocol/zab/leader.ts
--      return ignored(Zxid.compare(zxid, learner.told) > 0 ? withLearner(state, position, { ...learner, told: zxid }) : state)
+-      return ignored(
+-        Zxid.compare(zxid, learner.told) > 0 ? withLearner(state, position, { ...learner, told: zxid }) : state,
+-      )
 +      return violation(state, from, "ACK of a proposal before the ACK of NEWLEADER")`,
   EpochNeverEnds: mutant("a leader continues its epoch after the last transaction counter")`
 protocol/machine/steps.ts
@@ -182,8 +184,8 @@ server/client-port/write-buffer.ts
 +    flush()`,
   StandaloneForgotten: mutant("a new server waits for a standalone server only as long as that server answers")`
 protocol/machine/voting.ts
--awaitStandalone(now) ?? { state: now,
-+{ state: now,
+-awaitStandalone(now) ?? {
++{
 protocol/machine/voting.ts
 -newer: { ...state.founding.newer, ...zxids }
 +newer: zxids`,
@@ -289,8 +291,8 @@ protocol/machine/hand-over.ts
 +const awaited = []`,
   UnfitVotesCount: mutant("votes count for a server that hears nobody", withFailOvers)`
 protocol/machine/reach.ts
-- && filtersCandidates(state) && isUnelectable(state, leader)
-+ && filtersCandidates(state) && false`,
+-isUnelectable(state, leader)
++false`,
   NoAppointment: mutant("the centre of a star waits for the votes of servers that cannot lead", withFailOvers)`
 protocol/machine/reach.ts
 -own.isElectable && hasSilentQuorum(state) ? self
@@ -308,7 +310,7 @@ protocol/machine/identity.ts
 -id !== noId && id !== identity.id
 +false
 protocol/machine/reach.ts
--epoch > known && isOwn(state, ensembleId)
+-epoch > known && isOwn(state, ensembleIdOf(state, id))
 +epoch > known`,
   ForeignVolumeVotes: mutant("a server with the volume of another ensemble votes, and can lead", withProcedures)`
 protocol/machine/identity.ts

@@ -9,9 +9,9 @@ const withSessions = { conditions: ["sessions"] } as const
 export const serviceMutants: SourceMutants = {
   WatchAfterReply: mutant("watch events are sent after the next reply")`
 store/service/watching.ts
--const sendEvent = (context: ServiceContext, connection: Connection, type: number, path: string, zxidHigh = -1, zxidLow = -1): void => {
+-const sendEvent = (
 +const sendEvent = (...event): void => void (event[1].late ??= []).push(() => sendLate(...event))
-+const sendLate = (context: ServiceContext, connection: Connection, type: number, path: string, zxidHigh = -1, zxidLow = -1): void => {
++const sendLate = (
 store/service/service-context.ts
 -  stats.lastResponseAtMs = context.dependencies.wallClockMs()
 +  stats.lastResponseAtMs = context.dependencies.wallClockMs()
@@ -26,8 +26,11 @@ store/service/requests.ts
 +if (waitsFor === "turn")`,
   ReadOvertakesWrite: mutant("a read is executed before the preceding write, and answered after it")`
 store/service/requests.ts
--  const pending: Pending = { xid, type, receivedAtMs, identities, awaits: waitsFor, bytes, copy, from: copy?.at ?? 0, create2Parts: parts }
-+  const pending = { xid, type, receivedAtMs, identities, awaits: waitsFor, bytes, copy, from: copy?.at ?? 0, create2Parts: parts, early: undefined }
+-    create2Parts: parts,
+-  }
++    create2Parts: parts,
++    early: undefined,
++  }
 +  const { transport } = connection
 +  connection.transport = { ...transport, send: (answer) => (pending.early = answer.slice()) }
 +  if (reads.has(type)) answerRequest(context, connection, pending, reader)
@@ -87,8 +90,8 @@ store/service/service.ts
 +    if (context.hold === undefined) sendEvents(context, result)`,
   PingWithoutRenewal: mutant("a server answers without a lease")`
 store/service/gate.ts
-- && nowMs < connection.leaseEndsAtMs) return connection
-+) return connection`,
+- && nowMs < connection.leaseEndsAtMs)
++)`,
   ReadsLeftBehind: mutant("a read that has waited for a write is answered only when the next write is answered")`
 store/service/service.ts
 -    const pending = firstPending(connection)
@@ -120,7 +123,8 @@ store/service/service.ts
 +import { type Applied, applyBytes, lastZxid, sessionOf, zxidOf } from "../tree/apply.ts"
 +import { encodeTxn } from "../tree/txn-codec.ts"
 store/service/service.ts
--        ended: () => closeConnection(context, connection, connection.phase === "new" ? "left_without_session" : "client_left"),
+-        ended: () =>
+-          closeConnection(context, connection, connection.phase === "new" ? "left_without_session" : "client_left"),
 +        ended: () => {
 +          const { session } = connection
 +          closeConnection(context, connection, "client_left")
@@ -178,7 +182,8 @@ store/service/authenticating.ts
 +  context.watches.takeWithheld(connection)`,
   ReadOnlyAcceptsAll: mutant("a server without a quorum serves clients that do not accept a read-only server")`
 store/service/connecting.ts
--  if (context.mode === "read-only" && request.readOnly !== true) return closeConnection(context, connection, "not_read_only_client")`,
+-  if (context.mode === "read-only" && request.readOnly !== true)
+-    return closeConnection(context, connection, "not_read_only_client")`,
   ReadOnlySyncs: mutant("a server without a quorum answers sync, although it has no leader")`
 store/service/requests.ts
 -if (type === opCode.sync && context.mode !== "read-only") {

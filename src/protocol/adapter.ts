@@ -1,6 +1,7 @@
 /**
- * The server of `zoocheck/protocol`: the state machine of src/protocol/machine, with the further inputs and settings that this entry point accepts. No
- * process uses them. With the inputs and settings of a process, it takes the steps of a process.
+ * The server of `zoocheck/protocol`: the state machine of src/protocol/machine, with the further
+ * inputs and settings that this entry point accepts. No process uses them. With the inputs and
+ * settings of a process, it takes the steps of a process.
  */
 import type { ServerId } from "../base/ensemble.ts"
 import { epochMax } from "../base/zxid.ts"
@@ -9,17 +10,29 @@ import type { RoleSettings as ProcessRoleSettings } from "./machine/roles.ts"
 import type { Rules } from "./machine/rules.ts"
 import { machineOf, take as takeAsProcess } from "./machine/server.ts"
 import * as steps from "./machine/steps.ts"
-import type { Input as ProcessInput, Recovered, Settings as ProcessSettings, State, StepResult } from "./machine/state.ts"
+import type {
+  Input as ProcessInput,
+  Recovered,
+  Settings as ProcessSettings,
+  State,
+  StepResult,
+} from "./machine/state.ts"
 import type { Input as ZabInput } from "./zab/state.ts"
 import { createZab, type Zab } from "./zab/zab.ts"
 
 /** Conclusions that a process draws itself, from connections, timers and transactions. */
 type Conclusion =
-  /** This learner has lost its leader: the leader is unreachable, has refused this server, or has resigned. `why` is for the log. */
+  /**
+   * This learner has lost its leader: the leader is unreachable, has refused this server, or has
+   * resigned. `why` is for the log.
+   */
   | { readonly _tag: "LeaderLost"; readonly why?: string }
   /** This leader has lost the connection to a learner. */
   | { readonly _tag: "LearnerLost"; readonly learner: ServerId }
-  /** This leader must resign, usually because it has no quorum of connected followers. `why` is for the log. */
+  /**
+   * This leader must resign, usually because it has no quorum of connected followers. `why` is for
+   * the log.
+   */
   | { readonly _tag: "QuorumLost"; readonly why?: string }
   /** This leader, or the leader of this learner, has named the server that leads next. */
   | { readonly _tag: "SuccessorNamed"; readonly leader: ServerId }
@@ -44,7 +57,10 @@ export type Settings = Omit<ProcessSettings, "role"> & { readonly role: RoleSett
 
 /** The state machine of a server. */
 export type Server = {
-  /** Takes the first step of a server that has read its disk: the server begins to look for a leader. */
+  /**
+   * Takes the first step of a server that has read its disk: the server begins to look for a
+   * leader.
+   */
   readonly start: (settings: Settings, recovered: Recovered) => StepResult
   /** Applies one input to a server's state. */
   readonly step: (state: State, input: Input) => StepResult
@@ -85,7 +101,8 @@ const takeAndForget = (step: steps.Draft, input: Input): void => {
   if (input._tag === "Notified") {
     steps.hearConfiguration(step, input.notification.from, input.notification.notification)
     if (!isWithdrawn) steps.elect(step, input.notification)
-  } else if (input._tag === "Received" && promised < epochMax && zab.role === "LEADING" && !leaving) steps.runZab(step, input)
+  } else if (input._tag === "Received" && promised < epochMax && zab.role === "LEADING" && !leaving)
+    steps.runZab(step, input)
   else take(step, input)
   steps.update(step, { peers, isSuccessor: false })
 }
@@ -95,7 +112,8 @@ export const createServer = (rules: Rules, zab: Zab = createZab(rules.zab)): Ser
   const handle = (step: steps.Draft, input: Input): void =>
     (settingsIn(step.state).remembersVotes === false ? takeAndForget : take)(step, input)
   const { start, step } = machineOf(rules, zab, handle)
-  // A resignation is the last part of a step. If the disk is never idle, it only adds outputs and sets `leaving`, which can be undone.
+  // A resignation is the last part of a step. If the disk is never idle, it only adds outputs and
+  // sets `leaving`, which can be undone.
   const staying = machineOf({ ...rules, mayLeave: () => false }, zab, (draft, input: Input) => {
     handle(draft, input)
     const resignation = draft.outputs.findIndex(({ _tag }) => _tag === "RoleEnds")

@@ -1,11 +1,21 @@
 /**
- * The entry point `zoocheck/protocol`: the state machines that the servers run, and the types of other implementations that campaigns and
- * explorations can test. All functions are pure. docs/protocol.md explains how to run them.
+ * The entry point `zoocheck/protocol`: the state machines that the servers run, and the types of
+ * other implementations that campaigns and explorations can test. All functions are pure.
+ * docs/protocol.md explains how to run them.
  */
 import type { ConfigurationReader } from "./machine/membership.ts"
 import type { Server } from "./adapter.ts"
 
-export { type Ensemble, ensembleOf, isQuorum, isVoter, majority, type Member, nobody, type ServerId } from "../base/ensemble.ts"
+export {
+  type Ensemble,
+  ensembleOf,
+  isQuorum,
+  isVoter,
+  majority,
+  type Member,
+  nobody,
+  type ServerId,
+} from "../base/ensemble.ts"
 export { compare as compareZxids, type Zxid } from "../base/zxid.ts"
 
 export { createElection, initial as initialElection, times as electionTimes } from "./election/election.ts"
@@ -62,6 +72,11 @@ export type {
   ZabPartOutput,
 } from "./subject.ts"
 
-/** Returns the server, with this `reader` in its settings. `createServer` alone already creates a complete server. */
+/**
+ * Returns the server, with this `reader` in its settings. `createServer` alone already creates a
+ * complete server.
+ */
 export const createMember = (server: Server, reader?: ConfigurationReader): Server =>
-  reader === undefined ? server : { ...server, start: (settings, recovered) => server.start({ ...settings, reader }, recovered) }
+  reader === undefined
+    ? server
+    : { ...server, start: (settings, recovered) => server.start({ ...settings, reader }, recovered) }

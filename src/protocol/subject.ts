@@ -1,6 +1,7 @@
 /**
- * The interface of subjects: other implementations of parts of the protocol, which campaigns and explorations run in a simulated ensemble. A
- * JavaScript module exports an object for each part that it implements. docs/implementations.md describes the interface.
+ * The interface of subjects: other implementations of parts of the protocol, which campaigns and
+ * explorations run in a simulated ensemble. A JavaScript module exports an object for each part
+ * that it implements. docs/implementations.md describes the interface.
  */
 import type {
   Input as ElectionInput,
@@ -11,7 +12,13 @@ import type {
 import type { Output as OwnOutput, State as ServerState } from "./machine/state.ts"
 import type { DiskTask } from "./zab/disk-task.ts"
 import type { Txn } from "./zab/packet.ts"
-import type { Input as ZabInput, Output as ZabOutput, Recovered, Settings as ZabSettings, State as ZabState } from "./zab/state.ts"
+import type {
+  Input as ZabInput,
+  Output as ZabOutput,
+  Recovered,
+  Settings as ZabSettings,
+  State as ZabState,
+} from "./zab/state.ts"
 import type { Input as ServerInput, Settings as ServerSettings } from "./adapter.ts"
 
 /** The names of the parts. `follower` is the learner's half of Zab. */
@@ -23,17 +30,24 @@ export type PartName = (typeof partNames)[number]
 export type Answer<State, Output> = { readonly state: State; readonly outputs: readonly Output[] }
 
 /**
- * A part of an implementation. Its state consists of the visible fields, if there are any, and of the fields that it needs itself. Both
- * functions must be pure: they return the same answer for the same arguments, and never change them.
+ * A part of an implementation. Its state consists of the visible fields, if there are any, and of
+ * the fields that it needs itself. Both functions must be pure: they return the same answer for the
+ * same arguments, and never change them.
  */
 export interface Part<Settings, Disk, State, Input, Output> {
-  /** Returns the state of a server that has started. `recovered` is the content of its disk; undefined for an election. */
+  /**
+   * Returns the state of a server that has started. `recovered` is the content of its disk;
+   * undefined for an election.
+   */
   start(settings: Settings, recovered: Disk): Answer<State, Output>
   /** Applies one input to a state. */
   step(state: State, input: Input): Answer<State, Output>
 }
 
-/** The visible fields of an election. The first three are required, and more properties are checked with the others. */
+/**
+ * The visible fields of an election. The first three are required, and more properties are checked
+ * with the others.
+ */
 export type VisibleElection = Pick<ElectionState, "state" | "clock" | "vote"> &
   Partial<Pick<ElectionState, "waiting" | "received" | "outside">>
 
@@ -43,7 +57,10 @@ export type VisibleServer = {
   readonly zab?: Partial<Omit<ZabState, "settings">>
 } & Partial<Omit<ServerState, "election" | "zab">>
 
-/** The outputs of a complete server. With `Continue`, another implementation asks for an input as its next one; zoocheck's servers never do. */
+/**
+ * The outputs of a complete server. With `Continue`, another implementation asks for an input as
+ * its next one; zoocheck's servers never do.
+ */
 export type ServerOutput = OwnOutput | { readonly _tag: "Continue"; readonly input: ServerInput }
 
 /** The inputs of an implementation of Zab. */
@@ -54,14 +71,20 @@ export type ZabPartInput =
   /** Applies one committed transaction. Only implementations with `appliesLater` get this input. */
   | { readonly _tag: "Apply" }
 
-/** The outputs of an implementation of Zab. The last two exist for implementations that are built differently from zoocheck. */
+/**
+ * The outputs of an implementation of Zab. The last two exist for implementations that are built
+ * differently from zoocheck.
+ */
 export type ZabPartOutput =
   | Exclude<ZabOutput, { readonly _tag: "Do" }>
   | { readonly _tag: "Do"; readonly task: DiskTask | { readonly _tag: "Flush" } }
   /** Replaces the tree in memory, for example by a snapshot that is not on the disk yet. */
   | { readonly _tag: "Load"; readonly tree: readonly Txn[] }
 
-/** The inputs of a learner. When it loses its leader, it gets no input: for the next leader, it starts again. */
+/**
+ * The inputs of a learner. When it loses its leader, it gets no input: for the next leader, it
+ * starts again.
+ */
 export type FollowerInput = Exclude<
   ZabPartInput,
   { readonly _tag: "Lead" | "LeaveOffice" | "LeaveLeader" | "LearnerConnected" | "LearnerLost" | "Propose" | "Apply" }
@@ -71,20 +94,36 @@ export type FollowerInput = Exclude<
 export type FollowerOutput = Exclude<ZabPartOutput, { readonly _tag: "SendSnapshot" | "Proposed" | "Close" }>
 
 /**
- * The content of a learner's disk. `barred` is the epoch in which the learner has refused a TRUNC since its last crash, because its snapshot
- * contains later transactions; otherwise 0. In this epoch, it reports zxid 0 to the leader, to get a snapshot.
+ * The content of a learner's disk. `barred` is the epoch in which the learner has refused a TRUNC
+ * since its last crash, because its snapshot contains later transactions; otherwise 0. In this
+ * epoch, it reports zxid 0 to the leader, to get a snapshot.
  */
 export type FollowerRecovered = Recovered & { readonly barred: number }
 
-/** The properties of an implementation that zoocheck cannot see in its steps. A part has them beside its functions. */
+/**
+ * The properties of an implementation that zoocheck cannot see in its steps. A part has them beside
+ * its functions.
+ */
 export type Declared = {
-  /** True if the part accepts observers. Otherwise, all members of the simulated ensembles vote. (default: false) */
+  /**
+   * True if the part accepts observers. Otherwise, all members of the simulated ensembles vote.
+   * (default: false)
+   */
   readonly supportsObservers?: boolean
-  /** True if the part accepts weights and groups. Otherwise, all quorums are majorities. (default: false) */
+  /**
+   * True if the part accepts weights and groups. Otherwise, all quorums are majorities. (default:
+   * false)
+   */
   readonly supportsWeights?: boolean
-  /** The preferred leader among servers with equal histories. ZooKeeper prefers the server with the highest id. (default: "highest") */
+  /**
+   * The preferred leader among servers with equal histories. ZooKeeper prefers the server with the
+   * highest id. (default: "highest")
+   */
   readonly preferredId?: "highest" | "lowest"
-  /** True if committed transactions wait for `Apply` inputs, as for the CommitProcessor of Apache's servers. (default: false) */
+  /**
+   * True if committed transactions wait for `Apply` inputs, as for the CommitProcessor of Apache's
+   * servers. (default: false)
+   */
   readonly appliesLater?: boolean
 }
 
@@ -98,12 +137,19 @@ export type ElectionPart<State extends VisibleElection = VisibleElection> = Part
   Declared
 
 /** The simulation observes packets, disk and tree, so the state of a learner has no visible fields. */
-export type FollowerPart<State = unknown> = Part<ZabSettings, FollowerRecovered, State, FollowerInput, FollowerOutput> & Declared
+export type FollowerPart<State = unknown> = Part<ZabSettings, FollowerRecovered, State, FollowerInput, FollowerOutput> &
+  Declared
 
 /** As for a learner, the state has no visible fields. */
 export type ZabPart<State = unknown> = Part<ZabSettings, Recovered, State, ZabPartInput, ZabPartOutput> & Declared
 
-export type ServerPart<State extends VisibleServer = VisibleServer> = Part<ServerSettings, Recovered, State, ServerInput, ServerOutput> &
+export type ServerPart<State extends VisibleServer = VisibleServer> = Part<
+  ServerSettings,
+  Recovered,
+  State,
+  ServerInput,
+  ServerOutput
+> &
   Declared
 
 /** The exports of a subject: at least one part. */

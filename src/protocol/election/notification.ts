@@ -1,4 +1,7 @@
-/** Notifications, the messages of an election. (Spec: module Votes. Apache: FastLeaderElection.Notification, Vote.) */
+/**
+ * Notifications, the messages of an election. (Spec: module Votes.
+ * Apache: FastLeaderElection.Notification, Vote.)
+ */
 import type { ServerId } from "../../base/ensemble.ts"
 import type { Zxid } from "../../base/zxid.ts"
 
@@ -18,26 +21,41 @@ export type Notification = Vote & {
   readonly state: ServerState
   /** The sender's election round (logicalclock). */
   readonly electionEpoch: number
-  /** The version of the message format: 2 since ZooKeeper 3.5. Older messages count as version 0, and have no configuration. */
+  /**
+   * The version of the message format: 2 since ZooKeeper 3.5. Older messages count as version 0,
+   * and have no configuration.
+   */
   readonly version: number
   /** The text of the sender's quorum configuration, as in NEWLEADER; empty if the message has none. */
   readonly configuration: string
 }
 
-/** The version with which a server announces that it reads heartbeats. It is far from Apache's, whose servers accept any version from 2 on. */
+/**
+ * The version with which a server announces that it reads heartbeats. It is far from Apache's,
+ * whose servers accept any version from 2 on.
+ */
 export const heartbeatVersion = 0x7a63_0001
 
 /** The version of a notification with an origin, from a server that reads no heartbeats. */
 export const originVersion = 0x7a63_0000
 
-/** Stands for the id of an ensemble while a server knows none. All other unsigned numbers of 32 bits are ids. */
+/**
+ * Stands for the id of an ensemble while a server knows none. All other unsigned numbers of 32 bits
+ * are ids.
+ */
 export const noId = 0
 
-/** The facts about its data that a server of zoocheck adds to each notification; see src/protocol/machine/identity.ts. */
+/**
+ * The facts about its data that a server of zoocheck adds to each notification; see
+ * src/protocol/machine/identity.ts.
+ */
 export type Origin = {
   /** The id of the sender's ensemble. */
   readonly id: number
-  /** `unrecorded`: the files are complete, but no server that knows ids has written them. `unproven`: the sender may be new. `lost`: it is under repair. */
+  /**
+   * `unrecorded`: the files are complete, but no server that knows ids has written them.
+   * `unproven`: the sender may be new. `lost`: it is under repair.
+   */
   readonly files: "intact" | "unrecorded" | "unproven" | "lost"
   /** True if the tree has never had a node of a client. */
   readonly isEmpty: boolean
@@ -47,7 +65,10 @@ export type Origin = {
   readonly voters: readonly ServerId[]
 }
 
-/** The other message of the election port. Only servers of zoocheck exchange it; see src/protocol/machine/heartbeats.ts. */
+/**
+ * The other message of the election port. Only servers of zoocheck exchange it; see
+ * src/protocol/machine/heartbeats.ts.
+ */
 export type Heartbeat = SentStatus & {
   /** True if the receiver must answer with its own heartbeat. */
   readonly asks: boolean
@@ -62,7 +83,10 @@ export type Heartbeat = SentStatus & {
 /** The boolean fields of a status, in the order of their bits in a heartbeat. */
 export const statusFlags = ["isIntact", "doubts", "isFree", "isReady", "isFit", "isAppointed"] as const
 
-/** The sender's situation in a heartbeat. `PeerStatus` in src/protocol/machine/peer-status.ts explains the fields. */
+/**
+ * The sender's situation in a heartbeat. `PeerStatus` in src/protocol/machine/peer-status.ts
+ * explains the fields.
+ */
 export type SentStatus = Pick<Vote, "zxid" | "peerEpoch"> &
   Readonly<Record<(typeof statusFlags)[number], boolean>> & {
     readonly state: ServerState

@@ -1,6 +1,7 @@
 /**
- * Runs the state machine of a server: passes inputs to it, and carries out its outputs. Server processes, simulations, explorations and the
- * observer of the audit all use this code, each with its own network, disk, clock and service.
+ * Runs the state machine of a server: passes inputs to it, and carries out its outputs. Server
+ * processes, simulations, explorations and the observer of the audit all use this code, each with
+ * its own network, disk, clock and service.
  */
 import { assert } from "../../base/assert.ts"
 import type { ServerId } from "../../base/ensemble.ts"
@@ -20,20 +21,30 @@ type OutputOf<Tag extends Output["_tag"]> = Extract<Output, { readonly _tag: Tag
 export type Timer = TimerName | "election"
 
 /** The input for the end of a timer. */
-export const timerEnd = (timer: Timer): Input => (timer === "election" ? { _tag: "TimerEnded" } : { _tag: "TimePassed", timer })
+export const timerEnd = (timer: Timer): Input =>
+  timer === "election" ? { _tag: "TimerEnded" } : { _tag: "TimePassed", timer }
 
-/** The connections, the disk and the tree that Zab needs. The comments of the outputs in state.ts describe the duties. */
+/**
+ * The connections, the disk and the tree that Zab needs. The comments of the outputs in state.ts
+ * describe the duties.
+ */
 export type ZabHost = {
   send(to: ServerId, packet: Packet): void
   sendSnapshot(to: ServerId, zxid: Zxid): void
   /** Closes a connection of the quorum port. `ConnectionLost` follows. */
   close(peer: ServerId, why: string): void
   submit(task: DiskTask): void
-  /** `isCommitted` is false if it is not known yet: a server also applies transactions during its synchronization and at the end of a role. */
+  /**
+   * `isCommitted` is false if it is not known yet: a server also applies transactions during its
+   * synchronization and at the end of a role.
+   */
   deliver(txn: Txn, isCommitted: boolean): void
 }
 
-/** The surroundings of a server. A host leaves out the optional functions for the parts that it does not have. */
+/**
+ * The surroundings of a server. A host leaves out the optional functions for the parts that it does
+ * not have.
+ */
 export type Host = ZabHost & {
   // The network
   notify?(to: ServerId, notification: Notification): void
@@ -160,27 +171,43 @@ export type DriverOptions = {
   readonly server: Server
   readonly settings: Settings
   readonly recovered: Recovered
-  /** Called once, at the start. The parts of a host pass inputs to the driver, so they are created after it. */
+  /**
+   * Called once, at the start. The parts of a host pass inputs to the driver, so they are created
+   * after it.
+   */
   readonly host: () => Host
-  /** Called for each step before its outputs are executed, so that a trace contains every step with a visible effect. */
+  /**
+   * Called for each step before its outputs are executed, so that a trace contains every step with
+   * a visible effect.
+   */
   readonly onStep?: (step: Step) => void
-  /** Called if the state machine or a callback throws, which is a bug. The driver takes no further steps, and the server must end. */
+  /**
+   * Called if the state machine or a callback throws, which is a bug. The driver takes no further
+   * steps, and the server must end.
+   */
   readonly onDefect: (defect: unknown) => void
 }
 
 export type Driver = {
   /** Takes the first step, and then processes all inputs that arrived before this call. */
   readonly start: () => void
-  /** Processes an input after all earlier ones. A function is called with the state before this step, and returns undefined for no step. */
+  /**
+   * Processes an input after all earlier ones. A function is called with the state before this
+   * step, and returns undefined for no step.
+   */
   readonly feed: (input: Input | Prepare) => void
   readonly stop: () => void
-  /** The current state; while outputs are carried out, the state after their whole step. Throws before `start`. */
+  /**
+   * The current state; while outputs are carried out, the state after their whole step. Throws
+   * before `start`.
+   */
   readonly state: () => State
 }
 
 /**
- * Creates a driver that has not started. Each input is one step, and all its outputs are carried out before the next one. Callbacks of
- * sockets, timers and the disk call `feed` directly, so that an input need not wait for another turn of the event loop.
+ * Creates a driver that has not started. Each input is one step, and all its outputs are carried
+ * out before the next one. Callbacks of sockets, timers and the disk call `feed` directly, so that
+ * an input need not wait for another turn of the event loop.
  */
 export const driverOf = ({ server, settings, recovered, host: hostOf, onStep, onDefect }: DriverOptions): Driver => {
   let state: State | undefined
@@ -208,7 +235,8 @@ export const driverOf = ({ server, settings, recovered, host: hostOf, onStep, on
 
   /** Calls `first`, and then processes all queued inputs. */
   const run = (first: () => void): void => {
-    // If `stepping` is true, `feed` was called during a step. The running call of `run` then also processes the new input.
+    // If `stepping` is true, `feed` was called during a step. The running call of `run` then also
+    // processes the new input.
     if (stepping) return
     stepping = true
     try {

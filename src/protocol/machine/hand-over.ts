@@ -1,9 +1,11 @@
 /**
- * The steps of a leader that is stopped, or that an operator asks to hand over. It proposes nothing more, waits until a follower has its whole
- * log, and names this follower in a last PING. Its learners then follow the successor without an election. (Spec: HandOver in module Partitions.)
+ * The steps of a leader that is stopped, or that an operator asks to hand over. It proposes nothing
+ * more, waits until a follower has its whole log, and names this follower in a last PING. Its
+ * learners then follow the successor without an election. (Spec: HandOver in module Partitions.)
  *
- * At an operator's request, a *trial* comes first: the leader and its learners each connect and log in to the successor, while the leader continues
- * to lead. Heartbeats cannot show that this works, because their connections are old. Tickets and certificates may have expired since.
+ * At an operator's request, a *trial* comes first: the leader and its learners each connect and log
+ * in to the successor, while the leader continues to lead. Heartbeats cannot show that this works,
+ * because their connections are old. Tickets and certificates may have expired since.
  */
 import { isQuorum, nobody, type ServerId } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
@@ -22,14 +24,19 @@ const successorMax = 0xffff_ffff
 /** The learners that understand the last PING. */
 const learnersToTell = (state: State): readonly ServerId[] =>
   state.zab.settings.ensemble.members.flatMap(({ id }, position) =>
-    state.zab.learners[position]?.progress === "SERVING" && hasAnnounced(state, id) === true && !isBroken(state, id) ? id : [],
+    state.zab.learners[position]?.progress === "SERVING" && hasAnnounced(state, id) === true && !isBroken(state, id)
+      ? id
+      : [],
   )
 
 /** Those of them that are not under repair, and not about to end. */
 const intactLearners = (state: State): readonly ServerId[] =>
   learnersToTell(state).filter((id) => linkOf(state.heartbeats, id).last?.isIntact === true)
 
-/** The followers that can lead next. There are none unless those that learn of it are a quorum, because the others would elect a second leader. */
+/**
+ * The followers that can lead next. There are none unless those that learn of it are a quorum,
+ * because the others would elect a second leader.
+ */
 const candidatesOf = (state: State, stays: boolean): readonly ServerId[] => {
   const { ensemble, self } = state.zab.settings
   const told = intactLearners(state)
@@ -41,7 +48,9 @@ const candidatesOf = (state: State, stays: boolean): readonly ServerId[] => {
 /** The candidate that has the whole log; of several, the one that an election would choose. */
 const successorOf = (state: State, wanted?: ServerId): ServerId | undefined => {
   const behind = Roles.participantsBehind(state)
-  const complete = candidatesOf(state, state.transfer !== undefined).filter((id) => !behind.includes(id) && (wanted ?? id) === id)
+  const complete = candidatesOf(state, state.transfer !== undefined).filter(
+    (id) => !behind.includes(id) && (wanted ?? id) === id,
+  )
   return complete.length === 0 ? undefined : Math.max(...complete)
 }
 
@@ -49,10 +58,19 @@ const finish = (step: Draft): void => {
   const { transfer, end } = step.state
   update(step, { shutdown: "ready" })
   if (transfer === undefined) step.outputs.push({ _tag: "ReadyToStop" })
-  else resign(step, end.successor === undefined ? "resigned: no follower has its whole log" : `handed over to server ${end.successor}`)
+  else
+    resign(
+      step,
+      end.successor === undefined
+        ? "resigned: no follower has its whole log"
+        : `handed over to server ${end.successor}`,
+    )
 }
 
-/** Names the successor. The connections stay open for a moment, because their reset could discard the last PING. */
+/**
+ * Names the successor. The connections stay open for a moment, because their reset could discard
+ * the last PING.
+ */
 const handOver = (step: Draft): void => {
   const { state } = step
   const successor = Roles.leads(state) ? (successorOf(state, state.transfer?.to) ?? successorOf(state)) : undefined
@@ -74,7 +92,8 @@ const hasNothingToAwait = (state: State): boolean => {
 const awaitFollowers = (step: Draft): void => {
   update(step, { shutdown: "waiting" })
   if (step.state.heartbeats !== undefined) step.outputs.push({ _tag: "StopReading" })
-  if (!hasNothingToAwait(step.state)) step.outputs.push(setTimer("shutdown", Roles.limitsOf(step.state.end.settings).shutdownMs))
+  if (!hasNothingToAwait(step.state))
+    step.outputs.push(setTimer("shutdown", Roles.limitsOf(step.state.end.settings).shutdownMs))
 }
 
 const isSynchronizing = (state: State): boolean => Roles.leads(state) && Roles.synchronizesParticipant(state.zab)
@@ -83,13 +102,15 @@ const isSynchronizing = (state: State): boolean => Roles.leads(state) && Roles.s
 export const continueShutdown = (step: Draft): void => {
   if (step.state.shutdown === "synchronizing" && !isSynchronizing(step.state)) awaitFollowers(step)
   if (step.state.shutdown === "waiting" && hasNothingToAwait(step.state)) handOver(step)
-  if (step.state.shutdown === "handingOver" && (!Roles.leads(step.state) || Roles.lacksQuorum(step.state.zab))) finish(step)
+  if (step.state.shutdown === "handingOver" && (!Roles.leads(step.state) || Roles.lacksQuorum(step.state.zab)))
+    finish(step)
 }
 
 /** Ends the present wait. */
 export const shutdownTimerEnded = (step: Draft): void => {
   const { shutdown, trial } = step.state
-  if (trial !== undefined) refuseTrial(step, untried(step.state)[0] ?? nobody, `no result within ${trialMs + resultMs} ms`)
+  if (trial !== undefined)
+    refuseTrial(step, untried(step.state)[0] ?? nobody, `no result within ${trialMs + resultMs} ms`)
   else if (shutdown === "synchronizing") awaitFollowers(step)
   else if (shutdown === "waiting") handOver(step)
   else if (shutdown === "handingOver") finish(step)
@@ -110,13 +131,16 @@ export const stopRequested = (step: Draft): void => {
 }
 
 const upToDateCandidates = (state: State): readonly ServerId[] =>
-  candidatesOf(state, true).filter((id) => (state.stalls.followers[id]?.ms ?? 0) <= Roles.limitsOf(state.end.settings).tickMs / 2)
+  candidatesOf(state, true).filter(
+    (id) => (state.stalls.followers[id]?.ms ?? 0) <= Roles.limitsOf(state.end.settings).tickMs / 2,
+  )
 
 const refusalOf = (state: State, to: ServerId | undefined): string | undefined => {
   const { ensemble, self } = state.zab.settings
   if (!Roles.leads(state) || state.shutdown !== "none") return "this server does not lead any more"
   if (to === self) return `server ${to} leads already`
-  if (to !== undefined && !mayLead(ensemble, to)) return `server ${to} is no participant that can lead; name another one, or none`
+  if (to !== undefined && !mayLead(ensemble, to))
+    return `server ${to} is no participant that can lead; name another one, or none`
   const candidates = upToDateCandidates(state)
   if (candidates.length === 0)
     return "too few followers are up to date, and run a version of zoocheck that can take over; stop this server to cause an election"
@@ -129,13 +153,17 @@ const refuse = (step: Draft, why: string): void => {
   step.outputs.push({ _tag: "HandOverRefused", why })
 }
 
-/** The time limit for a server's trial, and the further time for which the leader waits for the result, in ms. */
+/**
+ * The time limit for a server's trial, and the further time for which the leader waits for the
+ * result, in ms.
+ */
 export const trialMs = 5000
 const resultMs = 2000
 
 /**
- * The epochs in the zxids of a trial's PINGs, whose counter is the successor. A learner echoes the leader's PING after a successful trial. Earlier
- * versions echo it at once, so they keep no leader from handing over.
+ * The epochs in the zxids of a trial's PINGs, whose counter is the successor. A learner echoes the
+ * leader's PING after a successful trial. Earlier versions echo it at once, so they keep no leader
+ * from handing over.
  */
 const trialEpoch = -4
 const failedTrialEpoch = -5
@@ -145,7 +173,9 @@ export const isOfTrial = ({ epoch }: Zxid.Zxid): boolean => epoch === trialEpoch
 
 /** The servers that must follow the successor, and have not reached it yet. */
 const untried = (state: State): readonly ServerId[] =>
-  [state.zab.settings.self, ...intactLearners(state)].filter((id) => id !== state.trial?.successor && !state.trial?.passed.includes(id))
+  [state.zab.settings.self, ...intactLearners(state)].filter(
+    (id) => id !== state.trial?.successor && !state.trial?.passed.includes(id),
+  )
 
 const refuseTrial = (step: Draft, server: ServerId, why: string): void =>
   refuse(step, `server ${server} cannot connect or log in to server ${step.state.trial?.successor}: ${why}`)
@@ -155,7 +185,9 @@ const bestCandidate = (state: State): ServerId | undefined => {
   const { zab } = state
   const behind = Roles.participantsBehind(state)
   const reached = (id: ServerId): Zxid.Zxid =>
-    behind.includes(id) ? (zab.learners[zab.settings.ensemble.positions.get(id) ?? -1]?.told ?? Zxid.zero) : lastKnown(zab)
+    behind.includes(id)
+      ? (zab.learners[zab.settings.ensemble.positions.get(id) ?? -1]?.told ?? Zxid.zero)
+      : lastKnown(zab)
   return upToDateCandidates(state)
     .toSorted((one, other) => Zxid.compare(reached(one), reached(other)) || one - other)
     .at(-1)
@@ -170,8 +202,9 @@ export const handOverRequested = (step: Draft, to: ServerId | undefined): void =
 }
 
 /**
- * Judges the trial after each step, because learners and members can change meanwhile. At its end, the leader begins to hand over, and to follow
- * the successor afterwards. From then on there is no way back, because the requests of this time are repeated only in a new epoch.
+ * Judges the trial after each step, because learners and members can change meanwhile. At its end,
+ * the leader begins to hand over, and to follow the successor afterwards. From then on there is no
+ * way back, because the requests of this time are repeated only in a new epoch.
  */
 export const continueTrial = (step: Draft): void => {
   const { trial, zab, end } = step.state
@@ -189,7 +222,9 @@ export const continueTrial = (step: Draft): void => {
   const packet = { _tag: "PING", zxid: { epoch: trialEpoch, counter: successor } } as const
   for (const to of due)
     step.outputs.push(
-      to === zab.settings.self ? { _tag: "TrySuccessor", successor } : { _tag: "Zab", output: { _tag: "Send", to, packet } },
+      to === zab.settings.self
+        ? { _tag: "TrySuccessor", successor }
+        : { _tag: "Zab", output: { _tag: "Send", to, packet } },
     )
 }
 
@@ -206,7 +241,10 @@ export const successorTried = (step: Draft, successor: ServerId, why: string | u
   if (zab.role !== "FOLLOWING") return countResult(step, zab.settings.self, successor, why)
   if (!Roles.servesInRole(step.state)) return
   const zxid = { epoch: why === undefined ? trialEpoch : failedTrialEpoch, counter: successor }
-  step.outputs.push({ _tag: "Zab", output: { _tag: "Send", to: zab.leader, packet: { _tag: "PING", zxid, body: undefined } } })
+  step.outputs.push({
+    _tag: "Zab",
+    output: { _tag: "Send", to: zab.leader, packet: { _tag: "PING", zxid, body: undefined } },
+  })
 }
 
 /** Handles a leader's request for a trial, or a learner's result. */

@@ -1,4 +1,7 @@
-/** The steps of a server at its beats and at the heartbeats of others. heartbeats.ts and reach.ts have the decisions. */
+/**
+ * The steps of a server at its beats and at the heartbeats of others. heartbeats.ts and reach.ts
+ * have the decisions.
+ */
 import { isVoter, type ServerId } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
 import { standing } from "../election/election.ts"
@@ -11,7 +14,10 @@ import type { State } from "./state.ts"
 import { type Draft, elect, isRemembered, leaveLeader, notified, resign, startRound, update } from "./steps.ts"
 import * as Voting from "./voting.ts"
 
-/** Every link is used after this many beats, so that a lost connection is opened again before a leader fails. */
+/**
+ * Every link is used after this many beats, so that a lost connection is opened again before a
+ * leader fails.
+ */
 const slowBeats = 10
 
 /** The members with which this server exchanges heartbeats. Two observers have no connection. */
@@ -43,7 +49,10 @@ const isSame = (one: SentStatus, other: SentStatus | undefined): boolean =>
   Zxid.equal(one.zxid, other.zxid) &&
   statusFlags.every((flag) => one[flag] === other[flag])
 
-/** Takes back a vote for an unelectable candidate, counts the votes that need not wait any more, and takes a leader without votes. */
+/**
+ * Takes back a vote for an unelectable candidate, counts the votes that need not wait any more, and
+ * takes a leader without votes.
+ */
 const reviewElection = (step: Draft): void => {
   if (Reach.isForUnelectable(step.state, { state: step.state.election.state, leader: step.state.election.vote.leader }))
     startRound(step, "LookForLeader")
@@ -52,11 +61,15 @@ const reviewElection = (step: Draft): void => {
   for (const [from, vote] of Voting.waitingVotes(step.state.peers)) {
     const { peers, election } = step.state
     const stillWaits = Voting.peerOf(peers, from).isWaiting
-    if (stillWaits && !Reach.isForUnelectable(step.state, vote) && !Voting.mustWait(peers, election, from, vote)) notified(step, from, vote)
+    if (stillWaits && !Reach.isForUnelectable(step.state, vote) && !Voting.mustWait(peers, election, from, vote))
+      notified(step, from, vote)
   }
 }
 
-/** Draws the conclusions from a change of the links or the role. Returns true if it has sent a new status to all others. */
+/**
+ * Draws the conclusions from a change of the links or the role. Returns true if it has sent a new
+ * status to all others.
+ */
 export const review = (step: Draft): boolean => {
   const why = Reach.reasonToLeave(step.state, Reach.ownStatus(step.state))
   if (why !== undefined) (step.state.zab.role === "LEADING" ? resign : leaveLeader)(step, why)
@@ -68,7 +81,8 @@ export const review = (step: Draft): boolean => {
   const own = Reach.ownStatus(state)
   const isCutOff = Reach.isCutOff(state, own)
   // The service forgets this with the next role.
-  if (isCutOff !== heartbeats.isCutOff && (isCutOff || servesInRole(state))) step.outputs.push({ _tag: "CutOff", isCutOff })
+  if (isCutOff !== heartbeats.isCutOff && (isCutOff || servesInRole(state)))
+    step.outputs.push({ _tag: "CutOff", isCutOff })
   const isNew = !isSame(asSent(own), heartbeats.told)
   if (!isNew && isCutOff === heartbeats.isCutOff) return false
   const stateSince = own.state === told?.state ? heartbeats.stateSince : beats
@@ -86,12 +100,15 @@ export const beat = (step: Draft, busyMs: number): void => {
   const isSlow = beats % slowBeats === 0
   const partners = partnersOf(step.state)
   const isWatched = (id: ServerId): boolean => told !== undefined && (asksAll(told) || id === zab.leader)
-  const links = Object.fromEntries(partners.map((id) => [id, Links.afterBeat(Links.linkOf(heartbeats, id), isWatched(id))]))
+  const links = Object.fromEntries(
+    partners.map((id) => [id, Links.afterBeat(Links.linkOf(heartbeats, id), isWatched(id))]),
+  )
   update(step, { heartbeats: { ...heartbeats, links, beats, busyMs } })
   if (isSlow && Reach.isVoterMisled(step.state)) startRound(step, "LookForLeader")
   const hasSent = review(step)
   const own = Links.toldStatus(step.state)
-  if (own !== undefined && !hasSent && (isSlow || asksAll(own))) for (const id of partners) send(step, id, own, asksAll(own))
+  if (own !== undefined && !hasSent && (isSlow || asksAll(own)))
+    for (const id of partners) send(step, id, own, asksAll(own))
   for (const id of partners) {
     const { connection } = Voting.peerOf(step.state.peers, id)
     // Without a leader, the election calls the others.
@@ -101,8 +118,9 @@ export const beat = (step: Draft, busyMs: number): void => {
 }
 
 /**
- * Sends a notification to the partners that a change of the members has added during this role. Heartbeats flow only after both sides have
- * announced them, and servers that have a leader send no other notifications.
+ * Sends a notification to the partners that a change of the members has added during this role.
+ * Heartbeats flow only after both sides have announced them, and servers that have a leader send no
+ * other notifications.
  */
 export const greetNewPartners = (step: Draft, before: State): void => {
   const { next, election, heartbeats } = step.state
@@ -117,13 +135,18 @@ export const greetNewPartners = (step: Draft, before: State): void => {
 export const heartbeatReceived = (step: Draft, from: ServerId, heartbeat: Heartbeat): void => {
   const { heartbeats } = step.state
   if (heartbeats === undefined || !partnersOf(step.state).includes(from)) return
-  update(step, { heartbeats: Links.withLink(heartbeats, from, Links.afterMessage(Links.linkOf(heartbeats, from), heartbeat)) })
+  update(step, {
+    heartbeats: Links.withLink(heartbeats, from, Links.afterMessage(Links.linkOf(heartbeats, from), heartbeat)),
+  })
   const hasSent = review(step)
   const own = Links.toldStatus(step.state)
   if (heartbeat.asks && !hasSent && own !== undefined) send(step, from, own, false)
 }
 
-/** Counts a notification or a packet as a sign of life. After a lost packet, TCP delays only one of the two connections between two servers. */
+/**
+ * Counts a notification or a packet as a sign of life. After a lost packet, TCP delays only one of
+ * the two connections between two servers.
+ */
 export const messageReceived = (step: Draft, from: ServerId): void => {
   const { heartbeats } = step.state
   const link = Links.linkOf(heartbeats, from)

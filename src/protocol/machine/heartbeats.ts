@@ -1,13 +1,15 @@
 /**
- * Tells which links to other servers work in both directions. Servers of zoocheck exchange heartbeats for this on their election ports.
- * (Apache's servers have only syncLimit. Spec: Linked in module Partitions.)
+ * Tells which links to other servers work in both directions. Servers of zoocheck exchange
+ * heartbeats for this on their election ports. (Apache's servers have only syncLimit. Spec: Linked
+ * in module Partitions.)
  *
- * A server *watches* a link if it expects a heartbeat on it at each of its beats: a follower watches the link to its leader, and all other servers
- * ask for an answer on all links. Each heartbeat says for how many beats its sender has heard nothing from the receiver. So both ends of a link
- * learn that one direction has failed.
+ * A server *watches* a link if it expects a heartbeat on it at each of its beats: a follower
+ * watches the link to its leader, and all other servers ask for an answer on all links. Each
+ * heartbeat says for how many beats its sender has heard nothing from the receiver. So both ends of
+ * a link learn that one direction has failed.
  *
- * Silence is counted in beats, so a pause of this process counts as one. The limit grows with the delays that the link has shown, and with the
- * longest step that the other process expects.
+ * Silence is counted in beats, so a pause of this process counts as one. The limit grows with the
+ * delays that the link has shown, and with the longest step that the other process expects.
  */
 import type { ServerId } from "../../base/ensemble.ts"
 import { type Heartbeat, heartbeatVersion, type SentStatus } from "../election/notification.ts"
@@ -20,13 +22,22 @@ export const beatMs = 200
 /** The silence after which a link without delays counts as broken, in ms. */
 const silenceMinMs = 700
 
-/** The beats of two servers are not in step, so this many can pass without a heartbeat on a perfect link. */
+/**
+ * The beats of two servers are not in step, so this many can pass without a heartbeat on a perfect
+ * link.
+ */
 export const usualBeats = 2
 
-/** The limit grows by this multiple of a delay, because TCP doubles its pause after each lost packet. */
+/**
+ * The limit grows by this multiple of a delay, because TCP doubles its pause after each lost
+ * packet.
+ */
 const delayFactor = 3
 
-/** A link that has failed for this many beats had an outage. It would be no use to wait as long the next time. */
+/**
+ * A link that has failed for this many beats had an outage. It would be no use to wait as long the
+ * next time.
+ */
 const outageBeats = 20
 
 /** The share of the added time that remains after each beat. Half of it is gone after half a minute. */
@@ -40,7 +51,10 @@ export type Link = {
   readonly last: Heartbeat | undefined
   /** False if `last` is older than a beat in which this server has not watched the link. */
   readonly isFresh: boolean
-  /** The beats of this server since the link has become late. A pause of this process is no delay of the link, although the other end reports one. */
+  /**
+   * The beats of this server since the link has become late. A pause of this process is no delay of
+   * the link, although the other end reports one.
+   */
   readonly lateBeats: number
   /** The time that former delays add to the limit, in ms. */
   readonly addedMs: number
@@ -64,7 +78,15 @@ export type Heartbeats = {
 }
 
 /** The state before the first beat. */
-export const noHeartbeats: Heartbeats = { links: {}, beats: 0, busyMs: 0, told: undefined, stateSince: 0, freeSince: 0, isCutOff: false }
+export const noHeartbeats: Heartbeats = {
+  links: {},
+  beats: 0,
+  busyMs: 0,
+  told: undefined,
+  stateSince: 0,
+  freeSince: 0,
+  isCutOff: false,
+}
 
 const unused: Link = { silentBeats: 0, last: undefined, isFresh: false, lateBeats: 0, addedMs: 0 }
 
@@ -78,8 +100,9 @@ export const withLink = (heartbeats: Heartbeats, id: ServerId, link: Link): Hear
 })
 
 /**
- * True if a server has announced heartbeats, false if it has not, and undefined if nothing has arrived from it. The notifications of a server that
- * is no member yet are not remembered, so its heartbeats count instead.
+ * True if a server has announced heartbeats, false if it has not, and undefined if nothing has
+ * arrived from it. The notifications of a server that is no member yet are not remembered, so its
+ * heartbeats count instead.
  */
 export const hasAnnounced = ({ peers, heartbeats }: State, id: ServerId): boolean | undefined => {
   const last = peers[id]?.last
@@ -89,31 +112,51 @@ export const hasAnnounced = ({ peers, heartbeats }: State, id: ServerId): boolea
 /** The number of beats for which a link has failed in one of its directions. */
 export const missedBeats = ({ silentBeats, last }: Link): number => Math.max(silentBeats, last?.silentBeats ?? 0)
 
-/** True if a link has failed for longer than its limit. The link to a server without heartbeats never counts as broken. */
+/**
+ * True if a link has failed for longer than its limit. The link to a server without heartbeats
+ * never counts as broken.
+ */
 export const isBroken = (state: State, id: ServerId): boolean => {
   const link = linkOf(state.heartbeats, id)
-  return missedBeats(link) * beatMs > silenceMinMs + link.addedMs + (link.last?.busyMs ?? 0) && hasAnnounced(state, id) !== false
+  return (
+    missedBeats(link) * beatMs > silenceMinMs + link.addedMs + (link.last?.busyMs ?? 0) &&
+    hasAnnounced(state, id) !== false
+  )
 }
 
 /**
- * The status of a server, if the link is known to work now. The heartbeats that have waited during a pause of this process do not count,
- * because their sender has judged without this server.
+ * The status of a server, if the link is known to work now. The heartbeats that have waited during
+ * a pause of this process do not count, because their sender has judged without this server.
  */
 export const statusOf = (state: State, id: ServerId): PeerStatus | undefined => {
   const { last, isFresh } = linkOf(state.heartbeats, id)
-  return isFresh && last !== undefined && last.silentBeats <= usualBeats && !isBroken(state, id) ? statusIn(last) : undefined
+  return isFresh && last !== undefined && last.silentBeats <= usualBeats && !isBroken(state, id)
+    ? statusIn(last)
+    : undefined
 }
 
+/** The id of the ensemble in the last heartbeat of a server. */
+export const ensembleIdOf = ({ heartbeats }: State, id: ServerId): number | undefined =>
+  linkOf(heartbeats, id).last?.ensembleId
+
 /** The status in the last heartbeats of this server. */
-export const toldStatus = ({ heartbeats }: State): PeerStatus | undefined => heartbeats?.told && statusIn(heartbeats.told)
+export const toldStatus = ({ heartbeats }: State): PeerStatus | undefined =>
+  heartbeats?.told && statusIn(heartbeats.told)
 
 /** A link after a beat. */
 export const afterBeat = (link: Link, isWatched: boolean): Link => {
   const next = { ...link, silentBeats: link.silentBeats + Number(isWatched), isFresh: link.isFresh && isWatched }
-  return { ...next, lateBeats: link.lateBeats + Number(isWatched && missedBeats(next) > usualBeats), addedMs: link.addedMs * decay }
+  return {
+    ...next,
+    lateBeats: link.lateBeats + Number(isWatched && missedBeats(next) > usualBeats),
+    addedMs: link.addedMs * decay,
+  }
 }
 
-/** A link after any message has arrived on it. A silence that ends on the same connection was a delay. */
+/**
+ * A link after any message has arrived on it. A silence that ends on the same connection was a
+ * delay.
+ */
 export const afterMessage = (link: Link, heartbeat?: Heartbeat): Link => {
   const heard: Link = { ...link, silentBeats: 0, ...(heartbeat && { last: heartbeat, isFresh: true }) }
   if (missedBeats(heard) > usualBeats) return heard

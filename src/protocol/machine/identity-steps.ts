@@ -1,4 +1,7 @@
-/** The steps with which a server gets the id of its ensemble, and refuses other servers. identity.ts has the decisions. */
+/**
+ * The steps with which a server gets the id of its ensemble, and refuses other servers. identity.ts
+ * has the decisions.
+ */
 import type { ServerId } from "../../base/ensemble.ts"
 import { standing } from "../election/election.ts"
 import { type Heartbeat, noId } from "../election/notification.ts"
@@ -9,7 +12,16 @@ import { connectionEnded } from "./heartbeat-steps.ts"
 import * as Identity from "./identity.ts"
 import { leads } from "./roles.ts"
 import type { Input } from "./state.ts"
-import { beginRepair, type Draft, isRemembered, leaveWhenDiskIsIdle, remember, submit, taskFinished, update } from "./steps.ts"
+import {
+  beginRepair,
+  type Draft,
+  isRemembered,
+  leaveWhenDiskIsIdle,
+  remember,
+  submit,
+  taskFinished,
+  update,
+} from "./steps.ts"
 
 const change = (step: Draft, changed: Partial<Identity.Identity>): void => {
   const { identity } = step.state
@@ -58,11 +70,15 @@ export const acceptsNotification = (step: Draft, input: Extract<Input, { _tag: "
   if (refusal !== undefined) refuse(step, from, refusal)
   if (Identity.mustStartAnew(step.state, from, notification)) {
     change(step, { startsAnew: true })
-    step.outputs.push({ _tag: "StartAnew", why: `server ${from} has other data, and the tree of this server has always been empty` })
+    step.outputs.push({
+      _tag: "StartAnew",
+      why: `server ${from} has other data, and the tree of this server has always been empty`,
+    })
   }
   const { election } = step.state
   const isIgnored = refusal !== undefined || Identity.isOutsider(step.state, from)
-  // The answer tells the sender why it is ignored. Only a server with a role answers, so two servers never answer each other endlessly.
+  // The answer tells the sender why it is ignored. Only a server with a role answers, so two
+  // servers never answer each other endlessly.
   if (isIgnored && notification.state === "LOOKING" && election.state !== "LOOKING")
     step.outputs.push({ _tag: "Election", output: { _tag: "Send", to: from, notification: standing(election) } })
   return !isIgnored && !Identity.isOutsider(step.state, notification.leader)
@@ -74,7 +90,10 @@ export const acceptsHeartbeat = (step: Draft, from: ServerId, { ensembleId = noI
   return step.state.identity?.refused[from] === undefined
 }
 
-/** Takes the id and the voters from a packet of the quorum port. Returns true if Zab must get the packet. */
+/**
+ * Takes the id and the voters from a packet of the quorum port. Returns true if Zab must get the
+ * packet.
+ */
 export const acceptsPacket = (step: Draft, from: ServerId, packet: Packet): boolean => {
   const { identity, zab, reader } = step.state
   if (identity === undefined) return true
@@ -90,14 +109,18 @@ export const acceptsPacket = (step: Draft, from: ServerId, packet: Packet): bool
   } else if (packet._tag === "NEWLEADER" && isFollowing(zab, from))
     store(step, { voters: Identity.votersOf((reader?.inText(packet.config) ?? zab.settings).ensemble) })
   else if (packet._tag === "PING" && packet.zxid.epoch === Identity.idEpoch) {
-    // The learner has the data of this leader, so an earlier id does not describe its files any more. (Spec: Learn.)
+    // The learner has the data of this leader, so an earlier id does not describe its files any
+    // more. (Spec: Learn.)
     if (isFollowing(zab, from) && isEstablished(zab)) store(step, { id: packet.zxid.counter })
     return false
   }
   return true
 }
 
-/** Lets an established leader store its voters and an id, and send the stored id to the learners that lack it. (Spec: Tell.) */
+/**
+ * Lets an established leader store its voters and an id, and send the stored id to the learners
+ * that lack it. (Spec: Tell.)
+ */
 export const spreadId = (step: Draft): void => {
   const { identity: before, zab } = step.state
   if (before === undefined || !leads(step.state)) return

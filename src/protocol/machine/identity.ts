@@ -1,13 +1,17 @@
 /**
- * Keeps the servers of different ensembles apart. A volume that is mixed up, or an address that is reused, must not let foreign data win an
- * election. Apache's servers have no such protection. (Spec: module Identity.)
+ * Keeps the servers of different ensembles apart. A volume that is mixed up, or an address that is
+ * reused, must not let foreign data win an election. Apache's servers have no such protection.
+ * (Spec: module Identity.)
  *
- * - A leader draws the *id* of its ensemble when all voters follow it, and none has an id. It stores the id, and then sends it to its learners.
- *   A later leader without the id takes it from a learner. So an ensemble never gets a second id while one of its voters has the first.
- * - A server ignores notifications, heartbeats and learners with another id. A server without an id is accepted, and accepts everybody.
- * - Each voter of an ensemble with an id has recorded its leader's voters. So complete files without that record are a *copy* from elsewhere,
- *   and their server is repaired.
- * - A server whose tree has always been empty has nothing to defend. It *starts anew* for a member with other data, such as a backup.
+ * - A leader draws the *id* of its ensemble when all voters follow it, and none has an id. It
+ *   stores the id, and then sends it to its learners. A later leader without the id takes it from a
+ *   learner. So an ensemble never gets a second id while one of its voters has the first.
+ * - A server ignores notifications, heartbeats and learners with another id. A server without an id
+ *   is accepted, and accepts everybody.
+ * - Each voter of an ensemble with an id has recorded its leader's voters. So complete files
+ *   without that record are a *copy* from elsewhere, and their server is repaired.
+ * - A server whose tree has always been empty has nothing to defend. It *starts anew* for a member
+ *   with other data, such as a backup.
  */
 import { type Ensemble, isQuorumOf, type ServerId } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
@@ -19,7 +23,10 @@ import { otherVoters, peerOf } from "./voting.ts"
 export type StoredIdentity = {
   /** The id of the ensemble, or `noId`. */
   readonly id: number
-  /** The voters of this server's last leader; empty if they are unknown. They differ from its own after a change of the members by restarts. */
+  /**
+   * The voters of this server's last leader; empty if they are unknown. They differ from its own
+   * after a change of the members by restarts.
+   */
   readonly voters: readonly ServerId[]
 }
 
@@ -31,20 +38,29 @@ export type FoundIdentity = StoredIdentity & {
   readonly mayBeRestored: boolean
 }
 
-/** The reason for which a server ignores another one: it has another id, or it leads an empty tree while this server has a backup. */
+/**
+ * The reason for which a server ignores another one: it has another id, or it leads an empty tree
+ * while this server has a backup.
+ */
 export type Refusal = { readonly _tag: "OtherEnsemble"; readonly id: number } | { readonly _tag: "EmptyLeader" }
 
 export type Identity = FoundIdentity & {
   /** False while the disk writes `id`. */
   readonly isStored: boolean
-  /** True while the server has the complete files of its start, which had no records: after an upgrade, or after a copy. */
+  /**
+   * True while the server has the complete files of its start, which had no records: after an
+   * upgrade, or after a copy.
+   */
   readonly isUnrecorded: boolean
   /** True if the tree had never had a node of a client when the last notification arrived. */
   readonly isEmpty: boolean
   /** The origin in the last notification of each accepted server that sends one. */
   readonly origins: Readonly<Record<ServerId, Origin | undefined>>
   readonly refused: Readonly<Record<ServerId, Refusal | undefined>>
-  /** The ids that the learners of this leader have, or were sent. Apache's servers and earlier versions have no entry. */
+  /**
+   * The ids that the learners of this leader have, or were sent. Apache's servers and earlier
+   * versions have no entry.
+   */
   readonly learners: Readonly<Record<ServerId, number | undefined>>
   readonly startsAnew: boolean
 }
@@ -72,7 +88,9 @@ export const idText = (id: number): string => id.toString(16).padStart(8, "0")
 
 /** The participants whose votes have a weight. */
 export const votersOf = ({ groups, members }: Ensemble): readonly ServerId[] =>
-  members.flatMap(({ id, weight }, position) => (weight > 0 && groups.some(({ positions }) => positions.includes(position)) ? id : []))
+  members.flatMap(({ id, weight }, position) =>
+    weight > 0 && groups.some(({ positions }) => positions.includes(position)) ? id : [],
+  )
 
 /** The history of a server whose files may be a restored backup; undefined for all other servers. */
 export const restoredHistory = ({ identity, repair, zab }: State): Origin["restored"] =>
@@ -87,12 +105,17 @@ export const filesOf = ({ identity, repair }: State): Origin["files"] => {
 }
 
 /** True if the files of a voter are a copy, as a member with this id and these voters can tell. */
-export const isCopy = (voter: ServerId, files: Origin["files"] | undefined, member: StoredIdentity | undefined): boolean =>
-  files === "unrecorded" && member !== undefined && member.id !== noId && member.voters.includes(voter)
+export const isCopy = (
+  voter: ServerId,
+  files: Origin["files"] | undefined,
+  member: StoredIdentity | undefined,
+): boolean => files === "unrecorded" && member !== undefined && member.id !== noId && member.voters.includes(voter)
 
 /** The same origins, but with records in all complete files. */
 export const asRecorded = (origins: Identity["origins"]): Identity["origins"] =>
-  Object.fromEntries(Object.entries(origins).map(([id, one]) => [id, one?.files === "unrecorded" ? { ...one, files: "intact" } : one]))
+  Object.fromEntries(
+    Object.entries(origins).map(([id, one]) => [id, one?.files === "unrecorded" ? { ...one, files: "intact" } : one]),
+  )
 
 /** The origin in the notifications of this server. */
 export const originOf = (state: State, isEmpty: boolean): Origin => ({
@@ -112,24 +135,36 @@ export const isForeign = ({ identity }: Pick<State, "identity">, id = noId): boo
   identity !== undefined && identity.id !== noId && id !== noId && id !== identity.id
 
 /** True if a server is known to be of this ensemble, or this server cannot tell. */
-export const isOwn = ({ identity }: State, id = noId): boolean => identity === undefined || identity.id === noId || id === identity.id
+export const isOwn = ({ identity }: State, id = noId): boolean =>
+  identity === undefined || identity.id === noId || id === identity.id
 
 /** True for a server with nodes that may exist nowhere else. */
-export const hasBackup = (state: State): boolean => state.identity?.isEmpty === false && restoredHistory(state) !== undefined
+export const hasBackup = (state: State): boolean =>
+  state.identity?.isEmpty === false && restoredHistory(state) !== undefined
 
 /** The reason to ignore a notification; undefined if it counts. */
-export const refusalOf = (state: State, { state: role }: Notification, origin: Origin | undefined): Refusal | undefined => {
+export const refusalOf = (
+  state: State,
+  { state: role }: Notification,
+  origin: Origin | undefined,
+): Refusal | undefined => {
   if (origin === undefined) return undefined
   if (isForeign(state, origin.id)) return { _tag: "OtherEnsemble", id: origin.id }
   return role === "LEADING" && origin.isEmpty && hasBackup(state) ? { _tag: "EmptyLeader" } : undefined
 }
 
-/** True if a connected server must neither vote nor get a vote. Servers without an id pass the votes for such a server on. */
+/**
+ * True if a connected server must neither vote nor get a vote. Servers without an id pass the votes
+ * for such a server on.
+ */
 export const isOutsider = (state: State, id: ServerId): boolean =>
   peerOf(state.peers, id).connection === "open" &&
   (state.identity?.refused[id]?._tag === "OtherEnsemble" || isCopy(id, originOfPeer(state, id)?.files, state.identity))
 
-/** True if this server must not follow a leader from its last zxid on, because the same zxid can belong to a transaction of another ensemble. */
+/**
+ * True if this server must not follow a leader from its last zxid on, because the same zxid can
+ * belong to a transaction of another ensemble.
+ */
 export const needsSnapshot = (state: State): boolean =>
   state.repair?._tag === "UnderRepair" &&
   state.identity?.id === noId &&
@@ -137,9 +172,10 @@ export const needsSnapshot = (state: State): boolean =>
   state.zab.barred !== state.zab.epoch
 
 /**
- * True if this server must give up its empty tree for the data of the sender. The sender must know the members by the same addresses, or it
- * has merely got the address of one. No other voter may have data that this server's ensemble has committed: all are known to have none, or
- * a quorum of them is intact with other data.
+ * True if this server must give up its empty tree for the data of the sender. The sender must know
+ * the members by the same addresses, or it has merely got the address of one. No other voter may
+ * have data that this server's ensemble has committed: all are known to have none, or a quorum of
+ * them is intact with other data.
  */
 export const mustStartAnew = (state: State, from: ServerId, { configuration }: Notification): boolean => {
   const { identity, zab, election, reader } = state
@@ -148,13 +184,21 @@ export const mustStartAnew = (state: State, from: ServerId, { configuration }: N
   const hasOtherData = (id: ServerId): boolean => {
     const origin = originOfPeer(state, id)
     if (origin?.isEmpty !== false) return false
-    // In this server's own ensemble, its later epoch would contain the nodes of a server with a role.
+    // In this server's own ensemble, its later epoch would contain the nodes of a server with a
+    // role.
     const { last } = peerOf(state.peers, id)
-    const isOvertaken = !isOwn(state, origin.id) && last !== undefined && last.state !== "LOOKING" && last.peerEpoch < zab.currentEpoch
-    return origin.restored !== undefined || isForeign(state, origin.id) || isCopy(id, origin.files, identity) || isOvertaken
+    const isOvertaken =
+      !isOwn(state, origin.id) && last !== undefined && last.state !== "LOOKING" && last.peerEpoch < zab.currentEpoch
+    return (
+      origin.restored !== undefined || isForeign(state, origin.id) || isCopy(id, origin.files, identity) || isOvertaken
+    )
   }
   const voters = otherVoters(election)
-  if (!voters.includes(from) || !hasOtherData(from) || reader?.haveSameAddresses?.(configuration, election.settings.configuration) !== true)
+  if (
+    !voters.includes(from) ||
+    !hasOtherData(from) ||
+    reader?.haveSameAddresses?.(configuration, election.settings.configuration) !== true
+  )
     return false
   const isIntactElsewhere = (id: ServerId): boolean => originOfPeer(state, id)?.files === "intact" && hasOtherData(id)
   return (
@@ -171,8 +215,9 @@ export const learnersWithIds = ({ identity, zab }: State): readonly (readonly [l
   })
 
 /**
- * The id for a leader that has none; `noId` if it must wait. A quorum is not enough for a new id: the absent voter may be the only one that
- * knows an earlier one, and would be refused for ever. (Spec: Draw, Adopt.)
+ * The id for a leader that has none; `noId` if it must wait. A quorum is not enough for a new id:
+ * the absent voter may be the only one that knows an earlier one, and would be refused for ever.
+ * (Spec: Draw, Adopt.)
  */
 export const idToTake = (state: State, { newId }: Identity): number => {
   const learners = new Map(learnersWithIds(state))

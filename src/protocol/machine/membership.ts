@@ -1,13 +1,22 @@
 /**
- * Selects the configuration that a server uses while the members of the ensemble change. A server may lead only with a quorum of the last
- * configuration in its own log, committed or not.
+ * Selects the configuration that a server uses while the members of the ensemble change. A server
+ * may lead only with a quorum of the last configuration in its own log, committed or not.
  *
- * A server that was offline may have a log without the newest configurations, and then finds no leader among the members that it knows. So
- * it borrows the configurations that other servers send in notifications: for a limited time, it takes part in their election without a
- * vote. (Spec: module Reconfiguration. Apache: QuorumPeer.getLastSeenQuorumVerifier, and FastLeaderElection, which adopts such
- * configurations.)
+ * A server that was offline may have a log without the newest configurations, and then finds no
+ * leader among the members that it knows. So it borrows the configurations that other servers send
+ * in notifications: for a limited time, it takes part in their election without a vote.
+ * (Spec: module Reconfiguration. Apache: QuorumPeer.getLastSeenQuorumVerifier, and
+ * FastLeaderElection, which adopts such configurations.)
  */
-import { type Ensemble, isVoter, type Member, positionOf, type ServerId, withGuest, withRoles } from "../../base/ensemble.ts"
+import {
+  type Ensemble,
+  isVoter,
+  type Member,
+  positionOf,
+  type ServerId,
+  withGuest,
+  withRoles,
+} from "../../base/ensemble.ts"
 import { initial as electionInitial, type State as ElectionState } from "../election/election.ts"
 import type { ServerState } from "../election/notification.ts"
 import type { DiskTask } from "../zab/disk-task.ts"
@@ -17,22 +26,31 @@ import { type Input as ZabInput, noLearners, type State as ZabState, type StepRe
 /** The members, and the configuration text that defines them. */
 export type Configuration = { readonly ensemble: Ensemble; readonly text: string }
 
-/** A configuration with its version: the zxid of the reconfiguration as one number. For the initial configuration, see `isInitial`. */
+/**
+ * A configuration with its version: the zxid of the reconfiguration as one number. For the initial
+ * configuration, see `isInitial`.
+ */
 export type VersionedConfiguration = Configuration & {
   readonly version: bigint
-  /** True if this server must restart to use the addresses that this configuration gives to it. It cannot lead any longer. */
+  /**
+   * True if this server must restart to use the addresses that this configuration gives to it. It
+   * cannot lead any longer.
+   */
   readonly needsRestart?: boolean
 }
 
 /**
- * True for the configuration with which an ensemble begins. It comes from zoo.cfg with version 0, and gets the zxid of NEWLEADER as its
- * version from the first leader. No transaction has such a zxid. This version only identifies the configuration for clients: a server
- * prefers an initial configuration to no other one, with or without a version. (Apache: Leader.lead, ZOOKEEPER-1783.)
+ * True for the configuration with which an ensemble begins. It comes from zoo.cfg with version 0,
+ * and gets the zxid of NEWLEADER as its version from the first leader. No transaction has such a
+ * zxid. This version only identifies the configuration for clients: a server prefers an initial
+ * configuration to no other one, with or without a version. (Apache: Leader.lead, ZOOKEEPER-1783.)
  */
-export const isInitial = ({ version }: Pick<VersionedConfiguration, "version">): boolean => BigInt.asUintN(32, version) === 0n
+export const isInitial = ({ version }: Pick<VersionedConfiguration, "version">): boolean =>
+  BigInt.asUintN(32, version) === 0n
 
 /** The version for comparisons, which is 0 for every initial configuration. */
-const orderOf = (configuration: Pick<VersionedConfiguration, "version">): bigint => (isInitial(configuration) ? 0n : configuration.version)
+const orderOf = (configuration: Pick<VersionedConfiguration, "version">): bigint =>
+  isInitial(configuration) ? 0n : configuration.version
 
 /** Functions that read configurations from data whose format the state machine does not know. */
 export type ConfigurationReader = {
@@ -51,46 +69,76 @@ export type ConfigurationReader = {
 /** The configurations that a server knows. */
 export type Members = {
   /**
-   * This server. Its role comes from the last committed configuration, or from its configuration files if there was no reconfiguration yet.
+   * This server. Its role comes from the last committed configuration, or from its configuration
+   * files if there was no reconfiguration yet.
    */
   readonly own: Pick<Member, "id" | "role">
   /** The configuration in this server's files, with the version that a leader has given to it. */
   readonly inFiles: VersionedConfiguration
-  /** The configuration in the tree, which is the last one that was applied; undefined if there is none. */
+  /**
+   * The configuration in the tree, which is the last one that was applied; undefined if there is
+   * none.
+   */
   readonly inTree: VersionedConfiguration | undefined
   /** The last configuration in the log, or the one in the files if that is newer. */
   readonly last: VersionedConfiguration
-  /** True if the initial configuration of the leader, or of another participant, does not list this server as a participant. */
+  /**
+   * True if the initial configuration of the leader, or of another participant, does not list this
+   * server as a participant.
+   */
   readonly isUnlisted: boolean
-  /** The last configuration that the disk was asked to append, since the log was last truncated or replaced by a snapshot. */
+  /**
+   * The last configuration that the disk was asked to append, since the log was last truncated or
+   * replaced by a snapshot.
+   */
   readonly appended: VersionedConfiguration | undefined
   /** The configuration of another server that this server currently borrows to find a leader. */
   readonly borrowed: VersionedConfiguration | undefined
   /**
-   * The borrowed configuration with which this server has found its leader, until the leader's epoch is established. It may be the only one
-   * with the leader's address.
+   * The borrowed configuration with which this server has found its leader, until the leader's
+   * epoch is established. It may be the only one with the leader's address.
    */
   readonly foundWith: VersionedConfiguration | undefined
   /**
-   * The number of attempts with a borrowed configuration since this server last had an established leader. The pause after each attempt is
-   * longer than the one before, so that in the end all servers look for a leader with their own configurations at the same time.
+   * The number of attempts with a borrowed configuration since this server last had an established
+   * leader. The pause after each attempt is longer than the one before, so that in the end all
+   * servers look for a leader with their own configurations at the same time.
    */
   readonly failedAttempts: number
   /** True during the pause between two attempts, in which the server uses its own configuration. */
   readonly isPausing: boolean
-  /** The newest configuration that was received during the pause. It is borrowed next, because its members may not send it again. */
+  /**
+   * The newest configuration that was received during the pause. It is borrowed next, because its
+   * members may not send it again.
+   */
   readonly postponed: VersionedConfiguration | undefined
 }
 
 /** Events that can change the configuration of a server. */
 export type MembersInput =
-  /** The disk was asked to execute a task. `configuration` is set if the task appends a reconfiguration to the log. */
-  | { readonly _tag: "DiskTaskGiven"; readonly task: DiskTask["_tag"]; readonly configuration: VersionedConfiguration | undefined }
-  /** The log was truncated or replaced by a snapshot. `configuration` is the last one in the new log. */
+  /**
+   * The disk was asked to execute a task. `configuration` is set if the task appends a
+   * reconfiguration to the log.
+   */
+  | {
+      readonly _tag: "DiskTaskGiven"
+      readonly task: DiskTask["_tag"]
+      readonly configuration: VersionedConfiguration | undefined
+    }
+  /**
+   * The log was truncated or replaced by a snapshot. `configuration` is the last one in the new
+   * log.
+   */
   | { readonly _tag: "LogReplaced"; readonly configuration: VersionedConfiguration | undefined }
-  /** This configuration was applied to the tree. It is committed if this server leads or follows in an established epoch. */
+  /**
+   * This configuration was applied to the tree. It is committed if this server leads or follows in
+   * an established epoch.
+   */
   | { readonly _tag: "Applied"; readonly configuration: VersionedConfiguration; readonly isCommitted: boolean }
-  /** This server looks for a leader, and has received a notification with the sender's state and configuration. */
+  /**
+   * This server looks for a leader, and has received a notification with the sender's state and
+   * configuration.
+   */
   | {
       readonly _tag: "NotificationReceived"
       readonly from: ServerId
@@ -99,20 +147,30 @@ export type MembersInput =
     }
   /** The leader of this server has sent its configuration with NEWLEADER. */
   | { readonly _tag: "LeaderAnnounced"; readonly configuration: VersionedConfiguration }
-  /** The leader, which can be this server, gives a version to the initial configuration. `configuration` contains it. */
+  /**
+   * The leader, which can be this server, gives a version to the initial configuration.
+   * `configuration` contains it.
+   */
   | { readonly _tag: "VersionGiven"; readonly configuration: VersionedConfiguration }
   /** The election is over: this server leads or follows. */
   | { readonly _tag: "LeaderFound" }
   /** This server leads or follows in an established epoch. */
   | { readonly _tag: "LeaderServes" }
-  /** The time limit of the attempt with a borrowed configuration, or of the pause after it, has passed. */
+  /**
+   * The time limit of the attempt with a borrowed configuration, or of the pause after it, has
+   * passed.
+   */
   | { readonly _tag: "TimerEnded" }
 
 /**
- * Returns the newer of the configurations in the files and in the log. If both come from the same reconfiguration, returns the one in the
- * log: the files of a new server already list that server, although it is not a member yet.
+ * Returns the newer of the configurations in the files and in the log. If both come from the same
+ * reconfiguration, returns the one in the log: the files of a new server already list that server,
+ * although it is not a member yet.
  */
-export const newest = (inFiles: VersionedConfiguration, inLog: VersionedConfiguration | undefined): VersionedConfiguration =>
+export const newest = (
+  inFiles: VersionedConfiguration,
+  inLog: VersionedConfiguration | undefined,
+): VersionedConfiguration =>
   inLog !== undefined && !isInitial(inLog) && inLog.version >= orderOf(inFiles) ? inLog : inFiles
 
 /** The state of a server that starts. */
@@ -134,32 +192,39 @@ export const membersAtStart = (
   postponed: undefined,
 })
 
-/** The members as text, for comparisons. Excludes addresses, because two servers may use different host names for a third one. */
+/**
+ * The members as text, for comparisons. Excludes addresses, because two servers may use different
+ * host names for a third one.
+ */
 const membersText = ({ members }: Ensemble): string => JSON.stringify(members)
 
 const roleIn = ({ ensemble }: Pick<VersionedConfiguration, "ensemble">, id: ServerId): Member["role"] | undefined =>
   ensemble.members[positionOf(ensemble, id) ?? -1]?.role
 
 /**
- * The role in which a server connects to a leader with this configuration. A server that is not a member connects as a participant, so that
- * it can acknowledge the reconfiguration that adds it. An observer could not do this, because it receives transactions only after they are
- * committed.
+ * The role in which a server connects to a leader with this configuration. A server that is not a
+ * member connects as a participant, so that it can acknowledge the reconfiguration that adds it. An
+ * observer could not do this, because it receives transactions only after they are committed.
  */
-const roleAmong = (version: Pick<VersionedConfiguration, "ensemble">, id: ServerId): Member["role"] => roleIn(version, id) ?? "participant"
+const roleAmong = (version: Pick<VersionedConfiguration, "ensemble">, id: ServerId): Member["role"] =>
+  roleIn(version, id) ?? "participant"
 
 /**
- * The version that this server's initial configuration gets; undefined if it keeps its present one. A leader gives it the zxid of NEWLEADER
- * unless it has a version already. A learner takes over the version of the leader's configuration (`leaders`), but not the leader's
- * addresses: those in the files may differ, and were chosen for this server. The files of a server that joins list other members,
- * and then its configuration has no version.
+ * The version that this server's initial configuration gets; undefined if it keeps its present one.
+ * A leader gives it the zxid of NEWLEADER unless it has a version already. A learner takes over the
+ * version of the leader's configuration (`leaders`), but not the leader's addresses: those in the
+ * files may differ, and were chosen for this server. The files of a server that joins list other
+ * members, and then its configuration has no version.
  */
 const versionGiven = (
   { inFiles, last }: Members,
   { role, phase, epoch }: Pick<ZabState, "role" | "phase" | "epoch">,
   leaders: VersionedConfiguration | undefined,
 ): bigint | undefined => {
-  if (role === "LEADING") return phase === "DISCOVERY" && epoch !== 0 && last.version === 0n ? BigInt(epoch) << 32n : undefined
-  if (leaders === undefined || !isInitial(leaders) || !isInitial(inFiles) || leaders.version <= inFiles.version) return undefined
+  if (role === "LEADING")
+    return phase === "DISCOVERY" && epoch !== 0 && last.version === 0n ? BigInt(epoch) << 32n : undefined
+  if (leaders === undefined || !isInitial(leaders) || !isInitial(inFiles) || leaders.version <= inFiles.version)
+    return undefined
   return membersText(leaders.ensemble) === membersText(inFiles.ensemble) ? leaders.version : undefined
 }
 
@@ -169,15 +234,22 @@ export const roleNameIn = (version: Pick<VersionedConfiguration, "ensemble">, id
   return role === undefined ? "not a member" : role === "observer" ? "now an observer" : "now a participant"
 }
 
-/** True if a learner must reconnect to its leader, because a committed configuration has changed its role. */
+/**
+ * True if a learner must reconnect to its leader, because a committed configuration has changed its
+ * role.
+ */
 export const hasOtherRole = (
   committed: Pick<VersionedConfiguration, "ensemble" | "version">,
   { settings: { ensemble, self } }: Pick<ZabState, "settings">,
 ): boolean =>
-  // The initial configuration is ignored: it comes from this server's own files, and the leader's files may list other members.
+  // The initial configuration is ignored: it comes from this server's own files, and the leader's
+  // files may list other members.
   !isInitial(committed) && isVoter(ensemble, self) !== (roleAmong(committed, self) === "participant")
 
-/** The last committed configuration. In an established epoch, all transactions in the tree are committed. */
+/**
+ * The last committed configuration. In an established epoch, all transactions in the tree are
+ * committed.
+ */
 export const committedConfiguration = ({ inFiles, inTree }: Members): VersionedConfiguration => newest(inFiles, inTree)
 
 /** Adopts the role that the last committed configuration gives to this server. */
@@ -197,11 +269,18 @@ export const membersStep = (members: Members, input: MembersInput): Members => {
   switch (input._tag) {
     case "DiskTaskGiven": {
       if (input.task === "Truncate" || input.task === "InstallSnapshot") return { ...members, appended: undefined }
-      return input.configuration === undefined ? members : { ...members, appended: input.configuration, last: input.configuration }
+      return input.configuration === undefined
+        ? members
+        : { ...members, appended: input.configuration, last: input.configuration }
     }
     case "LogReplaced":
-      // This event arrives after the truncation. Another configuration may have been appended in the meantime.
-      return { ...members, inTree: input.configuration, last: members.appended ?? newest(members.inFiles, input.configuration) }
+      // This event arrives after the truncation. Another configuration may have been appended in
+      // the meantime.
+      return {
+        ...members,
+        inTree: input.configuration,
+        last: members.appended ?? newest(members.inFiles, input.configuration),
+      }
     case "Applied": {
       const now = { ...members, inTree: input.configuration }
       return input.isCommitted ? withCommittedRole(now) : now
@@ -212,8 +291,9 @@ export const membersStep = (members: Members, input: MembersInput): Members => {
         return membersStep({ ...members, isUnlisted: true }, input)
       if (membersText(configuration.ensemble) === membersText(last.ensemble)) return members
       if (state === "LOOKING" && orderOf(configuration) <= orderOf(last)) return members
-      // Only a newer configuration replaces the borrowed one. Otherwise, two senders with different configurations would make this server
-      // switch between them and start a new election with each notification.
+      // Only a newer configuration replaces the borrowed one. Otherwise, two senders with different
+      // configurations would make this server switch between them and start a new election with
+      // each notification.
       const previous = borrowed ?? postponed
       if (previous !== undefined && orderOf(configuration) <= orderOf(previous)) return members
       return members.isPausing ? { ...members, postponed: configuration } : { ...members, borrowed: configuration }
@@ -231,10 +311,19 @@ export const membersStep = (members: Members, input: MembersInput): Members => {
       return withCommittedRole(
         borrowed === undefined && members.failedAttempts === 0
           ? members
-          : { ...members, borrowed: undefined, foundWith: undefined, failedAttempts: 0, isPausing: false, postponed: undefined },
+          : {
+              ...members,
+              borrowed: undefined,
+              foundWith: undefined,
+              failedAttempts: 0,
+              isPausing: false,
+              postponed: undefined,
+            },
       )
     case "TimerEnded":
-      return borrowed === undefined ? { ...members, borrowed: postponed, isPausing: false, postponed: undefined } : pausing(members)
+      return borrowed === undefined
+        ? { ...members, borrowed: postponed, isPausing: false, postponed: undefined }
+        : pausing(members)
   }
 }
 
@@ -259,8 +348,9 @@ export const phaseMs = ({ borrowed, failedAttempts, isPausing }: Members): numbe
 }
 
 /**
- * The events in a step of Zab. The initial configuration gets a version when the leader has chosen its epoch, or when a learner has accepted
- * NEWLEADER. `isCommitted` is true if the server is in an established epoch after the step.
+ * The events in a step of Zab. The initial configuration gets a version when the leader has chosen
+ * its epoch, or when a learner has accepted NEWLEADER. `isCommitted` is true if the server is in an
+ * established epoch after the step.
  */
 export const eventsOfZab = (
   reader: ConfigurationReader,
@@ -296,17 +386,21 @@ export const changesConfiguration = (before: Members, after: Members): boolean =
   (["own", "last", "isUnlisted", "borrowed"] as const).some((name) => after[name] !== before[name])
 
 /**
- * The configuration for election and Zab. With a borrowed configuration, the server can follow, but not lead.
+ * The configuration for election and Zab. With a borrowed configuration, the server can follow, but
+ * not lead.
  *
- * Neither can a new server lead that only its own files list as a participant. Otherwise it would count quorums of members that the others
- * do not know, and the next reconfiguration could replace these by members whose quorums share no server with those of the others. A leader
- * with the same members gives a version to this configuration, and so confirms it.
+ * Neither can a new server lead that only its own files list as a participant. Otherwise it would
+ * count quorums of members that the others do not know, and the next reconfiguration could replace
+ * these by members whose quorums share no server with those of the others. A leader with the same
+ * members gives a version to this configuration, and so confirms it.
  *
- * If the last configuration in the log removes this participant, the server stays a participant with weight 0. It may be the only server
- * that has logged this removal. The other servers then still use the previous configuration, and may need this server's vote for a quorum.
+ * If the last configuration in the log removes this participant, the server stays a participant
+ * with weight 0. It may be the only server that has logged this removal. The other servers then
+ * still use the previous configuration, and may need this server's vote for a quorum.
  */
 export const effectiveConfiguration = ({ own, last, isUnlisted, borrowed }: Members): Configuration => {
-  if (borrowed !== undefined) return { ensemble: withGuest(borrowed.ensemble, own.id, roleAmong(borrowed, own.id)), text: last.text }
+  if (borrowed !== undefined)
+    return { ensemble: withGuest(borrowed.ensemble, own.id, roleAmong(borrowed, own.id)), text: last.text }
   const role = roleIn(last, own.id) === "participant" ? "participant" : own.role
   if (isUnlisted && last.version === 0n) return { ensemble: withGuest(last.ensemble, own.id, role), text: last.text }
   const ensemble = withRoles(last.ensemble, new Map([[own.id, role]]))
@@ -329,8 +423,8 @@ export const withConfiguration = <A extends Peer>(peer: A, { ensemble, text: con
   const { state, clock, vote } = election
   return {
     ...peer,
-    // Discards the received notifications. A server that is LOOKING starts a new round after this call. A server with a role does not need
-    // these notifications.
+    // Discards the received notifications. A server that is LOOKING starts a new round after this
+    // call. A server with a role does not need these notifications.
     election: { ...electionInitial(settings), state, clock, vote },
     zab: {
       ...zab,
@@ -341,8 +435,9 @@ export const withConfiguration = <A extends Peer>(peer: A, { ensemble, text: con
 }
 
 /**
- * Makes a leader count quorums with a new configuration. The leader and its connected learners keep their current roles, and so does
- * `connecting`, a learner that connects at this moment. Servers that are not members of the new configuration do not count.
+ * Makes a leader count quorums with a new configuration. The leader and its connected learners keep
+ * their current roles, and so does `connecting`, a learner that connects at this moment. Servers
+ * that are not members of the new configuration do not count.
  */
 export const leaderWithConfiguration = <A extends Peer>(
   peer: A,
@@ -350,8 +445,12 @@ export const leaderWithConfiguration = <A extends Peer>(
   connecting?: { readonly id: ServerId; readonly role: Member["role"] },
 ): A => {
   const { settings, learners } = peer.zab
-  const connected = settings.ensemble.members.filter(({ id }, position) => id === settings.self || learners[position] !== undefined)
-  const roles = new Map([...connected, ...(connecting === undefined ? [] : [connecting])].map(({ id, role }) => [id, role]))
+  const connected = settings.ensemble.members.filter(
+    ({ id }, position) => id === settings.self || learners[position] !== undefined,
+  )
+  const roles = new Map(
+    [...connected, ...(connecting === undefined ? [] : [connecting])].map(({ id, role }) => [id, role]),
+  )
   const adapted = withRoles(ensemble, roles)
   const configured = withConfiguration(peer, { ensemble: adapted, text })
   // The received notifications stay valid if only the version changes.

@@ -1,4 +1,7 @@
-/** The facts that a server reports about itself in each heartbeat. reach.ts computes them, and draws the conclusions. */
+/**
+ * The facts that a server reports about itself in each heartbeat. reach.ts computes them, and draws
+ * the conclusions.
+ */
 import type { SentStatus, ServerState, Vote } from "../election/notification.ts"
 
 /** The situation of a server. `zxid` and `peerEpoch` are its history while it may become leader. */
@@ -8,19 +11,34 @@ export type PeerStatus = Pick<Vote, "zxid" | "peerEpoch"> & {
   readonly epoch: number
   /** True if the server has forgotten nothing, and is not about to end. */
   readonly isIntact: boolean
-  /** True if the server is leaderless, or the heartbeats of its leader are late. It then asks all others for their status at each beat. */
+  /**
+   * True if the server is leaderless, or the heartbeats of its leader are late. It then asks all
+   * others for their status at each beat.
+   */
   readonly suspectsLeader: boolean
-  /** True if the server has no leader that works, although it may still have its role. (Spec: Free in module Partitions.) */
+  /**
+   * True if the server has no leader that works, although it may still have its role. (Spec: Free
+   * in module Partitions.)
+   */
   readonly isLeaderless: boolean
-  /** True if the server may lead, and is a quorum with the leaderless servers that it reaches. (Spec: Ready in module Partitions.) */
+  /**
+   * True if the server may lead, and is a quorum with the leaderless servers that it reaches.
+   * (Spec: Ready in module Partitions.)
+   */
   readonly hasPreVoteQuorum: boolean
-  /** True if the server reaches a quorum whose histories are not newer than its own. (Spec: Fit in module Partitions.) */
+  /**
+   * True if the server reaches a quorum whose histories are not newer than its own. (Spec: Fit in
+   * module Partitions.)
+   */
   readonly isElectable: boolean
   /** True if the server has its role from a hand-over. */
   readonly isAppointed: boolean
 }
 
-/** A status as a heartbeat carries it. Its field names are public, and resemble those of the specification. */
+/**
+ * A status as a heartbeat carries it. Its field names are public, and resemble those of the
+ * specification.
+ */
 export const asSent = (status: PeerStatus): SentStatus => ({
   state: status.state,
   epoch: status.epoch,

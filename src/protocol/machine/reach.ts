@@ -1,28 +1,44 @@
 /**
- * Decides from the heartbeats when a server gives up its role, and who can lead while only some links work. Safety does not depend on these
- * decisions: a role may end at any time, any notification may be lost, and Zab refuses a leader that lacks the history of a follower. (Spec:
- * module Partitions.)
+ * Decides from the heartbeats when a server gives up its role, and who can lead while only some
+ * links work. Safety does not depend on these decisions: a role may end at any time, any
+ * notification may be lost, and Zab refuses a leader that lacks the history of a follower.
+ * (Spec: module Partitions.)
  *
- * - A server is *leaderless* if it looks for a leader, has lost the link to its leader, follows a leaderless leader, or leads without a quorum of links.
- * - It has a *pre-vote quorum* if it is a quorum with the leaderless servers that it reaches. A leaderless server leaves its role only if it has one, or reaches a server
- *   that has. So one bad link causes no election.
- * - It is *electable* if it reaches a quorum whose histories are not newer than its own. Only the votes for such servers count, so a server that is
- *   merely heard cannot win.
- * - A server that sees no quorum of votes follows the best server that it reaches, when that one says that it leads. An electable server counts on that.
+ * - A server is *leaderless* if it looks for a leader, has lost the link to its leader, follows a
+ *   leaderless leader, or leads without a quorum of links.
+ * - It has a *pre-vote quorum* if it is a quorum with the leaderless servers that it reaches. A
+ *   leaderless server leaves its role only if it has one, or reaches a server that has. So one bad
+ *   link causes no election.
+ * - It is *electable* if it reaches a quorum whose histories are not newer than its own. Only the
+ *   votes for such servers count, so a server that is merely heard cannot win.
+ * - A server that sees no quorum of votes follows the best server that it reaches, when that one
+ *   says that it leads. An electable server counts on that.
  */
 import { isQuorum, isVoter, nobody, type ServerId } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
 import type { Notification } from "../election/notification.ts"
 import { mayLead } from "../election/vote.ts"
 import { isEstablished } from "../zab/state.ts"
-import { hasAnnounced, isBroken, missedBeats, linkOf, statusOf, toldStatus, usualBeats } from "./heartbeats.ts"
+import {
+  ensembleIdOf,
+  hasAnnounced,
+  isBroken,
+  missedBeats,
+  linkOf,
+  statusOf,
+  toldStatus,
+  usualBeats,
+} from "./heartbeats.ts"
 import { isOwn } from "./identity.ts"
 import type { PeerStatus } from "./peer-status.ts"
 import { hasEnded, servesInRole } from "./roles.ts"
 import type { State } from "./state.ts"
 import { mustAsk, otherVoters, peerOf } from "./voting.ts"
 
-/** The beats for which a server tries to find an established leader by votes, before it takes the word of a leader. */
+/**
+ * The beats for which a server tries to find an established leader by votes, before it takes the
+ * word of a leader.
+ */
 const lookingBeatsMax = 4
 
 /** The beats for which an appointed leader waits for a quorum of followers, before it is leaderless. */
@@ -51,16 +67,26 @@ const voterWith = (state: State, test: (status: PeerStatus, id: ServerId) => boo
 const beatsInState = ({ heartbeats, election }: State): number =>
   heartbeats?.told?.state === election.state ? heartbeats.beats - heartbeats.stateSince : 0
 
-/** True if the votes have had their time. Until then an election takes its usual course, in which histories need no attention here. */
-const isElectionOverdue = (state: State): boolean => state.election.state === "LOOKING" && beatsInState(state) >= lookingBeatsMax
+/**
+ * True if the votes have had their time. Until then an election takes its usual course, in which
+ * histories need no attention here.
+ */
+const isElectionOverdue = (state: State): boolean =>
+  state.election.state === "LOOKING" && beatsInState(state) >= lookingBeatsMax
 
 type History = Pick<PeerStatus, "peerEpoch" | "zxid">
 
-const compare = (one: History, other: History): number => one.peerEpoch - other.peerEpoch || Zxid.compare(one.zxid, other.zxid)
+const compare = (one: History, other: History): number =>
+  one.peerEpoch - other.peerEpoch || Zxid.compare(one.zxid, other.zxid)
 
-/** The history of a server that may become leader. That of the others changes with each write, and is left out. */
+/**
+ * The history of a server that may become leader. That of the others changes with each write, and
+ * is left out.
+ */
 const historyOf = ({ zab }: State): History =>
-  zab.role === "FOLLOWING" || isEstablished(zab) ? { peerEpoch: 0, zxid: Zxid.zero } : { peerEpoch: zab.currentEpoch, zxid: zab.processed }
+  zab.role === "FOLLOWING" || isEstablished(zab)
+    ? { peerEpoch: 0, zxid: Zxid.zero }
+    : { peerEpoch: zab.currentEpoch, zxid: zab.processed }
 
 /** (Spec: Fit in module Partitions.) */
 const isElectable = (state: State): boolean =>
@@ -70,16 +96,18 @@ const isElectable = (state: State): boolean =>
   })
 
 /** True if a server cannot lead this one. */
-const isUnelectable = (state: State, id: ServerId): boolean => isBroken(state, id) || statusOf(state, id)?.isElectable === false
+const isUnelectable = (state: State, id: ServerId): boolean =>
+  isBroken(state, id) || statusOf(state, id)?.isElectable === false
 
-/** A voter that serves clients in a later epoch than `known`. A voter without the id of this ensemble may serve in another one, so it does not count. */
-const voterAfter = (state: State, known: number): ServerId | undefined =>
-  voterWith(state, ({ epoch }, id) => epoch > known && isOwn(state, linkOf(state.heartbeats, id).last?.ensembleId))
-
-/** A voter that serves clients in a later epoch than this server knows. A new learner knows the epoch of its leader only from heartbeats. */
+/**
+ * A voter that serves clients in a later epoch than this server knows. A new learner knows the
+ * epoch of its leader only from heartbeats. A voter without the id of this ensemble may serve in
+ * another one.
+ */
 const laterVoter = (state: State): ServerId | undefined => {
   const leader = linkOf(state.heartbeats, state.zab.leader).last
-  return voterAfter(state, state.zab.epoch || (leader?.state === "LEADING" ? leader.epoch : 0))
+  const known = state.zab.epoch || (leader?.state === "LEADING" ? leader.epoch : 0)
+  return voterWith(state, ({ epoch }, id) => epoch > known && isOwn(state, ensembleIdOf(state, id)))
 }
 
 /** (Spec: Free in module Partitions.) */
@@ -93,9 +121,15 @@ const isLeaderless = (state: State): boolean => {
     return isUnelectable(state, zab.leader) || (leader?.state === "LEADING" && leader.isLeaderless) || followsAnother
   }
   // A server can also be elected by outdated votes, while the others establish an epoch without it.
-  const isOvertaken = (): boolean => voterAfter(state, zab.acceptedEpoch) !== undefined
+  const isOvertaken = (): boolean =>
+    voterWith(state, ({ epoch }, id) => epoch > zab.acceptedEpoch && isOwn(state, ensembleIdOf(state, id))) !==
+    undefined
   if (!isEstablished(zab))
-    return isOvertaken() || !isElectable(state) || (isSuccessor && zab.epoch === 0 && beatsInState(state) > appointedBeatsMax)
+    return (
+      isOvertaken() ||
+      !isElectable(state) ||
+      (isSuccessor && zab.epoch === 0 && beatsInState(state) > appointedBeatsMax)
+    )
   const { members } = zab.settings.ensemble
   return !isQuorum(zab.settings.ensemble, (position) => {
     const id = members[position]?.id ?? nobody
@@ -104,7 +138,8 @@ const isLeaderless = (state: State): boolean => {
 }
 
 /** True if this server has forgotten nothing, and is not about to end. */
-const isIntact = ({ repair, shutdown, transfer }: State): boolean => repair === undefined && (shutdown === "none" || transfer !== undefined)
+const isIntact = ({ repair, shutdown, transfer }: State): boolean =>
+  repair === undefined && (shutdown === "none" || transfer !== undefined)
 
 /** The situation of this server, for its heartbeats. */
 export const ownStatus = (state: State): PeerStatus => {
@@ -120,7 +155,8 @@ export const ownStatus = (state: State): PeerStatus => {
     epoch: servesInRole(state) ? zab.epoch : 0,
     ...historyOf(state),
     isIntact: isIntact(state),
-    suspectsLeader: leaderless || (zab.role === "FOLLOWING" && missedBeats(linkOf(state.heartbeats, zab.leader)) > usualBeats),
+    suspectsLeader:
+      leaderless || (zab.role === "FOLLOWING" && missedBeats(linkOf(state.heartbeats, zab.leader)) > usualBeats),
     isLeaderless: leaderless,
     hasPreVoteQuorum: leaderless && isCandidate && isQuorumWith(state, isUsable),
     isElectable: isElectable(state),
@@ -129,26 +165,34 @@ export const ownStatus = (state: State): PeerStatus => {
 }
 
 /**
- * True for a leader that waits in vain. Servers under repair join only an established epoch, or fill the quorum of an election. So none of them
- * comes to an appointed leader. Any leader can have counted a filler that has withdrawn since, or a learner that has lost its files.
+ * True for a leader that waits in vain. Servers under repair join only an established epoch, or
+ * fill the quorum of an election. So none of them comes to an appointed leader. Any leader can have
+ * counted a filler that has withdrawn since, or a learner that has lost its files.
  */
 const lacksIntactVoters = (state: State): boolean => {
   const awaitsFirstLearners = state.isSuccessor && state.zab.epoch === 0
   const staysAway = (id: ServerId): boolean => {
     const other = statusOf(state, id)
-    return other?.isIntact === false && (awaitsFirstLearners || (other.state === "LOOKING" && beatsInState(state) >= lookingBeatsMax))
+    return (
+      other?.isIntact === false &&
+      (awaitsFirstLearners || (other.state === "LOOKING" && beatsInState(state) >= lookingBeatsMax))
+    )
   }
   return state.zab.role === "LEADING" && !isEstablished(state.zab) && !isQuorumWith(state, (id) => !staysAway(id))
 }
 
-/** The reason for which a server ends its role before syncLimit; undefined if it stays. (Spec: LeaveRole in module Partitions.) */
+/**
+ * The reason for which a server ends its role before syncLimit; undefined if it stays.
+ * (Spec: LeaveRole in module Partitions.)
+ */
 export const reasonToLeave = (state: State, own: PeerStatus): string | undefined => {
   const { zab } = state
   if (zab.role === "LOOKING" || hasEnded(state)) return undefined
   if (lacksIntactVoters(state)) return "lost its quorum: too few voters are intact"
   if (!own.isLeaderless) return undefined
   const later = laterVoter(state)
-  if (later !== undefined) return `lost its ${zab.role === "LEADING" ? "quorum" : "leader"}: server ${later} is in a later epoch`
+  if (later !== undefined)
+    return `lost its ${zab.role === "LEADING" ? "quorum" : "leader"}: server ${later} is in a later epoch`
   const loss =
     zab.role === "LEADING"
       ? "lost its quorum: too few followers answer"
@@ -158,17 +202,23 @@ export const reasonToLeave = (state: State, own: PeerStatus): string | undefined
     : undefined
 }
 
-/** True if no voter is known to lack heartbeats. Such a voter would support any candidate, and could not say that it has lost its leader. */
+/**
+ * True if no voter is known to lack heartbeats. Such a voter would support any candidate, and could
+ * not say that it has lost its leader.
+ */
 const haveAllHeartbeats = (state: State): boolean =>
   state.heartbeats !== undefined && otherVoters(state.election).every((id) => hasAnnounced(state, id) !== false)
 
 /**
- * True if the clients of this server do better elsewhere: it has no working leader, no election is near, and the others may have a leader. Between
- * two roles, a single link can bring a leader soon.
+ * True if the clients of this server do better elsewhere: it has no working leader, no election is
+ * near, and the others may have a leader. Between two roles, a single link can bring a leader soon.
  */
 export const isCutOff = (state: State, own: PeerStatus): boolean => {
   const { heartbeats, election, peers, isReadOnly } = state
-  if (!servesInRole(state) && (election.state !== "LOOKING" || isReadOnly || own.isElectable || voterWith(state, () => true) !== undefined))
+  if (
+    !servesInRole(state) &&
+    (election.state !== "LOOKING" || isReadOnly || own.isElectable || voterWith(state, () => true) !== undefined)
+  )
     return false
   if (heartbeats === undefined || toldStatus(state)?.isLeaderless !== true || !own.isLeaderless) return false
   if (heartbeats.beats - heartbeats.freeSince < cutOffBeats) return false
@@ -186,41 +236,59 @@ const filtersCandidates = (state: State): boolean =>
   state.election.state === "LOOKING" && state.repair === undefined && haveAllHeartbeats(state)
 
 /** True for a vote that must wait, because its candidate cannot lead this server now. */
-export const isForUnelectable = (state: State, { state: role, leader }: Pick<Notification, "state" | "leader">): boolean =>
+export const isForUnelectable = (
+  state: State,
+  { state: role, leader }: Pick<Notification, "state" | "leader">,
+): boolean =>
   role === "LOOKING" &&
   leader !== nobody &&
   leader !== state.election.settings.self &&
   filtersCandidates(state) &&
   isUnelectable(state, leader)
 
-/** True if a voter that this server reaches supports an unelectable candidate. It may not know better, and only a new round takes its vote back. */
+/**
+ * True if a voter that this server reaches supports an unelectable candidate. It may not know
+ * better, and only a new round takes its vote back.
+ */
 export const isVoterMisled = (state: State): boolean =>
   !state.election.waiting &&
   otherVoters(state.election).some((id) => {
     const { last, isWaiting } = peerOf(state.peers, id)
-    return isWaiting && last !== undefined && last.leader !== id && isForUnelectable(state, last) && !isBroken(state, id)
+    return (
+      isWaiting && last !== undefined && last.leader !== id && isForUnelectable(state, last) && !isBroken(state, id)
+    )
   })
 
-/** True if this server gets a quorum with the voters that are not electable. They have sent no vote for it if their ids are greater. */
+/**
+ * True if this server gets a quorum with the voters that are not electable. They have sent no vote
+ * for it if their ids are greater.
+ */
 const hasSilentQuorum = (state: State): boolean => {
   const { vote, received, waiting, settings } = state.election
   if (!filtersCandidates(state) || waiting || vote.leader !== settings.self || mustAsk(state)) return false
-  const votesForThis = (id: ServerId): boolean => received[settings.ensemble.positions.get(id) ?? -1]?.leader === settings.self
+  const votesForThis = (id: ServerId): boolean =>
+    received[settings.ensemble.positions.get(id) ?? -1]?.leader === settings.self
   const wouldFollow = (id: ServerId): boolean => {
     const other = statusOf(state, id)
     return other?.state === "LOOKING" && !other.isElectable && other.isIntact && compare(other, historyOf(state)) <= 0
   }
-  return otherVoters(state.election).some(wouldFollow) && isQuorumWith(state, (id) => wouldFollow(id) || votesForThis(id))
+  return (
+    otherVoters(state.election).some(wouldFollow) && isQuorumWith(state, (id) => wouldFollow(id) || votesForThis(id))
+  )
 }
 
 const leads = (other: PeerStatus | undefined): boolean => other?.state === "LEADING" && !other.isLeaderless
 
-/** The best candidate that an unelectable server reaches. If each followed the first one that leads, two candidates could split their quorums for ever. (Spec: Choice in module Partitions.) */
+/**
+ * The best candidate that an unelectable server reaches. If each followed the first one that leads,
+ * two candidates could split their quorums for ever. (Spec: Choice in module Partitions.)
+ */
 const choiceOf = (state: State): ServerId | undefined =>
   otherVoters(state.election)
     .flatMap((id) => {
       const other = statusOf(state, id)
-      const isCandidate = other?.epoch === 0 && (leads(other) || (other.state === "LOOKING" && other.isElectable && other.isIntact))
+      const isCandidate =
+        other?.epoch === 0 && (leads(other) || (other.state === "LOOKING" && other.isElectable && other.isIntact))
       return isCandidate && compare(other, historyOf(state)) >= 0 ? { ...other, id } : []
     })
     .toSorted((one, other) => compare(one, other) || one.id - other.id)
@@ -241,7 +309,8 @@ export const appointedLeader = (state: State, own: PeerStatus): ServerId | undef
   const choice = isAlone ? choiceOf(state) : isElectionOverdue(state) ? election.vote.leader : undefined
   if (choice !== undefined && leads(statusOf(state, choice))) return choice
   // This server may have missed the last PING of its leader.
-  const succeeds = (other: PeerStatus): boolean => leads(other) && other.isAppointed && compare(other, historyOf(state)) >= 0
+  const succeeds = (other: PeerStatus): boolean =>
+    leads(other) && other.isAppointed && compare(other, historyOf(state)) >= 0
   const successor = isAlone || isElectionOverdue(state) ? undefined : voterWith(state, succeeds)
   return successor ?? (own.hasPreVoteQuorum && own.isElectable && hasSilentQuorum(state) ? self : undefined)
 }

@@ -1,8 +1,10 @@
 /**
- * Decides if a leader may propose a reconfiguration, and splits a large one into several steps. A step is safe only if every quorum of the old configuration shares a server with
- * every quorum of the new one. So this module searches for a chain of configurations in which each one can safely follow the one before.
- * The leader proposes the last configuration of the chain that it can reach in one step. When that is committed, the leader plans the rest
- * again. (Spec: module Reconfiguration, action Reconfigure for each step.)
+ * Decides if a leader may propose a reconfiguration, and splits a large one into several steps. A
+ * step is safe only if every quorum of the old configuration shares a server with every quorum of
+ * the new one. So this module searches for a chain of configurations in which each one can safely
+ * follow the one before. The leader proposes the last configuration of the chain that it can reach
+ * in one step. When that is committed, the leader plans the rest again. (Spec: module
+ * Reconfiguration, action Reconfigure for each step.)
  */
 import {
   commonDivisor,
@@ -20,12 +22,16 @@ import type { Txn } from "../zab/packet.ts"
 import type { State as ZabState } from "../zab/state.ts"
 import { arrayOf } from "../zab/txn-list.ts"
 
-/** A reconfiguration that needs several transactions. `version` is that of its last configuration so far. */
+/**
+ * A reconfiguration that needs several transactions. `version` is that of its last configuration so
+ * far.
+ */
 export type Unfinished = { readonly request: unknown; readonly version: bigint }
 
 /**
- * Compares a request with the reconfigurations before it. It is the `first` transaction for this request, or the `next` one after a step, or
- * it is `blocked`, because another reconfiguration is not committed or not complete. `version` is that of the last configuration.
+ * Compares a request with the reconfigurations before it. It is the `first` transaction for this
+ * request, or the `next` one after a step, or it is `blocked`, because another reconfiguration is
+ * not committed or not complete. `version` is that of the last configuration.
  */
 export const turnOf = (
   request: unknown,
@@ -44,16 +50,28 @@ export const turnOf = (
 export type ReconfigurationError =
   /** The new configuration has fewer participants than required. */
   | "too few"
-  /** A quorum of the new configuration may share no server with a quorum of the current configuration. */
+  /**
+   * A quorum of the new configuration may share no server with a quorum of the current
+   * configuration.
+   */
   | "disjoint quorums"
-  /** The leader and the servers that acknowledge its proposals are no quorum of the new configuration. */
+  /**
+   * The leader and the servers that acknowledge its proposals are no quorum of the new
+   * configuration.
+   */
   | "no quorum"
 
-/** True for a server that acknowledges proposals: the leader and its followers. Observers receive transactions after the commit. */
+/**
+ * True for a server that acknowledges proposals: the leader and its followers. Observers receive
+ * transactions after the commit.
+ */
 const acknowledges = ({ settings: { ensemble, self }, learners }: Leading, id: ServerId): boolean =>
   id === self || (isVoter(ensemble, id) && learners[positionOf(ensemble, id) ?? -1]?.progress === "SERVING")
 
-/** The observers among the participants of a new configuration. They follow the leader, but cannot acknowledge the change. */
+/**
+ * The observers among the participants of a new configuration. They follow the leader, but cannot
+ * acknowledge the change.
+ */
 export const observersAmong = ({ settings: { ensemble }, learners }: Leading, after: Ensemble): readonly ServerId[] =>
   after.members
     .filter(({ id, role }) => {
@@ -74,16 +92,24 @@ export type Change = {
 }
 
 /** The reason why the leader must not propose `after`; undefined if it may. */
-export const reconfigurationError = (leading: Leading, { before, after, participantsMin }: Change): ReconfigurationError | undefined => {
+export const reconfigurationError = (
+  leading: Leading,
+  { before, after, participantsMin }: Change,
+): ReconfigurationError | undefined => {
   if (after.voters.length < participantsMin || after.groups.length === 0) return "too few"
   if (!quorumsMeet(before, after)) return "disjoint quorums"
-  return isQuorum(after, (position) => acknowledges(leading, after.members[position]?.id ?? nobody)) ? undefined : "no quorum"
+  return isQuorum(after, (position) => acknowledges(leading, after.members[position]?.id ?? nobody))
+    ? undefined
+    : "no quorum"
 }
 
 /** The participants with a weight above 0, by id. */
 type WeightedVoters = ReadonlyMap<ServerId, Member>
 
-/** The maximum number of weight changes in a chain, which limits the number of transactions for one request. */
+/**
+ * The maximum number of weight changes in a chain, which limits the number of transactions for one
+ * request.
+ */
 const stepsMax = 200
 
 /** The maximum number of configurations that a search examines. */
@@ -91,17 +117,25 @@ const triesMax = 2000
 
 const hasWeight = ({ role, weight }: Member): boolean => role === "participant" && weight > 0
 
-const weightedVotersOf = ({ members }: Ensemble): WeightedVoters => new Map(members.filter(hasWeight).map((member) => [member.id, member]))
+const weightedVotersOf = ({ members }: Ensemble): WeightedVoters =>
+  new Map(members.filter(hasWeight).map((member) => [member.id, member]))
 
 /** The numbers of the groups in ascending order. */
-const groupsIn = (voters: WeightedVoters): number[] => [...new Set([...voters.values()].map(({ group }) => group))].sort((a, b) => a - b)
+const groupsIn = (voters: WeightedVoters): number[] =>
+  [...new Set([...voters.values()].map(({ group }) => group))].sort((a, b) => a - b)
 
 /**
- * Renumbers the groups of `voters`, so that corresponding groups have the same number as in `later`. Two groups correspond if both contain
- * the leader. Otherwise, a group corresponds to the one with which it shares the most members, and the groups in `order` choose first. The
- * numbers themselves have no meaning.
+ * Renumbers the groups of `voters`, so that corresponding groups have the same number as in
+ * `later`. Two groups correspond if both contain the leader. Otherwise, a group corresponds to the
+ * one with which it shares the most members, and the groups in `order` choose first. The numbers
+ * themselves have no meaning.
  */
-const withMatchingGroups = (voters: WeightedVoters, later: WeightedVoters, leader: ServerId, order: readonly number[]): WeightedVoters => {
+const withMatchingGroups = (
+  voters: WeightedVoters,
+  later: WeightedVoters,
+  leader: ServerId,
+  order: readonly number[],
+): WeightedVoters => {
   const free = new Set(groupsIn(later))
   // If each configuration has only one group, these correspond even without common members.
   const isOnly = free.size === 1 && groupsIn(voters).length === 1
@@ -109,19 +143,24 @@ const withMatchingGroups = (voters: WeightedVoters, later: WeightedVoters, leade
   const numbers = new Map<number, number>()
   for (const [at, group] of order.entries()) {
     const shared = (number: number): number => {
-      const both = [...voters.values()].filter((member) => member.group === group && later.get(member.id)?.group === number)
+      const both = [...voters.values()].filter(
+        (member) => member.group === group && later.get(member.id)?.group === number,
+      )
       return both.some(({ id }) => id === leader) ? Number.POSITIVE_INFINITY : both.length
     }
     const [best] = [...free].filter((number) => isOnly || shared(number) > 0).sort((a, b) => shared(b) - shared(a))
     if (best !== undefined) free.delete(best)
     numbers.set(group, best ?? unused + at)
   }
-  return new Map([...voters].map(([id, member]) => [id, { ...member, group: numbers.get(member.group) ?? member.group }]))
+  return new Map(
+    [...voters].map(([id, member]) => [id, { ...member, group: numbers.get(member.group) ?? member.group }]),
+  )
 }
 
 /**
- * Moves one participant from its current weight and group towards `goal`, by one unit of weight. To change its group, a participant first
- * loses all weight in the old group. Returns undefined if the participant has reached the goal.
+ * Moves one participant from its current weight and group towards `goal`, by one unit of weight. To
+ * change its group, a participant first loses all weight in the old group. Returns undefined if the
+ * participant has reached the goal.
  */
 const nextMove = (
   now: Member | undefined,
@@ -140,22 +179,30 @@ const distance = (first: WeightedVoters, last: WeightedVoters, unit: number): nu
     now !== undefined && goal !== undefined && now.group === goal.group
       ? Math.abs(now.weight - goal.weight)
       : (now?.weight ?? 0) + (goal?.weight ?? 0)
-  return [...new Set([...first.keys(), ...last.keys()])].reduce((sum, id) => sum + between(first.get(id), last.get(id)) / unit, 0)
+  return [...new Set([...first.keys(), ...last.keys()])].reduce(
+    (sum, id) => sum + between(first.get(id), last.get(id)) / unit,
+    0,
+  )
 }
 
 /**
- * The orders in which groups can choose their corresponding groups; see `withMatchingGroups`. The group of the leader is always the first. In
- * the best order, groups with reachable servers follow, because the other groups must be removed or refilled. A chain may exist only for
- * another order, so each of the other groups is also the first of one order.
+ * The orders in which groups can choose their corresponding groups; see `withMatchingGroups`. The
+ * group of the leader is always the first. In the best order, groups with reachable servers follow,
+ * because the other groups must be removed or refilled. A chain may exist only for another order,
+ * so each of the other groups is also the first of one order.
  */
 const ordersOf = (leading: Leading, voters: WeightedVoters): readonly (readonly number[])[] => {
   const leaders = voters.get(leading.settings.self)?.group
   const reachable = (group: number): number =>
     [...voters.values()].filter((member) => member.group === group && acknowledges(leading, member.id)).length
-  const best = groupsIn(voters).sort((a, b) => Number(b === leaders) - Number(a === leaders) || reachable(b) - reachable(a))
+  const best = groupsIn(voters).sort(
+    (a, b) => Number(b === leaders) - Number(a === leaders) || reachable(b) - reachable(a),
+  )
   const fixed = best.filter((group) => group === leaders)
   const others = best.slice(fixed.length)
-  return others.length < 2 ? [best] : others.map((group) => [...fixed, group, ...others.filter((other) => other !== group)])
+  return others.length < 2
+    ? [best]
+    : others.map((group) => [...fixed, group, ...others.filter((other) => other !== group)])
 }
 
 /** Searches for a chain from `before` to `after`, and returns the configurations between these two. */
@@ -163,16 +210,21 @@ const chainOf = (leading: Leading, change: Change): readonly Ensemble[] | "disjo
   const voters = weightedVotersOf(change.before)
   let result: ReturnType<typeof chainOf> = "no quorum"
   for (const order of ordersOf(leading, voters)) {
-    result = chainFrom(leading, change, withMatchingGroups(voters, weightedVotersOf(change.after), leading.settings.self, order))
+    result = chainFrom(
+      leading,
+      change,
+      withMatchingGroups(voters, weightedVotersOf(change.after), leading.settings.self, order),
+    )
     if (typeof result !== "string") return result
   }
   return result
 }
 
 /**
- * Searches for a chain. `first` are the voters of `before`, with the group numbers of `after`. Unreachable servers leave first, and reachable
- * servers join before other reachable servers leave. In this order, the leader has a quorum in every step if it has one in `after`. The
- * leader itself can leave only in the last step, because it must propose all steps.
+ * Searches for a chain. `first` are the voters of `before`, with the group numbers of `after`.
+ * Unreachable servers leave first, and reachable servers join before other reachable servers leave.
+ * In this order, the leader has a quorum in every step if it has one in `after`. The leader itself
+ * can leave only in the last step, because it must propose all steps.
  */
 const chainFrom = (
   leading: Leading,
@@ -186,7 +238,10 @@ const chainFrom = (
   const ids = [...new Set([...first.keys(), ...last.keys()])]
   // Observers, and participants with weight 0, change only in the last step.
   const others = before.members.filter((member) => !hasWeight(member))
-  /** Sorts the moves: first unreachable servers leave, then reachable ones join, reachable ones leave, and unreachable ones join. */
+  /**
+   * Sorts the moves: first unreachable servers leave, then reachable ones join, reachable ones
+   * leave, and unreachable ones join.
+   */
   const rankOf = (id: ServerId, rises: boolean): number => (acknowledges(leading, id) ? (rises ? 1 : 2) : rises ? 3 : 0)
   const movesFrom = (now: WeightedVoters): readonly Member[] =>
     ids
@@ -218,8 +273,8 @@ const chainFrom = (
 }
 
 /**
- * Returns the next configuration to propose, or the reason why the leader must refuse the reconfiguration. For the last step, returns the
- * object `change.after` itself.
+ * Returns the next configuration to propose, or the reason why the leader must refuse the
+ * reconfiguration. For the last step, returns the object `change.after` itself.
  */
 export const nextMembers = (leading: Leading, change: Change): Ensemble | ReconfigurationError => {
   const { after } = change
@@ -230,5 +285,7 @@ export const nextMembers = (leading: Leading, change: Change): Ensemble | Reconf
   if (finalError !== undefined) return finalError
   const chain = chainOf(leading, change)
   if (typeof chain === "string") return chain
-  return chain.findLast((step) => reconfigurationError(leading, { ...change, after: step }) === undefined) ?? "no quorum"
+  return (
+    chain.findLast((step) => reconfigurationError(leading, { ...change, after: step }) === undefined) ?? "no quorum"
+  )
 }

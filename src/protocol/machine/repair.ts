@@ -1,6 +1,6 @@
 /**
- * Keeps a server that may have lost files out of all quorums, until it has everything that it may have promised or acknowledged. (Spec: LoseDisk
- * and Return.)
+ * Keeps a server that may have lost files out of all quorums, until it has everything that it may
+ * have promised or acknowledged. (Spec: LoseDisk and Return.)
  *
  *   loss: possible ──► PossiblyNew ────────── first promise ─────────────► intact
  *                       │    ▲                                               ▲
@@ -8,15 +8,26 @@
  *       has a history   ▼    │ or the operator continues                     │
  *   loss: certain ───► UnderRepair ── a fresh transaction is committed ──────┘
  *
- * A server under repair votes with zxid -1, which all servers ignore, also Apache's. It follows only a leader whose epoch is established, and
- * acknowledges no proposal. The leader's data is not enough for its return: it may have promised a later epoch to a candidate that still counts
- * this promise. So it waits for the commit of a *fresh* transaction, which was proposed after it has connected. A quorum of other servers then has
- * a newer history than such a candidate, and the candidate gets none of their promises.
+ * A server under repair votes with zxid -1, which all servers ignore, also Apache's. It follows
+ * only a leader whose epoch is established, and acknowledges no proposal. The leader's data is not
+ * enough for its return: it may have promised a later epoch to a candidate that still counts this
+ * promise. So it waits for the commit of a *fresh* transaction, which was proposed after it has
+ * connected. A quorum of other servers then has a newer history than such a candidate, and the
+ * candidate gets none of their promises.
  *
- * If the intact servers are no quorum, but meet every quorum, they have every committed write. A server under repair then *fills* their quorum: it
- * votes for the best of them, and returns with that leader's new epoch. (Spec: ReturnAsFiller. zab/leader.ts has the leader's part.)
+ * If the intact servers are no quorum, but meet every quorum, they have every committed write. A
+ * server under repair then *fills* their quorum: it votes for the best of them, and returns with
+ * that leader's new epoch. (Spec: ReturnAsFiller. zab/leader.ts has the leader's part.)
  */
-import { type Ensemble, isQuorumOf, isVoter, majority, meetsEveryQuorum, nobody, type ServerId } from "../../base/ensemble.ts"
+import {
+  type Ensemble,
+  isQuorumOf,
+  isVoter,
+  majority,
+  meetsEveryQuorum,
+  nobody,
+  type ServerId,
+} from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
 import type { Input as ElectionInput, State as Election } from "../election/election.ts"
 import { noId, type Notification, type Origin, type Vote } from "../election/notification.ts"
@@ -28,14 +39,15 @@ import type { State } from "./state.ts"
 import { otherVoters, peerOf } from "./voting.ts"
 
 /**
- * The verdict on a member's files. `possible`: they look as at a first start or after a restore. `certain`: they are damaged, or logs are
- * missing.
+ * The verdict on a member's files. `possible`: they look as at a first start or after a restore.
+ * `certain`: they are damaged, or logs are missing.
  */
 export type Loss = "possible" | "certain"
 
 /**
- * Disk tasks that run in order with those of Zab. `ClearLoss` makes the files those of an intact server. `SaveTree` makes the next truncation or
- * installation keep the tree and its files for the operator.
+ * Disk tasks that run in order with those of Zab. `ClearLoss` makes the files those of an intact
+ * server. `SaveTree` makes the next truncation or installation keep the tree and its files for the
+ * operator.
  */
 export type RepairTask =
   | ({ readonly _tag: "StoreIdentity" } & StoredIdentity)
@@ -46,7 +58,10 @@ export type RepairResult = { readonly _tag: "IdentityStored"; readonly id: numbe
 
 type History = Pick<Vote, "peerEpoch" | "zxid">
 
-/** A server that may be new. It votes, but only with servers of its kind, or for at least the history `atLeast`. */
+/**
+ * A server that may be new. It votes, but only with servers of its kind, or for at least the
+ * history `atLeast`.
+ */
 export type PossiblyNew = { readonly _tag: "Unproven"; readonly atLeast: History | undefined }
 
 export type UnderRepair = {
@@ -54,10 +69,16 @@ export type UnderRepair = {
   readonly loss: Loss
   /** The number of polls since the last notification of each server. */
   readonly silentPolls: Readonly<Record<ServerId, number>>
-  /** The number of successive polls that have found no quorum of intact servers, and of those that have also found nobody missing. */
+  /**
+   * The number of successive polls that have found no quorum of intact servers, and of those that
+   * have also found nobody missing.
+   */
   readonly shortPolls: number
   readonly hopelessPolls: number
-  /** The leader's last proposal at some time after this server has connected. Later transactions are fresh. */
+  /**
+   * The leader's last proposal at some time after this server has connected. Later transactions are
+   * fresh.
+   */
   readonly freshAfter: Zxid.Zxid | undefined
   /** The proposals that this server has logged for its present leader, and not acknowledged. */
   readonly withheld: readonly Zxid.Zxid[]
@@ -74,7 +95,10 @@ export type Repair = PossiblyNew | UnderRepair
 export type RepairRules = {
   /** The loss from which the server must recover, given the verdict on its files. (Spec: LoseDisk.) */
   readonly lossOf: (found: Loss | undefined) => Loss | undefined
-  /** True if a learner under repair can count again, once the disk has finished its present tasks. (Spec: Return.) */
+  /**
+   * True if a learner under repair can count again, once the disk has finished its present tasks.
+   * (Spec: Return.)
+   */
   readonly mayReturn: (zab: Zab, freshAfter: Zxid.Zxid | undefined) => boolean
 }
 
@@ -115,27 +139,41 @@ const certainEpoch = -1
 export const fillerHistory: History = { zxid: Zxid.zero, peerEpoch: certainEpoch }
 
 /** True for the notification of a server under repair, or of an Apache server without a database. */
-export const isWithoutVote = ({ state, zxid }: Notification): boolean => state === "LOOKING" && Zxid.equal(zxid, Zxid.uninitialized)
+export const isWithoutVote = ({ state, zxid }: Notification): boolean =>
+  state === "LOOKING" && Zxid.equal(zxid, Zxid.uninitialized)
 
-/** The history in the server's own vote. With peerEpoch 0, servers that may be new recognize each other, also with restored data. */
+/**
+ * The history in the server's own vote. With peerEpoch 0, servers that may be new recognize each
+ * other, also with restored data.
+ */
 export const votedHistory = (repair: Repair | undefined, own: History): History => {
   if (isUnderRepair(repair) && repair.fills === true) return fillerHistory
-  if (isUnderRepair(repair)) return { zxid: Zxid.uninitialized, peerEpoch: repair.loss === "certain" ? certainEpoch : 0 }
+  if (isUnderRepair(repair))
+    return { zxid: Zxid.uninitialized, peerEpoch: repair.loss === "certain" ? certainEpoch : 0 }
   return repair === undefined || repair.atLeast !== undefined ? own : { zxid: own.zxid, peerEpoch: 0 }
 }
 
-/** True if a member's notification shows that this server's missing history may be a loss: the ensemble has had a leader before. */
+/**
+ * True if a member's notification shows that this server's missing history may be a loss: the
+ * ensemble has had a leader before.
+ */
 export const revealsLoss = (repair: Repair | undefined, { peerEpoch }: Notification): boolean =>
   isPossiblyNew(repair) && repair.atLeast === undefined && (peerEpoch > 0 || peerEpoch === certainEpoch)
 
-/** True if an empty server that may be new must wait for the backup of a member under repair, instead of founding an ensemble without it. */
+/**
+ * True if an empty server that may be new must wait for the backup of a member under repair,
+ * instead of founding an ensemble without it.
+ */
 export const revealsBackup = (state: State, from: ServerId): boolean => {
   const origin = originOfPeer(state, from)
   const isNew = isPossiblyNew(state.repair) && state.repair.atLeast === undefined && state.identity?.isEmpty === true
   return isNew && origin?.files === "lost" && origin.restored !== undefined && !origin.isEmpty
 }
 
-/** True if a server under repair must not pass this input to its election, mostly because it could then lead. */
+/**
+ * True if a server under repair must not pass this input to its election, mostly because it could
+ * then lead.
+ */
 export const ignores = (
   { clearing, fills }: UnderRepair,
   { waiting, vote, settings: { self } }: Election,
@@ -148,26 +186,39 @@ export const ignores = (
   return clearing === "operator" || (input.notification.state !== "LOOKING" && input.notification.leader === self)
 }
 
-const compare = (one: History, other: History): number => one.peerEpoch - other.peerEpoch || Zxid.compare(one.zxid, other.zxid)
+const compare = (one: History, other: History): number =>
+  one.peerEpoch - other.peerEpoch || Zxid.compare(one.zxid, other.zxid)
 
 /** True if a quorum is about to elect a server that lacks a history which this server has heard of. */
 export const wouldLoseHistory = ({ repair, election }: State): boolean =>
-  isPossiblyNew(repair) && repair.atLeast !== undefined && election.waiting && compare(election.vote, repair.atLeast) < 0
+  isPossiblyNew(repair) &&
+  repair.atLeast !== undefined &&
+  election.waiting &&
+  compare(election.vote, repair.atLeast) < 0
 
 // The wait for a quorum of intact servers
 
-/** The interval at which a server under repair asks the others for their leader, in ms. They answer, but do not announce it. */
+/**
+ * The interval at which a server under repair asks the others for their leader, in ms. They answer,
+ * but do not announce it.
+ */
 export const pollMs = 500
 
 /** The reason why the servers that look for a leader cannot elect one. */
 export type Shortage = {
-  /** The voters that take no part: they are down, out of reach, with a former leader, or of another ensemble. */
+  /**
+   * The voters that take no part: they are down, out of reach, with a former leader, or of another
+   * ensemble.
+   */
   readonly missing: readonly ServerId[]
   /** The voters under repair, including this one. */
   readonly lost: readonly ServerId[]
   /** True if only an operator may give up the lost files. */
   readonly hasCertainLoss: boolean
-  /** The best vote among the intact servers that are present. Writes after it would be lost without the missing servers. */
+  /**
+   * The best vote among the intact servers that are present. Writes after it would be lost without
+   * the missing servers.
+   */
   readonly best: Vote | undefined
   /** The newest history among `best` and the restored backups. */
   readonly newest: History | undefined
@@ -180,7 +231,8 @@ const presentVoters = ({ repair, election, peers }: State): ReadonlyMap<ServerId
   const present = new Map<ServerId, Notification>()
   for (const id of otherVoters(election)) {
     const { last, connection } = peerOf(peers, id)
-    // A server under repair polls all the time. After its return, its last notification can stay one without a vote.
+    // A server under repair polls all the time. After its return, its last notification can stay
+    // one without a vote.
     const isOutdated = isUnderRepair(repair) && (repair.silentPolls[id] ?? 0) > 1
     if (last !== undefined && connection === "open" && !(isWithoutVote(last) && isOutdated)) present.set(id, last)
   }
@@ -188,8 +240,9 @@ const presentVoters = ({ repair, election, peers }: State): ReadonlyMap<ServerId
 }
 
 /**
- * The fewest of the lost servers that are a quorum with the intact ones; empty unless these meet every quorum that can have committed or promised
- * something. After a change of the members by restarts, those are also the quorums of the voters that an intact server has known before.
+ * The fewest of the lost servers that are a quorum with the intact ones; empty unless these meet
+ * every quorum that can have committed or promised something. After a change of the members by
+ * restarts, those are also the quorums of the voters that an intact server has known before.
  */
 export const fillersAmong = (
   ensemble: Ensemble,
@@ -197,18 +250,26 @@ export const fillersAmong = (
   lost: readonly ServerId[],
 ): readonly ServerId[] => {
   const present = votersOf(ensemble).join()
-  const former = [...intact.values()].flatMap(({ voters }) => (voters.length === 0 || voters.join() === present ? [] : majority(voters)))
+  const former = [...intact.values()].flatMap(({ voters }) =>
+    voters.length === 0 || voters.join() === present ? [] : majority(voters),
+  )
   if (![ensemble, ...former].every((one) => meetsEveryQuorum(one, (id) => intact.has(id)))) return []
-  const last = lost.findIndex((_, at) => isQuorumOf(ensemble, (id) => intact.has(id) || lost.slice(0, at + 1).includes(id)))
+  const last = lost.findIndex((_, at) =>
+    isQuorumOf(ensemble, (id) => intact.has(id) || lost.slice(0, at + 1).includes(id)),
+  )
   return lost.slice(0, last + 1)
 }
 
-/** The fillers among the servers that send origins. With `reconfigEnabled` there are none: the missing servers may have removed an intact one. */
+/**
+ * The fillers among the servers that send origins. With `reconfigEnabled` there are none: the
+ * missing servers may have removed an intact one.
+ */
 const fillersFor = (state: State, voting: readonly ServerId[], lost: readonly ServerId[]): readonly ServerId[] => {
   const { identity, members, election } = state
   if (identity === undefined || members !== undefined) return []
   const { ensemble, self } = election.settings
-  const originFor = (id: ServerId): Origin | undefined => (id === self ? originOf(state, identity.isEmpty) : originOfPeer(state, id))
+  const originFor = (id: ServerId): Origin | undefined =>
+    id === self ? originOf(state, identity.isEmpty) : originOfPeer(state, id)
   const intact = new Map(
     voting.flatMap((id) => {
       const origin = originFor(id)
@@ -225,8 +286,8 @@ const fillersFor = (state: State, voting: readonly ServerId[], lost: readonly Se
 }
 
 /**
- * True if all servers have the same restored history. A script that knows only ZooKeeper's files leaves the records of later logs behind, so each
- * loss looks certain.
+ * True if all servers have the same restored history. A script that knows only ZooKeeper's files
+ * leaves the records of later logs behind, so each loss looks certain.
  */
 export const areAllRestored = (lasts: readonly (Zxid.Zxid | undefined)[]): boolean =>
   lasts.every((last) => last !== undefined && Zxid.equal(last, lasts[0] ?? last))
@@ -239,7 +300,9 @@ export const shortageOf = (state: State): Shortage | undefined => {
   const present = presentVoters(state)
   if ([...present.values()].some((last) => last.state === "LEADING")) return undefined
   const looking = [...present].filter(([, last]) => last.state === "LOOKING")
-  const votes = new Map<ServerId, Vote>(looking.filter(([id, last]) => !isWithoutVote(last) && originOfPeer(state, id)?.files !== "lost"))
+  const votes = new Map<ServerId, Vote>(
+    looking.filter(([id, last]) => !isWithoutVote(last) && originOfPeer(state, id)?.files !== "lost"),
+  )
   const lost = looking.filter(([id]) => !votes.has(id)).map(([id]) => id)
   if (isVoter(ensemble, self) && isUnderRepair(repair)) lost.push(self)
   else if (isVoter(ensemble, self)) votes.set(self, election.vote)
@@ -249,7 +312,8 @@ export const shortageOf = (state: State): Shortage | undefined => {
     .filter(({ leader }) => leader !== nobody)
     .toSorted(compare)
     .at(-1)
-  const restoredOf = (id: ServerId): History | undefined => (id === self ? restoredHistory(state) : originOfPeer(state, id)?.restored)
+  const restoredOf = (id: ServerId): History | undefined =>
+    id === self ? restoredHistory(state) : originOfPeer(state, id)?.restored
   const backups = lost.flatMap((id) => (mayLead(ensemble, id) ? (restoredOf(id) ?? []) : []))
   const isRestore = areAllRestored([...votes.keys(), ...lost].map((id) => restoredOf(id)?.zxid))
   const isCertain = ([id, last]: readonly [ServerId, Notification]): boolean =>
@@ -259,7 +323,8 @@ export const shortageOf = (state: State): Shortage | undefined => {
   return {
     missing: otherVoters(election).filter((id) => !votes.has(id) && !lost.includes(id)),
     lost,
-    hasCertainLoss: ids.size > 1 || (!isRestore && (election.own.peerEpoch === certainEpoch || [...present].some(isCertain))),
+    hasCertainLoss:
+      ids.size > 1 || (!isRestore && (election.own.peerEpoch === certainEpoch || [...present].some(isCertain))),
     best,
     newest: [...(best === undefined ? [] : [best]), ...backups].toSorted(compare).at(-1),
     fillers: ids.size > 1 ? [] : fillersFor(state, [...votes.keys()], lost),
@@ -277,11 +342,18 @@ export const polled = (repair: UnderRepair, shortage: Shortage | undefined): Und
   ...repair,
   silentPolls: Object.fromEntries(Object.entries(repair.silentPolls).map(([id, polls]) => [id, polls + 1])),
   shortPolls: shortage === undefined || shortage.fillers.length > 0 ? 0 : repair.shortPolls + 1,
-  // Damaged files can be the last copy of a write, and missing logs a volume that is not mounted. So only an operator gives them up.
-  hopelessPolls: shortage?.missing.length === 0 && shortage.fillers.length === 0 && !shortage.hasCertainLoss ? repair.hopelessPolls + 1 : 0,
+  // Damaged files can be the last copy of a write, and missing logs a volume that is not mounted.
+  // So only an operator gives them up.
+  hopelessPolls:
+    shortage?.missing.length === 0 && shortage.fillers.length === 0 && !shortage.hasCertainLoss
+      ? repair.hopelessPolls + 1
+      : 0,
 })
 
-/** The number of polls after which a shortage counts. A single outdated notification is forgotten by then. */
+/**
+ * The number of polls after which a shortage counts. A single outdated notification is forgotten by
+ * then.
+ */
 export const settledPolls = 3
 
 /** The state of a server that stops waiting for a quorum of intact servers. */
@@ -290,7 +362,10 @@ export const possiblyNew = (shortage: Shortage | undefined): PossiblyNew => ({
   atLeast: shortage?.newest ?? { peerEpoch: 0, zxid: Zxid.zero },
 })
 
-/** The number of epochs that an ensemble skips when it continues without a server, which may have used some of them. */
+/**
+ * The number of epochs that an ensemble skips when it continues without a server, which may have
+ * used some of them.
+ */
 export const skippedEpochs = 1000
 
 /** The epoch that a server promises before it continues without the missing servers. */
@@ -299,21 +374,27 @@ export const epochToContinue = ({ acceptedEpoch, settings }: Zab, { best }: Shor
 
 // The learner
 
-/** True if the leader itself has said that this epoch is established. Until then, its vote contains an earlier one. */
+/**
+ * True if the leader itself has said that this epoch is established. Until then, its vote contains
+ * an earlier one.
+ */
 export const isKnownAsEstablished = ({ peers }: State, leader: ServerId, epoch: number): boolean => {
   const { last } = peerOf(peers, leader)
   return last?.state === "LEADING" && last.peerEpoch === epoch
 }
 
-/** The zxid of an acknowledgement that must wait for the return; undefined for all other outputs. Only a filler's ACK of NEWLEADER can count. */
+/**
+ * The zxid of an acknowledgement that must wait for the return; undefined for all other outputs.
+ * Only a filler's ACK of NEWLEADER can count.
+ */
 export const acknowledgedBy = (repair: Repair | undefined, output: ZabOutput): Zxid.Zxid | undefined => {
   if (!isUnderRepair(repair) || output._tag !== "Send" || output.packet._tag !== "ACK") return undefined
   return repair.fills === true || !Zxid.isMarker(output.packet.zxid) ? output.packet.zxid : undefined
 }
 
 /**
- * The leader's last proposal, if a learner can tell it after this packet. A participant has received all proposals before UPTODATE. An observer
- * receives only commits, so it needs a PING.
+ * The leader's last proposal, if a learner can tell it after this packet. A participant has
+ * received all proposals before UPTODATE. An observer receives only commits, so it needs a PING.
  */
 export const lastProposalIn = (zab: Zab, packet: Packet): Zxid.Zxid | undefined => {
   if (!isEstablished(zab)) return undefined
@@ -321,23 +402,34 @@ export const lastProposalIn = (zab: Zab, packet: Packet): Zxid.Zxid | undefined 
   return packet._tag === "PING" ? packet.zxid : undefined
 }
 
-/** True if a participant under repair has seen no fresh proposal yet. It then asks for one, because the ensemble may be idle. */
+/**
+ * True if a participant under repair has seen no fresh proposal yet. It then asks for one, because
+ * the ensemble may be idle.
+ */
 export const needsTransaction = ({ freshAfter }: UnderRepair, { heard, settings }: Zab): boolean =>
   freshAfter !== undefined && isVoter(settings.ensemble, settings.self) && Zxid.equal(heard, freshAfter)
 
 // The server that an ensemble has continued without
 
-/** The last transaction that this process has applied in an established epoch, with that epoch and its leader. */
+/**
+ * The last transaction that this process has applied in an established epoch, with that epoch and
+ * its leader.
+ */
 export type KnownCommit = { readonly zxid: Zxid.Zxid; readonly epoch: number; readonly leader: ServerId }
 
-/** The reason why a leader's TRUNC or SNAP may remove committed transactions from this server; undefined if there is none. */
+/**
+ * The reason why a leader's TRUNC or SNAP may remove committed transactions from this server;
+ * undefined if there is none.
+ */
 export const reasonToSave = ({ zab, knownCommit }: State, kept: Zxid.Zxid): string | undefined => {
   // Apache's leader can take back its own last commits, and then sends them again.
   const isOtherLeader = knownCommit?.epoch !== zab.epoch || knownCommit.leader !== zab.leader
   if (knownCommit !== undefined && isOtherLeader && Zxid.compare(kept, knownCommit.zxid) < 0)
     return `the history of server ${zab.leader} ends with ${Zxid.format(kept)}, but ${Zxid.format(knownCommit.zxid)} was committed`
-  // This server may have used some of the skipped epochs, and the others may have had more elections since.
-  const wasLeftOut = zab.currentEpoch > 0 && zab.epoch - zab.currentEpoch >= skippedEpochs / 2 && !Zxid.equal(zab.processed, Zxid.zero)
+  // This server may have used some of the skipped epochs, and the others may have had more
+  // elections since.
+  const wasLeftOut =
+    zab.currentEpoch > 0 && zab.epoch - zab.currentEpoch >= skippedEpochs / 2 && !Zxid.equal(zab.processed, Zxid.zero)
   return wasLeftOut
     ? `the ensemble seems to have continued without this server, whose data ends with ${Zxid.format(zab.processed)}`
     : undefined

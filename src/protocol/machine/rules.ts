@@ -1,6 +1,7 @@
 /**
- * The decisions of a server that combines election and Zab, separate from the steps that use them. `rules` contains the decisions of the
- * protocol. A mutant, which is a copy of the protocol with a seeded fault, replaces one of them; the steps stay the same.
+ * The decisions of a server that combines election and Zab, separate from the steps that use them.
+ * `rules` contains the decisions of the protocol. A mutant, which is a copy of the protocol with a
+ * seeded fault, replaces one of them; the steps stay the same.
  */
 import type * as Zxid from "../../base/zxid.ts"
 import { type Rules as ElectionRules, rules as electionRules } from "../election/rules.ts"
@@ -14,16 +15,22 @@ export type Rules = {
   readonly zab: ZabRules
   /** The decisions after a loss of files (default: those of the protocol). */
   readonly repair?: RepairRules
-  /** The zxid and the epoch in the vote with which the server proposes itself at the beginning of an election round. (Spec: InitialVote.) */
+  /**
+   * The zxid and the epoch in the vote with which the server proposes itself at the beginning of an
+   * election round. (Spec: InitialVote.)
+   */
   readonly votedHistory: (zab: ZabState) => { readonly zxid: Zxid.Zxid; readonly peerEpoch: number }
   /**
-   * Returns the epoch in a member's vote after `epoch` is established. `voted` is the epoch that the vote contained before. (Spec:
-   * RaisedVote.)
+   * Returns the epoch in a member's vote after `epoch` is established. `voted` is the epoch that
+   * the vote contained before. (Spec: RaisedVote.)
    */
   readonly raisedEpoch: (voted: number, epoch: number) => number
   /** The number of disk tasks that an input reports as finished. (Spec: LogThreadIsDone.) */
   readonly finishedTaskCount: (input: ZabInput) => number
-  /** True if the server may leave its role (leader, follower or observer) while this number of disk tasks is unfinished. (Spec: LogThreadIsDone.) */
+  /**
+   * True if the server may leave its role (leader, follower or observer) while this number of disk
+   * tasks is unfinished. (Spec: LogThreadIsDone.)
+   */
   readonly mayLeave: (unfinishedTasks: number) => boolean
 }
 

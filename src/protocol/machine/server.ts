@@ -1,13 +1,15 @@
 /**
- * One server of an ensemble as a pure state machine: leader election, and Zab between two elections. (Apache: QuorumPeer.)
+ * One server of an ensemble as a pure state machine: leader election, and Zab between two
+ * elections. (Apache: QuorumPeer.)
  *
  *                 takeRole                    establishes
  *   LOOKING ───────────────► LEADING or FOLLOWING ───────► serves clients
  *      ▲                            │ resign, leaveLeader        │
  *      └──── leave ◄── disk is idle ┴────────────────────────────┘
  *
- * `take` passes each input to a function of steps.ts, heartbeat-steps.ts or hand-over.ts. A server stops serving clients at the moment at which its role
- * ends. It leaves the role only after the disk has finished all tasks, so that its next vote matches its disk.
+ * `take` passes each input to a function of steps.ts, heartbeat-steps.ts or hand-over.ts. A server
+ * stops serving clients at the moment at which its role ends. It leaves the role only after the
+ * disk has finished all tasks, so that its next vote matches its disk.
  */
 import type { Zxid } from "../../base/zxid.ts"
 import { createElection, initial as electionInitial } from "../election/election.ts"
@@ -79,7 +81,9 @@ const timePassed = (step: Draft, timer: TimerName): void => {
     case "calls":
       return add(step, Voting.callsDue(step.state))
     case "members":
-      return members && Membership.phaseMs(members) !== undefined ? changeMembers(step, { _tag: "TimerEnded" }) : undefined
+      return members && Membership.phaseMs(members) !== undefined
+        ? changeMembers(step, { _tag: "TimerEnded" })
+        : undefined
     case "readOnly":
       if (election.state !== "LOOKING") return
       // The tree may be empty, or lack changes that clients have seen.
@@ -101,8 +105,11 @@ export const take = (step: Draft, input: Input): void => {
   switch (input._tag) {
     case "Received":
       Heartbeats.messageReceived(step, input.from)
-      if (input.packet._tag === "PING" && isOfTrial(input.packet.zxid)) return trialPingReceived(step, input.from, input.packet.zxid)
-      return leaving || !Ids.acceptsPacket(step, input.from, input.packet) ? undefined : received(step, input.from, input.packet)
+      if (input.packet._tag === "PING" && isOfTrial(input.packet.zxid))
+        return trialPingReceived(step, input.from, input.packet.zxid)
+      return leaving || !Ids.acceptsPacket(step, input.from, input.packet)
+        ? undefined
+        : received(step, input.from, input.packet)
     case "Propose":
       return propose(step, input.payload)
     case "Logged":
@@ -210,7 +217,11 @@ const concernsHeartbeats = (before: State, after: State): boolean =>
     after.heartbeats !== before.heartbeats)
 
 /** Creates a state machine in which `handle` takes each input. */
-export const machineOf = <Given>(rules: Rules, zab: Zab, handle: (step: Draft, input: Given) => void): Server<Given> => {
+export const machineOf = <Given>(
+  rules: Rules,
+  zab: Zab,
+  handle: (step: Draft, input: Given) => void,
+): Server<Given> => {
   const parts: Parts = { rules, election: createElection(rules.election), zab }
   const draftOf = (state: State): Draft => ({ parts, state, outputs: [], action: "Ignore", moves: undefined })
   const resultOf = ({ state, outputs, action, moves }: Draft): StepResult => ({ state, outputs, action, moves })
@@ -227,7 +238,8 @@ export const machineOf = <Given>(rules: Rules, zab: Zab, handle: (step: Draft, i
       const step = draftOf(state)
       handle(step, input)
       if (step.action === "HearNewLeaderAck" || step.action === "WriteCurrentEpoch") Ids.spreadId(step)
-      if (step.state.zab.settings !== state.zab.settings && Roles.leads(step.state)) add(step, Confirmation.recounted(step.state))
+      if (step.state.zab.settings !== state.zab.settings && Roles.leads(step.state))
+        add(step, Confirmation.recounted(step.state))
       if (step.state.next !== state.next) Heartbeats.greetNewPartners(step, state)
       if (step.state.trial !== undefined) continueTrial(step)
       if (step.state.shutdown !== "none") continueShutdown(step)
@@ -244,8 +256,9 @@ export const createServer = (rules: Rules, zab: Zab = createZab(rules.zab)): Ser
 export const server: Server = createServer(protocol)
 
 /**
- * The input that proposes a transaction; undefined if this server cannot propose anything. A transaction depends on its zxid, so `make` gets
- * it. `make` is not called if the epoch has no zxid left. The leader then resigns.
+ * The input that proposes a transaction; undefined if this server cannot propose anything. A
+ * transaction depends on its zxid, so `make` gets it. `make` is not called if the epoch has no zxid
+ * left. The leader then resigns.
  */
 export const proposalOf = (state: State, make: (zxid: Zxid) => unknown): Input | undefined => {
   if (!Roles.acceptsWrites(state)) return undefined

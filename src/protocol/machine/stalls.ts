@@ -1,9 +1,11 @@
 /**
- * Notices when an established leader waits in vain. A connection can stay alive while nothing progresses: a follower whose disk hangs still
- * answers PING. The leader looks every half tick, so a pause of its own process counts only as one half tick. (Apache: SyncLimitCheck in
+ * Notices when an established leader waits in vain. A connection can stay alive while nothing
+ * progresses: a follower whose disk hangs still answers PING. The leader looks every half tick, so
+ * a pause of its own process counts only as one half tick. (Apache: SyncLimitCheck in
  * LearnerHandler, which only covers followers.)
  *
- * Safety does not depend on these decisions, because the specification lets a connection or a role end at any time.
+ * Safety does not depend on these decisions, because the specification lets a connection or a role
+ * end at any time.
  */
 import { isQuorum, type ServerId } from "../../base/ensemble.ts"
 import { usualSizes } from "../../base/sizes.ts"
@@ -13,7 +15,10 @@ import { isBroken } from "./heartbeats.ts"
 import { limitsOf, participantsBehind } from "./roles.ts"
 import type { State } from "./state.ts"
 
-/** The last zxid that something has reached, and the time for which the leader has waited for the next one, in ms. */
+/**
+ * The last zxid that something has reached, and the time for which the leader has waited for the
+ * next one, in ms.
+ */
 type Stall = { readonly zxid: Zxid.Zxid; readonly ms: number }
 
 export type Stalls = {
@@ -42,7 +47,9 @@ export const afterHalfTick = (state: State): Stalls => {
   const { zab, stalls, shutdown } = state
   const halfTickMs = limitsOf(state.end.settings).tickMs / 2
   const next = (before: Stall, reached: Zxid.Zxid, waits: boolean): Stall =>
-    Zxid.compare(reached, before.zxid) > 0 ? { zxid: reached, ms: 0 } : { zxid: before.zxid, ms: waits ? before.ms + halfTickMs : 0 }
+    Zxid.compare(reached, before.zxid) > 0
+      ? { zxid: reached, ms: 0 }
+      : { zxid: before.zxid, ms: waits ? before.ms + halfTickMs : 0 }
   const last = lastKnown(zab)
   const awaited = shutdown === "waiting" ? participantsBehind(state) : []
   const followers = zab.settings.ensemble.members.flatMap(({ id, role }, position): (readonly [ServerId, Stall])[] => {
@@ -50,7 +57,8 @@ export const afterHalfTick = (state: State): Stalls => {
     if (learner === undefined || role !== "participant") return []
     const isServing = learner.progress === "SERVING"
     if (!isServing && !awaited.includes(id)) return []
-    // A follower need not acknowledge the transactions that were committed during its synchronization.
+    // A follower need not acknowledge the transactions that were committed during its
+    // synchronization.
     const before = stalls.followers[id] ?? { zxid: isServing ? last : Zxid.zero, ms: 0 }
     const waits = awaited.includes(id) || Zxid.compare(before.zxid, last) < 0
     return [[id, next(before, isServing ? learner.told : Zxid.zero, waits)]]
@@ -69,25 +77,41 @@ export const withoutFollower = (stalls: Stalls, id: ServerId): Stalls => {
   return known === undefined ? stalls : { ...stalls, followers }
 }
 
-/** The followers that have acknowledged nothing for longer than syncLimit. Their clients read from a server that cannot vote. */
+/**
+ * The followers that have acknowledged nothing for longer than syncLimit. Their clients read from a
+ * server that cannot vote.
+ */
 export const stalledFollowers = ({ stalls, end }: State): readonly ServerId[] =>
-  Object.entries(stalls.followers).flatMap(([id, { ms }]) => (ms > limitsOf(end.settings).syncLimitMs ? [Number(id)] : []))
+  Object.entries(stalls.followers).flatMap(([id, { ms }]) =>
+    ms > limitsOf(end.settings).syncLimitMs ? [Number(id)] : [],
+  )
 
-/** The reason for which a leader with enough connected followers must resign; undefined if there is none. */
+/**
+ * The reason for which a leader with enough connected followers must resign; undefined if there is
+ * none.
+ */
 export const reasonToResign = ({ stalls, end }: State, unloggedBytes: number): string | undefined => {
   const { tickMs, syncLimitMs } = limitsOf(end.settings)
   const { unloggedBytesMax = usualSizes.protocol.unloggedBytesMax } = end.settings
   if (stalls.quorumMs > tickMs) return "lost its quorum: too few followers are synchronized"
-  // For example, its own disk hangs, and its followers are no quorum without it. They may be one with a server that it cannot reach.
+  // For example, its own disk hangs, and its followers are no quorum without it. They may be one
+  // with a server that it cannot reach.
   if (stalls.commits.ms > syncLimitMs) return `lost its quorum: nothing was committed for ${syncLimitMs} ms`
-  if (stalls.log.ms > syncLimitMs && unloggedBytes > unloggedBytesMax) return `resigned: ${unloggedBytes} bytes wait for its disk`
+  if (stalls.log.ms > syncLimitMs && unloggedBytes > unloggedBytesMax)
+    return `resigned: ${unloggedBytes} bytes wait for its disk`
   return undefined
 }
 
-/** A stopped leader waits for a follower without progress for one tick, but at least for this time, in ms. Short ticks are for tests. */
+/**
+ * A stopped leader waits for a follower without progress for one tick, but at least for this time,
+ * in ms. Short ticks are for tests.
+ */
 const stopWaitMinMs = 1000
 
-/** True if a stopped leader has no outstanding proposal and no follower that is behind, except for those without progress. */
+/**
+ * True if a stopped leader has no outstanding proposal and no follower that is behind, except for
+ * those without progress.
+ */
 export const hasNothingToAwait = (state: State): boolean => {
   const { zab, stalls, end } = state
   const limitMs = Math.max(limitsOf(end.settings).tickMs, stopWaitMinMs)

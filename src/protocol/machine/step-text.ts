@@ -9,8 +9,8 @@ import type { State, Step } from "./state.ts"
 import { peerOf } from "./voting.ts"
 
 /**
- * The server's role and vote, such as `FOLLOWING leader=3 round=2 peerEpoch=0 zxid=0x0`. While the server is LOOKING, its vote is the
- * leader that it proposes. An observer proposes no leader.
+ * The server's role and vote, such as `FOLLOWING leader=3 round=2 peerEpoch=0 zxid=0x0`. While the
+ * server is LOOKING, its vote is the leader that it proposes. An observer proposes no leader.
  */
 export const roleText = ({ election: { state, vote, clock } }: Pick<State, "election">): string => {
   const known = vote.leader !== nobody
@@ -26,9 +26,13 @@ const noLines: readonly string[] = []
 const serversText = (ids: readonly ServerId[]): string => `server${ids.length === 1 ? "" : "s"} ${ids.join(", ")}`
 
 /** The state of a server under repair, as a clause. */
-export const repairText = "this server is new or has lost files, and counts for no quorum until it has the data of an established leader"
+export const repairText =
+  "this server is new or has lost files, and counts for no quorum until it has the data of an established leader"
 
-/** Explains why the intact servers are no quorum, and what an operator can do; undefined if the servers need no operator. */
+/**
+ * Explains why the intact servers are no quorum, and what an operator can do; undefined if the
+ * servers need no operator.
+ */
 export const shortageText = (state: State): string | undefined => {
   const shortage = shortageOf(state)
   if (shortage?.fillers.length !== 0) return undefined
@@ -42,11 +46,16 @@ export const shortageText = (state: State): string | undefined => {
     ...clause(absent, "is missing", "are missing"),
     ...clause(running, "runs, but takes no part in this election", "run, but take no part in this election"),
   ].join(", and ")
-  const atRisk = best === undefined ? "all writes" : `the writes after ${Zxid.format(best.zxid)}, the last one of server ${best.leader},`
+  const atRisk =
+    best === undefined
+      ? "all writes"
+      : `the writes after ${Zxid.format(best.zxid)}, the last one of server ${best.leader},`
   const remedy = [
     ...(missing.length === 0 ? ["start the servers again with their complete files"] : []),
     ...(absent.length === 0 ? [] : [`start ${serversText(absent)}`]),
-    ...(running.length === 0 ? [] : [`start ${serversText(running)} again with the server lines and the data of this ensemble`]),
+    ...(running.length === 0
+      ? []
+      : [`start ${serversText(running)} again with the server lines and the data of this ensemble`]),
   ].join(" and ")
   const without = missing.length === 0 ? "the lost files" : missing.length === 1 ? "it" : "them"
   return `too few intact servers exist for a quorum: ${who}; without ${without}, ${atRisk} may be lost; ${remedy}, or accept this with \`zkServer.sh continue\` on ${serversText(lost)}`
@@ -61,7 +70,9 @@ const refusalText = ({ identity }: State, server: ServerId, refusal: Refusal): s
 /** A line for each connected server that this server ignores. */
 export const refusalTexts = (state: State): readonly string[] =>
   Object.entries(state.identity?.refused ?? {}).flatMap(([id, refusal]) =>
-    refusal !== undefined && peerOf(state.peers, Number(id)).connection === "open" ? refusalText(state, Number(id), refusal) : [],
+    refusal !== undefined && peerOf(state.peers, Number(id)).connection === "open"
+      ? refusalText(state, Number(id), refusal)
+      : [],
   )
 
 /** A line for each server that this server has begun to ignore in a step. */
@@ -93,24 +104,40 @@ const repairLines = (before: State | undefined, { repair }: State): readonly str
     return ["votes for the best intact server, because the intact servers have every committed write"]
   if (isUnderRepair(before?.repair) === isUnderRepair(repair)) return noLines
   if (isUnderRepair(repair)) return [repairText]
-  return [repair === undefined ? "has the leader's data, and counts for quorums" : "votes, although the intact servers are no quorum"]
+  return [
+    repair === undefined
+      ? "has the leader's data, and counts for quorums"
+      : "votes, although the intact servers are no quorum",
+  ]
 }
 
-/** The states before and after each action of the election in a step, and before and after the rest of the step. */
-export const changesOf = ({ before, state, moves = [] }: Step): readonly (readonly [before: State | undefined, after: State])[] =>
+/**
+ * The states before and after each action of the election in a step, and before and after the rest
+ * of the step.
+ */
+export const changesOf = ({
+  before,
+  state,
+  moves = [],
+}: Step): readonly (readonly [before: State | undefined, after: State])[] =>
   [...moves.map((move) => move.state), state].map((after, at) => [at === 0 ? before : moves[at - 1]?.state, after])
 
 const linesOf = (before: State | undefined, state: State, reason: string | undefined): readonly string[] => {
   const hasEnded = before !== undefined && before.zab.role !== "LOOKING" && state.zab.role === "LOOKING"
   const { phase, epoch, mode } = state.zab
-  // The last packets of a snapshot arrive in the same step as NEWLEADER, after which the mode is LOG.
+  // The last packets of a snapshot arrive in the same step as NEWLEADER, after which the mode is
+  // LOG.
   const hasHeld = before?.held !== undefined && mode === "LOG"
   const isNewMode = before !== undefined && before.zab.mode !== mode && mode !== "NONE" && mode !== "LOG"
   return [
     ...(before?.election.state === state.election.state ? [] : [`${roleText(state)}${hasEnded ? `: ${reason}` : ""}`]),
     ...(isNewMode || hasHeld ? [`the leader synchronizes this server by ${hasHeld ? "SNAP" : mode}`] : []),
-    ...(before?.zab.phase !== phase && phase === "BROADCAST" && !state.end.isPausing ? [`epoch ${epoch} is established`] : []),
-    ...(state.isWithdrawn && before?.isWithdrawn === false ? [`${reason}; neither serves nor votes until its disk has finished`] : []),
+    ...(before?.zab.phase !== phase && phase === "BROADCAST" && !state.end.isPausing
+      ? [`epoch ${epoch} is established`]
+      : []),
+    ...(state.isWithdrawn && before?.isWithdrawn === false
+      ? [`${reason}; neither serves nor votes until its disk has finished`]
+      : []),
     ...(state.abstainsMs > 0 && before?.abstainsMs === 0
       ? ["hears too few voters to lead, and abstains; check the links to the others"]
       : []),
@@ -138,13 +165,17 @@ export const isUsual = ({ before, state, moves }: Step): boolean =>
   before.shutdown === state.shutdown
 
 /**
- * Describes a step: a new role with the reason for the end of the last one, the synchronization with a leader, and an established epoch.
- * `reason` is the result of the last call. A role can end later than its reason arises: after a pause, or after the tasks of the disk.
+ * Describes a step: a new role with the reason for the end of the last one, the synchronization
+ * with a leader, and an established epoch. `reason` is the result of the last call. A role can end
+ * later than its reason arises: after a pause, or after the tasks of the disk.
  */
 export const stepText = (
   step: Step,
   reason: string | undefined,
 ): { readonly lines: readonly string[]; readonly reason: string | undefined } => {
   const now = step.outputs.find((output) => output._tag === "RoleEnds")?.why ?? reason
-  return { lines: isUsual(step) ? noLines : changesOf(step).flatMap(([before, state]) => linesOf(before, state, now)), reason: now }
+  return {
+    lines: isUsual(step) ? noLines : changesOf(step).flatMap(([before, state]) => linesOf(before, state, now)),
+    reason: now,
+  }
 }

@@ -1,6 +1,7 @@
 /**
- * The steps of a server: of its election, its repair, its roles, Zab and its members. Each function adds outputs in their final form and order,
- * and asks voting.ts, roles.ts, stalls.ts, repair.ts and membership.ts for decisions. server.ts selects the step for each input.
+ * The steps of a server: of its election, its repair, its roles, Zab and its members. Each function
+ * adds outputs in their final form and order, and asks voting.ts, roles.ts, stalls.ts, repair.ts
+ * and membership.ts for decisions. server.ts selects the step for each input.
  */
 import { assert } from "../../base/assert.ts"
 import { isVoter, type Member, nobody, type ServerId } from "../../base/ensemble.ts"
@@ -30,14 +31,28 @@ import * as Repair from "./repair.ts"
 import * as Roles from "./roles.ts"
 import type { Rules } from "./rules.ts"
 import * as Stalls from "./stalls.ts"
-import { type Action, type Change, type ElectionMove, electionTimer, type Output, setTimer, type State } from "./state.ts"
+import {
+  type Action,
+  type Change,
+  type ElectionMove,
+  electionTimer,
+  type Output,
+  setTimer,
+  type State,
+} from "./state.ts"
 import * as Voting from "./voting.ts"
 
 /** The decisions of the protocol, and the state machines of the election and of Zab. */
 export type Parts = { readonly rules: Rules; readonly election: ReturnType<typeof createElection>; readonly zab: Zab }
 
 /** A step while it is taken. `state` is replaced, and never changed in place. */
-export type Draft = { readonly parts: Parts; state: State; readonly outputs: Output[]; action: Action; moves: ElectionMove[] | undefined }
+export type Draft = {
+  readonly parts: Parts
+  state: State
+  readonly outputs: Output[]
+  action: Action
+  moves: ElectionMove[] | undefined
+}
 
 /** Replaces parts of the state. */
 export const update = (step: Draft, changed: Partial<State>): void => {
@@ -55,8 +70,12 @@ const name = (step: Draft, action: Action): void => {
   if (step.action === "Ignore") step.action = action
 }
 
-/** True for a server whose notifications and connections are remembered. Strangers can connect with any number of ids. */
-export const isRemembered = (state: State, id: ServerId): boolean => (state.next ?? state.zab.settings).ensemble.positions.has(id)
+/**
+ * True for a server whose notifications and connections are remembered. Strangers can connect with
+ * any number of ids.
+ */
+export const isRemembered = (state: State, id: ServerId): boolean =>
+  (state.next ?? state.zab.settings).ensemble.positions.has(id)
 
 /** Notes something about another server. */
 export const remember = (step: Draft, id: ServerId, change: Partial<Voting.Peer>): void => {
@@ -66,22 +85,32 @@ export const remember = (step: Draft, id: ServerId, change: Partial<Voting.Peer>
 // The election
 
 /**
- * Starts the timer of the election. It is shorter than `usualMs` if there is nothing to wait for. The poll of a server under repair can only
- * shorten it: polls never stop, so the timer would never end.
+ * Starts the timer of the election. It is shorter than `usualMs` if there is nothing to wait for.
+ * The poll of a server under repair can only shorten it: polls never stop, so the timer would never
+ * end.
  */
 const startElectionTimer = (step: Draft, usualMs: number, isPoll = false): void => {
-  const { peers, afterMs } = Voting.timerLength(step.state.peers, step.state.election, usualMs, (id) => isBroken(step.state, id))
+  const { peers, afterMs } = Voting.timerLength(step.state.peers, step.state.election, usualMs, (id) =>
+    isBroken(step.state, id),
+  )
   if (isPoll && afterMs === usualMs) return
   if (peers !== step.state.peers) update(step, { peers })
   step.outputs.push(electionTimer(afterMs))
   add(step, Voting.electionTimerSet(step.state))
 }
 
-/** Begins or ends an abstention after a step of the election. At its end, the worse votes of the others make this server send its own again. */
+/**
+ * Begins or ends an abstention after a step of the election. At its end, the worse votes of the
+ * others make this server send its own again.
+ */
 const reviewAbstention = (step: Draft, before: State["election"], { _tag }: ElectionInput): void => {
   const { election, abstainsMs, end } = step.state
   if (!Abstention.isOutOfReach(election)) return abstainsMs === 0 ? undefined : update(step, { abstainsMs: 0 })
-  if (_tag === "Received" && Abstention.wasElectedInVain(before, election, abstainsMs > 0) && !reachesQuorum(step.state))
+  if (
+    _tag === "Received" &&
+    Abstention.wasElectedInVain(before, election, abstainsMs > 0) &&
+    !reachesQuorum(step.state)
+  )
     update(step, { abstainsMs: Abstention.abstentionMs(end.settings.initLimitMs) })
 }
 
@@ -111,7 +140,12 @@ export const elect = (step: Draft, input: ElectionInput, renamed?: Action): void
   }
   if (isDecided) takeRole(step, action === "Appoint")
   if (action !== "Ignore")
-    (step.moves ??= []).push({ action, state: step.state, received: input._tag === "Received" ? input : undefined, outputs })
+    (step.moves ??= []).push({
+      action,
+      state: step.state,
+      received: input._tag === "Received" ? input : undefined,
+      outputs,
+    })
   // A better vote has ended the wait for it, and counts now.
   if (isPutBack) elect(step, input)
   if (Voting.nextLeader(before) !== Voting.nextLeader(election)) releaseVotes(step)
@@ -135,18 +169,26 @@ export const hearConfiguration = (step: Draft, from: ServerId, notification: Not
   const { members, reader, election } = step.state
   if (members === undefined || election.state !== "LOOKING" || notification.configuration === members.last.text) return
   const configuration = reader?.inText(notification.configuration)
-  if (configuration !== undefined) changeMembers(step, { _tag: "NotificationReceived", from, state: notification.state, configuration })
+  if (configuration !== undefined)
+    changeMembers(step, { _tag: "NotificationReceived", from, state: notification.state, configuration })
 }
 
-/** True if this server and the sender take each other for observers. Within a round, each would answer the other's answers. */
+/**
+ * True if this server and the sender take each other for observers. Within a round, each would
+ * answer the other's answers.
+ */
 const isIgnoredBySender = ({ election, reader }: State, from: ServerId, notification: Notification): boolean => {
   const { ensemble, self } = election.settings
-  if (election.state !== "LOOKING" || notification.electionEpoch !== election.clock || isVoter(ensemble, from)) return false
+  if (election.state !== "LOOKING" || notification.electionEpoch !== election.clock || isVoter(ensemble, from))
+    return false
   const senders = reader?.inText(notification.configuration)
   return senders !== undefined && isVoter(senders.ensemble, from) && !isVoter(senders.ensemble, self)
 }
 
-/** Lets a vote for an unelectable candidate wait. Its round counts at once, because the sender ignores the votes of earlier rounds. */
+/**
+ * Lets a vote for an unelectable candidate wait. Its round counts at once, because the sender
+ * ignores the votes of earlier rounds.
+ */
 const setAside = (step: Draft, from: ServerId, notification: Notification): void => {
   remember(step, from, { isWaiting: true })
   if (notification.electionEpoch > step.state.election.clock)
@@ -172,16 +214,22 @@ export const notified = (step: Draft, from: ServerId, notification: Notification
   if (state.isWithdrawn) return
   elect(step, { _tag: "Received", from, notification })
   const { zab, isSuccessor, peers } = step.state
-  // The followers of a successor still look for a leader, and follow it then without another notification.
+  // The followers of a successor still look for a leader, and follow it then without another
+  // notification.
   const awaitsVoters = zab.role === "LEADING" && zab.phase === "DISCOVERY" && !isSuccessor
   if (awaitsVoters && Voting.isAbandoned(peers, step.state.election, (id) => isBroken(step.state, id)))
     resign(step, "lost its quorum: other voters look for a leader again")
 }
 
-/** Handles the end of the election's timer. Before the first role, other checks may have to end first. */
+/**
+ * Handles the end of the election's timer. Before the first role, other checks may have to end
+ * first.
+ */
 export const electionTimerEnded = (step: Draft): void => {
-  // Polls repeat the vote of a server under repair. The intact servers make the checks before the first role.
-  if (Repair.isUnderRepair(step.state.repair)) return step.state.election.waiting ? elect(step, { _tag: "TimerEnded" }) : undefined
+  // Polls repeat the vote of a server under repair. The intact servers make the checks before the
+  // first role.
+  if (Repair.isUnderRepair(step.state.repair))
+    return step.state.election.waiting ? elect(step, { _tag: "TimerEnded" }) : undefined
   if (Repair.wouldLoseHistory(step.state)) return beginRepair(step)
   return Voting.isDeciding(step.state) ? add(step, Voting.decisionDue(step.state)) : elect(step, { _tag: "TimerEnded" })
 }
@@ -197,7 +245,8 @@ export const standaloneFound = (step: Draft, zxids: Voting.Bootstrap["newer"]): 
 // The repair after a loss of files
 
 /** The rules of the repair, which a mutant can replace. */
-export const repairRulesOf = ({ parts }: Pick<Draft, "parts">): Repair.RepairRules => parts.rules.repair ?? Repair.repairRules
+export const repairRulesOf = ({ parts }: Pick<Draft, "parts">): Repair.RepairRules =>
+  parts.rules.repair ?? Repair.repairRules
 
 /** Gives the disk a task for which the end of a role waits. */
 export const submit = (step: Draft, task: Repair.RepairTask): void => {
@@ -214,8 +263,9 @@ export const taskFinished = (step: Draft): void => {
 const clearLoss = (step: Draft): void => submit(step, { _tag: "ClearLoss" })
 
 /**
- * Takes back the vote of a server that has seemed to be new. It may have a role already: Apache's servers repeat their last notifications on a new
- * connection, and these can be the votes that have founded the ensemble.
+ * Takes back the vote of a server that has seemed to be new. It may have a role already: Apache's
+ * servers repeat their last notifications on a new connection, and these can be the votes that have
+ * founded the ensemble.
  */
 export const beginRepair = (step: Draft): void => {
   if (step.state.isReadOnly) step.outputs.push({ _tag: "StopServing" })
@@ -260,18 +310,28 @@ export const poll = (step: Draft): void => {
   step.outputs.push(setTimer("repair", Repair.pollMs))
 }
 
-/** Gives up the missing servers. The server votes after it has promised an epoch that they cannot have used. */
+/**
+ * Gives up the missing servers. The server votes after it has promised an epoch that they cannot
+ * have used.
+ */
 export const continueRequested = (step: Draft): void => {
   const { repair, zab, unfinishedTasks } = step.state
   const shortage = Repair.shortageOf(step.state)
   if (!Repair.isUnderRepair(repair) || repair.clearing !== undefined || shortage?.fillers.length !== 0) return
   update(step, { repair: { ...repair, clearing: "operator" }, unfinishedTasks: unfinishedTasks + 1 })
   // In this order, a crash leaves either a server under repair, or one that has skipped the epochs.
-  addZabOutputs(step, [{ _tag: "Do", task: { _tag: "WriteAcceptedEpoch", epoch: Repair.epochToContinue(zab, shortage) } }], false)
+  addZabOutputs(
+    step,
+    [{ _tag: "Do", task: { _tag: "WriteAcceptedEpoch", epoch: Repair.epochToContinue(zab, shortage) } }],
+    false,
+  )
   clearLoss(step)
 }
 
-/** Handles a packet after Zab has done so: finds the first fresh transaction, and returns after its commit. */
+/**
+ * Handles a packet after Zab has done so: finds the first fresh transaction, and returns after its
+ * commit.
+ */
 const continueRepair = (step: Draft, packet: Packet): void => {
   const { repair: before, zab } = step.state
   if (!Repair.isUnderRepair(before) || before.clearing !== undefined || zab.role !== "FOLLOWING") return
@@ -284,7 +344,10 @@ const continueRepair = (step: Draft, packet: Packet): void => {
     step.outputs.push({ _tag: "RequestTransaction" })
 }
 
-/** Lets a filler return when it has its leader's history. The leader has sent it only after the intact servers had it. (Spec: ReturnAsFiller.) */
+/**
+ * Lets a filler return when it has its leader's history. The leader has sent it only after the
+ * intact servers had it. (Spec: ReturnAsFiller.)
+ */
 export const returnAsFiller = (step: Draft): void => {
   const { repair, zab, leaving } = step.state
   if (!Repair.isUnderRepair(repair) || repair.fills !== true || zab.role !== "FOLLOWING" || leaving) return
@@ -292,16 +355,24 @@ export const returnAsFiller = (step: Draft): void => {
   clearLoss(step)
 }
 
-/** Lets a learner count again. Apache's leader drops a follower that skips an ACK, so all of them follow now. */
+/**
+ * Lets a learner count again. Apache's leader drops a follower that skips an ACK, so all of them
+ * follow now.
+ */
 const finishRepair = (step: Draft, { withheld }: Repair.UnderRepair): void => {
   const { zab } = step.state
   const hasServed = !isKeptFromClients(step.state)
   update(step, { repair: undefined })
-  for (const zxid of withheld) addZabOutputs(step, [{ _tag: "Send", to: zab.leader, packet: { _tag: "ACK", zxid } }], true)
-  if (!hasServed && Roles.servesInRole(step.state)) step.outputs.push({ _tag: "Serve", mode: Roles.servingMode(zab), epoch: zab.epoch })
+  for (const zxid of withheld)
+    addZabOutputs(step, [{ _tag: "Send", to: zab.leader, packet: { _tag: "ACK", zxid } }], true)
+  if (!hasServed && Roles.servesInRole(step.state))
+    step.outputs.push({ _tag: "Serve", mode: Roles.servingMode(zab), epoch: zab.epoch })
 }
 
-/** True for a participant under repair. Tools take a server that serves clients as the sign that the next one may be stopped. */
+/**
+ * True for a participant under repair. Tools take a server that serves clients as the sign that the
+ * next one may be stopped.
+ */
 const isKeptFromClients = ({ repair, zab: { settings } }: State): boolean =>
   Repair.isUnderRepair(repair) && isVoter(settings.ensemble, settings.self)
 
@@ -336,36 +407,53 @@ const takeRole = (step: Draft, isAppointed: boolean): void => {
   changeMembers(step, { _tag: "LeaderFound" })
 }
 
-/** Starts the time after which a server without a leader serves read-only clients. (Apache: ReadOnlyZooKeeperServer.) */
+/**
+ * Starts the time after which a server without a leader serves read-only clients.
+ * (Apache: ReadOnlyZooKeeperServer.)
+ */
 export const startReadOnlyTimer = (step: Draft): void => {
   const { readOnlyAfterMs } = step.state.end.settings
   if (readOnlyAfterMs !== null) step.outputs.push(setTimer("readOnly", readOnlyAfterMs))
 }
 
 /**
- * Stops serving clients as soon as the role ends, without waiting for the disk. The disk may hang, while the others elect a leader that expires
- * the sessions of these clients.
+ * Stops serving clients as soon as the role ends, without waiting for the disk. The disk may hang,
+ * while the others elect a leader that expires the sessions of these clients.
  */
 const endRole = (step: Draft, why: string): void => {
   step.outputs.push({ _tag: "RoleEnds", why })
   if (isEstablished(step.state.zab)) step.outputs.push({ _tag: "StopServing" })
 }
 
-/** Leaves the role: applies all logged transactions to the tree, and starts an election round. The round ends at once if the next leader is known. */
+/**
+ * Leaves the role: applies all logged transactions to the tree, and starts an election round. The
+ * round ends at once if the next leader is known.
+ */
 const leave = (step: Draft): void => {
   const { zab: before, end, next, peers, confirmation } = step.state
   assert(before.role !== "LOOKING", "a server leaves only a role that it has")
   const input: ZabInput = { _tag: before.role === "LEADING" ? "LeaveOffice" : "LeaveLeader" }
   const result = step.parts.zab(before, input)
-  assert(result.state.role === "LOOKING" && result.state.pending.length === 0, "a server without a role has no proposals")
+  assert(
+    result.state.role === "LOOKING" && result.state.pending.length === 0,
+    "a server without a role has no proposals",
+  )
   const { members, reader } = step.state
   const applied = members && reader ? Membership.eventsOfZab(reader, members, input, result, false) : []
   startReadOnlyTimer(step)
   step.outputs.push({ _tag: "Disconnect", wasEstablished: isEstablished(before) })
   addZabOutputs(step, result.outputs, false)
-  const looking = { zab: result.state, leaving: false, end: Roles.afterRole(end), next: undefined, held: undefined, isSuccessor: false }
+  const looking = {
+    zab: result.state,
+    leaving: false,
+    end: Roles.afterRole(end),
+    next: undefined,
+    held: undefined,
+    isSuccessor: false,
+  }
   update(step, { ...looking, peers: Voting.withoutLearners(peers), isWithdrawn: false, stalls: Stalls.noStalls })
-  if (isEstablished(before)) update(step, { knownCommit: { zxid: before.processed, epoch: before.epoch, leader: before.leader } })
+  if (isEstablished(before))
+    update(step, { knownCommit: { zxid: before.processed, epoch: before.epoch, leader: before.leader } })
   if (step.state.transfer !== undefined) update(step, { transfer: undefined, shutdown: "none" })
   if (confirmation !== undefined) update(step, { confirmation: { ...confirmation, echoed: undefined } })
   if (Repair.isUnderRepair(step.state.repair)) update(step, { repair: Repair.underRepair(step.state.repair.loss) })
@@ -381,7 +469,10 @@ const leave = (step: Draft): void => {
 export const leaveWhenDiskIsIdle = (step: Draft): void =>
   step.parts.rules.mayLeave(step.state.unfinishedTasks) ? leave(step) : update(step, { leaving: true })
 
-/** Lets the other servers continue as if this one were down. This waits for a half tick, so that a healthy disk's last ACKs and COMMITs go out. */
+/**
+ * Lets the other servers continue as if this one were down. This waits for a half tick, so that a
+ * healthy disk's last ACKs and COMMITs go out.
+ */
 export const withdraw = (step: Draft): void => {
   if (step.state.isWithdrawn) return
   update(step, { isWithdrawn: true })
@@ -413,7 +504,10 @@ const checkQuorum = (step: Draft, isRegular: boolean): void => {
   // The followers leave for the successor, and a stopped server must not send votes.
   if (shutdown === "handingOver") return
   if (Roles.mustResign(end, leader, isRegular))
-    return resign(step, `lost its quorum: ${end.isHandingOver ? "no longer a participant" : "too few followers are connected"}`)
+    return resign(
+      step,
+      `lost its quorum: ${end.isHandingOver ? "no longer a participant" : "too few followers are connected"}`,
+    )
   const lackedQuorum = Roles.lacksQuorum(leader)
   if (isRegular && lackedQuorum !== end.lackedQuorum) update(step, { end: { ...end, lackedQuorum } })
 }
@@ -427,12 +521,18 @@ const checkProgress = (step: Draft, unloggedBytes: number): void => {
   for (const follower of Stalls.stalledFollowers(step.state)) step.outputs.push({ _tag: "DropFollower", follower, why })
 }
 
-/** Sends PING to all synchronized learners of a leader, so that both sides notice when a connection is dead. */
+/**
+ * Sends PING to all synchronized learners of a leader, so that both sides notice when a connection
+ * is dead.
+ */
 export const halfTick = (step: Draft, unloggedBytes: number): void => {
   const { zab: leader } = step.state
   for (const [position, { id }] of leader.settings.ensemble.members.entries())
     if (isSynchronized(leader.learners[position]?.progress))
-      step.outputs.push({ _tag: "Zab", output: { _tag: "Send", to: id, packet: { _tag: "PING", zxid: lastKnown(leader) } } })
+      step.outputs.push({
+        _tag: "Zab",
+        output: { _tag: "Send", to: id, packet: { _tag: "PING", zxid: lastKnown(leader) } },
+      })
   if (Roles.leads(step.state)) step.outputs.push(...Confirmation.pingsOf(step.state))
   checkQuorum(step, true)
   if (Roles.leads(step.state)) checkProgress(step, unloggedBytes)
@@ -441,14 +541,18 @@ export const halfTick = (step: Draft, unloggedBytes: number): void => {
 /** Ends a learner's pause, or a leader's wait for its quorum. */
 export const roleTimerEnded = (step: Draft): void => {
   const { end, zab } = step.state
-  if (zab.role === "FOLLOWING") return end.isPausing ? leaveWhenDiskIsIdle(step) : update(step, { end: { ...end, pauseMs: 0 } })
+  if (zab.role === "FOLLOWING")
+    return end.isPausing ? leaveWhenDiskIsIdle(step) : update(step, { end: { ...end, pauseMs: 0 } })
   if (end.isHandingOver) resign(step, "lost its quorum: no longer a participant")
   else if (!isEstablished(zab)) resign(step, "lost its quorum: no quorum formed within initLimit")
 }
 
 // Zab
 
-/** Handles an output of a server that is not known to be intact. Returns true if the output must wait. */
+/**
+ * Handles an output of a server that is not known to be intact. Returns true if the output must
+ * wait.
+ */
 const isWithheld = (step: Draft, repair: Repair.Repair, output: ZabOutput): boolean => {
   if (Repair.isPossiblyNew(repair) && output._tag === "Do") {
     update(step, { repair: undefined })
@@ -469,7 +573,8 @@ const addZabOutputs = (step: Draft, outputs: readonly ZabOutput[], isCommitted: 
 }
 
 /** Makes this server take `successor` as its next leader, without an election. */
-export const nameSuccessor = (step: Draft, successor: ServerId): void => update(step, { end: { ...step.state.end, successor } })
+export const nameSuccessor = (step: Draft, successor: ServerId): void =>
+  update(step, { end: { ...step.state.end, successor } })
 
 /** Begins to serve clients in an established epoch. */
 const serve = (step: Draft, members: Membership.Members | undefined): void => {
@@ -484,7 +589,10 @@ const serve = (step: Draft, members: Membership.Members | undefined): void => {
 
 const noEvents: Membership.MembersInput[] = []
 
-/** Takes a step of Zab, and returns its action. A server that waits for its disk leaves its role after the last task. */
+/**
+ * Takes a step of Zab, and returns its action. A server that waits for its disk leaves its role
+ * after the last task.
+ */
 export const runZab = (step: Draft, input: ZabInput): ZabAction => {
   const { rules, zab, election: raise } = step.parts
   const { state } = step
@@ -502,14 +610,19 @@ export const runZab = (step: Draft, input: ZabInput): ZabAction => {
     ...state,
     zab: after,
     election: establishes
-      ? raise(state.election, { _tag: "EpochRaised", peerEpoch: rules.raisedEpoch(state.election.vote.peerEpoch, after.epoch) }).state
+      ? raise(state.election, {
+          _tag: "EpochRaised",
+          peerEpoch: rules.raisedEpoch(state.election.vote.peerEpoch, after.epoch),
+        }).state
       : state.election,
     unfinishedTasks,
     end: Roles.afterStep(state.end, before, after, action),
     synchronizedLast: Roles.synchronizedLast(state.synchronizedLast, before, after, action),
   }
   const events = members && reader ? Membership.eventsOfZab(reader, members, input, result, isServing) : noEvents
-  const known = members && (establishes ? [...events, { _tag: "LeaderServes" } as const] : events).reduce(Membership.membersStep, members)
+  const known =
+    members &&
+    (establishes ? [...events, { _tag: "LeaderServes" } as const] : events).reduce(Membership.membersStep, members)
   if (establishes) serve(step, known)
   addZabOutputs(step, outputs, isServing)
   const timer = Roles.timerOfPhase(state.end, before, after)
@@ -524,20 +637,25 @@ export const runZab = (step: Draft, input: ZabInput): ZabAction => {
 }
 
 /**
- * Proposes a transaction. If the leader's epoch has no zxid left, the leader resigns instead, because only a new epoch provides more zxids.
- * (Apache: Leader.propose, XidRolloverException, ZOOKEEPER-1277.)
+ * Proposes a transaction. If the leader's epoch has no zxid left, the leader resigns instead,
+ * because only a new epoch provides more zxids. (Apache: Leader.propose, XidRolloverException,
+ * ZOOKEEPER-1277.)
  */
 export const propose = (step: Draft, payload: unknown): void => {
   const { rules } = step.parts
   const { zab, members, reader } = step.state
   if (!Roles.acceptsWrites(step.state)) return
   const zxid = nextZxid(rules.zab, zab)
-  if (zxid !== undefined) return void runZab(step, { _tag: "Propose", payload, members: members && reader?.inTxn({ zxid, payload }) })
+  if (zxid !== undefined)
+    return void runZab(step, { _tag: "Propose", payload, members: members && reader?.inTxn({ zxid, payload }) })
   endRole(step, `epoch ${zab.epoch} has no zxid left`)
   leaveWhenDiskIsIdle(step)
 }
 
-/** Accepts a learner in the role in which it connects. The learner may not know yet that a reconfiguration has changed its role. */
+/**
+ * Accepts a learner in the role in which it connects. The learner may not know yet that a
+ * reconfiguration has changed its role.
+ */
 export const learnerConnected = (step: Draft, learner: ServerId, role: Member["role"] | undefined): void => {
   remember(step, learner, { isLearner: true })
   update(step, { stalls: Stalls.withoutFollower(step.state.stalls, learner) })
@@ -560,8 +678,10 @@ export const learnerLost = (step: Draft, learner: ServerId): void => {
 /** True if the leader resigns, because a learner has promised a later epoch. */
 const resignsFor = (step: Draft, learner: ServerId, acceptedEpoch: number): boolean => {
   const { zab, peers, next, members } = step.state
-  // The vote of a restored server hides that its history is ahead, and so belongs to another ensemble.
-  if (acceptedEpoch <= zab.epoch || (originOfPeer(step.state, learner)?.restored?.peerEpoch ?? 0) > zab.epoch) return false
+  // The vote of a restored server hides that its history is ahead, and so belongs to another
+  // ensemble.
+  if (acceptedEpoch <= zab.epoch || (originOfPeer(step.state, learner)?.restored?.peerEpoch ?? 0) > zab.epoch)
+    return false
   const { ensemble } = next ?? zab.settings
   const isNeeded = Voting.needsElection(
     peers,
@@ -570,9 +690,12 @@ const resignsFor = (step: Draft, learner: ServerId, acceptedEpoch: number): bool
     learner,
     acceptedEpoch,
   )
-  // Each report of a history counts only once, because the files of the server can be replaced afterwards.
-  if (Voting.peerOf(peers, learner).history !== undefined) update(step, { peers: Voting.withPeer(peers, learner, { history: undefined }) })
-  if (isNeeded) resign(step, `resigned: server ${learner} has promised epoch ${acceptedEpoch}, and can only follow a later leader`)
+  // Each report of a history counts only once, because the files of the server can be replaced
+  // afterwards.
+  if (Voting.peerOf(peers, learner).history !== undefined)
+    update(step, { peers: Voting.withPeer(peers, learner, { history: undefined }) })
+  if (isNeeded)
+    resign(step, `resigned: server ${learner} has promised epoch ${acceptedEpoch}, and can only follow a later leader`)
   return isNeeded
 }
 
@@ -592,7 +715,12 @@ const hear = (step: Draft, from: ServerId, packet: Packet): ZabAction => {
     }
   }
   if ((packet._tag === "DIFF" || packet._tag === "TRUNC") && awaitsSynchronization(zab) && needsSnapshot(step.state)) {
-    runZab(step, { _tag: "TruncationImpossible", from, zxid: zab.processed, why: "the files may belong to another ensemble" })
+    runZab(step, {
+      _tag: "TruncationImpossible",
+      from,
+      zxid: zab.processed,
+      why: "the files may belong to another ensemble",
+    })
     return "Ignore"
   }
   if ((packet._tag === "TRUNC" || packet._tag === "SNAP") && awaitsSynchronization(zab)) {
@@ -605,10 +733,12 @@ const hear = (step: Draft, from: ServerId, packet: Packet): ZabAction => {
   }
   if (!("designatedLeader" in packet) || packet.designatedLeader === from || zab.role !== "FOLLOWING")
     return runZab(step, { _tag: "Received", from, packet })
-  // The learner does not wait until the leader resigns: an Apache leader commits nothing until its learners leave.
+  // The learner does not wait until the leader resigns: an Apache leader commits nothing until its
+  // learners leave.
   nameSuccessor(step, packet.designatedLeader)
   const action = runZab(step, { _tag: "Received", from, packet })
-  if (isFollowing(step.state.zab, from)) leaveLeader(step, `lost its leader: the leader hands over to server ${packet.designatedLeader}`)
+  if (isFollowing(step.state.zab, from))
+    leaveLeader(step, `lost its leader: the leader hands over to server ${packet.designatedLeader}`)
   return action
 }
 
@@ -617,7 +747,8 @@ export const received = (step: Draft, from: ServerId, packet: Packet): void => {
   const { zab, held } = step.state
   if (zab.role !== "LEADING" && !isFollowing(zab, from)) return
   if (packet._tag === "PING" && Confirmation.isNumbered(packet.zxid)) {
-    if (zab.role === "LEADING") return Roles.leads(step.state) ? add(step, Confirmation.echoed(step.state, from, packet.zxid)) : undefined
+    if (zab.role === "LEADING")
+      return Roles.leads(step.state) ? add(step, Confirmation.echoed(step.state, from, packet.zxid)) : undefined
     // This server may have helped to establish a later epoch before it lost its files.
     if (Repair.isUnderRepair(step.state.repair)) return
   }
@@ -636,8 +767,9 @@ export const received = (step: Draft, from: ServerId, packet: Packet): void => {
 // Members
 
 /**
- * Adopts a new configuration. A server that is LOOKING restarts its election with it. A leader uses it immediately, also for outstanding
- * proposals. A learner uses it in the next election. All servers send it in their notifications from now on.
+ * Adopts a new configuration. A server that is LOOKING restarts its election with it. A leader uses
+ * it immediately, also for outstanding proposals. A learner uses it in the next election. All
+ * servers send it in their notifications from now on.
  */
 export const configure = (step: Draft, next: Membership.Configuration): void => {
   const { state } = step
@@ -658,7 +790,8 @@ const adoptMembers = (step: Draft, after: Membership.Members): void => {
   assert(before !== undefined, "members change only with reconfigEnabled")
   if (after === before) return
   update(step, { members: after })
-  const afterMs = after.borrowed !== before.borrowed || after.isPausing !== before.isPausing ? Membership.phaseMs(after) : undefined
+  const afterMs =
+    after.borrowed !== before.borrowed || after.isPausing !== before.isPausing ? Membership.phaseMs(after) : undefined
   if (afterMs !== undefined) step.outputs.push(setTimer("members", afterMs))
   if (!Membership.changesConfiguration(before, after)) return
   step.outputs.push({ _tag: "MembersChanged" })
@@ -672,7 +805,10 @@ export const changeMembers = (step: Draft, event: Membership.MembersInput): void
 }
 
 /** Ends the role of this server if a committed configuration gives it a different one, or none. */
-export const committed = (step: Draft, configuration: Pick<Membership.VersionedConfiguration, "ensemble" | "version">): void => {
+export const committed = (
+  step: Draft,
+  configuration: Pick<Membership.VersionedConfiguration, "ensemble" | "version">,
+): void => {
   const { zab, end, leaving, next } = step.state
   const { self } = zab.settings
   if (zab.role === "FOLLOWING" && Membership.hasOtherRole(configuration, zab))

@@ -1,15 +1,20 @@
 /**
- * Decides when an election ends, from the last notifications of the other servers and the connections to them. Usually it ends sooner than
- * ZooKeeper's, and no server leads in vain. Only the first election waits longer; see `Bootstrap`.
+ * Decides when an election ends, from the last notifications of the other servers and the
+ * connections to them. Usually it ends sooner than ZooKeeper's, and no server leads in vain. Only
+ * the first election waits longer; see `Bootstrap`.
  *
- * ZooKeeper waits in three situations, even if there is nothing to wait for. In the first two, it waits 200 ms:
+ * ZooKeeper waits in three situations, even if there is nothing to wait for. In the first two, it
+ * waits 200 ms:
  *
- * - A quorum agrees on a vote, but another server might still send a better one (finalizeWait). This cannot happen once every other voter
- *   has sent the same vote or is gone, for example after kill -9.
- * - Another voter proposes a worse vote, although this server has sent its better vote to all. That voter still followed the former leader
- *   when the better vote arrived, and has ignored it. When this server sends the better vote again, the voter accepts it.
- * - A new leader waits for a quorum of followers until initLimit is over, although the other voters look for a leader again. They follow this
- *   server only if a quorum says that it leads. (Apache's leaders wait less with leader.maxTimeToWaitForEpoch.)
+ * - A quorum agrees on a vote, but another server might still send a better one (finalizeWait).
+ *   This cannot happen once every other voter has sent the same vote or is gone, for example after
+ *   kill -9.
+ * - Another voter proposes a worse vote, although this server has sent its better vote to all. That
+ *   voter still followed the former leader when the better vote arrived, and has ignored it. When
+ *   this server sends the better vote again, the voter accepts it.
+ * - A new leader waits for a quorum of followers until initLimit is over, although the other voters
+ *   look for a leader again. They follow this server only if a quorum says that it leads. (Apache's
+ *   leaders wait less with leader.maxTimeToWaitForEpoch.)
  *
  * (Spec: HasAllVotes, MustWait and IsAbandoned in module CompositionPeers.)
  */
@@ -29,15 +34,24 @@ export type Peer = {
   readonly isWaiting: boolean
   /** True if a delay was already shortened because of `last`. */
   readonly isAnswered: boolean
-  /** True if the server has connected as a learner after `last`. The proposal in `last` is then outdated. */
+  /**
+   * True if the server has connected as a learner after `last`. The proposal in `last` is then
+   * outdated.
+   */
   readonly isLearner: boolean
   /** The history that the server reported at the beginning of its last election. */
   readonly history: Pick<Vote, "peerEpoch" | "zxid"> | undefined
-  /** The connection between the election ports. `lost`: it has ended. `gone`: after that, an attempt to open it again has failed. */
+  /**
+   * The connection between the election ports. `lost`: it has ended. `gone`: after that, an attempt
+   * to open it again has failed.
+   */
   readonly connection: "none" | "open" | "lost" | "gone"
   /** The last election round in which this server has reconnected to it; 0 if there is none. */
   readonly calledIn: number
-  /** True if the last attempt to reach the server has failed, and the next one is due when the timer `calls` ends. */
+  /**
+   * True if the last attempt to reach the server has failed, and the next one is due when the timer
+   * `calls` ends.
+   */
   readonly isCallDue: boolean
 }
 
@@ -80,17 +94,30 @@ export const withNotification = (peers: Peers, from: ServerId, notification: Not
   // A vote that has waited arrives again.
   if (peerOf(peers, from).last === notification) return withPeer(peers, from, { isWaiting: false })
   const { state, leader, peerEpoch, zxid } = notification
-  // A server that proposes itself reports its history. So does a guest, which proposes nobody; an observer then reports a negative epoch.
+  // A server that proposes itself reports its history. So does a guest, which proposes nobody; an
+  // observer then reports a negative epoch.
   const isOwn = leader === from || (leader === nobody && peerEpoch >= 0)
   const reported = state === "LOOKING" && isOwn ? { history: { peerEpoch, zxid } } : {}
-  return withPeer(peers, from, { last: notification, isWaiting: false, isAnswered: false, isLearner: false, ...reported })
+  return withPeer(peers, from, {
+    last: notification,
+    isWaiting: false,
+    isAnswered: false,
+    isLearner: false,
+    ...reported,
+  })
 }
 
 /** Forgets which servers have connected as learners, because the role of this server has changed. */
 export const withoutLearners = (peers: Peers): Peers =>
-  Object.entries(peers).reduce((all, [id, { isLearner }]) => (isLearner ? withPeer(all, Number(id), { isLearner: false }) : all), peers)
+  Object.entries(peers).reduce(
+    (all, [id, { isLearner }]) => (isLearner ? withPeer(all, Number(id), { isLearner: false }) : all),
+    peers,
+  )
 
-/** True while the election waits for a better vote, but every other voter has sent the same vote, is gone or is silent. */
+/**
+ * True while the election waits for a better vote, but every other voter has sent the same vote, is
+ * gone or is silent.
+ */
 const hasAllVotes = (peers: Peers, election: Election, isSilent?: (id: ServerId) => boolean): boolean =>
   election.state === "LOOKING" &&
   election.waiting &&
@@ -109,7 +136,12 @@ const behind = (peers: Peers, election: Election): readonly ServerId[] =>
     ? []
     : otherVoters(election).filter((id) => {
         const { last, isAnswered } = peerOf(peers, id)
-        return !isAnswered && last?.state === "LOOKING" && last.electionEpoch === election.clock && outranks(election.vote, last)
+        return (
+          !isAnswered &&
+          last?.state === "LOOKING" &&
+          last.electionEpoch === election.clock &&
+          outranks(election.vote, last)
+        )
       })
 
 /** The length of the election timer. `usualMs` is the delay that the protocol asks for. */
@@ -131,12 +163,19 @@ export const nextLeader = ({ state, waiting, vote, settings }: Election): Server
   state === "LOOKING" && waiting && vote.leader !== settings.self ? vote.leader : undefined
 
 /**
- * True if a vote must wait. If a quorum shares the proposal of this server, the proposed leader may already lead. This server may still
- * wait, because only zoocheck's servers wait for missing members. So a vote for a server with the same history and a greater id must wait,
- * too: until the proposed leader has accepted it or is disconnected, or until this server has taken its role. Otherwise the proposed leader
- * would lead in vain, and an Apache leader notices that only after initLimit. (Spec: module Links, which allows any delay.)
+ * True if a vote must wait. If a quorum shares the proposal of this server, the proposed leader may
+ * already lead. This server may still wait, because only zoocheck's servers wait for missing
+ * members. So a vote for a server with the same history and a greater id must wait, too: until the
+ * proposed leader has accepted it or is disconnected, or until this server has taken its role.
+ * Otherwise the proposed leader would lead in vain, and an Apache leader notices that only after
+ * initLimit. (Spec: module Links, which allows any delay.)
  */
-export const mustWait = (peers: Peers, election: Election, from: ServerId, { state, leader, peerEpoch, zxid }: Notification): boolean => {
+export const mustWait = (
+  peers: Peers,
+  election: Election,
+  from: ServerId,
+  { state, leader, peerEpoch, zxid }: Notification,
+): boolean => {
   const next = nextLeader(election)
   const { vote, settings } = election
   return (
@@ -153,15 +192,25 @@ export const mustWait = (peers: Peers, election: Election, from: ServerId, { sta
 
 /** The votes that wait, with their senders. */
 export const waitingVotes = (peers: Peers): readonly (readonly [ServerId, Notification])[] =>
-  Object.entries(peers).flatMap(([id, { isWaiting, last }]) => (isWaiting && last !== undefined ? [[Number(id), last] as const] : []))
-
-/** The votes of the present round that have arrived while this server still had its role. Their senders repeat them only after a timeout. */
-export const earlyVotes = (peers: Peers, { clock }: Election): readonly (readonly [ServerId, Notification])[] =>
-  Object.entries(peers).flatMap(([id, { last, connection }]) =>
-    connection === "open" && last?.state === "LOOKING" && last.electionEpoch >= clock ? [[Number(id), last] as const] : [],
+  Object.entries(peers).flatMap(([id, { isWaiting, last }]) =>
+    isWaiting && last !== undefined ? [[Number(id), last] as const] : [],
   )
 
-/** True if this server leads, but the voters that are gone, silent or look for another leader prevent a quorum of followers. */
+/**
+ * The votes of the present round that have arrived while this server still had its role. Their
+ * senders repeat them only after a timeout.
+ */
+export const earlyVotes = (peers: Peers, { clock }: Election): readonly (readonly [ServerId, Notification])[] =>
+  Object.entries(peers).flatMap(([id, { last, connection }]) =>
+    connection === "open" && last?.state === "LOOKING" && last.electionEpoch >= clock
+      ? [[Number(id), last] as const]
+      : [],
+  )
+
+/**
+ * True if this server leads, but the voters that are gone, silent or look for another leader
+ * prevent a quorum of followers.
+ */
 export const isAbandoned = (
   peers: Peers,
   { state, clock, settings: { ensemble, self } }: Election,
@@ -171,7 +220,9 @@ export const isAbandoned = (
     const { last, connection, isLearner } = peerOf(peers, id)
     if (id === self || isLearner) return true
     if (last === undefined || connection === "gone" || isSilent?.(id) === true) return false
-    return last.state !== "LOOKING" || last.electionEpoch < clock || (last.electionEpoch === clock && last.leader === self)
+    return (
+      last.state !== "LOOKING" || last.electionEpoch < clock || (last.electionEpoch === clock && last.leader === self)
+    )
   }
   return state === "LEADING" && !isQuorum(ensemble, (position) => mayFollow(ensemble.members[position]?.id ?? nobody))
 }
@@ -179,13 +230,15 @@ export const isAbandoned = (
 /**
  * True if a leader should resign, because `learner` connects and can only follow a later epoch.
  *
- * A server promises an epoch to a leader that may never get a quorum for it. If the others then establish a lower epoch, this server
- * cannot follow their leader: it would have to take back its promise. The next leader chooses an epoch that all of them can follow. Apache's
- * leaders do not resign. Such a server cannot follow them until the next election.
+ * A server promises an epoch to a leader that may never get a quorum for it. If the others then
+ * establish a lower epoch, this server cannot follow their leader: it would have to take back its
+ * promise. The next leader chooses an epoch that all of them can follow. Apache's leaders do not
+ * resign. Such a server cannot follow them until the next election.
  *
- * `configured` are the members of the configuration. The leader's own state also contains other learners, in the roles that they claim.
- * `former` are the members before the reconfigurations that this process has seen. A removed server must be able to follow, because otherwise
- * it could not become a member again.
+ * `configured` are the members of the configuration. The leader's own state also contains other
+ * learners, in the roles that they claim. `former` are the members before the reconfigurations that
+ * this process has seen. A removed server must be able to follow, because otherwise it could not
+ * become a member again.
  */
 export const needsElection = (
   peers: Peers,
@@ -195,30 +248,41 @@ export const needsElection = (
   acceptedEpoch: number,
 ): boolean => {
   const { role, phase, epoch, currentEpoch, processed, settings } = leader
-  // Each failed leader raises the promised epoch by one, so a large distance is unlikely within one ensemble. The files then probably
-  // belong to another one.
+  // Each failed leader raises the promised epoch by one, so a large distance is unlikely within one
+  // ensemble. The files then probably belong to another one.
   const isPossible =
-    role === "LEADING" && phase === "BROADCAST" && acceptedEpoch > epoch && acceptedEpoch - epoch <= configured.members.length
+    role === "LEADING" &&
+    phase === "BROADCAST" &&
+    acceptedEpoch > epoch &&
+    acceptedEpoch - epoch <= configured.members.length
   // Any server can connect as a learner, but only members and former members may cause an election.
   if (!isPossible || !(configured.positions.has(learner) || former.positions.has(learner))) return false
   // The leader's own state contains a removed server as a participant without weight.
   if (!mayLead(configured, learner) && !mayLead(settings.ensemble, learner)) return true
-  // A server with a newer history than the leader's must never win an election that this leader has caused.
+  // A server with a newer history than the leader's must never win an election that this leader has
+  // caused.
   const { history } = peerOf(peers, learner)
   return history !== undefined && (history.peerEpoch - currentEpoch || Zxid.compare(history.zxid, processed)) <= 0
 }
 
 /**
- * The pause before a server without a leader tries again to reach another server, in ms. After a long network failure, the protocol sends the
- * next notification only after up to a minute.
+ * The pause before a server without a leader tries again to reach another server, in ms. After a
+ * long network failure, the protocol sends the next notification only after up to a minute.
  */
 const callAgainMs = 2000
 
-/** Handles the end of the connection to another server. This server's vote may have been lost with it. */
+/**
+ * Handles the end of the connection to another server. This server's vote may have been lost with
+ * it.
+ */
 export const peerDisconnected = (state: State, peer: ServerId): Change => {
   const { election } = state
   const mayCall = election.state === "LOOKING" && peerOf(state.peers, peer).calledIn !== election.clock
-  const peers = withPeer(state.peers, peer, mayCall ? { connection: "lost", calledIn: election.clock } : { connection: "lost" })
+  const peers = withPeer(
+    state.peers,
+    peer,
+    mayCall ? { connection: "lost", calledIn: election.clock } : { connection: "lost" },
+  )
   return { state: { ...state, peers }, outputs: mayCall ? [{ _tag: "Call", peer }] : [] }
 }
 
@@ -226,7 +290,10 @@ export const peerDisconnected = (state: State, peer: ServerId): Change => {
 export const peerUnreachable = (state: State, peer: ServerId): Change => {
   const { connection } = peerOf(state.peers, peer)
   const isWaiting = Object.values(state.peers).some(({ isCallDue }) => isCallDue)
-  const peers = withPeer(state.peers, peer, { isCallDue: true, connection: connection === "lost" ? "gone" : connection })
+  const peers = withPeer(state.peers, peer, {
+    isCallDue: true,
+    connection: connection === "lost" ? "gone" : connection,
+  })
   const isGone = connection === "lost" || connection === "gone"
   return {
     state: { ...state, peers },
@@ -250,43 +317,55 @@ export const callsDue = (state: State): Change => {
 /** The time for which a new ensemble waits for members that are about to start. */
 export const startingMs = 3000
 
-/** The time limit for the answers of other servers, and the pause before a standalone server is asked again. */
+/**
+ * The time limit for the answers of other servers, and the pause before a standalone server is
+ * asked again.
+ */
 const askEveryMs = 1000
 
 /**
- * The time limit for the answers if the proposed leader has data. It is shorter than `askEveryMs`, because a voter whose machine is down
- * delays every start of the ensemble by this time.
+ * The time limit for the answers if the proposed leader has data. It is shorter than `askEveryMs`,
+ * because a voter whose machine is down delays every start of the ensemble by this time.
  */
 const askBrieflyMs = 500
 
 /**
- * The time that servers without data need to elect a leader. During this time, the quorum port of a new server keeps incoming connections
- * open. An Apache server in the same ensemble does not wait for missing members, so it may connect to its leader before that server leads.
- * If the connection were closed, the Apache server would search in vain for another leader until initLimit is over.
+ * The time that servers without data need to elect a leader. During this time, the quorum port of a
+ * new server keeps incoming connections open. An Apache server in the same ensemble does not wait
+ * for missing members, so it may connect to its leader before that server leads. If the connection
+ * were closed, the Apache server would search in vain for another leader until initLimit is over.
  */
 export const bootstrapMs = startingMs + 2 * askEveryMs
 
 /**
  * The checks of a server that has not had an established leader since its start.
  *
- * They prevent data loss when a standalone server becomes an ensemble. Two new servers and the old one are an ensemble of three, in which the
- * new ones are a majority. Without these checks, they could elect a leader among themselves, and the old server would have to discard its
- * data to follow that leader. (This happens with Apache's servers.)
+ * They prevent data loss when a standalone server becomes an ensemble. Two new servers and the old
+ * one are an ensemble of three, in which the new ones are a majority. Without these checks, they
+ * could elect a leader among themselves, and the old server would have to discard its data to
+ * follow that leader. (This happens with Apache's servers.)
  *
- * So before a server first leads or follows, it asks all voters from which it has not received a notification since its start. While one of
- * them runs in standalone mode with newer data than the proposed leader, the server waits. If no server has a transaction yet, it also waits
- * briefly for members that are about to start.
+ * So before a server first leads or follows, it asks all voters from which it has not received a
+ * notification since its start. While one of them runs in standalone mode with newer data than the
+ * proposed leader, the server waits. If no server has a transaction yet, it also waits briefly for
+ * members that are about to start.
  */
 export type Bootstrap = {
-  /** False once this server has led or followed in an established epoch: later elections need not wait for members that are down. */
+  /**
+   * False once this server has led or followed in an established epoch: later elections need not
+   * wait for members that are down.
+   */
   readonly isActive: boolean
-  /** The wait for members that are about to start. It begins when a quorum first agrees on a leader without data. */
+  /**
+   * The wait for members that are about to start. It begins when a quorum first agrees on a leader
+   * without data.
+   */
   readonly starting: "later" | "now" | "over"
   /** True if the timer of the election has ended, but the checks have not. */
   readonly isDue: boolean
   /**
-   * Standalone members with newer data, by id, with their last zxids. A member stays here even if it never restarts, because only an operator
-   * can decide to continue without its data.
+   * Standalone members with newer data, by id, with their last zxids. A member stays here even if
+   * it never restarts, because only an operator can decide to continue without its data.
    */
   readonly newer: Readonly<Record<ServerId, Zxid.Zxid>>
 }
@@ -298,9 +377,10 @@ export const isNew = ({ currentEpoch }: Pick<Recovered, "currentEpoch">): boolea
 export const bootstrapOf = (isActive: boolean): Bootstrap => ({ isActive, starting: "later", isDue: false, newer: {} })
 
 /**
- * The standalone members that have newer data than the proposed leader, which may have received the data meanwhile, for example with a copy of
- * their files. A member also counts after its restart, because it can fail before another server has its data. Its own vote then shows its
- * last zxid. A zxid of a later epoch shows that a quorum has its data.
+ * The standalone members that have newer data than the proposed leader, which may have received the
+ * data meanwhile, for example with a copy of their files. A member also counts after its restart,
+ * because it can fail before another server has its data. Its own vote then shows its last zxid. A
+ * zxid of a later epoch shows that a quorum has its data.
  */
 const ahead = ({ founding, election, peers }: State): readonly Output[] =>
   otherVoters(election).flatMap((server): Output[] => {
@@ -316,7 +396,8 @@ export const mustAsk = (state: State): boolean =>
   state.founding.isActive && (unheard(state.peers, state.election).length > 0 || ahead(state).length > 0)
 
 /** True if a quorum agrees on a leader, but the checks are not complete. */
-export const isDeciding = (state: State): boolean => state.election.state === "LOOKING" && state.election.waiting && mustAsk(state)
+export const isDeciding = (state: State): boolean =>
+  state.election.state === "LOOKING" && state.election.waiting && mustAsk(state)
 
 /** True if `isDeciding` returns true, and the proposed leader has no transaction. */
 const isBootstrapping = (state: State): boolean => {
@@ -336,11 +417,17 @@ export const electionTimerSet = (state: State): Change => {
   }
 }
 
-/** Lets the election wait if a standalone member has newer data than the proposed leader; otherwise returns undefined. */
+/**
+ * Lets the election wait if a standalone member has newer data than the proposed leader; otherwise
+ * returns undefined.
+ */
 const awaitStandalone = (state: State): Change | undefined => {
   const awaited = ahead(state)
   if (awaited.length === 0) return undefined
-  return { state: { ...state, founding: { ...state.founding, isDue: false } }, outputs: [...awaited, electionTimer(askEveryMs)] }
+  return {
+    state: { ...state, founding: { ...state.founding, isDue: false } },
+    outputs: [...awaited, electionTimer(askEveryMs)],
+  }
 }
 
 /** Handles the end of the election's timer while `isDeciding` returns true. */
@@ -350,13 +437,16 @@ export const decisionDue = (state: State): Change => {
   if (hasNoData && state.founding.starting === "now") return { state: now, outputs: [] }
   const servers = unheard(state.peers, state.election)
   return (
-    awaitStandalone(now) ?? { state: now, outputs: [{ _tag: "AskStandalone", servers, withinMs: hasNoData ? askEveryMs : askBrieflyMs }] }
+    awaitStandalone(now) ?? {
+      state: now,
+      outputs: [{ _tag: "AskStandalone", servers, withinMs: hasNoData ? askEveryMs : askBrieflyMs }],
+    }
   )
 }
 
 /**
- * Handles the answers of other servers: the last zxids of those that run in standalone mode. Returns undefined if the election can be
- * completed.
+ * Handles the answers of other servers: the last zxids of those that run in standalone mode.
+ * Returns undefined if the election can be completed.
  */
 export const answered = (state: State, zxids: Bootstrap["newer"]): Change | undefined =>
   awaitStandalone({ ...state, founding: { ...state.founding, newer: { ...state.founding.newer, ...zxids } } })

@@ -1,6 +1,7 @@
 /**
- * The format of traces: a header, followed by one event for each step of the protocol. Actions have the names of the specification, and
- * fields have ZooKeeper's names. spec/traces/README.md describes the format. `npm run check:trace` checks a trace against the specification.
+ * The format of traces: a header, followed by one event for each step of the protocol. Actions have
+ * the names of the specification, and fields have ZooKeeper's names. spec/traces/README.md
+ * describes the format. `npm run check:trace` checks a trace against the specification.
  */
 import type { Loss } from "../machine/repair.ts"
 
@@ -11,10 +12,15 @@ export const traceFormat = "zoocheck/1"
 export type TracedVote = { readonly leader?: number; readonly zxid?: string; readonly peerEpoch?: number }
 
 /**
- * A notification, or the recorded part of it. `version` is present only if it is 0, the oldest format. The specification has no rule for
- * comparing votes in this format, so a trace that contains such a notification cannot be checked.
+ * A notification, or the recorded part of it. `version` is present only if it is 0, the oldest
+ * format. The specification has no rule for comparing votes in this format, so a trace that
+ * contains such a notification cannot be checked.
  */
-export type TracedNotification = TracedVote & { readonly state?: string; readonly electionEpoch?: number; readonly version?: number }
+export type TracedNotification = TracedVote & {
+  readonly state?: string
+  readonly electionEpoch?: number
+  readonly version?: number
+}
 
 /** Notifications by server id. */
 export type TracedTable = { readonly [server: string]: TracedNotification }
@@ -25,11 +31,14 @@ export type TracedServer = {
   /** The election round (logicalclock). */
   readonly clock?: number
   readonly vote?: TracedVote
-  /** True during the finalize wait: a quorum has the same vote, and the server waits for a better one. */
+  /**
+   * True during the finalize wait: a quorum has the same vote, and the server waits for a better
+   * one.
+   */
   readonly waiting?: boolean
   /**
-   * `received`: the last notification from each server in this round, including this server's own proposal. `outside`: the last
-   * notification from each FOLLOWING or LEADING server, in any round.
+   * `received`: the last notification from each server in this round, including this server's own
+   * proposal. `outside`: the last notification from each FOLLOWING or LEADING server, in any round.
    */
   readonly received?: TracedTable
   readonly outside?: TracedTable
@@ -56,7 +65,10 @@ export const receiveActions = [
 /** The other actions of a single server. Like the actions above, they can also send notifications. */
 export const ownSteps = ["Start", "Finalize", "Resend", "LeaveLeader", "LeaveOffice"] as const
 
-/** The steps in which a server begins a round with another kind of vote, because of a loss. Only in traces of a single server. */
+/**
+ * The steps in which a server begins a round with another kind of vote, because of a loss. Only in
+ * traces of a single server.
+ */
 export const repairSteps = ["BeginRepair", "StopWaiting"] as const
 
 /** A step of one server. */
@@ -76,8 +88,9 @@ export type ServerStep = {
 }
 
 /**
- * A step of several servers, of the network, or a fault. The specification of elections combines discovery and synchronization in one step:
- * `Establish` for a new leader with its followers, `Join` for a server that follows later.
+ * A step of several servers, of the network, or a fault. The specification of elections combines
+ * discovery and synchronization in one step: `Establish` for a new leader with its followers,
+ * `Join` for a server that follows later.
  */
 type WorldStep =
   | {
@@ -87,14 +100,26 @@ type WorldStep =
       readonly followers?: readonly number[]
       readonly after?: TracedServer
     }
-  | { readonly n?: number; readonly action: "Join"; readonly server: number; readonly leader?: number; readonly after?: TracedServer }
+  | {
+      readonly n?: number
+      readonly action: "Join"
+      readonly server: number
+      readonly leader?: number
+      readonly after?: TracedServer
+    }
   /**
-   * Records the disk and the memory of the traced server before it starts, and after Zab has changed them. Only in traces of a single
-   * server.
+   * Records the disk and the memory of the traced server before it starts, and after Zab has
+   * changed them. Only in traces of a single server.
    */
   | { readonly n?: number; readonly action: "Serve"; readonly server: number; readonly after: TracedServer }
   /** Replaces `Serve` before a start that reports a loss. */
-  | { readonly n?: number; readonly action: "LoseDisk"; readonly server: number; readonly loss: Loss; readonly after: TracedServer }
+  | {
+      readonly n?: number
+      readonly action: "LoseDisk"
+      readonly server: number
+      readonly loss: Loss
+      readonly after: TracedServer
+    }
   /** `Return`: the server is intact from now on. */
   | { readonly n?: number; readonly action: "Crash" | "Return"; readonly server: number }
   | { readonly n?: number; readonly action: "Cut" | "Heal"; readonly a: number; readonly b: number }
@@ -119,20 +144,24 @@ export type TraceHeader = {
   readonly trace: typeof traceFormat
   readonly protocol: "election"
   /**
-   * `all` if the trace contains the steps of all servers and of the network in one order. Otherwise, an array with the id of the only
-   * server whose steps the trace contains.
+   * `all` if the trace contains the steps of all servers and of the network in one order.
+   * Otherwise, an array with the id of the only server whose steps the trace contains.
    */
   readonly observed: "all" | readonly [number]
   readonly members: readonly TracedMember[]
   /** The initial disks by server id. Servers that are not observed can be omitted. */
   readonly disks: { readonly [server: string]: TracedDisk }
   /**
-   * `sendModes`: a new notification waits behind an undelivered one (`queue`) or replaces it (`replace`). By default, both can happen.
-   * `remembersLast`: true if a new connection repeats the last notification (the default).
+   * `sendModes`: a new notification waits behind an undelivered one (`queue`) or replaces it
+   * (`replace`). By default, both can happen. `remembersLast`: true if a new connection repeats the
+   * last notification (the default).
    */
   readonly sendModes?: readonly ("queue" | "replace")[]
   readonly remembersLast?: boolean
-  /** Harmless variations of the protocol that the run used, by their names in the constant Mutants of the specification. */
+  /**
+   * Harmless variations of the protocol that the run used, by their names in the constant Mutants
+   * of the specification.
+   */
   readonly controls?: readonly ("AdoptEqualVote" | "NoFinalizeWait" | "LowestIdWins")[]
   /** The origin of the run, for people who read the trace. */
   readonly seed?: number | string
@@ -145,7 +174,10 @@ export type TracedZabPacket = {
   readonly type: string
   readonly epoch?: number
   readonly zxid?: string
-  /** True in the FOLLOWERINFO of a server that offers to fill the quorum, and in the LEADERINFO that accepts the offer. */
+  /**
+   * True in the FOLLOWERINFO of a server that offers to fill the quorum, and in the LEADERINFO that
+   * accepts the offer.
+   */
   readonly fills?: true
 }
 
@@ -176,8 +208,8 @@ export type RepairEvent =
   | { readonly action: "Return"; readonly server: number; readonly sent: TracedSends }
 
 /**
- * An event in the trace of Zab, in which one server records each of its steps after a header. Actions have the names of module
- * Synchronization.
+ * An event in the trace of Zab, in which one server records each of its steps after a header.
+ * Actions have the names of module Synchronization.
  */
 export type ZabEvent =
   | RepairEvent
@@ -186,7 +218,12 @@ export type ZabEvent =
       readonly server: number
       readonly members: readonly TracedMember[]
       /** `base` is the zxid of the oldest snapshot. */
-      readonly disk: { readonly acceptedEpoch: number; readonly currentEpoch: number; readonly logged: string; readonly base: string }
+      readonly disk: {
+        readonly acceptedEpoch: number
+        readonly currentEpoch: number
+        readonly logged: string
+        readonly base: string
+      }
       /** Missing if the files are complete. */
       readonly loss?: Loss
     }
@@ -207,10 +244,17 @@ export type ZabEvent =
       readonly window?: readonly string[]
       /** The synchronized learners that may apply the transactions of a DIFF late. */
       readonly late?: readonly number[]
-      /** For a LEADERINFO to a server under repair: the epoch in the leader's last notification, if that has the state LEADING. */
+      /**
+       * For a LEADERINFO to a server under repair: the epoch in the leader's last notification, if
+       * that has the state LEADING.
+       */
       readonly established?: number
       readonly sent?: TracedSends
       readonly after: TracedZabServer
     }
 
-export type ZabTraceHeader = { readonly trace: typeof traceFormat; readonly protocol: "zab"; readonly observed: readonly [number] }
+export type ZabTraceHeader = {
+  readonly trace: typeof traceFormat
+  readonly protocol: "zab"
+  readonly observed: readonly [number]
+}

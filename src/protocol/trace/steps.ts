@@ -7,13 +7,15 @@ import { peerStateOf } from "./peer-state.ts"
 import { type Served, servedOf, serveEvent, stepEvent } from "./writing.ts"
 
 /**
- * True if a server follows or leads without an election, if a reconfiguration restarts the election, if a server with complete files begins a repair, or if one under repair votes. Traces have no events for these
- * steps, so the next event would not follow from the last one.
+ * True if a server follows or leads without an election, if a reconfiguration restarts the
+ * election, if a server with complete files begins a repair, or if one under repair votes. Traces
+ * have no events for these steps, so the next event would not follow from the last one.
  */
 export const changesElection = ({ before, state, moves = [] }: Step): boolean =>
   (before !== undefined && before.repair === undefined && state.repair !== undefined) ||
   moves.some(
-    ({ action, state: { repair } }) => action === "Appoint" || action === "Configure" || (isUnderRepair(repair) && repair.fills === true),
+    ({ action, state: { repair } }) =>
+      action === "Appoint" || action === "Configure" || (isUnderRepair(repair) && repair.fills === true),
   )
 
 /** The event with the state that a stopped server has recovered. */
@@ -26,7 +28,10 @@ export const recoveredEvent = (server: ServerId, disk: Recovered): TraceEvent =>
 const actionOf = ({ action, state }: ElectionMove): string =>
   action !== "LookForLeader" ? action : isUnderRepair(state.repair) ? "BeginRepair" : "StopWaiting"
 
-/** The events of a step, and the last written state of Zab as text. `written` is that text before the step. */
+/**
+ * The events of a step, and the last written state of Zab as text. `written` is that text before
+ * the step.
+ */
 export const eventsOf = (
   self: ServerId,
   { before: first, state: last, moves = [] }: Step,
@@ -35,13 +40,15 @@ export const eventsOf = (
   const events: TraceEvent[] = []
   let served = written
   let before = first
-  // The state of Zab is written before each action of the election, and when an epoch is established.
+  // The state of Zab is written before each action of the election, and when an epoch is
+  // established.
   const serve = (now: Served): void => {
     const text = JSON.stringify(now)
     if (text !== served) events.push(serveEvent(self, now))
     served = text
   }
-  // A server under repair returns before it leaves its role in the same step. A new one makes its first promise after it has taken a role.
+  // A server under repair returns before it leaves its role in the same step. A new one makes its
+  // first promise after it has taken a role.
   const returns = first?.repair !== undefined && last.repair === undefined
   if (returns && isUnderRepair(first.repair)) events.push({ action: "Return", server: self })
   // In a role, a repair begins without a round.
@@ -59,8 +66,10 @@ export const eventsOf = (
     })
     if (action === "RaiseEpoch") serve(servedOf(after))
     else if (event !== undefined) {
-      // The action can reset `synced`, the established epoch, to 0. So the trace contains the value from before it.
-      if (before !== undefined && before.zab.role !== "LOOKING") serve(servedOf({ ...after, synced: peerStateOf(before).synced }))
+      // The action can reset `synced`, the established epoch, to 0. So the trace contains the value
+      // from before it.
+      if (before !== undefined && before.zab.role !== "LOOKING")
+        serve(servedOf({ ...after, synced: peerStateOf(before).synced }))
       events.push(event)
       served = JSON.stringify(servedOf(after))
     }

@@ -24,7 +24,10 @@ import type { Disk, PeerState } from "./peer-state.ts"
 
 const tracedVote = ({ leader, zxid, peerEpoch }: Vote): TracedVote => ({ leader, zxid: format(zxid), peerEpoch })
 
-/** The fields of a notification that the specification models. Omits the configuration, and the version if it is above 0. */
+/**
+ * The fields of a notification that the specification models. Omits the configuration, and the
+ * version if it is above 0.
+ */
 const tracedNotification = (notification: Notification): TracedNotification => {
   const { state, leader, zxid, electionEpoch, peerEpoch, version } = notification
   const traced = { state, leader, zxid: format(zxid), electionEpoch, peerEpoch }
@@ -76,20 +79,27 @@ export type StepRecord = {
   readonly outputs: readonly Output[]
   /** The notification that the step received, if any. */
   readonly received?: { readonly from: ServerId; readonly notification: Notification }
-  /** The receivers for which the new notification replaced an undelivered one in the send queue. Absent if that is unknown. */
+  /**
+   * The receivers for which the new notification replaced an undelivered one in the send queue.
+   * Absent if that is unknown.
+   */
   readonly replaces?: readonly ServerId[]
 }
 
 /**
- * The event for a step of one server. Undefined for steps that the specification does not have: ignored notifications, and
- * replies to servers that are not members. `establishEvent` and `joinEvent` write the steps that several servers take together.
+ * The event for a step of one server. Undefined for steps that the specification does not have:
+ * ignored notifications, and replies to servers that are not members. `establishEvent` and
+ * `joinEvent` write the steps that several servers take together.
  */
 export const stepEvent = ({ server, action, state, outputs, received, replaces }: StepRecord): ServerStep | undefined =>
-  isStep(action) && (received === undefined || positionOf(state.election.settings.ensemble, received.from) !== undefined)
+  isStep(action) &&
+  (received === undefined || positionOf(state.election.settings.ensemble, received.from) !== undefined)
     ? {
         server,
         action,
-        ...(received === undefined ? {} : { from: received.from, notification: tracedNotification(received.notification) }),
+        ...(received === undefined
+          ? {}
+          : { from: received.from, notification: tracedNotification(received.notification) }),
         sent: tracedSends(outputs),
         ...(replaces === undefined ? {} : { replaces }),
         after: tracedServer(state),
@@ -110,7 +120,10 @@ export const servedOf = ({ disk, processed, synced }: Pick<PeerState, "disk" | "
 /** The event for the changes that Zab has made to a server. */
 export const serveEvent = (server: ServerId, served: Served): TraceEvent => ({ action: "Serve", server, after: served })
 
-/** The event in which a leader and these followers establish an epoch. `state` is the leader's state afterwards. */
+/**
+ * The event in which a leader and these followers establish an epoch. `state` is the leader's state
+ * afterwards.
+ */
 export const establishEvent = (leader: ServerId, followers: readonly ServerId[], state: PeerState): TraceEvent => ({
   action: "Establish",
   leader,
@@ -152,4 +165,5 @@ export const traceHeader = ({ ensemble, observed, disks, ...rest }: HeaderConten
 })
 
 /** Formats a header or an event as a line of the file, including the line break. */
-export const traceLine = (line: TraceHeader | TraceEvent | ZabTraceHeader | ZabEvent): string => `${JSON.stringify(line)}\n`
+export const traceLine = (line: TraceHeader | TraceEvent | ZabTraceHeader | ZabEvent): string =>
+  `${JSON.stringify(line)}\n`

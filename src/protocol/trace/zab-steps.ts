@@ -66,7 +66,10 @@ const tracedSends = (outputs: readonly Output[]): Readonly<Record<string, readon
   return sent
 }
 
-/** The members with the weights that count for quorums. A learner that changes its role keeps the earlier one until it reconnects. */
+/**
+ * The members with the weights that count for quorums. A learner that changes its role keeps the
+ * earlier one until it reconnects.
+ */
 export const tracedMembers = ({ members, groups }: Ensemble): readonly TracedMember[] =>
   members.map(({ id, role, weight, group }, position) => ({
     id,
@@ -105,7 +108,9 @@ export const zabStart = (
 })
 
 /** The fields that describe an input. */
-const causeOf = (input: Input): Pick<Extract<ZabEvent, { after: unknown }>, "from" | "packet" | "leader" | "learner" | "txns"> => {
+const causeOf = (
+  input: Input,
+): Pick<Extract<ZabEvent, { after: unknown }>, "from" | "packet" | "leader" | "learner" | "txns"> => {
   switch (input._tag) {
     case "Received": {
       const packet = tracedPacket(input.packet)
@@ -147,13 +152,17 @@ export const zabEvent = (before: State, input: Input, result: StepResult): ZabEv
   if (action === undefined) return undefined
   const sent = tracedSends(result.outputs)
   const synchronizes = Object.values(sent).some((packets) => packets.some(({ type }) => type === "NEWLEADER"))
-  const late = before.settings.ensemble.members.flatMap(({ id }, position) => (before.learners[position]?.appliesLate ? [id] : []))
+  const late = before.settings.ensemble.members.flatMap(({ id }, position) =>
+    before.learners[position]?.appliesLate ? [id] : [],
+  )
   return {
     action,
     server: before.settings.self,
     ...causeOf(input),
     ...changeIn(result.outputs),
-    ...(synchronizes ? { window: Array.from(before.window, ({ zxid }) => format(zxid)), ...(late.length > 0 ? { late } : {}) } : {}),
+    ...(synchronizes
+      ? { window: Array.from(before.window, ({ zxid }) => format(zxid)), ...(late.length > 0 ? { late } : {}) }
+      : {}),
     sent,
     after: tracedServer(result.state),
   }
@@ -162,7 +171,8 @@ export const zabEvent = (before: State, input: Input, result: StepResult): ZabEv
 /** A step of Zab within a step of the server. */
 export type ZabStep = { readonly before: State; readonly input: Input; readonly result: StepResult }
 
-const zabOutputsOf = ({ outputs }: Step): readonly Output[] => outputs.flatMap((output) => (output._tag === "Zab" ? [output.output] : []))
+const zabOutputsOf = ({ outputs }: Step): readonly Output[] =>
+  outputs.flatMap((output) => (output._tag === "Zab" ? [output.output] : []))
 
 /** The change of the repair in a step of a server. It comes before the steps of Zab. */
 export const repairEvent = (step: Step): RepairEvent | undefined => {
@@ -183,19 +193,27 @@ export const repairEvent = (step: Step): RepairEvent | undefined => {
     : undefined
 }
 
-/** Adds the epoch that the leader has reported as established to the event in which a server under repair accepts an epoch. */
+/**
+ * Adds the epoch that the leader has reported as established to the event in which a server under
+ * repair accepts an epoch.
+ */
 export const withEstablished = ({ before }: Step, event: ZabEvent): ZabEvent => {
   if (event.action !== "HearLeaderInfo" || before === undefined || !isUnderRepair(before.repair)) return event
   const { last } = peerOf(before.peers, before.zab.leader)
   return last?.state === "LEADING" ? { ...event, established: last.peerEpoch } : event
 }
 
-/** The event of a step of Zab, with only those acknowledgements that the server has really sent in `step`. */
+/**
+ * The event of a step of Zab, with only those acknowledgements that the server has really sent in
+ * `step`.
+ */
 export const zabEventIn = (step: Step, { before, input, result }: ZabStep): ZabEvent | undefined => {
   const repair = step.before?.repair
   if (repair === undefined) return zabEvent(before, input, result)
   const sent = zabOutputsOf(step)
-  const outputs = result.outputs.filter((output) => acknowledgedBy(repair, output) === undefined || sent.includes(output))
+  const outputs = result.outputs.filter(
+    (output) => acknowledgedBy(repair, output) === undefined || sent.includes(output),
+  )
   const event = zabEvent(before, input, { ...result, outputs })
   return event && withEstablished(step, event)
 }

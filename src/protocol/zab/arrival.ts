@@ -1,12 +1,16 @@
 /**
- * Checks the packets that arrive at the quorum port, and translates two habits of Apache's leaders into the packets of the specification:
+ * Checks the packets that arrive at the quorum port, and translates two habits of Apache's leaders
+ * into the packets of the specification:
  *
- * - Such a leader continues to apply transactions while it sends a snapshot, so the snapshot may contain some effects of transactions after
- *   its zxid (a fuzzy snapshot). The leader then sends PROPOSAL and COMMIT for these transactions, and NEWLEADER after them. The learner holds
- *   back all these packets, and installs the snapshot together with the committed transactions when NEWLEADER arrives.
+ * - Such a leader continues to apply transactions while it sends a snapshot, so the snapshot may
+ *   contain some effects of transactions after its zxid (a fuzzy snapshot). The leader then sends
+ *   PROPOSAL and COMMIT for these transactions, and NEWLEADER after them. The learner holds back
+ *   all these packets, and installs the snapshot together with the committed transactions when
+ *   NEWLEADER arrives.
  * - It sends INFORM for transactions that it commits while it still synchronizes an observer.
  *
- * (Apache: LearnerHandler.run, which sends the tree before it queues NEWLEADER; Learner.syncWithLeader.)
+ * (Apache: LearnerHandler.run, which sends the tree before it queues NEWLEADER;
+ * Learner.syncWithLeader.)
  */
 import { isVoter } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
@@ -26,7 +30,10 @@ const txnError = (state: State, { zxid }: Txn): string | undefined => {
   return wrong === undefined ? undefined : `transaction ${Zxid.format(zxid)}: ${wrong}`
 }
 
-/** The reason to refuse a SNAP with this zxid; undefined if there is none. It is known before the tree arrives, which may be large. */
+/**
+ * The reason to refuse a SNAP with this zxid; undefined if there is none. It is known before the
+ * tree arrives, which may be large.
+ */
 export const snapshotError = (state: State, held: HeldSnapshot | undefined, zxid: Zxid.Zxid): string | undefined =>
   awaitsSynchronization(state) && held === undefined
     ? epochError(state, zxid)
@@ -39,7 +46,9 @@ const packetError = (state: State, held: HeldSnapshot | undefined, packet: Packe
       return txnError(state, packet.txn)
     case "INFORM":
     case "INFORMANDACTIVATE":
-      return isVoter(state.settings.ensemble, state.settings.self) ? `${packet._tag} to a participant` : txnError(state, packet.txn)
+      return isVoter(state.settings.ensemble, state.settings.self)
+        ? `${packet._tag} to a participant`
+        : txnError(state, packet.txn)
     case "SNAP":
       return snapshotError(state, held, packet.zxid)
     case "FOLLOWERINFO":
@@ -61,18 +70,32 @@ export type HeldSnapshot = {
   readonly proposed: TxnList
 }
 
-/** The packets for Zab, and the snapshot that the learner still holds back; or the reason to close the connection. */
-export type Arrival = { readonly held: HeldSnapshot | undefined; readonly packets: readonly Packet[] } | { readonly wrong: string }
+/**
+ * The packets for Zab, and the snapshot that the learner still holds back; or the reason to close
+ * the connection.
+ */
+export type Arrival =
+  | { readonly held: HeldSnapshot | undefined; readonly packets: readonly Packet[] }
+  | { readonly wrong: string }
 
 const holding = (held: HeldSnapshot): Arrival => ({ held, packets: [] })
 
 /** The error if a transaction does not directly follow the previous one. */
-const gapError = ({ settings }: State, { label, committed, proposed }: HeldSnapshot, { zxid }: Txn): Arrival | undefined => {
+const gapError = (
+  { settings }: State,
+  { label, committed, proposed }: HeldSnapshot,
+  { zxid }: Txn,
+): Arrival | undefined => {
   const before = (proposed.at(-1) ?? committed.at(-1))?.zxid ?? label
-  return follows(before, zxid, settings.firstCounter) ? undefined : { wrong: `${Zxid.format(zxid)} does not follow ${Zxid.format(before)}` }
+  return follows(before, zxid, settings.firstCounter)
+    ? undefined
+    : { wrong: `${Zxid.format(zxid)} does not follow ${Zxid.format(before)}` }
 }
 
-/** Handles a packet between SNAP and NEWLEADER. Ignores transactions that the snapshot contains completely. */
+/**
+ * Handles a packet between SNAP and NEWLEADER. Ignores transactions that the snapshot contains
+ * completely.
+ */
 const afterSnapshot = (state: State, held: HeldSnapshot, packet: Packet): Arrival => {
   const { label, content, committed, proposed } = held
   const isInside = (zxid: Zxid.Zxid): boolean => Zxid.compare(zxid, label) <= 0
@@ -85,17 +108,28 @@ const afterSnapshot = (state: State, held: HeldSnapshot, packet: Packet): Arriva
       if (isInside(packet.zxid)) return holding(held)
       const txn = proposed.at(0)
       if (txn === undefined || !Zxid.equal(txn.zxid, packet.zxid))
-        return { wrong: `COMMIT ${Zxid.format(packet.zxid)} while ${txn === undefined ? "nothing" : Zxid.format(txn.zxid)} is pending` }
+        return {
+          wrong: `COMMIT ${Zxid.format(packet.zxid)} while ${txn === undefined ? "nothing" : Zxid.format(txn.zxid)} is pending`,
+        }
       return holding({ ...held, committed: appended(committed, [txn]), proposed: withoutFirst(proposed, 1) })
     }
     case "INFORM":
     case "INFORMANDACTIVATE":
       if (isInside(packet.txn.zxid)) return holding(held)
-      if (proposed.length > 0) return { wrong: `${packet._tag} ${Zxid.format(packet.txn.zxid)} while an earlier proposal is pending` }
+      if (proposed.length > 0)
+        return { wrong: `${packet._tag} ${Zxid.format(packet.txn.zxid)} while an earlier proposal is pending` }
       return gapError(state, held, packet.txn) ?? holding({ ...held, committed: appended(committed, [packet.txn]) })
     case "NEWLEADER": {
-      const snapshot: Packet = { _tag: "SNAP", zxid: committed.at(-1)?.zxid ?? label, content, later: arrayOf(committed) }
-      return { held: undefined, packets: [snapshot, ...arrayOf(proposed).map((txn): Packet => ({ _tag: "PROPOSAL", txn })), packet] }
+      const snapshot: Packet = {
+        _tag: "SNAP",
+        zxid: committed.at(-1)?.zxid ?? label,
+        content,
+        later: arrayOf(committed),
+      }
+      return {
+        held: undefined,
+        packets: [snapshot, ...arrayOf(proposed).map((txn): Packet => ({ _tag: "PROPOSAL", txn })), packet],
+      }
     }
     case "PING":
       return holding(held)

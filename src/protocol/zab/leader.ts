@@ -1,16 +1,25 @@
 /**
- * The leader's part of Zab: epoch discovery, synchronization of learners, broadcast. (Spec: module Leading. Apache:
- * Leader, LearnerHandler.)
+ * The leader's part of Zab: epoch discovery, synchronization of learners, broadcast. (Spec: module
+ * Leading. Apache: Leader, LearnerHandler.)
  *
  *   FOLLOWERINFO from a quorum     → write acceptedEpoch  → LEADERINFO
  *   ACKEPOCH from a quorum         → write currentEpoch   → DIFF | TRUNC | SNAP … NEWLEADER
  *   ACK of NEWLEADER from a quorum → epoch is established → UPTODATE
  *
- * A *filler* is a learner that has lost its files, and is connected when the leader chooses its epoch. It counts for the first two quorums if
- * their other members meet every quorum. It is synchronized after these members, and is intact from then on. (Spec: module RepairCore.)
+ * A *filler* is a learner that has lost its files, and is connected when the leader chooses its
+ * epoch. It counts for the first two quorums if their other members meet every quorum. It is
+ * synchronized after these members, and is intact from then on. (Spec: module RepairCore.)
  */
 import { assert } from "../../base/assert.ts"
-import { type Ensemble, isQuorum, isVoter, meetsEveryQuorum, positionOf, type ServerId, weightOf } from "../../base/ensemble.ts"
+import {
+  type Ensemble,
+  isQuorum,
+  isVoter,
+  meetsEveryQuorum,
+  positionOf,
+  type ServerId,
+  weightOf,
+} from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
 import {
   fillerVersion,
@@ -40,7 +49,10 @@ import { appended, arrayOf, lastAfter, withoutFirst } from "./txn-list.ts"
 /** The zxid that represents an epoch itself. Its counter is 0, which no transaction has. */
 export const markerOf = (epoch: number): Zxid.Zxid => ({ epoch, counter: 0 })
 
-/** The zxid of the newest proposal. If the leader has not proposed anything yet, returns the marker of its epoch. */
+/**
+ * The zxid of the newest proposal. If the leader has not proposed anything yet, returns the marker
+ * of its epoch.
+ */
 export const lastProposed = (state: State): Zxid.Zxid => {
   const last = state.pending.at(-1)?.zxid ?? lastCommitted(state)
   return Zxid.compare(last, markerOf(state.epoch)) > 0 ? last : markerOf(state.epoch)
@@ -51,9 +63,10 @@ export const nextZxid = ({ next }: Pick<Rules, "next">, state: State): Zxid.Zxid
   next(lastProposed(state), state.settings.lastCounter, state.settings.firstCounter)
 
 /**
- * True if this leader and its connected participants form a quorum. A learner that still follows as an observer does not
- * count, even if a reconfiguration has made it a participant: it must reconnect to learn its new role. (Spec: StepDown in module Sessions.
- * Apache: Leader.lead, every half tick.)
+ * True if this leader and its connected participants form a quorum. A learner that still follows as
+ * an observer does not count, even if a reconfiguration has made it a participant: it must
+ * reconnect to learn its new role. (Spec: StepDown in module Sessions. Apache: Leader.lead, every
+ * half tick.)
  */
 export const hasQuorum = ({ settings: { ensemble, self }, learners }: State): boolean =>
   isQuorum(ensemble, (position) => {
@@ -62,27 +75,37 @@ export const hasQuorum = ({ settings: { ensemble, self }, learners }: State): bo
   })
 
 /**
- * Selects the successor of a leader that a reconfiguration removes: the participant that has acknowledged the most transactions, because
- * all others can follow it. (Apache: Leader.getDesignatedLeader.)
+ * Selects the successor of a leader that a reconfiguration removes: the participant that has
+ * acknowledged the most transactions, because all others can follow it.
+ * (Apache: Leader.getDesignatedLeader.)
  */
 export const successorAmong = (
   after: Ensemble,
-  { settings: { ensemble }, learners }: Pick<State, "learners"> & { readonly settings: Pick<State["settings"], "ensemble"> },
+  {
+    settings: { ensemble },
+    learners,
+  }: Pick<State, "learners"> & { readonly settings: Pick<State["settings"], "ensemble"> },
 ): ServerId | undefined => {
   let best: { readonly id: ServerId; readonly acknowledged: Zxid.Zxid } | undefined
   for (const { id } of after.members) {
     const learner = learners[positionOf(ensemble, id) ?? -1]
     if (!isVoter(after, id) || weightOf(after, id) === 0 || learner?.progress !== "SERVING") continue
-    if (best === undefined || Zxid.compare(learner.told, best.acknowledged) > 0) best = { id, acknowledged: learner.told }
+    if (best === undefined || Zxid.compare(learner.told, best.acknowledged) > 0)
+      best = { id, acknowledged: learner.told }
   }
   return best?.id
 }
 
 /** The next leader after a committed reconfiguration; undefined if no participant can lead. */
 const designatedLeader = (state: State, { ensemble, needsRestart }: NewMembers): ServerId | undefined =>
-  isVoter(ensemble, state.settings.self) && needsRestart !== true ? state.settings.self : successorAmong(ensemble, state)
+  isVoter(ensemble, state.settings.self) && needsRestart !== true
+    ? state.settings.self
+    : successorAmong(ensemble, state)
 
-/** The packet that commits a transaction. Apache's learners adopt a new configuration only if this packet also names the next leader. */
+/**
+ * The packet that commits a transaction. Apache's learners adopt a new configuration only if this
+ * packet also names the next leader.
+ */
 const commitPacket = (txn: Txn, votes: boolean, designated: ServerId | undefined): LeaderPacket => {
   if (designated === undefined) return votes ? { _tag: "COMMIT", zxid: txn.zxid } : { _tag: "INFORM", txn }
   return votes
@@ -109,20 +132,54 @@ const withLearner = (state: State, position: number, learner: LearnerState | und
 }
 
 /** True if each quorum contains the leader, or a learner with this progress that is no filler. */
-const intactMeetEveryQuorum = ({ settings: { ensemble, self }, learners }: State, has: (progress: LearnerProgress) => boolean): boolean =>
+const intactMeetEveryQuorum = (
+  { settings: { ensemble, self }, learners }: State,
+  has: (progress: LearnerProgress) => boolean,
+): boolean =>
   meetsEveryQuorum(ensemble, (id) => {
     const learner = learners[positionOf(ensemble, id) ?? -1]
     return id === self || (learner !== undefined && learner.fills !== true && has(learner.progress))
   })
 
-/** True if a learner must wait for its synchronization: a filler may count only when no older history can win an election. */
-const isHeldBack = (state: State, { fills }: LearnerState): boolean => fills === true && !intactMeetEveryQuorum(state, isSynchronized)
+/**
+ * True if a learner must wait for its synchronization: a filler may count only when no older
+ * history can win an election.
+ */
+const isHeldBack = (state: State, { fills }: LearnerState): boolean =>
+  fills === true && !intactMeetEveryQuorum(state, isSynchronized)
+
+const send = (to: ServerId, packet: LeaderPacket): Output => ({ _tag: "Send", to, packet })
+
+const leaderInfo = (state: State, to: ServerId, fills = false): Output =>
+  send(to, { _tag: "LEADERINFO", epoch: state.epoch, protocolVersion: fills ? fillerVersion : protocolVersion })
+
+/** Collects the outputs for every connected learner. */
+const forEachLearner = (
+  state: State,
+  outputsFor: (id: ServerId, learner: LearnerState) => readonly Output[],
+): readonly Output[] => {
+  const outputs: Output[] = []
+  state.learners.forEach((learner, position) => {
+    if (learner !== undefined) for (const output of outputsFor(idAt(state, position), learner)) outputs.push(output)
+  })
+  return outputs
+}
+
+const violation = (state: State, from: ServerId, what: string): StepResult =>
+  ignored(state, [{ _tag: "Violation", from, violation: what }])
+
+const proposals = (id: ServerId, txns: readonly Txn[], committed: boolean): readonly Output[] =>
+  txns.flatMap((txn) => [
+    send(id, { _tag: "PROPOSAL", txn }),
+    ...(committed ? [send(id, { _tag: "COMMIT", zxid: txn.zxid })] : []),
+  ])
 
 /** Creates the leader's steps for a set of rules. */
 export const createLeader = (rules: Rules) => {
-  const send = (to: ServerId, packet: LeaderPacket): Output => ({ _tag: "Send", to, packet })
-
-  /** Selects the learners for which `has(progress)` is true. Returns true if they and the leader form a quorum. */
+  /**
+   * Selects the learners for which `has(progress)` is true. Returns true if they and the leader
+   * form a quorum.
+   */
   const quorumOf = (state: State, has: (progress: LearnerProgress) => boolean): boolean => {
     const self = ownPosition(state)
     return rules.counts(state.settings.ensemble, (position) => {
@@ -131,36 +188,33 @@ export const createLeader = (rules: Rules) => {
     })
   }
 
-  /** The same, but fillers with the progress `filled` count, too. (Spec: DoAdoptEpoch in module RepairCore.) */
-  const filledQuorumOf = (state: State, has: (progress: LearnerProgress) => boolean, filled: LearnerProgress): boolean => {
+  /**
+   * The same, but fillers with the progress `filled` count, too. (Spec: DoAdoptEpoch in module
+   * RepairCore.)
+   */
+  const filledQuorumOf = (
+    state: State,
+    has: (progress: LearnerProgress) => boolean,
+    filled: LearnerProgress,
+  ): boolean => {
     if (!state.learners.some((learner) => learner?.fills)) return quorumOf(state, has)
     const counts = (position: number): boolean => {
       const learner = state.learners[position]
       return (
-        position === ownPosition(state) || (learner !== undefined && (learner.fills ? learner.progress === filled : has(learner.progress)))
+        position === ownPosition(state) ||
+        (learner !== undefined && (learner.fills ? learner.progress === filled : has(learner.progress)))
       )
     }
     return rules.counts(state.settings.ensemble, counts) && intactMeetEveryQuorum(state, has)
   }
 
-  const leaderInfo = (state: State, to: ServerId, fills = false): Output =>
-    send(to, { _tag: "LEADERINFO", epoch: state.epoch, protocolVersion: fills ? fillerVersion : protocolVersion })
-
-  /** Collects the outputs for every connected learner. */
-  const forEachLearner = (state: State, outputsFor: (id: ServerId, learner: LearnerState) => readonly Output[]): readonly Output[] => {
-    const outputs: Output[] = []
-    state.learners.forEach((learner, position) => {
-      if (learner !== undefined) for (const output of outputsFor(idAt(state, position), learner)) outputs.push(output)
-    })
-    return outputs
-  }
-
-  const violation = (state: State, from: ServerId, what: string): StepResult =>
-    ignored(state, [{ _tag: "Violation", from, violation: what }])
-
-  /** Chooses the new epoch once a quorum has reported its accepted epochs. (Spec: Stand in module Reconfiguration.) */
+  /**
+   * Chooses the new epoch once a quorum has reported its accepted epochs. (Spec: Stand in module
+   * Reconfiguration.)
+   */
   const chooseEpoch = (state: State): { readonly state: State; readonly outputs: readonly Output[] } => {
-    if (state.epoch !== 0 || !filledQuorumOf(state, (progress) => progress !== "CONNECTED", "INFO")) return { state, outputs: [] }
+    if (state.epoch !== 0 || !filledQuorumOf(state, (progress) => progress !== "CONNECTED", "INFO"))
+      return { state, outputs: [] }
     assert(state.pending.length === 0, "a leader proposes nothing before it has chosen its epoch")
     const told = state.learners.flatMap((learner) => (learner?.progress === "INFO" ? [learner.told.epoch] : []))
     const epoch = rules.proposedEpoch(state.processed, [state.acceptedEpoch, ...told])
@@ -169,21 +223,24 @@ export const createLeader = (rules: Rules) => {
     return { state: { ...state, epoch }, outputs: [{ _tag: "Do", task: { _tag: "WriteAcceptedEpoch", epoch } }] }
   }
 
-  /** Starts to write currentEpoch once a quorum has promised the new epoch. (Spec: Begin in module Reconfiguration.) */
+  /**
+   * Starts to write currentEpoch once a quorum has promised the new epoch. (Spec: Begin in module
+   * Reconfiguration.)
+   */
   const adopt = (state: State): { readonly state: State; readonly outputs: readonly Output[] } =>
     state.phase !== "DISCOVERY" || state.adopting || !filledQuorumOf(state, rules.epochAcked, "REJOINED")
       ? { state, outputs: [] }
-      : { state: { ...state, adopting: true }, outputs: [{ _tag: "Do", task: { _tag: "WriteCurrentEpoch", epoch: state.epoch } }] }
-
-  const proposals = (id: ServerId, txns: readonly Txn[], committed: boolean): readonly Output[] =>
-    txns.flatMap((txn) => [send(id, { _tag: "PROPOSAL", txn }), ...(committed ? [send(id, { _tag: "COMMIT", zxid: txn.zxid })] : [])])
+      : {
+          state: { ...state, adopting: true },
+          outputs: [{ _tag: "Do", task: { _tag: "WriteCurrentEpoch", epoch: state.epoch } }],
+        }
 
   /**
-   * Sends a learner all transactions that it lacks, then NEWLEADER. New proposals follow after NEWLEADER. Returns the learner's new record.
-   * (Spec: SyncPackets.)
+   * Sends a learner all transactions that it lacks, then NEWLEADER. New proposals follow after
+   * NEWLEADER. Returns the learner's new record. (Spec: SyncPackets.)
    *
-   * A learner that applies a DIFF late gets the tree instead, until the epoch is established. The transactions follow as proposals, so that its
-   * log has no gap. (Reasons: docs/decisions.md.)
+   * A learner that applies a DIFF late gets the tree instead, until the epoch is established. The
+   * transactions follow as proposals, so that its log has no gap. (Reasons: docs/decisions.md.)
    */
   const synchronize = (
     state: State,
@@ -198,7 +255,9 @@ export const createLeader = (rules: Rules) => {
       learner: { progress: "SYNCING", told: Zxid.zero, ...(repeats ? { repeated: txns } : {}) },
       outputs: [
         header === "SNAP" || repeats ? { _tag: "SendSnapshot", to: id, zxid } : send(id, { _tag: header, zxid }),
-        ...(repeats ? txns.map((txn) => send(id, { _tag: "PROPOSAL", txn, isRepeated: true })) : proposals(id, txns, true)),
+        ...(repeats
+          ? txns.map((txn) => send(id, { _tag: "PROPOSAL", txn, isRepeated: true }))
+          : proposals(id, txns, true)),
         ...(isVoter(state.settings.ensemble, id) ? proposals(id, arrayOf(state.pending), false) : []),
         send(id, { _tag: "NEWLEADER", epoch: state.epoch, config: state.settings.configuration }),
       ],
@@ -209,7 +268,8 @@ export const createLeader = (rules: Rules) => {
   const synchronizeWaiting = (state: State): { readonly state: State; readonly outputs: readonly Output[] } => {
     const outputs: Output[] = []
     const learners = state.learners.map((learner, position): LearnerState | undefined => {
-      if ((learner?.progress !== "ACKEPOCH" && learner?.progress !== "REJOINED") || isHeldBack(state, learner)) return learner
+      if ((learner?.progress !== "ACKEPOCH" && learner?.progress !== "REJOINED") || isHeldBack(state, learner))
+        return learner
       const syncing = synchronize(state, idAt(state, position), learner, learner.told)
       // A DIFF can have more packets than a call can have arguments.
       for (const output of syncing.outputs) outputs.push(output)
@@ -218,7 +278,10 @@ export const createLeader = (rules: Rules) => {
     return { state: { ...state, learners }, outputs }
   }
 
-  /** Starts the broadcast phase. A quorum has acknowledged NEWLEADER, and therefore has the leader's history. */
+  /**
+   * Starts the broadcast phase. A quorum has acknowledged NEWLEADER, and therefore has the leader's
+   * history.
+   */
   const establish = (state: State): { readonly state: State; readonly outputs: readonly Output[] } => ({
     state: {
       ...state,
@@ -242,7 +305,9 @@ export const createLeader = (rules: Rules) => {
       rules.canCommit(state.settings.ensemble, (position) => {
         if (position === self) return Zxid.compare(state.lastLogged, zxid) >= 0
         const learner = state.learners[position]
-        return (learner?.progress === "SYNCED" || learner?.progress === "SERVING") && Zxid.compare(learner.told, zxid) >= 0
+        return (
+          (learner?.progress === "SYNCED" || learner?.progress === "SERVING") && Zxid.compare(learner.told, zxid) >= 0
+        )
       })
     let count = 0
     if (state.phase === "BROADCAST")
@@ -252,8 +317,8 @@ export const createLeader = (rules: Rules) => {
     if (count === 0) return { state, outputs: [], action }
     const txns = state.pending.slice(0, count)
     const { ensemble, windowSize } = state.settings
-    // Outputs are grouped by transaction: packets that the service sends while it applies one transaction must go out
-    // before the COMMIT of the next.
+    // Outputs are grouped by transaction: packets that the service sends while it applies one
+    // transaction must go out before the COMMIT of the next.
     const outputs = txns.flatMap((txn): readonly Output[] => {
       const designated = txn.members && designatedLeader(state, txn.members)
       return [
@@ -286,7 +351,11 @@ export const createLeader = (rules: Rules) => {
     const position = positionOf(state.settings.ensemble, learner)
     if (state.role !== "LEADING" || position === undefined || learner === state.settings.self)
       return ignored(state, [{ _tag: "Close", learner }])
-    return { state: withLearner(state, position, { progress: "CONNECTED", told: Zxid.zero }), outputs: [], action: "Connect" }
+    return {
+      state: withLearner(state, position, { progress: "CONNECTED", told: Zxid.zero }),
+      outputs: [],
+      action: "Connect",
+    }
   }
 
   const lost = (state: State, learner: ServerId): StepResult => {
@@ -296,8 +365,9 @@ export const createLeader = (rules: Rules) => {
   }
 
   /**
-   * Handles an ACK of a learner that has not acknowledged NEWLEADER yet. ACKs of proposals then count from the ACK of NEWLEADER on, because
-   * Apache's learners may send them in the wrong order: two threads send them. (Apache: Learner.syncWithLeader, SendAckRequestProcessor.)
+   * Handles an ACK of a learner that has not acknowledged NEWLEADER yet. ACKs of proposals then
+   * count from the ACK of NEWLEADER on, because Apache's learners may send them in the wrong order:
+   * two threads send them. (Apache: Learner.syncWithLeader, SendAckRequestProcessor.)
    */
   const hearWhileSyncing = (state: State, position: number, learner: LearnerState, zxid: Zxid.Zxid): StepResult => {
     assert(learner.progress === "SYNCING", "the learner has received NEWLEADER, and has not acknowledged it")
@@ -305,16 +375,21 @@ export const createLeader = (rules: Rules) => {
     if (!Zxid.equal(zxid, markerOf(state.epoch))) {
       const isProposed = !Zxid.isMarker(zxid) && Zxid.compare(zxid, lastProposed(state)) <= 0
       if (!isProposed) return violation(state, from, "ACK of a transaction that was not proposed")
-      return ignored(Zxid.compare(zxid, learner.told) > 0 ? withLearner(state, position, { ...learner, told: zxid }) : state)
+      return ignored(
+        Zxid.compare(zxid, learner.told) > 0 ? withLearner(state, position, { ...learner, told: zxid }) : state,
+      )
     }
     if (state.phase === "BROADCAST") {
       const serving = withLearner(state, position, { ...learner, progress: "SERVING" })
       const uptodate = send(from, { _tag: "UPTODATE" })
-      if (Zxid.equal(learner.told, Zxid.zero)) return { state: serving, outputs: [uptodate], action: "HearNewLeaderAck" }
+      if (Zxid.equal(learner.told, Zxid.zero))
+        return { state: serving, outputs: [uptodate], action: "HearNewLeaderAck" }
       const committed = commit(serving, "HearNewLeaderAck")
       return { ...committed, outputs: [uptodate, ...committed.outputs] }
     }
-    const { state: synced, outputs } = synchronizeWaiting(withLearner(state, position, { ...learner, progress: "SYNCED" }))
+    const { state: synced, outputs } = synchronizeWaiting(
+      withLearner(state, position, { ...learner, progress: "SYNCED" }),
+    )
     const enough = quorumOf(synced, (at) => at === "SYNCED" || at === "SERVING")
     const next = enough ? establish(synced) : { state: synced, outputs: [] }
     return { state: next.state, outputs: [...outputs, ...next.outputs], action: "HearNewLeaderAck" }
@@ -334,21 +409,37 @@ export const createLeader = (rules: Rules) => {
         if (observes !== (packet._tag === "OBSERVERINFO"))
           return violation(state, from, `${packet._tag} from ${observes ? "an observer" : "a participant"}`)
         const fills = packet.fills === true && !observes && state.epoch === 0
-        const introduced: LearnerState = { progress: "INFO", told: markerOf(packet.acceptedEpoch), ...(fills && { fills }) }
+        const introduced: LearnerState = {
+          progress: "INFO",
+          told: markerOf(packet.acceptedEpoch),
+          ...(fills && { fills }),
+        }
         const appliesLate = !observes && packet.protocolVersion < learnerVersion
         const heard = withLearner(state, position, appliesLate ? { ...introduced, appliesLate } : introduced)
         const chosen = chooseEpoch(heard)
         const hasPromised = state.epoch !== 0 && state.acceptedEpoch === state.epoch
-        return { state: chosen.state, outputs: hasPromised ? [leaderInfo(state, from)] : chosen.outputs, action: "HearFollowerInfo" }
+        return {
+          state: chosen.state,
+          outputs: hasPromised ? [leaderInfo(state, from)] : chosen.outputs,
+          action: "HearFollowerInfo",
+        }
       }
       case "ACKEPOCH": {
         if (progress !== "INFO" || state.epoch === 0 || state.acceptedEpoch !== state.epoch)
           return violation(state, from, "ACKEPOCH before LEADERINFO, or a second ACKEPOCH")
         if (rules.refuses(state, packet))
-          return { state: withLearner(state, position, undefined), outputs: [{ _tag: "Close", learner: from }], action: "RefuseLearner" }
+          return {
+            state: withLearner(state, position, undefined),
+            outputs: [{ _tag: "Close", learner: from }],
+            action: "RefuseLearner",
+          }
         if (state.phase !== "DISCOVERY" && !isHeldBack(state, learner)) {
           const syncing = synchronize(state, from, learner, packet.lastZxid)
-          return { state: withLearner(state, position, syncing.learner), outputs: syncing.outputs, action: "HearAckEpoch" }
+          return {
+            state: withLearner(state, position, syncing.learner),
+            outputs: syncing.outputs,
+            action: "HearAckEpoch",
+          }
         }
         const promise = packet.epoch === -1 ? "REJOINED" : "ACKEPOCH"
         const promised = withLearner(state, position, { ...learner, progress: promise, told: packet.lastZxid })
@@ -358,7 +449,8 @@ export const createLeader = (rules: Rules) => {
         if (progress === "SYNCING") return hearWhileSyncing(state, position, learner, packet.zxid)
         if (progress !== "SYNCED" && progress !== "SERVING") return violation(state, from, "ACK before NEWLEADER")
         if (Zxid.isMarker(packet.zxid)) return { state, outputs: [], action: "HearAck" }
-        if (Zxid.compare(packet.zxid, lastProposed(state)) > 0) return violation(state, from, "ACK of a transaction that was not proposed")
+        if (Zxid.compare(packet.zxid, lastProposed(state)) > 0)
+          return violation(state, from, "ACK of a transaction that was not proposed")
         const told = Zxid.compare(packet.zxid, learner.told) > 0 ? packet.zxid : learner.told
         return commit(withLearner(state, position, { ...learner, told }), "HearAck")
       }
@@ -383,7 +475,9 @@ export const createLeader = (rules: Rules) => {
       outputs: [
         { _tag: "Proposed", txn },
         // The followers can write the transaction while the leader does.
-        ...forEachLearner(state, (id, { progress }) => (isVoter(ensemble, id) && rules.forwarded(progress) ? [send(id, proposal)] : [])),
+        ...forEachLearner(state, (id, { progress }) =>
+          isVoter(ensemble, id) && rules.forwarded(progress) ? [send(id, proposal)] : [],
+        ),
         { _tag: "Do", task: { _tag: "Append", txn } },
       ],
       action: "Propose",
@@ -391,16 +485,21 @@ export const createLeader = (rules: Rules) => {
   }
 
   /**
-   * Handles the completed write of acceptedEpoch. Sends LEADERINFO to all learners that have reported their accepted
-   * epochs. (Spec: LeaderPromised.)
+   * Handles the completed write of acceptedEpoch. Sends LEADERINFO to all learners that have
+   * reported their accepted epochs. (Spec: LeaderPromised.)
    */
   const promised = (state: State): StepResult => {
-    const leaderInfos = forEachLearner(state, (id, { progress, fills }) => (progress === "INFO" ? [leaderInfo(state, id, fills)] : []))
+    const leaderInfos = forEachLearner(state, (id, { progress, fills }) =>
+      progress === "INFO" ? [leaderInfo(state, id, fills)] : [],
+    )
     const adopted = adopt(state)
     return { state: adopted.state, outputs: [...leaderInfos, ...adopted.outputs], action: "WriteAcceptedEpoch" }
   }
 
-  /** Handles the completed write of currentEpoch: synchronizes the waiting learners. (Spec: LeaderAdopted.) */
+  /**
+   * Handles the completed write of currentEpoch: synchronizes the waiting learners.
+   * (Spec: LeaderAdopted.)
+   */
   const adopted = (state: State): StepResult => {
     const alone = quorumOf(state, () => false)
     const next: State = { ...state, phase: alone ? "BROADCAST" : "SYNCHRONIZATION", adopting: false }

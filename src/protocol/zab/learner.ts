@@ -1,6 +1,7 @@
 /**
- * The learner's part of Zab. A learner is a follower or an observer. It promises the epoch, receives the leader's history, and takes part
- * in the broadcast. (Spec: module Following. Apache: Learner, Follower, Observer.)
+ * The learner's part of Zab. A learner is a follower or an observer. It promises the epoch,
+ * receives the leader's history, and takes part in the broadcast. (Spec: module Following.
+ * Apache: Learner, Follower, Observer.)
  *
  *   LEADERINFO → write acceptedEpoch → ACKEPOCH
  *   NEWLEADER  → log all received transactions → write currentEpoch → apply the committed ones → ACK
@@ -26,11 +27,15 @@ import {
 } from "./state.ts"
 import { appended, arrayOf, lastAfter, withoutFirst } from "./txn-list.ts"
 
-/** The content of an empty snapshot. A simulation reads it as an empty history, a database as an empty tree. */
+/**
+ * The content of an empty snapshot. A simulation reads it as an empty history, a database as an
+ * empty tree.
+ */
 export const emptySnapshot: readonly Txn[] = []
 
 /** True if this server follows `leader`. */
-export const isFollowing = (state: State, leader: ServerId): boolean => state.role === "FOLLOWING" && state.leader === leader
+export const isFollowing = (state: State, leader: ServerId): boolean =>
+  state.role === "FOLLOWING" && state.leader === leader
 
 /** True if this learner has accepted the leader's epoch, and now expects DIFF, TRUNC or SNAP. */
 export const awaitsSynchronization = (state: State): boolean =>
@@ -48,15 +53,20 @@ export const createLearner = (rules: Rules) => {
   const acks = (state: State, zxids: readonly Zxid.Zxid[]): readonly Output[] =>
     isParticipant(state) ? zxids.map((zxid) => toLeader(state, { _tag: "ACK", zxid })) : []
 
-  const ackOfEpoch = (state: State): Output => toLeader(state, { _tag: "ACK", zxid: { epoch: state.epoch, counter: 0 } })
+  const ackOfEpoch = (state: State): Output =>
+    toLeader(state, { _tag: "ACK", zxid: { epoch: state.epoch, counter: 0 } })
 
-  const violation = (state: State, what: string): StepResult => ignored(state, [{ _tag: "Violation", from: state.leader, violation: what }])
+  const violation = (state: State, what: string): StepResult =>
+    ignored(state, [{ _tag: "Violation", from: state.leader, violation: what }])
 
   /**
-   * Applies transactions to the tree, and adds them to the window of recent commits. A leader's window already contains them. (Spec:
-   * Applying.)
+   * Applies transactions to the tree, and adds them to the window of recent commits. A leader's
+   * window already contains them. (Spec: Applying.)
    */
-  const applied = (state: State, txns: readonly Txn[]): { readonly state: State; readonly outputs: readonly Output[] } => {
+  const applied = (
+    state: State,
+    txns: readonly Txn[],
+  ): { readonly state: State; readonly outputs: readonly Output[] } => {
     if (txns.length === 0) return { state, outputs: [] }
     return {
       state: {
@@ -85,15 +95,25 @@ export const createLearner = (rules: Rules) => {
   const ackEpoch = (state: State, epoch: number, lastZxid = state.processed): Output =>
     toLeader(state, { _tag: "ACKEPOCH", epoch, lastZxid })
 
-  /** Promises the leader's epoch. (Spec: Join in module Recovery, Promise in module Reconfiguration.) */
-  const leaderInfo = (state: State, { epoch, protocolVersion }: Extract<LeaderPacket, { _tag: "LEADERINFO" }>): StepResult => {
+  /**
+   * Promises the leader's epoch. (Spec: Join in module Recovery, Promise in module
+   * Reconfiguration.)
+   */
+  const leaderInfo = (
+    state: State,
+    { epoch, protocolVersion }: Extract<LeaderPacket, { _tag: "LEADERINFO" }>,
+  ): StepResult => {
     if (state.phase !== "DISCOVERY" || state.epoch !== 0) return violation(state, "second LEADERINFO")
     if (!rules.mayFollowIn(epoch, state.acceptedEpoch))
       return violation(state, `LEADERINFO of epoch ${epoch}, but epoch ${state.acceptedEpoch} is already promised`)
     // The files of a filler prove nothing, so it reports no history, and gets a snapshot.
     const promising = protocolVersion === fillerVersion ? { ...state, epoch, barred: epoch } : { ...state, epoch }
     if (epoch > state.acceptedEpoch)
-      return { state: promising, outputs: [{ _tag: "Do", task: { _tag: "WriteAcceptedEpoch", epoch } }], action: "HearLeaderInfo" }
+      return {
+        state: promising,
+        outputs: [{ _tag: "Do", task: { _tag: "WriteAcceptedEpoch", epoch } }],
+        action: "HearLeaderInfo",
+      }
     return {
       state: promising,
       outputs: [ackEpoch(state, -1, promising.barred === epoch ? Zxid.zero : state.processed)],
@@ -101,14 +121,21 @@ export const createLearner = (rules: Rules) => {
     }
   }
 
-  const synchronization = (state: State, mode: Mode, heard: Zxid.Zxid, outputs: readonly Output[], action: Action): StepResult =>
+  const synchronization = (
+    state: State,
+    mode: Mode,
+    heard: Zxid.Zxid,
+    outputs: readonly Output[],
+    action: Action,
+  ): StepResult =>
     awaitsSynchronization(state)
       ? { state: { ...state, phase: "SYNCHRONIZATION", mode, heard }, outputs, action }
       : violation(state, `${mode} before ACKEPOCH, or a second synchronization`)
 
   /** Gives a proposal to the log thread. (Spec: Receive in module Recovery.) */
   const proposal = (state: State, txn: Txn): StepResult => {
-    if (state.phase !== "SYNCHRONIZATION" && state.phase !== "BROADCAST") return violation(state, "PROPOSAL before DIFF, TRUNC or SNAP")
+    if (state.phase !== "SYNCHRONIZATION" && state.phase !== "BROADCAST")
+      return violation(state, "PROPOSAL before DIFF, TRUNC or SNAP")
     if (!follows(state.heard, txn.zxid, state.settings.firstCounter))
       return violation(state, `PROPOSAL ${Zxid.format(txn.zxid)} does not follow ${Zxid.format(state.heard)}`)
     const logs = state.phase === "BROADCAST" || state.mode === "LOG"
@@ -122,7 +149,10 @@ export const createLearner = (rules: Rules) => {
   const commit = (state: State, zxid: Zxid.Zxid): StepResult => {
     const txn = state.pending.at(0)
     if (txn === undefined || !Zxid.equal(txn.zxid, zxid))
-      return violation(state, `COMMIT ${Zxid.format(zxid)} while ${txn === undefined ? "nothing" : Zxid.format(txn.zxid)} is pending`)
+      return violation(
+        state,
+        `COMMIT ${Zxid.format(zxid)} while ${txn === undefined ? "nothing" : Zxid.format(txn.zxid)} is pending`,
+      )
     const rest = { ...state, pending: withoutFirst(state.pending, 1) }
     if (state.phase !== "BROADCAST")
       return { state: { ...rest, commitQueue: appended(state.commitQueue, [txn]) }, outputs: [], action: "HearCommit" }
@@ -137,7 +167,11 @@ export const createLearner = (rules: Rules) => {
     const heard = { ...state, heard: txn.zxid }
     const log: Output = { _tag: "Do", task: { _tag: "Append", txn } }
     if (state.phase !== "BROADCAST")
-      return { state: { ...heard, commitQueue: appended(state.commitQueue, [txn]) }, outputs: [log], action: "HearInform" }
+      return {
+        state: { ...heard, commitQueue: appended(state.commitQueue, [txn]) },
+        outputs: [log],
+        action: "HearInform",
+      }
     const now = applied(heard, [txn])
     return { state: now.state, outputs: [log, ...now.outputs], action: "HearInform" }
   }
@@ -146,10 +180,15 @@ export const createLearner = (rules: Rules) => {
   const newLeader = (state: State, epoch: number): StepResult => {
     if (state.phase !== "SYNCHRONIZATION" || state.mode === "LOG")
       return violation(state, "NEWLEADER before DIFF, TRUNC or SNAP, or a second NEWLEADER")
-    if (epoch !== state.epoch) return violation(state, `NEWLEADER of epoch ${epoch}, but the promised epoch is ${state.epoch}`)
+    if (epoch !== state.epoch)
+      return violation(state, `NEWLEADER of epoch ${epoch}, but the promised epoch is ${state.epoch}`)
     assert(epoch !== 0, "a learner that synchronizes has promised an epoch")
     const tasks = rules.adoptionTasks(epoch, [...state.commitQueue, ...state.pending])
-    return { state: { ...state, mode: "LOG" }, outputs: tasks.map((task): Output => ({ _tag: "Do", task })), action: "HearNewLeader" }
+    return {
+      state: { ...state, mode: "LOG" },
+      outputs: tasks.map((task): Output => ({ _tag: "Do", task })),
+      action: "HearNewLeader",
+    }
   }
 
   const uptodate = (state: State): StepResult => {
@@ -165,7 +204,10 @@ export const createLearner = (rules: Rules) => {
   }
 
   const install = (zxid: Zxid.Zxid, content: unknown, later: readonly Txn[] = []): Output => {
-    assert(later.length === 0 || Zxid.equal(lastZxidOf(later), zxid), "a snapshot ends with the last transaction that completes it")
+    assert(
+      later.length === 0 || Zxid.equal(lastZxidOf(later), zxid),
+      "a snapshot ends with the last transaction that completes it",
+    )
     return { _tag: "Do", task: { _tag: "InstallSnapshot", zxid, content, ...(later.length === 0 ? {} : { later }) } }
   }
 
@@ -174,26 +216,31 @@ export const createLearner = (rules: Rules) => {
 
   /** Prepares for the transactions that this learner lacks. (Spec: Diff in module Recovery.) */
   const diff = (state: State): StepResult => {
-    // A learner that has refused a TRUNC reports zxid 0. It gets a DIFF only if the leader's history is empty,
-    // and then replaces its own history with an empty snapshot.
+    // A learner that has refused a TRUNC reports zxid 0. It gets a DIFF only if the leader's
+    // history is empty, and then replaces its own history with an empty snapshot.
     if (state.barred !== 0 && state.barred === state.epoch)
       return synchronization(state, "DIFF", Zxid.zero, [install(Zxid.zero, emptySnapshot)], "HearDiff")
     return synchronization(state, "DIFF", state.processed, [], "HearDiff")
   }
 
   /**
-   * Refuses a truncation. The learner then reconnects and reports zxid 0, so that the leader sends a snapshot. This wrong zxid is harmless:
-   * the learner has already promised the epoch, so the leader does not count its ACKEPOCH. (Spec: RefuseTrunc.)
+   * Refuses a truncation. The learner then reconnects and reports zxid 0, so that the leader sends
+   * a snapshot. This wrong zxid is harmless: the learner has already promised the epoch, so the
+   * leader does not count its ACKEPOCH. (Spec: RefuseTrunc.)
    */
   const refuseTrunc = (state: State, zxid: Zxid.Zxid, why: string): StepResult => {
     if (!awaitsSynchronization(state)) return violation(state, "TRUNC before ACKEPOCH, or a second synchronization")
-    const { outputs } = violation(state, `cannot truncate the log to ${Zxid.format(zxid)}: ${why}; the leader must send a snapshot`)
+    const { outputs } = violation(
+      state,
+      `cannot truncate the log to ${Zxid.format(zxid)}: ${why}; the leader must send a snapshot`,
+    )
     return { state: { ...state, barred: state.epoch }, outputs, action: "RefuseTrunc" }
   }
 
   /**
-   * Truncates the log. Refuses a zxid below the oldest snapshot, because transactions cannot be removed from a snapshot. Such a TRUNC is
-   * possible because a leader also sends snapshots before its epoch is established. They can contain transactions that are never committed.
+   * Truncates the log. Refuses a zxid below the oldest snapshot, because transactions cannot be
+   * removed from a snapshot. Such a TRUNC is possible because a leader also sends snapshots before
+   * its epoch is established. They can contain transactions that are never committed.
    */
   const trunc = (state: State, zxid: Zxid.Zxid): StepResult =>
     Zxid.compare(zxid, state.base) >= 0
@@ -202,7 +249,10 @@ export const createLearner = (rules: Rules) => {
 
   const hear = (state: State, packet: LeaderPacket): StepResult => {
     assert(state.role === "FOLLOWING", "only a learner gets the packets of a leader")
-    assert((state.phase === "SYNCHRONIZATION") === (state.mode !== "NONE") || state.mode === "LOG", "a learner synchronizes in one mode")
+    assert(
+      (state.phase === "SYNCHRONIZATION") === (state.mode !== "NONE") || state.mode === "LOG",
+      "a learner synchronizes in one mode",
+    )
     switch (packet._tag) {
       case "LEADERINFO":
         return leaderInfo(state, packet)
@@ -245,8 +295,9 @@ export const createLearner = (rules: Rules) => {
   }
 
   /**
-   * Handles the completed write of history and currentEpoch. Committed transactions are applied before the ACK, because
-   * the ACK tells the leader that this learner has them. (Spec: LearnerAdopted.)
+   * Handles the completed write of history and currentEpoch. Committed transactions are applied
+   * before the ACK, because the ACK tells the leader that this learner has them.
+   * (Spec: LearnerAdopted.)
    */
   const adopted = (state: State): StepResult => {
     const now = applied({ ...state, commitQueue: [] }, arrayOf(state.commitQueue))

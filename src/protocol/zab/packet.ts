@@ -1,6 +1,6 @@
 /**
- * Packets between a leader and its learners on the quorum port, with ZooKeeper's fields. (Spec: the packets of module
- * SyncState. Apache: QuorumPacket, LearnerInfo, Leader's packet types.)
+ * Packets between a leader and its learners on the quorum port, with ZooKeeper's fields. (Spec: the
+ * packets of module SyncState. Apache: QuorumPacket, LearnerInfo, Leader's packet types.)
  */
 import type { Ensemble, ServerId } from "../../base/ensemble.ts"
 import type * as Zxid from "../../base/zxid.ts"
@@ -13,15 +13,19 @@ export type Txn = {
   readonly members?: NewMembers
 }
 
-/** The members after a reconfiguration. `needsRestart` is true if this server must restart to use its new addresses, and so cannot lead on. */
+/**
+ * The members after a reconfiguration. `needsRestart` is true if this server must restart to use
+ * its new addresses, and so cannot lead on.
+ */
 export type NewMembers = { readonly ensemble: Ensemble; readonly needsRestart?: boolean }
 
 /** The protocol version in LEADERINFO, and in the LearnerInfo of Apache's learners: ZAB 1.0. */
 export const protocolVersion = 0x10000
 
 /**
- * The protocol version in the LearnerInfo of zoocheck's learners. These acknowledge NEWLEADER only after they have applied all transactions
- * before it. Apache's leaders treat all versions from ZAB 1.0 on alike.
+ * The protocol version in the LearnerInfo of zoocheck's learners. These acknowledge NEWLEADER only
+ * after they have applied all transactions before it. Apache's leaders treat all versions from ZAB
+ * 1.0 on alike.
  */
 export const learnerVersion = 0x10001
 
@@ -40,17 +44,27 @@ export type LearnerPacket =
       readonly configVersion: Zxid.Zxid
       /** The id of the learner's ensemble, or 0. Missing if the learner knows no such ids. */
       readonly ensembleId?: number
-      /** True if the learner has lost its files, and offers to fill a quorum whose other members meet every quorum; see leader.ts. */
+      /**
+       * True if the learner has lost its files, and offers to fill a quorum whose other members
+       * meet every quorum; see leader.ts.
+       */
       readonly fills?: true
     }
   /**
-   * Promises the epoch of LEADERINFO. The field `epoch` does not contain this epoch, but the learner's currentEpoch, or -1 if the learner
-   * had already promised the epoch of LEADERINFO. `lastZxid` is the learner's last logged transaction.
+   * Promises the epoch of LEADERINFO. The field `epoch` does not contain this epoch, but the
+   * learner's currentEpoch, or -1 if the learner had already promised the epoch of LEADERINFO.
+   * `lastZxid` is the learner's last logged transaction.
    */
   | { readonly _tag: "ACKEPOCH"; readonly epoch: number; readonly lastZxid: Zxid.Zxid }
-  /** Acknowledges the proposal with this zxid and all before it. With counter 0, acknowledges NEWLEADER or UPTODATE of that epoch. */
+  /**
+   * Acknowledges the proposal with this zxid and all before it. With counter 0, acknowledges
+   * NEWLEADER or UPTODATE of that epoch.
+   */
   | { readonly _tag: "ACK"; readonly zxid: Zxid.Zxid }
-  /** A client's write or sync, which the learner forwards to the leader. The leader proposes the writes. Zab does not read the body. */
+  /**
+   * A client's write or sync, which the learner forwards to the leader. The leader proposes the
+   * writes. Zab does not read the body.
+   */
   | { readonly _tag: "REQUEST"; readonly body: unknown }
   /** The reply to PING, with the sessions that were active since the previous reply. */
   | { readonly _tag: "PING"; readonly zxid: Zxid.Zxid; readonly body: unknown }
@@ -59,18 +73,29 @@ export type LearnerPacket =
 /** Packets from a leader to a learner. */
 export type LeaderPacket =
   | { readonly _tag: "LEADERINFO"; readonly epoch: number; readonly protocolVersion: number }
-  /** The learner's history is a prefix of the leader's history. The missing transactions up to `zxid` follow. */
+  /**
+   * The learner's history is a prefix of the leader's history. The missing transactions up to
+   * `zxid` follow.
+   */
   | { readonly _tag: "DIFF"; readonly zxid: Zxid.Zxid }
   /** The learner removes everything after `zxid` from its log. */
   | { readonly _tag: "TRUNC"; readonly zxid: Zxid.Zxid }
   /**
-   * The leader's whole tree. With the transactions in `later`, it is complete up to `zxid`. `isFuzzy` is true if the tree may also contain
-   * effects of transactions after `zxid`; see arrival.ts.
+   * The leader's whole tree. With the transactions in `later`, it is complete up to `zxid`.
+   * `isFuzzy` is true if the tree may also contain effects of transactions after `zxid`; see
+   * arrival.ts.
    */
-  | { readonly _tag: "SNAP"; readonly zxid: Zxid.Zxid; readonly content: unknown; readonly later?: readonly Txn[]; readonly isFuzzy?: true }
+  | {
+      readonly _tag: "SNAP"
+      readonly zxid: Zxid.Zxid
+      readonly content: unknown
+      readonly later?: readonly Txn[]
+      readonly isFuzzy?: true
+    }
   /**
-   * `isRepeated` is true if the learner has already received the transaction in the leader's tree, and only lacks it in its log. The caller then
-   * leaves out the digest, because the learner's tree is newer.
+   * `isRepeated` is true if the learner has already received the transaction in the leader's tree,
+   * and only lacks it in its log. The caller then leaves out the digest, because the learner's tree
+   * is newer.
    */
   | { readonly _tag: "PROPOSAL"; readonly txn: Txn; readonly isRepeated?: true }
   | { readonly _tag: "COMMIT"; readonly zxid: Zxid.Zxid }
@@ -83,8 +108,8 @@ export type LeaderPacket =
   | { readonly _tag: "REVALIDATE"; readonly zxid: Zxid.Zxid; readonly body: unknown }
   | { readonly _tag: "SYNC"; readonly zxid: Zxid.Zxid }
   /**
-   * COMMITANDACTIVATE and INFORMANDACTIVATE replace COMMIT and INFORM for a transaction that changes the configuration. `designatedLeader`
-   * is the leader after this change.
+   * COMMITANDACTIVATE and INFORMANDACTIVATE replace COMMIT and INFORM for a transaction that
+   * changes the configuration. `designatedLeader` is the leader after this change.
    */
   | { readonly _tag: "COMMITANDACTIVATE"; readonly zxid: Zxid.Zxid; readonly designatedLeader: ServerId }
   | { readonly _tag: "INFORMANDACTIVATE"; readonly txn: Txn; readonly designatedLeader: ServerId }

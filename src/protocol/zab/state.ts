@@ -1,4 +1,7 @@
-/** The state of one server between two elections, its inputs and its outputs. (Spec: the variables of module SyncState.) */
+/**
+ * The state of one server between two elections, its inputs and its outputs. (Spec: the variables
+ * of module SyncState.)
+ */
 import type { Ensemble, ServerId } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
 import type { NewMembers, Packet, Txn } from "./packet.ts"
@@ -13,36 +16,50 @@ export type Settings = {
   readonly configuration: string
   /** The number of recent commits kept to synchronize learners (zookeeper.commitLogCount). */
   readonly windowSize: number
-  /** The counter of the first transaction in each epoch (default: 1). Simulations begin shortly before the highest one. */
+  /**
+   * The counter of the first transaction in each epoch (default: 1). Simulations begin shortly
+   * before the highest one.
+   */
   readonly firstCounter?: number
-  /** The highest counter of a zxid: 2^32 - 1 on a real server. A leader that has used it resigns at the next proposal. */
+  /**
+   * The highest counter of a zxid: 2^32 - 1 on a real server. A leader that has used it resigns at
+   * the next proposal.
+   */
   readonly lastCounter: number
-  /** The highest epoch that a leader proposes: 2^31 - 1 on a real server, lower in tests that explore all reachable states. */
+  /**
+   * The highest epoch that a leader proposes: 2^31 - 1 on a real server, lower in tests that
+   * explore all reachable states.
+   */
   readonly lastEpoch: number
 }
 
 /**
- * A learner's progress from the leader's view, in this order: connected, FOLLOWERINFO or OBSERVERINFO received, ACKEPOCH received,
- * synchronization sent, NEWLEADER acknowledged, UPTODATE sent. REJOINED replaces ACKEPOCH if the learner had already promised the epoch.
+ * A learner's progress from the leader's view, in this order: connected, FOLLOWERINFO or
+ * OBSERVERINFO received, ACKEPOCH received, synchronization sent, NEWLEADER acknowledged, UPTODATE
+ * sent. REJOINED replaces ACKEPOCH if the learner had already promised the epoch.
  */
 export type LearnerProgress = "CONNECTED" | "INFO" | "ACKEPOCH" | "REJOINED" | "SYNCING" | "SYNCED" | "SERVING"
 
 /** True if a learner has acknowledged NEWLEADER. */
-export const isSynchronized = (progress: LearnerProgress | undefined): boolean => progress === "SYNCED" || progress === "SERVING"
+export const isSynchronized = (progress: LearnerProgress | undefined): boolean =>
+  progress === "SYNCED" || progress === "SERVING"
 
 /** The leader's record of one connected learner. */
 export type LearnerState = {
   readonly progress: LearnerProgress
   /**
-   * The last zxid that the learner reported. INFO: its accepted epoch, with counter 0. ACKEPOCH and REJOINED: its last
-   * logged transaction. From SYNCING on: its last acknowledged proposal.
+   * The last zxid that the learner reported. INFO: its accepted epoch, with counter 0. ACKEPOCH and
+   * REJOINED: its last logged transaction. From SYNCING on: its last acknowledged proposal.
    */
   readonly told: Zxid.Zxid
   /** True if the learner may acknowledge NEWLEADER before it has applied the transactions of a DIFF. */
   readonly appliesLate?: true
   /** True for a filler, until the leader synchronizes it. */
   readonly fills?: true
-  /** The transactions that the learner has received twice: in the tree, and as proposals. They are committed when the epoch is established. */
+  /**
+   * The transactions that the learner has received twice: in the tree, and as proposals. They are
+   * committed when the epoch is established.
+   */
   readonly repeated?: readonly Txn[]
 }
 
@@ -66,19 +83,31 @@ export type State = {
   readonly leader: ServerId
   /** The epoch that this server leads or has promised; 0 before the epoch is known. */
   readonly epoch: number
-  /** While a learner synchronizes: DIFF, TRUNC or SNAP until it receives NEWLEADER, then LOG until it receives UPTODATE. Otherwise NONE. */
+  /**
+   * While a learner synchronizes: DIFF, TRUNC or SNAP until it receives NEWLEADER, then LOG until
+   * it receives UPTODATE. Otherwise NONE.
+   */
   readonly mode: Mode
   /** The zxid of the oldest snapshot on disk. The log cannot be truncated below it. */
   readonly base: Zxid.Zxid
-  /** The epoch in which this learner refused a TRUNC or fills the quorum, until it has installed a snapshot; otherwise 0. See learner.ts. */
+  /**
+   * The epoch in which this learner refused a TRUNC or fills the quorum, until it has installed a
+   * snapshot; otherwise 0. See learner.ts.
+   */
   readonly barred: number
   /** The last zxid applied to the tree (lastProcessedZxid). Votes and ACKEPOCH report it. */
   readonly processed: Zxid.Zxid
   /** The most recent commits (ZKDatabase.committedLog), without a gap. */
   readonly window: TxnList
-  /** Proposed transactions that are not committed, in order. (Apache: Leader.outstandingProposals, FollowerZooKeeperServer.pendingTxns.) */
+  /**
+   * Proposed transactions that are not committed, in order. (Apache: Leader.outstandingProposals,
+   * FollowerZooKeeperServer.pendingTxns.)
+   */
   readonly pending: TxnList
-  /** Committed transactions that are not applied, in order. A learner has them during its synchronization. */
+  /**
+   * Committed transactions that are not applied, in order. A learner has them during its
+   * synchronization.
+   */
   readonly commitQueue: TxnList
   /** A learner's last received zxid, which the next proposal must follow. (Spec: Heard.) */
   readonly heard: Zxid.Zxid
@@ -96,7 +125,8 @@ export type Recovered = {
   /** The zxid of the oldest valid snapshot. */
   readonly base: Zxid.Zxid
   /**
-   * The transactions in the log after the snapshot from which the server has recovered, without a gap. Only the last `windowSize` are kept.
+   * The transactions in the log after the snapshot from which the server has recovered, without a
+   * gap. Only the last `windowSize` are kept.
    */
   readonly window: readonly Txn[]
 }
@@ -110,23 +140,39 @@ export type Input =
       readonly leader: ServerId
       readonly info?: { readonly ensembleId: number; readonly fills?: true } | undefined
     }
-  /** A leader's connection to a learner opened, or closed. A new connection replaces the learner's earlier one. */
+  /**
+   * A leader's connection to a learner opened, or closed. A new connection replaces the learner's
+   * earlier one.
+   */
   | { readonly _tag: "LearnerConnected"; readonly learner: ServerId }
   | { readonly _tag: "LearnerLost"; readonly learner: ServerId }
-  /** The learner has lost its leader, or seems to have lost it. The caller sends this input after all disk tasks are done. */
+  /**
+   * The learner has lost its leader, or seems to have lost it. The caller sends this input after
+   * all disk tasks are done.
+   */
   | { readonly _tag: "LeaveLeader" }
-  /** The leader has lost its quorum, or seems to have lost it, or its epoch has no zxid left. The caller sends this input after all disk tasks are done. */
+  /**
+   * The leader has lost its quorum, or seems to have lost it, or its epoch has no zxid left. The
+   * caller sends this input after all disk tasks are done.
+   */
   | { readonly _tag: "LeaveOffice" }
   | { readonly _tag: "Received"; readonly from: ServerId; readonly packet: Packet }
-  /** Replaces the leader's TRUNC if the disk cannot truncate the log after this zxid, for example because the log does not contain it. */
+  /**
+   * Replaces the leader's TRUNC if the disk cannot truncate the log after this zxid, for example
+   * because the log does not contain it.
+   */
   | { readonly _tag: "TruncationImpossible"; readonly from: ServerId; readonly zxid: Zxid.Zxid; readonly why: string }
   | DiskResult
   /**
-   * A leader has read older transactions from its log, because a learner lacks more than the window contains. The next commit shortens the
-   * window again. The specification has no such input, because its window has a fixed size.
+   * A leader has read older transactions from its log, because a learner lacks more than the window
+   * contains. The next commit shortens the window again. The specification has no such input,
+   * because its window has a fixed size.
    */
   | { readonly _tag: "WindowExtended"; readonly txns: readonly Txn[] }
-  /** A leader in BROADCAST proposes a transaction, which gets the next zxid. `members` is set for a reconfiguration. */
+  /**
+   * A leader in BROADCAST proposes a transaction, which gets the next zxid. `members` is set for a
+   * reconfiguration.
+   */
   | { readonly _tag: "Propose"; readonly payload: unknown; readonly members?: NewMembers | undefined }
 
 /** Outputs of a server. The caller of the reducer carries them out in order. */
@@ -135,7 +181,10 @@ export type Output =
   /** Sends SNAP with this zxid and the current tree. */
   | { readonly _tag: "SendSnapshot"; readonly to: ServerId; readonly zxid: Zxid.Zxid }
   | { readonly _tag: "Do"; readonly task: DiskTask }
-  /** Applies the transaction to the tree. `successor` is the next leader if this one cannot lead after this reconfiguration. */
+  /**
+   * Applies the transaction to the tree. `successor` is the next leader if this one cannot lead
+   * after this reconfiguration.
+   */
   | { readonly _tag: "Deliver"; readonly txn: Txn; readonly successor?: ServerId }
   /** Reports the zxid that the leader gave to a proposal. */
   | { readonly _tag: "Proposed"; readonly txn: Txn }
@@ -145,9 +194,10 @@ export type Output =
   | { readonly _tag: "Violation"; readonly from: ServerId; readonly violation: string }
 
 /**
- * The steps of the specification. `Connect` is the leader's part of the step `Follow`.
- * `Ignore` is not in the specification: the state does not change, except that `WindowExtended` extends the window, and that a leader
- * remembers an early ACK. Other received packets are dropped, answered (PING), or reported as a `Violation`.
+ * The steps of the specification. `Connect` is the leader's part of the step `Follow`. `Ignore` is
+ * not in the specification: the state does not change, except that `WindowExtended` extends the
+ * window, and that a leader remembers an early ACK. Other received packets are dropped, answered
+ * (PING), or reported as a `Violation`.
  */
 export const actions = [
   "Lead",
@@ -186,7 +236,10 @@ export type Action = (typeof actions)[number]
 export type StepResult = { readonly state: State; readonly outputs: readonly Output[]; readonly action: Action }
 
 /** The state of a server that has read its disk and looks for a leader. */
-export const initial = (settings: Settings, { acceptedEpoch, currentEpoch, lastZxid, base, window }: Recovered): State => ({
+export const initial = (
+  settings: Settings,
+  { acceptedEpoch, currentEpoch, lastZxid, base, window }: Recovered,
+): State => ({
   settings,
   acceptedEpoch,
   currentEpoch,
@@ -202,7 +255,11 @@ export const initial = (settings: Settings, { acceptedEpoch, currentEpoch, lastZ
 export const isEstablished = ({ phase }: State): boolean => phase === "BROADCAST"
 
 /** The result of an input that is no step of the specification. */
-export const ignored = (state: State, outputs: readonly Output[] = []): StepResult => ({ state, outputs, action: "Ignore" })
+export const ignored = (state: State, outputs: readonly Output[] = []): StepResult => ({
+  state,
+  outputs,
+  action: "Ignore",
+})
 
 /** The zxid of the last transaction that this server knows, committed or not. */
 export const lastKnown = ({ pending, processed }: State): Zxid.Zxid => pending.at(-1)?.zxid ?? processed
@@ -241,11 +298,15 @@ export const lastOf = (txns: readonly Txn[], count: number): readonly Txn[] =>
 export const lastZxidOf = (txns: TxnList): Zxid.Zxid => txns.at(-1)?.zxid ?? Zxid.zero
 
 /** The transactions with a higher zxid. (Spec: Above.) */
-export const above = (txns: TxnList, zxid: Zxid.Zxid): readonly Txn[] => arrayOf(txns).filter((txn) => Zxid.compare(txn.zxid, zxid) > 0)
+export const above = (txns: TxnList, zxid: Zxid.Zxid): readonly Txn[] =>
+  arrayOf(txns).filter((txn) => Zxid.compare(txn.zxid, zxid) > 0)
 
 /** The transactions with this zxid or a lower one. (Spec: UpTo.) */
-export const upTo = (txns: TxnList, zxid: Zxid.Zxid): readonly Txn[] => arrayOf(txns).filter((txn) => Zxid.compare(txn.zxid, zxid) <= 0)
+export const upTo = (txns: TxnList, zxid: Zxid.Zxid): readonly Txn[] =>
+  arrayOf(txns).filter((txn) => Zxid.compare(txn.zxid, zxid) <= 0)
 
 /** True if `next` can directly follow `zxid` in a history. (Spec: Follows.) */
 export const follows = (zxid: Zxid.Zxid, next: Zxid.Zxid, firstCounter = Zxid.firstCounter): boolean =>
-  next.epoch === zxid.epoch ? next.counter === zxid.counter + 1 : next.epoch > zxid.epoch && next.counter === firstCounter
+  next.epoch === zxid.epoch
+    ? next.counter === zxid.counter + 1
+    : next.epoch > zxid.epoch && next.counter === firstCounter

@@ -1,7 +1,8 @@
 /**
- * Selects a learner's synchronization. DIFF: the leader sends the missing transactions. TRUNC: the learner first removes
- * the transactions that the leader does not have. SNAP: the leader sends its whole tree. (Spec: module SyncDecision.
- * Apache: LearnerHandler.syncFollower, queueCommittedProposals.)
+ * Selects a learner's synchronization. DIFF: the leader sends the missing transactions. TRUNC: the
+ * learner first removes the transactions that the leader does not have. SNAP: the leader sends its
+ * whole tree. (Spec: module SyncDecision. Apache: LearnerHandler.syncFollower,
+ * queueCommittedProposals.)
  */
 import * as Zxid from "../../base/zxid.ts"
 import type { Txn } from "./packet.ts"
@@ -19,13 +20,18 @@ export type LeaderHistory = {
 }
 
 /** The first packet of a synchronization, and the committed transactions that follow it. */
-export type Decision = { readonly header: "DIFF" | "TRUNC" | "SNAP"; readonly zxid: Zxid.Zxid; readonly txns: readonly Txn[] }
+export type Decision = {
+  readonly header: "DIFF" | "TRUNC" | "SNAP"
+  readonly zxid: Zxid.Zxid
+  readonly txns: readonly Txn[]
+}
 
 /** Selects the synchronization of a learner whose last transaction is `peer`. */
 export type Decide = (history: LeaderHistory, peer: Zxid.Zxid) => Decision
 
 /** The zxid of the leader's last commit. */
-export const lastCommitted = ({ processed, commitQueue }: LeaderHistory): Zxid.Zxid => commitQueue.at(-1)?.zxid ?? processed
+export const lastCommitted = ({ processed, commitQueue }: LeaderHistory): Zxid.Zxid =>
+  commitQueue.at(-1)?.zxid ?? processed
 
 /** Sends the tree, then the transactions that are committed and not yet applied to it. */
 export const snap = ({ processed, commitQueue }: LeaderHistory): Decision => ({
@@ -42,10 +48,11 @@ export const diff = (history: LeaderHistory, peer: Zxid.Zxid): Decision => ({
 })
 
 /**
- * Handles a learner whose last zxid is between the first and the last zxid of the window. If that zxid is neither in the window nor the
- * marker of an epoch (counter 0), the learner has logged transactions that were never committed. It must truncate its log to the previous
- * entry of the window. But if the epoch of the next entry differs from that of the learner's last zxid, the learner gets a snapshot,
- * because ZooKeeper does not truncate across epochs. (Spec: WalkWindow.)
+ * Handles a learner whose last zxid is between the first and the last zxid of the window. If that
+ * zxid is neither in the window nor the marker of an epoch (counter 0), the learner has logged
+ * transactions that were never committed. It must truncate its log to the previous entry of the
+ * window. But if the epoch of the next entry differs from that of the learner's last zxid, the
+ * learner gets a snapshot, because ZooKeeper does not truncate across epochs. (Spec: WalkWindow.)
  */
 const walk = (history: LeaderHistory, peer: Zxid.Zxid): Decision => {
   const before = lastZxidOf(upTo(history.window, peer))
@@ -55,7 +62,10 @@ const walk = (history: LeaderHistory, peer: Zxid.Zxid): Decision => {
   return { header: "TRUNC", zxid: before, txns }
 }
 
-/** True if a learner's last transaction is older than the window. The leader's log may still contain the transactions after it. */
+/**
+ * True if a learner's last transaction is older than the window. The leader's log may still contain
+ * the transactions after it.
+ */
 export const isBeforeWindow = (history: LeaderHistory, peer: Zxid.Zxid): boolean => {
   const first = history.window.at(0)?.zxid
   if (peer.epoch <= 0 || Zxid.compare(peer, lastCommitted(history)) >= 0) return false
@@ -63,7 +73,8 @@ export const isBeforeWindow = (history: LeaderHistory, peer: Zxid.Zxid): boolean
 }
 
 /**
- * Adds older transactions in front of the window. Returns the window unchanged if transactions between `txns` and the window are missing.
+ * Adds older transactions in front of the window. Returns the window unchanged if transactions
+ * between `txns` and the window are missing.
  */
 export const withOlder = (history: LeaderHistory, txns: readonly Txn[], firstCounter?: number): TxnList => {
   const { window } = history

@@ -1,6 +1,7 @@
 /**
- * Lists of transactions that grow at their end and shrink at their start, without a copy for each change. Hundreds of proposals are
- * outstanding under load, and each of them changes two lists twice. A list is immutable: each function returns a new one.
+ * Lists of transactions that grow at their end and shrink at their start, without a copy for each
+ * change. Hundreds of proposals are outstanding under load, and each of them changes two lists
+ * twice. A list is immutable: each function returns a new one.
  */
 import type { Txn } from "./packet.ts"
 
@@ -12,12 +13,15 @@ export type TxnList = {
   readonly [Symbol.iterator]: () => IterableIterator<Txn>
 }
 
-/** Longer lists are sections of a shared array. Shorter ones are arrays, because copying them is faster than sharing. */
+/**
+ * Longer lists are sections of a shared array. Shorter ones are arrays, because copying them is
+ * faster than sharing.
+ */
 const copiedMax = 32
 
 /**
- * A section of an array to which only `appended` adds transactions. Sections that begin with the same transactions share the array. A
- * section does not see what is added behind its end.
+ * A section of an array to which only `appended` adds transactions. Sections that begin with the
+ * same transactions share the array. A section does not see what is added behind its end.
  */
 class Section implements TxnList {
   readonly shared: Txn[]
@@ -36,7 +40,8 @@ class Section implements TxnList {
   }
 
   slice(from = 0, to = this.length): readonly Txn[] {
-    const placeOf = (index: number): number => (index < 0 ? Math.max(index + this.length, 0) : Math.min(index, this.length))
+    const placeOf = (index: number): number =>
+      index < 0 ? Math.max(index + this.length, 0) : Math.min(index, this.length)
     return this.shared.slice(this.from + placeOf(from), this.from + Math.max(placeOf(from), placeOf(to)))
   }
 
@@ -51,7 +56,8 @@ class Section implements TxnList {
 }
 
 /** The transactions as an array: the list itself, if it is one. */
-export const arrayOf = (list: TxnList): readonly Txn[] => (list instanceof Section ? list.slice() : (list as readonly Txn[]))
+export const arrayOf = (list: TxnList): readonly Txn[] =>
+  list instanceof Section ? list.slice() : (list as readonly Txn[])
 
 /** The list with further transactions at its end. */
 export const appended = (list: TxnList, txns: readonly Txn[]): TxnList => {

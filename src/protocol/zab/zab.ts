@@ -1,6 +1,6 @@
 /**
- * Zab in one server, as a state machine: discovery, synchronization and broadcast, between one election and the next.
- * (Spec: module Synchronization. Apache: QuorumPeer, Leader, Learner.)
+ * Zab in one server, as a state machine: discovery, synchronization and broadcast, between one
+ * election and the next. (Spec: module Synchronization. Apache: QuorumPeer, Leader, Learner.)
  *
  *              Lead                          ACKEPOCH         ACK of NEWLEADER
  *                                         from a quorum        from a quorum
@@ -47,14 +47,17 @@ const fromLeader: ReadonlySet<Packet["_tag"]> = new Set<LeaderPacket["_tag"]>([
 /** Applies one input to a server's state. */
 export type Zab = (state: State, input: Input) => StepResult
 
-/** Creates the reducer for a set of rules. (Spec: all its steps together are FailOver in module Sessions.) */
+/**
+ * Creates the reducer for a set of rules. (Spec: all its steps together are FailOver in module
+ * Sessions.)
+ */
 export const createZab = (rules: Rules): Zab => {
   const leader = createLeader(rules)
   const learner = createLearner(rules)
 
   /**
-   * Ends the role. Every logged transaction is applied to the tree, committed or not, as after a restart of the process.
-   * (Spec: SoftRestart in module Recovery.)
+   * Ends the role. Every logged transaction is applied to the tree, committed or not, as after a
+   * restart of the process. (Spec: SoftRestart in module Recovery.)
    */
   const leave = (state: State, action: Action): StepResult => {
     const ended: State = { ...state, ...withoutRole(state.settings) }
@@ -120,7 +123,11 @@ export const createZab = (rules: Rules): Zab => {
           action: "InstallSnapshot",
         }
       case "WindowExtended":
-        return ignored(state.role === "LEADING" ? { ...state, window: withOlder(state, input.txns, state.settings.firstCounter) } : state)
+        return ignored(
+          state.role === "LEADING"
+            ? { ...state, window: withOlder(state, input.txns, state.settings.firstCounter) }
+            : state,
+        )
       case "Propose":
         return leader.propose(state, input.payload, input.members)
     }

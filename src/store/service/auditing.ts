@@ -1,4 +1,7 @@
-/** The audit log: a line for each write of a client, in ZooKeeper's format. (Apache: AuditHelper, AuditEvent.) */
+/**
+ * The audit log: a line for each write of a client, in ZooKeeper's format. (Apache: AuditHelper,
+ * AuditEvent.)
+ */
 import { printable } from "../../base/printable.ts"
 import { userOf } from "../prepare/access.ts"
 import { errorCode } from "../request/error-code.ts"
@@ -29,7 +32,10 @@ type Fields = {
   readonly acl?: string
 }
 
-/** Formats a line. Empty fields are left out. Clients choose users, paths and lists, so these must not contain separators. */
+/**
+ * Formats a line. Empty fields are left out. Clients choose users, paths and lists, so these must
+ * not contain separators.
+ */
 export const auditLine = (fields: Fields, result: "success" | "failure" | "invoked"): string =>
   Object.entries({ ...fields, result })
     .flatMap(([name, value]) => (value === "" ? [] : [`${name}=${printable(value)}`]))
@@ -64,7 +70,10 @@ const aclText = (acl: readonly Acl[] | null): string =>
 
 const sessionText = (session: bigint): string => `0x${BigInt.asUintN(64, session).toString(16)}`
 
-/** The fields of an operation; undefined if it is not audited. `path` is the path of its transaction, or undefined if it has failed. */
+/**
+ * The fields of an operation; undefined if it is not audited. `path` is the path of its
+ * transaction, or undefined if it has failed.
+ */
 const fieldsOf = (request: Request | Operation, path: string | undefined): Fields | undefined => {
   switch (request._tag) {
     case "create":
@@ -118,7 +127,10 @@ export const auditWrite = (
   const log = (fields: Fields | undefined, isFailure: boolean): void => {
     if (fields !== undefined)
       audit.line(
-        auditLine({ session: sessionText(session), user, ip: stats.address, ...fields }, isFailure ? "failure" : "success"),
+        auditLine(
+          { session: sessionText(session), user, ip: stats.address, ...fields },
+          isFailure ? "failure" : "success",
+        ),
         isFailure,
       )
   }
@@ -128,7 +140,8 @@ export const auditWrite = (
     const paths = pathsIn(applied)
     for (const [index, operation] of request.operations.entries()) {
       const fields = fieldsOf(operation, paths[index])
-      // Apache looks up the type by the final path, which differs for a sequential node, and not for nodes with a TTL.
+      // Apache looks up the type by the final path, which differs for a sequential node, and not
+      // for nodes with a TTL.
       const hasType = operation._tag !== "createTTL" && "path" in operation && operation.path === paths[index]
       log(fields && (hasType ? fields : { ...fields, znode_type: "" }), false)
     }
@@ -139,8 +152,16 @@ export const auditWrite = (
 }
 
 /** Records the deletions of the ephemeral nodes by a transaction that ends a session. */
-export const auditDeletions = ({ dependencies: { audit } }: ServiceContext, { txn, changes, changeCount }: Applied): void => {
+export const auditDeletions = (
+  { dependencies: { audit } }: ServiceContext,
+  { txn, changes, changeCount }: Applied,
+): void => {
   if (audit === undefined) return
-  const fields = { session: sessionText(sessionOf(txn)), user: audit.serverUser, operation: "ephemeralZNodeDeletionOnSessionCloseOrExpire" }
-  for (const change of changes.slice(0, changeCount)) audit.line(auditLine({ ...fields, znode: pathOf(change) }, "success"), false)
+  const fields = {
+    session: sessionText(sessionOf(txn)),
+    user: audit.serverUser,
+    operation: "ephemeralZNodeDeletionOnSessionCloseOrExpire",
+  }
+  for (const change of changes.slice(0, changeCount))
+    audit.line(auditLine({ ...fields, znode: pathOf(change) }, "success"), false)
 }

@@ -1,6 +1,6 @@
 /**
- * Authentication requests. They are answered immediately, before earlier requests that are still waiting. (Apache:
- * ZooKeeperServer.processPacket, processSasl.)
+ * Authentication requests. They are answered immediately, before earlier requests that are still
+ * waiting. (Apache: ZooKeeperServer.processPacket, processSasl.)
  */
 import type { Identity } from "../prepare/access.ts"
 import { bytesIn } from "../prepare/path.ts"
@@ -20,7 +20,8 @@ const bytesOf = (identities: readonly Identity[]): number =>
 
 /** Adds identities to a connection. Returns false if all identities together exceed the size limit. */
 const addIdentities = (context: ServiceContext, connection: Connection, identities: readonly Identity[]): boolean => {
-  const isNew = ({ scheme, id }: Identity): boolean => connection.identities.every((one) => one.scheme !== scheme || one.id !== id)
+  const isNew = ({ scheme, id }: Identity): boolean =>
+    connection.identities.every((one) => one.scheme !== scheme || one.id !== id)
   const all = [...identities.filter(isNew), ...connection.identities]
   if (all.length === connection.identities.length) return true
   if (bytesOf(all) > context.settings.identityBytesMax) return false
@@ -39,7 +40,12 @@ export const isAdmitted = ({ settings }: ServiceContext, { identities }: Connect
   settings.requiredSchemes.length === 0 || identities.some(({ scheme }) => settings.requiredSchemes.includes(scheme))
 
 /** Answers an auth request. */
-export const authenticate = (context: ServiceContext, connection: Connection, xid: number, reader: Jute.Reader): void => {
+export const authenticate = (
+  context: ServiceContext,
+  connection: Connection,
+  xid: number,
+  reader: Jute.Reader,
+): void => {
   const request = readRequest(reader, opCode.auth)
   const proven =
     request !== undefined && !Jute.isMalformed(request) && request._tag === "auth"
@@ -58,16 +64,28 @@ const answerSasl = (context: ServiceContext, connection: Connection, xid: number
   if (typeof answer !== "string" && "interrupted" in answer)
     return closeConnection(context, connection, "login_interrupted", answer.interrupted)
   const isAccepted = typeof answer !== "string" && addIdentities(context, connection, answer.identities)
-  writeBuffer(beginBareReply(context, xid, isAccepted ? errorCode.ok : errorCode.authFailed), isAccepted ? answer.token : null)
+  writeBuffer(
+    beginBareReply(context, xid, isAccepted ? errorCode.ok : errorCode.authFailed),
+    isAccepted ? answer.token : null,
+  )
   send(context, connection)
   if (!isAccepted) rejectClient(context, connection, typeof answer === "string" ? answer : "it has too many identities")
 }
 
-/** Answers one token of a SASL exchange. If SASL is not configured, the response has no token, and the client continues unauthenticated. */
-export const authenticateSasl = (context: ServiceContext, connection: Connection, xid: number, reader: Jute.Reader): void => {
+/**
+ * Answers one token of a SASL exchange. If SASL is not configured, the response has no token, and
+ * the client continues unauthenticated.
+ */
+export const authenticateSasl = (
+  context: ServiceContext,
+  connection: Connection,
+  xid: number,
+  reader: Jute.Reader,
+): void => {
   const { sasl, ignoredSasl } = context.dependencies.authentication
   const request = readRequest(reader, opCode.sasl)
-  const token = request !== undefined && !Jute.isMalformed(request) && request._tag === "sasl" ? request.token : undefined
+  const token =
+    request !== undefined && !Jute.isMalformed(request) && request._tag === "sasl" ? request.token : undefined
   if (sasl === undefined) {
     if (token !== undefined) ignoredSasl?.(token)
     return answerSasl(context, connection, xid, { token: null, identities: [] })

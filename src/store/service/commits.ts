@@ -22,8 +22,8 @@ const writePath = (writer: Writer, bytes: Uint8Array, { pathFrom, pathTo }: Body
 const part = emptyBody()
 
 /**
- * Marks a part of a failed multi as not executed. In transactions of Apache's leaders, the parts before the failed one still look like
- * executed parts.
+ * Marks a part of a failed multi as not executed. In transactions of Apache's leaders, the parts
+ * before the failed one still look like executed parts.
  */
 const markUnexecuted = (err: number): void => {
   if (part.type === txnType.error) return
@@ -31,7 +31,11 @@ const markUnexecuted = (err: number): void => {
   part.err = err
 }
 
-const writeResults = (writer: Writer, { bytes, txn: { body, failed }, partStats }: Applied, create2Parts: readonly number[]): void => {
+const writeResults = (
+  writer: Writer,
+  { bytes, txn: { body, failed }, partStats }: Applied,
+  create2Parts: readonly number[],
+): void => {
   const { listFrom, listCount } = body
   /** The number of create2 operations up to the current part. */
   let create2Count = 0
@@ -76,7 +80,10 @@ const writeResults = (writer: Writer, { bytes, txn: { body, failed }, partStats 
   writePartsEnd(writer)
 }
 
-/** Answers a request with the result of its transaction, which is the last one that was applied to the tree. */
+/**
+ * Answers a request with the result of its transaction, which is the last one that was applied to
+ * the tree.
+ */
 export const answerCommit = (
   context: ServiceContext,
   connection: Connection,

@@ -1,6 +1,7 @@
 /**
- * Session setup: a client gets a new session, or resumes the session of an earlier connection, which may have been to another server.
- * (Apache: ZooKeeperServer.processConnectRequest, reopenSession, finishSessionInit.)
+ * Session setup: a client gets a new session, or resumes the session of an earlier connection,
+ * which may have been to another server. (Apache: ZooKeeperServer.processConnectRequest,
+ * reopenSession, finishSessionInit.)
  */
 import type { Zxid } from "../../base/zxid.ts"
 import { type ConnectRequest, readConnectRequest, writeConnectResponse } from "../request/connect.ts"
@@ -13,12 +14,25 @@ import { afterCommit } from "./leases.ts"
 import { recordMove } from "./ordering.ts"
 import { isPassword, passwordOf } from "./password.ts"
 import { requestSession } from "./requests.ts"
-import { beginFrame, closeConnection, continueReading, ordersTransactions, send, type ServiceContext } from "./service-context.ts"
+import {
+  beginFrame,
+  closeConnection,
+  continueReading,
+  ordersTransactions,
+  send,
+  type ServiceContext,
+} from "./service-context.ts"
 import type { Owner } from "./session-registry.ts"
 
 const noPassword = new Uint8Array(16)
 
-const respond = (context: ServiceContext, connection: Connection, sessionId: bigint, timeOut: number, passwd: Uint8Array): void => {
+const respond = (
+  context: ServiceContext,
+  connection: Connection,
+  sessionId: bigint,
+  timeOut: number,
+  passwd: Uint8Array,
+): void => {
   const readOnly = connection.readOnly === undefined ? undefined : context.mode === "read-only"
   writeConnectResponse(beginFrame(context), { protocolVersion: 0, timeOut, sessionId, passwd, readOnly })
   send(context, connection)
@@ -44,8 +58,9 @@ const refuseSession = (context: ServiceContext, connection: Connection, reason: 
 }
 
 /**
- * True if the client has seen a newer transaction than this server has. The server has all committed transactions of earlier epochs. A client
- * of a read-only server can have seen others, which no server will have again. A zxid with counter 0 marks the beginning of an epoch and is no
+ * True if the client has seen a newer transaction than this server has. The server has all
+ * committed transactions of earlier epochs. A client of a read-only server can have seen others,
+ * which no server will have again. A zxid with counter 0 marks the beginning of an epoch and is no
  * transaction, so it is accepted up to the current epoch.
  */
 const isClientAhead = (context: ServiceContext, { lastZxidSeen: { epoch, counter } }: ConnectRequest): boolean => {
@@ -65,20 +80,26 @@ const startSession = (context: ServiceContext, connection: Connection): void => 
   connection.stats.session = connection.session
   context.bySession.set(connection.session, connection)
   const { timeoutMs } = connection.stats
-  if (context.mode !== "read-only" && !settings.localSessions) return requestSession(context, connection.session, timeoutMs)
+  if (context.mode !== "read-only" && !settings.localSessions)
+    return requestSession(context, connection.session, timeoutMs)
   connection.isLocal = true
   sessions.beginLocal(connection.session, timeoutMs, dependencies.elapsedMs())
   openSession(context, connection)
 }
 
-/** The result of a session's move. Its transactions up to `proposed` belong to its earlier connections. */
+/**
+ * The result of a session's move. Its transactions up to `proposed` belong to its earlier
+ * connections.
+ */
 export type MoveAnswer = (isValid: boolean, proposed: Zxid) => void
 
 /**
- * Moves a session to `owner`, which is this server or one of its learners. This fails if the session is not open, or if two clients
- * share its id, because each of them would close the other's connection. Only earlier versions of zoocheck gave the same id to two clients.
+ * Moves a session to `owner`, which is this server or one of its learners. This fails if the
+ * session is not open, or if two clients share its id, because each of them would close the other's
+ * connection. Only earlier versions of zoocheck gave the same id to two clients.
  *
- * If servers keep their connections during elections, the answer waits until the move is committed; see holding.ts.
+ * If servers keep their connections during elections, the answer waits until the move is committed;
+ * see holding.ts.
  */
 export const takeOverSession = (
   context: ServiceContext,
@@ -88,28 +109,36 @@ export const takeOverSession = (
 ): void => {
   const { sessions, dependencies, leases } = context
   const hasMoved = sessions.tracker().owner(sessionId) !== owner
-  const isValid = !dependencies.tree().shared.has(sessionId) && sessions.revalidate(sessionId, owner, timeoutMs, dependencies.elapsedMs())
+  const isValid =
+    !dependencies.tree().shared.has(sessionId) &&
+    sessions.revalidate(sessionId, owner, timeoutMs, dependencies.elapsedMs())
   // No proposal concerns an unknown session, such as a local one that has ended.
-  if (!leases.recordsMoves || sessions.tracker().stateOf(sessionId) === "unknown") return answer(isValid, context.proposed)
+  if (!leases.recordsMoves || sessions.tracker().stateOf(sessionId) === "unknown")
+    return answer(isValid, context.proposed)
   const answerAfter = (zxid: Zxid): void => afterCommit(context, leases.moves, zxid, () => answer(isValid, zxid))
   if (isValid && hasMoved) recordMove(context, sessionId, answerAfter)
   else answerAfter(context.proposed)
 }
 
 /**
- * Handles the record that the session of a connection has moved to another server. A program can pass its session to a second handle. If the
- * first one were disconnected, it would return and take the session back. So it stays until it writes, as on Apache's followers.
+ * Handles the record that the session of a connection has moved to another server. A program can
+ * pass its session to a second handle. If the first one were disconnected, it would return and take
+ * the session back. So it stays until it writes, as on Apache's followers.
  */
 export const sessionMoved = (context: ServiceContext, connection: Connection): void => {
   connection.hasMoved = true
   if (awaitsCommit(connection)) closeConnection(context, connection, "session_moved")
 }
 
-const resumeSession = (context: ServiceContext, connection: Connection, { sessionId, passwd }: ConnectRequest): void => {
+const resumeSession = (
+  context: ServiceContext,
+  connection: Connection,
+  { sessionId, passwd }: ConnectRequest,
+): void => {
   const { sessions, dependencies } = context
   context.counters.resumeRequests += 1
-  // Close the session's former connection, before the password check as in ZooKeeper. The client may have lost the former connection,
-  // although it is still open on this server.
+  // Close the session's former connection, before the password check as in ZooKeeper. The client
+  // may have lost the former connection, although it is still open on this server.
   const former = context.bySession.get(sessionId)
   if (former !== undefined) closeConnection(context, former, "client_reconnect")
   if (!isPassword(sessionId, passwd)) return refuseSession(context, connection, "wrong_password")
@@ -142,12 +171,16 @@ const finishMove = (context: ServiceContext, connection: Connection, isValid: bo
   else refuseSession(context, connection, "session_expired")
 }
 
-/** Handles the leader's answer to `revalidate`. `proposed` is the leader's last proposal before the answer. */
+/**
+ * Handles the leader's answer to `revalidate`. `proposed` is the leader's last proposal before the
+ * answer.
+ */
 export const revalidated = (context: ServiceContext, sessionId: bigint, isValid: boolean, proposed: Zxid): void => {
   const revalidation = context.revalidating.get(sessionId)
   if (revalidation === undefined) return
   const { connection, unanswered } = revalidation
-  // The leader answers in order. Only the last answer is for this connection; earlier ones are for closed connections of the session.
+  // The leader answers in order. Only the last answer is for this connection; earlier ones are for
+  // closed connections of the session.
   if (unanswered > 1) return void context.revalidating.set(sessionId, { connection, unanswered: unanswered - 1 })
   context.revalidating.delete(sessionId)
   finishMove(context, connection, isValid, proposed)
@@ -158,9 +191,11 @@ export const beginSession = (context: ServiceContext, connection: Connection): v
   const { greeting: request } = connection
   if (request === undefined) return
   if (context.bySession.get(connection.session) === connection) context.bySession.delete(connection.session)
-  if (context.mode === "read-only" && request.readOnly !== true) return closeConnection(context, connection, "not_read_only_client")
+  if (context.mode === "read-only" && request.readOnly !== true)
+    return closeConnection(context, connection, "not_read_only_client")
   if (isClientAhead(context, request)) return closeConnection(context, connection, "client_zxid_ahead")
-  // The commit of a new session confirms the leader. A session that stays on its server needs no commit, and so a confirmation.
+  // The commit of a new session confirms the leader. A session that stays on its server needs no
+  // commit, and so a confirmation.
   if (context.dependencies.failOver !== undefined)
     connection.leaseEndsAtMs = request.sessionId === 0n ? context.dependencies.elapsedMs() + leaseMsOf(connection) : 0
   if (request.sessionId === 0n) startSession(context, connection)
@@ -172,7 +207,8 @@ export const connect = (context: ServiceContext, connection: Connection, reader:
   const request = readConnectRequest(reader)
   if (Jute.isMalformed(request)) return closeConnection(context, connection, "malformed_connect_request")
   const kind = request.sessionId !== 0n ? "renewed" : context.settings.localSessions ? "local" : "global"
-  if (!context.throttle(kind, context.dependencies.elapsedMs())) return closeConnection(context, connection, "connection_throttled")
+  if (!context.throttle(kind, context.dependencies.elapsedMs()))
+    return closeConnection(context, connection, "connection_throttled")
   const { minSessionTimeoutMs, maxSessionTimeoutMs } = context.settings
   connection.readOnly = request.readOnly
   connection.stats.timeoutMs = Math.min(Math.max(request.timeOut, minSessionTimeoutMs), maxSessionTimeoutMs)

@@ -1,4 +1,7 @@
-/** The state of one client connection: session, identities, unanswered requests. (Apache: ServerCnxn, CommitProcessor's queues.) */
+/**
+ * The state of one client connection: session, identities, unanswered requests.
+ * (Apache: ServerCnxn, CommitProcessor's queues.)
+ */
 import { usualSizes } from "../../base/sizes.ts"
 import * as Zxid from "../../base/zxid.ts"
 import type { Identity } from "../prepare/access.ts"
@@ -16,11 +19,17 @@ export type Pending = {
   readonly receivedAtMs: number
   /** The identities of the connection at that time. Later ones must not change the result. */
   readonly identities: readonly Identity[]
-  /** The event that the request waits for: its transaction, the leader's answer to a sync, or only the requests before it. */
+  /**
+   * The event that the request waits for: its transaction, the leader's answer to a sync, or only
+   * the requests before it.
+   */
   awaits: "commit" | "sync" | "turn"
   /** The length of the request without its header. */
   readonly bytes: number
-  /** The reader of a copy of the request, which begins at `from`. Only for requests that are parsed or repeated later. */
+  /**
+   * The reader of a copy of the request, which begins at `from`. Only for requests that are parsed
+   * or repeated later.
+   */
   readonly copy: Reader | undefined
   readonly from: number
   /** The indexes of the create2 operations in a multi. */
@@ -31,14 +40,17 @@ export type Pending = {
 export type Connection = {
   readonly transport: ClientTransport
   readonly stats: ConnectionStats
-  /** new: no request yet; connecting: a session was requested; open: the session is confirmed; closed: no more responses. */
+  /**
+   * new: no request yet; connecting: a session was requested; open: the session is confirmed;
+   * closed: no more responses.
+   */
   phase: "new" | "connecting" | "open" | "closed"
   session: bigint
   /** True if only this server knows the session. */
   isLocal: boolean
   /**
-   * True if the client accepts a read-only server. Undefined for old clients, whose connect requests and connect responses do not have this
-   * field.
+   * True if the client accepts a read-only server. Undefined for old clients, whose connect
+   * requests and connect responses do not have this field.
    */
   readOnly: boolean | undefined
   identities: readonly Identity[]
@@ -46,18 +58,22 @@ export type Connection = {
   /** True while a token is being checked. The transport is paused meanwhile. */
   awaitsLogin: boolean
   /**
-   * Transactions of the session up to this zxid belong to requests of its earlier connections. Clients can use the numbers of these requests again, so a new
-   * request could otherwise get the result of an old one.
+   * Transactions of the session up to this zxid belong to requests of its earlier connections.
+   * Clients can use the numbers of these requests again, so a new request could otherwise get the
+   * result of an old one.
    */
   after: Zxid.Zxid
-  /** True if the session has moved to another server. Its further transactions belong to other connections, so this one may not write. */
+  /**
+   * True if the session has moved to another server. Its further transactions belong to other
+   * connections, so this one may not write.
+   */
   hasMoved: boolean
   /** Queued requests, oldest first. The first `pendingFrom` entries are already answered. */
   pending: Pending[]
   pendingFrom: number
   /**
-   * The tick in which the session expires if no further request arrives. If a renewal results in the same tick, the server that expires the
-   * session need not record the renewal.
+   * The tick in which the session expires if no further request arrives. If a renewal results in
+   * the same tick, the server that expires the session need not record the renewal.
    */
   touchedTick: number
   /** True while too many requests are unanswered. */
@@ -132,8 +148,8 @@ export const awaitsCommit = ({ pending, pendingFrom }: Connection): boolean =>
   pending.slice(pendingFrom).some(({ awaits }) => awaits === "commit")
 
 /**
- * Removes the oldest unanswered request. This takes constant time on average, because the other requests are copied only when at
- * least half of the array is unused.
+ * Removes the oldest unanswered request. This takes constant time on average, because the other
+ * requests are copied only when at least half of the array is unused.
  */
 export const shiftPending = (connection: Connection, { answeredMin } = usualSizes.service): void => {
   connection.pendingFrom += 1

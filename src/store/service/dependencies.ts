@@ -1,6 +1,7 @@
 /**
- * Everything that the service needs: its settings, the surrounding server, and the transport to a client. src/server implements the
- * interfaces with sockets, clocks and Zab. Simulations implement them as well.
+ * Everything that the service needs: its settings, the surrounding server, and the transport to a
+ * client. src/server implements the interfaces with sockets, clocks and Zab. Simulations implement
+ * them as well.
  */
 import type { Zxid } from "../../base/zxid.ts"
 import type { Identity } from "../prepare/access.ts"
@@ -19,30 +20,52 @@ export type Settings = {
   readonly maxSessionTimeoutMs: number
   /** Creates sessions locally, without a transaction (localSessionsEnabled). */
   readonly localSessions: boolean
-  /** Turns a local session into a global one when it creates an ephemeral node (localSessionsUpgradingEnabled). */
+  /**
+   * Turns a local session into a global one when it creates an ephemeral node
+   * (localSessionsUpgradingEnabled).
+   */
   readonly localSessionsUpgrade: boolean
-  /** The maximum number of unanswered requests. Above it, the server stops reading connections that send more (globalOutstandingLimit). */
+  /**
+   * The maximum number of unanswered requests. Above it, the server stops reading connections that
+   * send more (globalOutstandingLimit).
+   */
   readonly outstandingMax: number
-  /** The maximum total size of unanswered requests, in bytes. Above it, the server stops reading connections that send more. */
+  /**
+   * The maximum total size of unanswered requests, in bytes. Above it, the server stops reading
+   * connections that send more.
+   */
   readonly outstandingBytesMax: number
-  /** A client must authenticate with one of these schemes before its first request. Empty if authentication is optional. */
+  /**
+   * A client must authenticate with one of these schemes before its first request. Empty if
+   * authentication is optional.
+   */
   readonly requiredSchemes: readonly string[]
   /**
-   * The maximum length of a string or buffer in a request, in bytes (twice jute.maxbuffer, because ZooKeeper adds jute.maxbuffer.extrasize,
-   * which has the same value by default).
+   * The maximum length of a string or buffer in a request, in bytes (twice jute.maxbuffer, because
+   * ZooKeeper adds jute.maxbuffer.extrasize, which has the same value by default).
    */
   readonly lengthMax: number
   /** The maximum length of a response, in bytes. */
   readonly answerBytesMax: number
-  /** The limits of one multiRead: its operations, and the bytes of data and names in its results. 0 means no limit. */
+  /**
+   * The limits of one multiRead: its operations, and the bytes of data and names in its results. 0
+   * means no limit.
+   */
   readonly multiRead: { readonly operationsMax: number; readonly bytesMax: number }
-  /** The maximum memory for all watches, in bytes. Above it, the connection with the most watch memory is closed. */
+  /**
+   * The maximum memory for all watches, in bytes. Above it, the connection with the most watch
+   * memory is closed.
+   */
   readonly watchBytesMax: number
-  /** The maximum total length of all identities of one connection, in bytes. They are sent to the leader with every request. */
+  /**
+   * The maximum total length of all identities of one connection, in bytes. They are sent to the
+   * leader with every request.
+   */
   readonly identityBytesMax: number
   /**
-   * Removal of containers and expired TTL nodes: the interval between searches, the maximum number of nodes removed per minute, and the age
-   * at which a container that never had a child is removed (0: never).
+   * Removal of containers and expired TTL nodes: the interval between searches, the maximum number
+   * of nodes removed per minute, and the age at which a container that never had a child is removed
+   * (0: never).
    */
   readonly containers: { readonly checkIntervalMs: number; readonly perMinuteMax: number; readonly neverUsedMs: number }
   /** The limit for the rate of new connections (connection_throttle_tokens). */
@@ -58,13 +81,20 @@ export type ClientTransport = {
   /** The client's address as text, without the port. */
   readonly address: string
   readonly port: number
-  /** The identities that come with the connection: the client's IP address and the subject of a verified certificate. */
+  /**
+   * The identities that come with the connection: the client's IP address and the subject of a
+   * verified certificate.
+   */
   readonly identities: readonly Identity[]
-  /** Sends bytes in the order of the calls. The caller may overwrite the array after the call returns. */
+  /**
+   * Sends bytes in the order of the calls. The caller may overwrite the array after the call
+   * returns.
+   */
   readonly send: (bytes: Uint8Array) => void
   /**
-   * Stops reading, and closes the connection after all data is sent. `reason` is the name under which the service counts the closed
-   * connection. `why` is set if the client is refused and its operator needs the reason.
+   * Stops reading, and closes the connection after all data is sent. `reason` is the name under
+   * which the service counts the closed connection. `why` is set if the client is refused and its
+   * operator needs the reason.
    */
   readonly close: (reason: string, why?: string) => void
   /** Stops reading until `resume`, so that TCP slows the client down. */
@@ -73,9 +103,10 @@ export type ClientTransport = {
 }
 
 /**
- * The answer to a token. `identities` is empty until the client is authenticated. A text is the reason why authentication failed and the connection
- * must be closed. If the client may stay connected after a failure, the token is null instead. `interrupted` is the reason why this server cannot
- * check the token now, so that the client should try again.
+ * The answer to a token. `identities` is empty until the client is authenticated. A text is the
+ * reason why authentication failed and the connection must be closed. If the client may stay
+ * connected after a failure, the token is null instead. `interrupted` is the reason why this server
+ * cannot check the token now, so that the client should try again.
  */
 export type SaslAnswer =
   | { readonly token: Uint8Array | null; readonly identities: readonly Identity[] }
@@ -84,15 +115,19 @@ export type SaslAnswer =
 
 /** The SASL exchange of one connection. */
 export type SaslExchange = {
-  /** Answers a token of the client. If that takes time, returns a function that gets the receiver of the answer, and calls it once, later. */
+  /**
+   * Answers a token of the client. If that takes time, returns a function that gets the receiver of
+   * the answer, and calls it once, later.
+   */
   readonly answer: (token: Uint8Array) => SaslAnswer | ((done: (answer: SaslAnswer) => void) => void)
 }
 
 /** Authentication of clients. */
 export type Authentication = {
   /**
-   * The identities that these credentials prove; undefined if they are invalid or the scheme is unknown. "wrong ensemble" if the client expects
-   * another ensemble, so that it must look for another server.
+   * The identities that these credentials prove; undefined if they are invalid or the scheme is
+   * unknown. "wrong ensemble" if the client expects another ensemble, so that it must look for
+   * another server.
    */
   readonly authenticate: (scheme: string, auth: Uint8Array) => readonly Identity[] | "wrong ensemble" | undefined
   /** Starts a SASL exchange. Undefined if SASL is not configured. */
@@ -101,11 +136,17 @@ export type Authentication = {
   readonly ignoredSasl?: (token: Uint8Array) => void
 }
 
-/** The functions with which a member of an ensemble leases sessions, and keeps its clients during an election. */
+/**
+ * The functions with which a member of an ensemble leases sessions, and keeps its clients during an
+ * election.
+ */
 export type FailOver = {
   /** False if this server serves no clients while it leads. */
   readonly leaderServes: boolean
-  /** On a leader: begins to confirm that this server still leads. The answer is the service's `leadConfirmed`. */
+  /**
+   * On a leader: begins to confirm that this server still leads. The answer is the service's
+   * `leadConfirmed`.
+   */
   readonly confirmLead: () => void
   /** On a learner: reports active sessions without waiting for the leader's PING. */
   readonly report: (sessions: readonly SessionTimeout[]) => void
@@ -124,13 +165,15 @@ export type ServiceDependencies = {
   /** Undefined on a standalone server, and with `keepConnections=false`. */
   readonly failOver?: FailOver | undefined
   /**
-   * Proposes a transaction on a leader or a standalone server. `make` is called with the zxid of the transaction, immediately or later, in
-   * the order of the calls of `propose`. It is never called if the role ends first.
+   * Proposes a transaction on a leader or a standalone server. `make` is called with the zxid of
+   * the transaction, immediately or later, in the order of the calls of `propose`. It is never
+   * called if the role ends first.
    */
   readonly propose: (make: (zxid: Zxid) => Uint8Array) => void
   /**
-   * On a learner: sends a request to the leader. The leader creates exactly one transaction with the session and xid of the request. For a
-   * sync, it only sends an answer, and creates no transaction.
+   * On a learner: sends a request to the leader. The leader creates exactly one transaction with
+   * the session and xid of the request. For a sync, it only sends an answer, and creates no
+   * transaction.
    */
   readonly forward: (request: ForwardedRequest) => void
   /** On a learner: asks the leader if a session is open. If so, the session moves to this server. */

@@ -1,12 +1,15 @@
 /**
- * Withholds the output to a client while the server cannot guarantee its session. A client takes each packet as the sign that it has its session for
- * another two thirds of the timeout. So the output needs a *lease*: within the last third of the timeout, a leader has renewed the session, and
- * has then confirmed that it still leads. No leader, old or new, can then expire the session while the client believes in it.
+ * Withholds the output to a client while the server cannot guarantee its session. A client takes
+ * each packet as the sign that it has its session for another two thirds of the timeout. So the
+ * output needs a *lease*: within the last third of the timeout, a leader has renewed the session,
+ * and has then confirmed that it still leads. No leader, old or new, can then expire the session
+ * while the client believes in it.
  *
- * One confirmation covers all connections that need it. An active client never waits, because its lease is extended when half of it is over.
+ * One confirmation covers all connections that need it. An active client never waits, because its
+ * lease is extended when half of it is over.
  *
- * Between two roles the gate is shut, because the tree then contains transactions that may never be committed. (Spec: SendPacket in module
- * Leases.)
+ * Between two roles the gate is shut, because the tree then contains transactions that may never be
+ * committed. (Spec: SendPacket in module Leases.)
  */
 import type { Connection } from "./connection.ts"
 
@@ -17,20 +20,29 @@ export type GateOptions = {
   readonly elapsedMs: () => number
   /** Renews the session of a connection on this server, which sets `renewedAtMs`. */
   readonly renew: (connection: Connection) => void
-  /** Passes all renewals to the leader, and calls `done` after a confirmation that has begun later; never if the role ends first. */
+  /**
+   * Passes all renewals to the leader, and calls `done` after a confirmation that has begun later;
+   * never if the role ends first.
+   */
   readonly confirm: (done: () => void) => void
   /** Called when the amount of withheld output has changed. `totalBytes` is that of all connections. */
   readonly changed: (connection: Connection, totalBytes: number) => void
 }
 
 export type Gate = {
-  /** Tells the gate the time. Reading the clock for each frame would take as long as a small request. */
+  /**
+   * Tells the gate the time. Reading the clock for each frame would take as long as a small
+   * request.
+   */
   readonly setTime: (nowMs: number) => void
   /** Must be called when a request has renewed the session. */
   readonly heard: (connection: Connection) => void
   /** Sends a frame, now or later. `isAnswer` is false for a watch event. */
   readonly send: (connection: Connection, frame: Uint8Array, isAnswer: boolean) => void
-  /** Forgets a connection that is about to be closed. Output that ends with a refusal claims nothing, so it needs no lease. */
+  /**
+   * Forgets a connection that is about to be closed. Output that ends with a refusal claims
+   * nothing, so it needs no lease.
+   */
   readonly forget: (connection: Connection, isRefused: boolean) => void
   readonly shut: () => void
   /** Opens the gate, because all transactions in the tree are committed. */
@@ -61,26 +73,31 @@ export const gateOf = ({ elapsedMs, renew, confirm, changed }: GateOptions): Gat
 
   const begin = (): void => {
     if (confirming !== undefined || waiting.size === 0) return
-    const granted = new Map(Array.from(waiting, (connection) => [connection, connection.renewedAtMs + leaseMsOf(connection)]))
+    const granted = new Map(
+      Array.from(waiting, (connection) => [connection, connection.renewedAtMs + leaseMsOf(connection)]),
+    )
     waiting.clear()
     confirming = granted
     confirm(() => {
       if (confirming !== granted) return
       confirming = undefined
-      for (const [connection, endsAtMs] of granted) connection.leaseEndsAtMs = Math.max(connection.leaseEndsAtMs, endsAtMs)
+      for (const [connection, endsAtMs] of granted)
+        connection.leaseEndsAtMs = Math.max(connection.leaseEndsAtMs, endsAtMs)
       review(granted.keys())
     })
   }
 
   /**
-   * Lists a connection for the next confirmation. A client that waits for an answer cannot get one for its pings, so the answer renews its
-   * session, until the client must have given up. An event does not, or it would keep the session of a dead client alive: it waits for the
-   * client's next request.
+   * Lists a connection for the next confirmation. A client that waits for an answer cannot get one
+   * for its pings, so the answer renews its session, until the client must have given up. An event
+   * does not, or it would keep the session of a dead client alive: it waits for the client's next
+   * request.
    */
   const request = (connection: Connection): void => {
     if (isShut || confirming?.has(connection) === true) return
     const isOld = (share: number): boolean => nowMs >= connection.renewedAtMs + share * leaseMsOf(connection)
-    const isAwaited = connection.withheld?.hasAnswer === true && nowMs < connection.heardAtMs + 2 * leaseMsOf(connection)
+    const isAwaited =
+      connection.withheld?.hasAnswer === true && nowMs < connection.heardAtMs + 2 * leaseMsOf(connection)
     if (isAwaited && isOld(0.5)) renew(connection)
     if (!isOld(1)) waiting.add(connection)
   }
@@ -105,7 +122,8 @@ export const gateOf = ({ elapsedMs, renew, confirm, changed }: GateOptions): Gat
       begin()
     },
     send: (connection, frame, isAnswer) => {
-      if (!isShut && connection.withheld === undefined && nowMs < connection.leaseEndsAtMs) return connection.transport.send(frame)
+      if (!isShut && connection.withheld === undefined && nowMs < connection.leaseEndsAtMs)
+        return connection.transport.send(frame)
       if (connection.phase === "closed") return
       const withheld = (connection.withheld ??= { frames: [], bytes: 0, hasAnswer: false })
       withheld.frames.push(frame.slice())

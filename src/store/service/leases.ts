@@ -1,10 +1,12 @@
 /**
- * The traffic behind the leases of gate.ts, and the record of sessions that move. Both use the packets of ZooKeeper, so that any server can be at
- * the other end.
+ * The traffic behind the leases of gate.ts, and the record of sessions that move. Both use the
+ * packets of ZooKeeper, so that any server can be at the other end.
  *
- *     learner: PING with the sessions, REVALIDATE of `probeSession` ──► leader: renews, confirms that it leads, answers "valid"
+ *     learner: PING with the sessions, ──► leader: renews, confirms that it leads,
+ *     REVALIDATE of `probeSession`         answers "valid"
  *
- * Other leaders answer "invalid" at once. A lease then only shows that the leader has renewed the session.
+ * Other leaders answer "invalid" at once. A lease then only shows that the leader has renewed the
+ * session.
  */
 import * as Zxid from "../../base/zxid.ts"
 import { lastZxid } from "../tree/apply.ts"
@@ -24,7 +26,12 @@ export const releaseWaiters = (waiters: CommitWaiters, zxid: Zxid.Zxid): void =>
 }
 
 /** Calls `done` when the leader has applied this transaction. */
-export const afterCommit = (context: ServiceContext, waiters: CommitWaiters, after: Zxid.Zxid, done: () => void): void => {
+export const afterCommit = (
+  context: ServiceContext,
+  waiters: CommitWaiters,
+  after: Zxid.Zxid,
+  done: () => void,
+): void => {
   waiters.push({ after, done })
   releaseWaiters(waiters, lastZxid(context.dependencies.tree()))
 }
@@ -67,7 +74,10 @@ export const whenConfirmed = (context: ServiceContext, done: () => void): void =
   beginConfirmation(context)
 }
 
-/** On a leader: ends the open confirmation. A session that has expired could not be renewed, so its server must learn of the end first. */
+/**
+ * On a leader: ends the open confirmation. A session that has expired could not be renewed, so its
+ * server must learn of the end first.
+ */
 export const leadConfirmed = (context: ServiceContext): void => {
   const { leases } = context
   const { confirming = [] } = leases
@@ -76,7 +86,10 @@ export const leadConfirmed = (context: ServiceContext): void => {
   beginConfirmation(context)
 }
 
-/** Passes all renewals to the leader, and calls `done` when the leader has then confirmed that it leads. */
+/**
+ * Passes all renewals to the leader, and calls `done` when the leader has then confirmed that it
+ * leads.
+ */
 export const confirmRenewals = (context: ServiceContext, done: () => void): void => {
   const { sessions, dependencies, leases } = context
   if (ordersTransactions(context)) return whenConfirmed(context, done)

@@ -1,4 +1,7 @@
-/** Lets clients leave a server that is about to end, or that has no working leader. They keep their sessions on another server. */
+/**
+ * Lets clients leave a server that is about to end, or that has no working leader. They keep their
+ * sessions on another server.
+ */
 import { isIdle } from "./connection.ts"
 import { closeConnection, type ServiceContext } from "./service-context.ts"
 
@@ -8,11 +11,17 @@ export const stopReading = (context: ServiceContext): void => {
   for (const { phase, transport } of context.connections) if (phase !== "new") transport.pause()
 }
 
-/** True while a request that was read has no answer, and the server has a role in which it can get one. */
+/**
+ * True while a request that was read has no answer, and the server has a role in which it can get
+ * one.
+ */
 export const owesAnswers = ({ mode, connections }: ServiceContext): boolean =>
   mode !== undefined && [...connections].some((one) => !isIdle(one) || one.withheld?.hasAnswer === true)
 
-/** Begins or ends the time without a working leader. A local session cannot move, and needs no leader. */
+/**
+ * Begins or ends the time without a working leader. A local session cannot move, and needs no
+ * leader.
+ */
 export const cutOff = (context: ServiceContext, isCutOff: boolean): void => {
   context.isCutOff = isCutOff
   if (!isCutOff) return

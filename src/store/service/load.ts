@@ -1,9 +1,10 @@
 /**
- * Counts requests, bytes and time by session and by path, for `zoocheck top`. A counter exists only while an operator measures, so requests cost
- * nothing more at other times.
+ * Counts requests, bytes and time by session and by path, for `zoocheck top`. A counter exists only
+ * while an operator measures, so requests cost nothing more at other times.
  *
- * Memory and report stay small, because lines with a small share are merged into more general ones: `/app/a/lock` into `/app/a/*` and then into
- * `/app/*`, and a session into those with its address and identity. The sums stay, so a crowd of small clients shows as one large line.
+ * Memory and report stay small, because lines with a small share are merged into more general ones:
+ * `/app/a/lock` into `/app/a/*` and then into `/app/*`, and a session into those with its address
+ * and identity. The sums stay, so a crowd of small clients shows as one large line.
  */
 import type { Sizes } from "../../base/sizes.ts"
 import { userOf } from "../prepare/access.ts"
@@ -16,13 +17,22 @@ import type { Connection } from "./connection.ts"
 import type { ServiceContext } from "./service-context.ts"
 import type { ConnectionStats } from "./statistics.ts"
 
-/** `bytes` are received and sent ones. `ms` is the time in which the service has handled requests, and has written answers and events. */
+/**
+ * `bytes` are received and sent ones. `ms` is the time in which the service has handled requests,
+ * and has written answers and events.
+ */
 export type Usage = { requests: number; bytes: number; ms: number }
 
-/** `path` ends with `/*` for the nodes below a parent that have no line of their own. It is empty for requests without a path, such as pings. */
+/**
+ * `path` ends with `/*` for the nodes below a parent that have no line of their own. It is empty
+ * for requests without a path, such as pings.
+ */
 export type PathUsage = Usage & { readonly path: string }
 
-/** The sessions that have all the fields that are not null. `count` is their number, and `path` one that they have used last. */
+/**
+ * The sessions that have all the fields that are not null. `count` is their number, and `path` one
+ * that they have used last.
+ */
 export type SessionUsage = Usage & {
   readonly session: string | null
   readonly address: string | null
@@ -33,7 +43,10 @@ export type SessionUsage = Usage & {
 
 export type Load = { readonly sessions: readonly SessionUsage[]; readonly paths: readonly PathUsage[] }
 
-/** A line stays apart if it has more than this share of the requests, the bytes or the time. So a report has at most 151 lines of a kind. */
+/**
+ * A line stays apart if it has more than this share of the requests, the bytes or the time. So a
+ * report has at most 151 lines of a kind.
+ */
 const shareMin = 0.02
 
 const add = (to: Usage, { requests, bytes, ms }: Usage): void => {
@@ -49,7 +62,10 @@ export const totalOf = (lines: Iterable<Usage>): Usage => {
   return total
 }
 
-/** The order of a kind of lines. `parentOf` returns a copy of a line under the next more general name, whose depth is one less. */
+/**
+ * The order of a kind of lines. `parentOf` returns a copy of a line under the next more general
+ * name, whose depth is one less.
+ */
 type Hierarchy<Line> = {
   readonly keyOf: (line: Line) => string
   readonly depthOf: (line: Line) => number
@@ -92,7 +108,8 @@ export const mergedPaths = (lines: readonly PathUsage[]): PathUsage[] =>
 export const mergedSessions = (lines: readonly SessionUsage[]): SessionUsage[] =>
   merged(lines, {
     keyOf: ({ session, address, identity }) => `${session} ${address} ${identity}`,
-    depthOf: ({ session, address, identity }) => Number(session !== null) + Number(address !== null) + Number(identity !== null),
+    depthOf: ({ session, address, identity }) =>
+      Number(session !== null) + Number(address !== null) + Number(identity !== null),
     parentOf: (line) => {
       if (line.session !== null) return { ...line, session: null }
       return line.address === null ? { ...line, identity: null } : { ...line, address: null }
@@ -111,12 +128,23 @@ const depthMax = 8
 const slash = 0x2f
 const partHeaderBytes = 9
 
-/** The offset of the path in the body of a request, by operation. A multi counts for the path of its first part. */
+/**
+ * The offset of the path in the body of a request, by operation. A multi counts for the path of its
+ * first part.
+ */
 const pathOffsets = new Map<number, number>([
   ...(
     [
       ...(["create", "create2", "createContainer", "createTTL", "delete", "setData", "setACL", "sync"] as const),
-      ...(["exists", "getData", "getACL", "getChildren", "getChildren2", "getAllChildrenNumber", "getEphemerals"] as const),
+      ...([
+        "exists",
+        "getData",
+        "getACL",
+        "getChildren",
+        "getChildren2",
+        "getAllChildrenNumber",
+        "getEphemerals",
+      ] as const),
       ...(["addWatch", "checkWatches", "removeWatches"] as const),
     ] as const
   ).map((name) => [opCode[name], 0] as const),
@@ -164,14 +192,19 @@ const identityOf = ({ identities }: Connection): string =>
   identities
     .slice(0, 4)
     .flatMap((identity) =>
-      identity.scheme === "ip" ? [] : `${identity.scheme}:${identity.isSecret ? "" : userOf(identity).slice(0, nameLengthMax)}`,
+      identity.scheme === "ip"
+        ? []
+        : `${identity.scheme}:${identity.isSecret ? "" : userOf(identity).slice(0, nameLengthMax)}`,
     )
     .join(" ")
 
 /** The lines of a measurement. `record` adds to those of a path, and of a connection's session. */
 const tablesOf = (linesMax: number) => {
   let paths = new Map<string, PathUsage>()
-  /** The sessions since the last merge, and those before it. The keys keep no closed connection alive. */
+  /**
+   * The sessions since the last merge, and those before it. The keys keep no closed connection
+   * alive.
+   */
   const sessions = new Map<ConnectionStats, SessionUsage>()
   let formerSessions: readonly SessionUsage[] = []
 
@@ -206,8 +239,9 @@ const tablesOf = (linesMax: number) => {
 const strideMax = 64
 
 /**
- * Selects the work that is recorded, because finding its lines takes longer than a small request. Large and slow work is always recorded. After
- * `loadExactMax` small ones, only a sample is, and each gets the usage of those before it. The function returns the usage to record, if any.
+ * Selects the work that is recorded, because finding its lines takes longer than a small request.
+ * Large and slow work is always recorded. After `loadExactMax` small ones, only a sample is, and
+ * each gets the usage of those before it. The function returns the usage to record, if any.
  */
 const samplerOf = ({ loadExactMax, loadLargeBytesMin }: Sizes["service"]) => {
   let [seen, left, random, keptRequests, keptBytes] = [0, 1, 1, 0, 0]
@@ -236,9 +270,15 @@ export type LoadCounter = {
     reader: Jute.Reader,
     handle: (connection: Connection, reader: Jute.Reader) => void,
   ) => void
-  /** Ends the present work, and counts for a request that has waited, until `end`. The reader is at its body. */
+  /**
+   * Ends the present work, and counts for a request that has waited, until `end`. The reader is at
+   * its body.
+   */
   readonly beginAnswer: (connection: Connection, type: number, reader: Jute.Reader) => void
-  /** Calls `send` for the events and the answer that a transaction causes. They count only for its path. */
+  /**
+   * Calls `send` for the events and the answer that a transaction causes. They count only for its
+   * path.
+   */
   readonly countChange: (applied: Applied, send: (applied: Applied) => void) => void
   readonly end: () => void
   readonly result: () => Load
@@ -248,19 +288,25 @@ const headerBytes = 8
 const lengthBytes = 4
 
 /**
- * Creates a counter. The clock counts whole milliseconds: a request that takes a hundredth of one sees it advance once in a hundred times, so the
- * sums are right.
+ * Creates a counter. The clock counts whole milliseconds: a request that takes a hundredth of one
+ * sees it advance once in a hundred times, so the sums are right.
  */
 const loadCounterOf = ({ dependencies: { elapsedMs }, counters, sizes }: ServiceContext): LoadCounter => {
   const { record, result } = tablesOf(sizes.loadLinesMax)
   const [sampleRequest, sampleChange] = [samplerOf(sizes), samplerOf(sizes)]
-  /** The present work is a change, or the request of a connection, whose body is in `bytes` between `from` and `to`. */
+  /**
+   * The present work is a change, or the request of a connection, whose body is in `bytes` between
+   * `from` and `to`.
+   */
   let change: Applied | undefined
   let client: Connection | undefined
   let bytes: Uint8Array = new Uint8Array(0)
   let [type, from, to, requests, answersBefore, beganMs, bytesBefore] = [0, 0, 0, 0, 0, 0, 0]
 
-  /** Reading the clock takes as long as a small request. So a new one uses the readings for its session's renewal, and for its latency. */
+  /**
+   * Reading the clock takes as long as a small request. So a new one uses the readings for its
+   * session's renewal, and for its latency.
+   */
   const tookMs = (): number => {
     if (client === undefined || requests === 0) return elapsedMs() - beganMs
     const { latency } = client.stats
@@ -269,8 +315,13 @@ const loadCounterOf = ({ dependencies: { elapsedMs }, counters, sizes }: Service
 
   const end = (): void => {
     if (change === undefined && client === undefined) return
-    const usage = (change === undefined ? sampleRequest : sampleChange)(requests, counters.bytesSent - bytesBefore, tookMs())
-    if (usage !== undefined) record(change === undefined ? nameInRequest(bytes, type, from, to) : nameInChange(change), client, usage)
+    const usage = (change === undefined ? sampleRequest : sampleChange)(
+      requests,
+      counters.bytesSent - bytesBefore,
+      tookMs(),
+    )
+    if (usage !== undefined)
+      record(change === undefined ? nameInRequest(bytes, type, from, to) : nameInChange(change), client, usage)
     change = undefined
     client = undefined
   }

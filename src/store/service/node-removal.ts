@@ -8,8 +8,9 @@ import { ordersTransactions, type ServiceContext } from "./service-context.ts"
 const minuteMs = 60_000
 
 /**
- * Creates a function that removes empty containers and expired TTL nodes, to be called at every tick. It starts a search at each check
- * interval, and deletes no more nodes than `perMinuteMax` allows. (Apache: ContainerManager.)
+ * Creates a function that removes empty containers and expired TTL nodes, to be called at every
+ * tick. It starts a search at each check interval, and deletes no more nodes than `perMinuteMax`
+ * allows. (Apache: ContainerManager.)
  */
 export const containerRemoval = (context: ServiceContext): (() => void) => {
   const { checkIntervalMs, perMinuteMax, neverUsedMs } = context.settings.containers
@@ -29,28 +30,41 @@ export const containerRemoval = (context: ServiceContext): (() => void) => {
     }
     if (from === undefined || pathsMax === 0) return
     const age = { nowMs: context.dependencies.wallClockMs(), neverUsedMs }
-    const { paths, next } = removableNodes(context.dependencies.tree(), age, { from, rowsMax: context.sizes.searchedRowsMax, pathsMax })
+    const { paths, next } = removableNodes(context.dependencies.tree(), age, {
+      from,
+      rowsMax: context.sizes.searchedRowsMax,
+      pathsMax,
+    })
     from = next
     pathsMax -= paths.length
     for (const path of paths)
-      orderRequest(context, { session: 0n, cxid: 0, owner: "server", identities: [], request: { _tag: "deleteContainer", path } })
+      orderRequest(context, {
+        session: 0n,
+        cxid: 0,
+        owner: "server",
+        identities: [],
+        request: { _tag: "deleteContainer", path },
+      })
   }
 }
 
 const sessionZero = 0n
 
 /**
- * Creates a function to be called at every tick. It deletes ephemeral nodes without an owner, unless session 0 still exists.
+ * Creates a function to be called at every tick. It deletes ephemeral nodes without an owner,
+ * unless session 0 still exists.
  *
- * In earlier versions of zoocheck, a server whose id has bit 7 set gave the session id 0 to its first client after each start. The tree
- * stores id 0 as "no owner", so the end of such a session did not delete its nodes. The leader deletes them after session 0 has ended, with
- * a transaction that names them. So all servers, including Apache's, delete the same nodes.
+ * In earlier versions of zoocheck, a server whose id has bit 7 set gave the session id 0 to its
+ * first client after each start. The tree stores id 0 as "no owner", so the end of such a session
+ * did not delete its nodes. The leader deletes them after session 0 has ended, with a transaction
+ * that names them. So all servers, including Apache's, delete the same nodes.
  */
 export const ownerlessRemoval = (context: ServiceContext): (() => void) => {
   let ordered = Zxid.zero
   return () => {
     const tree = context.dependencies.tree()
-    // While session 0 exists, there is nothing to do: the transaction that closes it also names these nodes, and so deletes them.
+    // While session 0 exists, there is nothing to do: the transaction that closes it also names
+    // these nodes, and so deletes them.
     if (
       !ordersTransactions(context) ||
       ownerlessPathsOf(tree).length === 0 ||
@@ -59,7 +73,13 @@ export const ownerlessRemoval = (context: ServiceContext): (() => void) => {
       return
     // Wait until the last deletion is applied.
     if (Zxid.compare(ordered, lastZxid(tree)) > 0) return
-    orderRequest(context, { session: sessionZero, cxid: 0, owner: "server", identities: [], request: { _tag: "closeSession" } })
+    orderRequest(context, {
+      session: sessionZero,
+      cxid: 0,
+      owner: "server",
+      identities: [],
+      request: { _tag: "closeSession" },
+    })
     ordered = context.proposed
   }
 }

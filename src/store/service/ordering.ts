@@ -1,4 +1,7 @@
-/** Creates transactions from requests, on a leader or standalone server. (Apache: PrepRequestProcessor.pRequest, ZooKeeperServer.close.) */
+/**
+ * Creates transactions from requests, on a leader or standalone server.
+ * (Apache: PrepRequestProcessor.pRequest, ZooKeeperServer.close.)
+ */
 import { equal, type Zxid } from "../../base/zxid.ts"
 import type { Identity } from "../prepare/access.ts"
 import { isStep } from "../prepare/reconfiguring.ts"
@@ -17,28 +20,35 @@ type SubmittedWrite = {
   readonly session: bigint
   readonly cxid: number
   /**
-   * The id of the server to which the client is connected. "server" for a request that this server makes itself. For such a request, no
-   * session needs to be open.
+   * The id of the server to which the client is connected. "server" for a request that this server
+   * makes itself. For such a request, no session needs to be open.
    */
   readonly owner: Owner | "server"
   readonly identities: readonly Identity[]
   readonly request: ParsedRequest
 }
 
-/** An unfinished reconfig request. It can need several transactions; the last one answers the client. */
+/**
+ * An unfinished reconfig request. It can need several transactions; the last one answers the
+ * client.
+ */
 export type MemberChange = {
   readonly write: SubmittedWrite
   readonly request: Extract<WriteRequest, { readonly _tag: "reconfig" }>
   /**
-   * The last transaction proposed for this request; undefined before the first. `isStep`: another transaction must follow. `isUnanswered`:
-   * the session has moved, so this transaction answers no client.
+   * The last transaction proposed for this request; undefined before the first. `isStep`: another
+   * transaction must follow. `isUnanswered`: the session has moved, so this transaction answers no
+   * client.
    */
   latest: { readonly zxid: Zxid; readonly isStep: boolean; readonly isUnanswered: boolean } | undefined
   /** Later requests of the same session, which are proposed after this one is finished. */
   readonly waiting: SubmittedWrite[]
 }
 
-/** The client operations that need a transaction. createSession is not included, because servers request it, not clients. */
+/**
+ * The client operations that need a transaction. createSession is not included, because servers
+ * request it, not clients.
+ */
 export const writes: ReadonlySet<number> = new Set([
   opCode.create,
   opCode.create2,
@@ -52,14 +62,18 @@ export const writes: ReadonlySet<number> = new Set([
   opCode.closeSession,
 ])
 
-/** Parses the body of a write. Returns undefined for any other operation, which a learner can forward by mistake. */
+/**
+ * Parses the body of a write. Returns undefined for any other operation, which a learner can
+ * forward by mistake.
+ */
 export const parseWrite = (reader: Jute.Reader, type: number): ParsedRequest =>
   writes.has(type) ? (readRequest(reader, type) as ParsedRequest) : undefined
 
 /** True if a request creates an ephemeral node. */
 export const createsEphemeral = (request: ParsedRequest): boolean => {
   if (request === undefined || Jute.isMalformed(request)) return false
-  if (request._tag === "multi") return request.operations.some((operation) => operation._tag !== "check" && createsEphemeral(operation))
+  if (request._tag === "multi")
+    return request.operations.some((operation) => operation._tag !== "check" && createsEphemeral(operation))
   return (request._tag === "create" || request._tag === "create2") && (request.flags === 1 || request.flags === 3)
 }
 
@@ -69,18 +83,24 @@ const refused = (err: number): { readonly _tag: "refused"; readonly err: number 
 const checkedRequest = (context: ServiceContext, write: SubmittedWrite): WriteRequest | ReturnType<typeof refused> => {
   const { sessions } = context
   const { session, owner, request } = write
-  // The session's new server would take any other error for the result of a request with the same xid.
+  // The session's new server would take any other error for the result of a request with the same
+  // xid.
   if (request === undefined || Jute.isMalformed(request))
     return refused(hasMoved(context, write) ? errorCode.sessionMoved : errorCode.marshallingError)
   if (owner === "server" || request._tag === "createSession") return request
   const err = sessions.refusal(session, owner)
   if (err !== errorCode.ok) return refused(err)
-  // An unknown session can be a local one or one that has ended. In both cases nothing would delete its ephemeral
-  // nodes.
-  return createsEphemeral(request) && sessions.tracker().stateOf(session) !== "open" ? refused(errorCode.sessionExpired) : request
+  // An unknown session can be a local one or one that has ended. In both cases nothing would delete
+  // its ephemeral nodes.
+  return createsEphemeral(request) && sessions.tracker().stateOf(session) !== "open"
+    ? refused(errorCode.sessionExpired)
+    : request
 }
 
-/** Creates the serialized transaction of a request. For a refused request, this is a transaction of type error with the error code. */
+/**
+ * Creates the serialized transaction of a request. For a refused request, this is a transaction of
+ * type error with the error code.
+ */
 const transactionOf = (
   context: ServiceContext,
   write: SubmittedWrite,
@@ -90,8 +110,8 @@ const transactionOf = (
   const { dependencies, preparation, sessions, counters } = context
   context.proposed = zxid
   if (request._tag === "closeSession") sessions.markClosing(write.session)
-  // Register the session now, because its next request may be proposed before this transaction is applied. This happens when a local
-  // session becomes global to create an ephemeral node.
+  // Register the session now, because its next request may be proposed before this transaction is
+  // applied. This happens when a local session becomes global to create an ephemeral node.
   if (request._tag === "createSession") sessions.add(write.session, request.timeOut, dependencies.elapsedMs())
   const bytes = preparation.prepare({ ...write, request }, zxid, dependencies.wallClockMs())
   const { length } = bytes
@@ -106,16 +126,20 @@ const hasMoved = ({ sessions }: ServiceContext, { session, owner }: SubmittedWri
   owner !== "server" && sessions.refusal(session, owner) === errorCode.sessionMoved
 
 /**
- * The session and xid in the transaction of a reconfig request whose client has moved to another server. With the client's own session and
- * xid, that server could mistake the transaction for the result of a later request. The xid is not 0, because session 0 with xid 0 marks an
- * intermediate configuration.
+ * The session and xid in the transaction of a reconfig request whose client has moved to another
+ * server. With the client's own session and xid, that server could mistake the transaction for the
+ * result of a later request. The xid is not 0, because session 0 with xid 0 marks an intermediate
+ * configuration.
  */
 const noClient = { session: 0n, cxid: -1 } as const
 
 /** The xid in the error transaction that records the move of a session. No client uses it. */
 export const moveXid = -0x8000_0000
 
-/** Proposes the record that a session has moved to another server, and calls `proposed` with its zxid. */
+/**
+ * Proposes the record that a session has moved to another server, and calls `proposed` with its
+ * zxid.
+ */
 export const recordMove = (context: ServiceContext, session: bigint, proposed: (zxid: Zxid) => void): void =>
   context.dependencies.propose((zxid) => {
     const write = { session, cxid: moveXid, owner: "server", identities: [], request: undefined } as const
@@ -130,27 +154,35 @@ const changeMembers = (context: ServiceContext, change: MemberChange): void =>
     // A change that has started is completed, even if its session moves or ends.
     const isUnanswered = latest !== undefined && hasMoved(context, write)
     const submitted = isUnanswered ? { ...write, ...noClient } : write
-    const bytes = transactionOf(context, submitted, latest === undefined ? checkedRequest(context, write) : request, zxid)
+    const bytes = transactionOf(
+      context,
+      submitted,
+      latest === undefined ? checkedRequest(context, write) : request,
+      zxid,
+    )
     change.latest = { zxid, isStep: isStep(bytes), isUnanswered }
     return bytes
   })
 
 /** Continues a reconfig request after its transaction with this zxid is applied. */
 export const continueMemberChange = (context: ServiceContext, zxid: Zxid): void => {
-  const change = [...context.memberChanges.values()].find(({ latest }) => latest !== undefined && equal(latest.zxid, zxid))
+  const change = [...context.memberChanges.values()].find(
+    ({ latest }) => latest !== undefined && equal(latest.zxid, zxid),
+  )
   if (change === undefined) return
   const { latest, write, waiting } = change
   if (latest?.isStep === true) return changeMembers(context, change)
   context.memberChanges.delete(write.session)
-  // The server that has forwarded the request waits for a transaction with the session and xid of the request.
+  // The server that has forwarded the request waits for a transaction with the session and xid of
+  // the request.
   if (latest?.isUnanswered === true)
     context.dependencies.propose((next) => transactionOf(context, write, refused(errorCode.sessionMoved), next))
   for (const next of waiting) orderRequest(context, next)
 }
 
 /**
- * Proposes the transaction of a request. A request that fails becomes a transaction of type error. A reconfig can need
- * several transactions. (Spec: Order in module Sessions.)
+ * Proposes the transaction of a request. A request that fails becomes a transaction of type error.
+ * A reconfig can need several transactions. (Spec: Order in module Sessions.)
  */
 export const orderRequest = (context: ServiceContext, write: SubmittedWrite): void => {
   const { session, request } = write

@@ -17,12 +17,21 @@ const never: Zxid = { epoch: 0x7fff_ffff, counter: 0xffff_ffff }
 
 const serverIdentity = { scheme: "super", id: "" } as const
 
-/** Calls `done` when all transactions are applied that were committed before this call. Its argument is false if the role ends first. */
+/**
+ * Calls `done` when all transactions are applied that were committed before this call. Its argument
+ * is false if the role ends first.
+ */
 export const syncSelf = (context: ServiceContext, done: (isSynced: boolean) => void): void => {
   if (context.mode === undefined || context.mode === "read-only") return done(false)
   if (ordersTransactions(context)) return done(true)
   context.syncs.push(done)
-  context.dependencies.forward({ sessionId: noSession, cxid: 0, opcode: opCode.sync, request: new Uint8Array(4), authinfo: null })
+  context.dependencies.forward({
+    sessionId: noSession,
+    cxid: 0,
+    opcode: opCode.sync,
+    request: new Uint8Array(4),
+    authinfo: null,
+  })
 }
 
 const finish = (context: ServiceContext, outcome: OrderOutcome): void => {
@@ -32,7 +41,11 @@ const finish = (context: ServiceContext, outcome: OrderOutcome): void => {
 }
 
 /** Orders a request that needs no permissions. There must be no other one. */
-export const orderOwn = (context: ServiceContext, request: RestoringRequest, done: (outcome: OrderOutcome) => void): void => {
+export const orderOwn = (
+  context: ServiceContext,
+  request: RestoringRequest,
+  done: (outcome: OrderOutcome) => void,
+): void => {
   if (context.mode === undefined || context.mode === "read-only") return done("ended")
   // Session 0 with xid 0 marks an intermediate configuration.
   const cxid = 1 + (context.settings.serverId & 0xff_ffff)
@@ -40,8 +53,15 @@ export const orderOwn = (context: ServiceContext, request: RestoringRequest, don
   context.ordered = ordered
   if (ordersTransactions(context))
     return orderRequest(context, { session: noSession, cxid, owner: "server", identities: [serverIdentity], request })
-  context.dependencies.forward({ sessionId: noSession, cxid, opcode: restoreOp, request: writeRestoring(request), authinfo: null })
-  // A leader of Apache's ignores the request, so there is no transaction before the answer to this sync.
+  context.dependencies.forward({
+    sessionId: noSession,
+    cxid,
+    opcode: restoreOp,
+    request: writeRestoring(request),
+    authinfo: null,
+  })
+  // A leader of Apache's ignores the request, so there is no transaction before the answer to this
+  // sync.
   syncSelf(context, (isSynced) => {
     if (isSynced && context.ordered === ordered) finish(context, "unsupported")
   })
@@ -50,17 +70,30 @@ export const orderOwn = (context: ServiceContext, request: RestoringRequest, don
 /** Orders a request that a learner needs to restore a backup. */
 export const orderForLearner = (context: ServiceContext, learner: number, cxid: number, reader: Jute.Reader): void => {
   const before = context.proposed
-  orderRequest(context, { session: noSession, cxid, owner: "server", identities: [serverIdentity], request: readRestoring(reader) })
-  // A leader whose role is about to end proposes nothing. If it answered the next sync, the learner would take it for a leader of Apache's.
-  // A request that only waits for a reconfig request of an earlier release's session 0 is proposed later.
-  if (equal(context.proposed, before) && !context.memberChanges.has(noSession)) context.learnerSyncs.push({ learner, after: never })
+  orderRequest(context, {
+    session: noSession,
+    cxid,
+    owner: "server",
+    identities: [serverIdentity],
+    request: readRestoring(reader),
+  })
+  // A leader whose role is about to end proposes nothing. If it answered the next sync, the learner
+  // would take it for a leader of Apache's. A request that only waits for a reconfig request of an
+  // earlier release's session 0 is proposed later.
+  if (equal(context.proposed, before) && !context.memberChanges.has(noSession))
+    context.learnerSyncs.push({ learner, after: never })
 }
 
 /** Ends the server's own request if this transaction is its result. */
 export const endOwn = (context: ServiceContext, session: bigint, cxid: number, { type, err }: Body): void => {
   if (session !== noSession || context.ordered?.cxid !== cxid) return
   // Former versions refuse the unknown request in this way.
-  finish(context, !ordersTransactions(context) && type === txnType.error && err === errorCode.marshallingError ? "unsupported" : "decided")
+  finish(
+    context,
+    !ordersTransactions(context) && type === txnType.error && err === errorCode.marshallingError
+      ? "unsupported"
+      : "decided",
+  )
 }
 
 /** Ends all that waits for the leader, because the role ends. */

@@ -1,6 +1,6 @@
 /**
- * Session passwords. They are computed from the session id, so that every server can check them. (Apache: ZooKeeperServer.generatePasswd,
- * checkPasswd; java.util.Random.)
+ * Session passwords. They are computed from the session id, so that every server can check them.
+ * (Apache: ZooKeeperServer.generatePasswd, checkPasswd; java.util.Random.)
  */
 
 const secret = 0xb341_5c00n
@@ -19,6 +19,11 @@ export const passwordOf = (sessionId: bigint): Uint8Array => {
   return password
 }
 
-/** True if this is the session's password. Always false for id 0, which clients send to request a new session. */
+/**
+ * True if this is the session's password. Always false for id 0, which clients send to request a
+ * new session.
+ */
 export const isPassword = (sessionId: bigint, passwd: Uint8Array): boolean =>
-  sessionId !== 0n && passwd.length === bytesInPassword && passwordOf(sessionId).every((byte, index) => byte === passwd[index])
+  sessionId !== 0n &&
+  passwd.length === bytesInPassword &&
+  passwordOf(sessionId).every((byte, index) => byte === passwd[index])

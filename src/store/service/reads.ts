@@ -1,5 +1,12 @@
 /** Responses to reads, from this server's current tree. (Apache: FinalRequestProcessor.) */
-import { type AccessSettings, hasPermissionAt, type Identity, maskedAcl, permission, userOf } from "../prepare/access.ts"
+import {
+  type AccessSettings,
+  hasPermissionAt,
+  type Identity,
+  maskedAcl,
+  permission,
+  userOf,
+} from "../prepare/access.ts"
 import { errorCode } from "../request/error-code.ts"
 import { opCode, type ReadRequest, writePartHeader, writePartsEnd } from "../request/request.ts"
 import { readRequest } from "../request/reading.ts"
@@ -66,8 +73,8 @@ const writeNode = (writer: Writer, tree: Tree, row: number, type: PathRead, byte
 }
 
 /**
- * Answers exists, getData, getChildren and getChildren2. Most requests are of these types, so the path is read directly from the
- * request's bytes, without an intermediate object.
+ * Answers exists, getData, getChildren and getChildren2. Most requests are of these types, so the
+ * path is read directly from the request's bytes, without an intermediate object.
  */
 const answerPathRead = (
   context: ServiceContext,
@@ -108,8 +115,8 @@ const answerPathRead = (
   }
   countTraffic(context.counters.readTraffic, reader.bytes, from, to, writer.at - begin)
   send(context, connection)
-  // Only a successful request sets a watch, except for exists on a missing node. No change can be applied between the answer and this line,
-  // so the watch does not miss one.
+  // Only a successful request sets a watch, except for exists on a missing node. No change can be
+  // applied between the answer and this line, so the watch does not miss one.
   if (watch) addWatch(context, connection, textBetween(reader.bytes, from, to), watchTable[type])
 }
 
@@ -122,8 +129,9 @@ const contentBytes = ({ table: { rows } }: Tree, row: number, type: PathRead, wr
     : written - lengthBytes * (1 + (rows[row + Row.childCount] as number))
 
 /**
- * Writes the results of a multiRead. Each part succeeds or fails separately, and none sets a watch. Returns an error code if the request
- * exceeds a limit. Without these limits, a short request that reads the same data many times could create a huge response.
+ * Writes the results of a multiRead. Each part succeeds or fails separately, and none sets a watch.
+ * Returns an error code if the request exceeds a limit. Without these limits, a short request that
+ * reads the same data many times could create a huge response.
  */
 const writeMultiRead = (
   context: ServiceContext,
@@ -156,20 +164,30 @@ const writeMultiRead = (
       const bytes = encodeUtf8(path)
       countTraffic(context.counters.readTraffic, bytes, 0, bytes.length, writer.at - begin)
     } else writeInt(writer, err)
-    if (multiRead.bytesMax > 0 && content > multiRead.bytesMax) return refuse(`${multiRead.bytesMax} bytes of results`, "maxResponseBytes")
+    if (multiRead.bytesMax > 0 && content > multiRead.bytesMax)
+      return refuse(`${multiRead.bytesMax} bytes of results`, "maxResponseBytes")
     if (writer.at > answerBytesMax) return errorCode.marshallingError
   }
   writePartsEnd(writer)
   return errorCode.ok
 }
 
-/** The watch types in removeWatches and checkWatches requests. Clients of ZooKeeper 3.8 and earlier use only the first three. */
-const watchKinds: Readonly<Record<number, WatchSelection>> = { 1: "child", 2: "data", 3: "any", 4: "persistent", 5: "recursive" }
+/**
+ * The watch types in removeWatches and checkWatches requests. Clients of ZooKeeper 3.8 and earlier
+ * use only the first three.
+ */
+const watchKinds: Readonly<Record<number, WatchSelection>> = {
+  1: "child",
+  2: "data",
+  3: "any",
+  4: "persistent",
+  5: "recursive",
+}
 const watchModes = ["persistent", "recursive"] as const
 
 /**
- * Writes the response to a read that `answerPathRead` does not handle. These requests are rare, so they are parsed into objects. Returns an
- * error code, or 0 if the response was written.
+ * Writes the response to a read that `answerPathRead` does not handle. These requests are rare, so
+ * they are parsed into objects. Returns an error code, or 0 if the response was written.
  */
 const writeRead = (
   context: ServiceContext,
@@ -212,7 +230,9 @@ const writeRead = (
       const kind = watchKinds[request.type]
       if (kind === undefined) return errorCode.marshallingError
       const found =
-        request._tag === "checkWatches" ? watches.has(connection, request.path, kind) : watches.remove(connection, request.path, kind)
+        request._tag === "checkWatches"
+          ? watches.has(connection, request.path, kind)
+          : watches.remove(connection, request.path, kind)
       if (!found) return errorCode.noWatcher
       begin()
       return errorCode.ok
@@ -240,7 +260,10 @@ const writeRead = (
   }
 }
 
-/** Answers a read with the permissions of these identities. The reader is at the start of the request's body. */
+/**
+ * Answers a read with the permissions of these identities. The reader is at the start of the
+ * request's body.
+ */
 export const answerRead = (
   context: ServiceContext,
   connection: Connection,
@@ -252,8 +275,11 @@ export const answerRead = (
 ): void => {
   if (isPathRead(type)) return answerPathRead(context, connection, tree, xid, type, reader, identities)
   const request = readRequest(reader, type)
-  if (request === undefined || Jute.isMalformed(request)) return answerError(context, connection, tree, xid, errorCode.marshallingError)
-  const err = writeRead(context, connection, tree, request as ReadRequest, identities, () => beginReply(context, tree, xid))
+  if (request === undefined || Jute.isMalformed(request))
+    return answerError(context, connection, tree, xid, errorCode.marshallingError)
+  const err = writeRead(context, connection, tree, request as ReadRequest, identities, () =>
+    beginReply(context, tree, xid),
+  )
   if (err !== errorCode.ok) return answerError(context, connection, tree, xid, err)
   send(context, connection)
 }

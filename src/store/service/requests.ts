@@ -1,7 +1,8 @@
 /**
- * The order of requests. Each connection gets its responses in the order of its requests. A write waits for its
- * transaction, and requests after it wait for the write. After a fail-over, `repeatRequests` submits the unanswered ones again.
- * (Apache: FollowerRequestProcessor, CommitProcessor.)
+ * The order of requests. Each connection gets its responses in the order of its requests. A write
+ * waits for its transaction, and requests after it wait for the write. After a fail-over,
+ * `repeatRequests` submits the unanswered ones again. (Apache: FollowerRequestProcessor,
+ * CommitProcessor.)
  */
 import { errorCode } from "../request/error-code.ts"
 import { create2Parts, noParts, readRequest } from "../request/reading.ts"
@@ -43,8 +44,8 @@ const reads: ReadonlySet<number> = new Set([
 ])
 
 /**
- * Makes a local session global, so that it can create an ephemeral node. Returns false if the configuration does not allow this. (Apache:
- * checkUpgradeSession.)
+ * Makes a local session global, so that it can create an ephemeral node. Returns false if the
+ * configuration does not allow this. (Apache: checkUpgradeSession.)
  */
 const upgrade = (context: ServiceContext, connection: Connection): boolean => {
   if (!context.settings.localSessionsUpgrade) return false
@@ -115,7 +116,11 @@ const submit = (context: ServiceContext, connection: Connection, pending: Pendin
 
 const write = (context: ServiceContext, connection: Connection, pending: Pending, reader: Jute.Reader): void => {
   if (connection.hasMoved) return closeConnection(context, connection, "session_moved")
-  if (connection.isLocal && createsEphemeral(parseWrite({ ...reader }, pending.type)) && !upgrade(context, connection)) {
+  if (
+    connection.isLocal &&
+    createsEphemeral(parseWrite({ ...reader }, pending.type)) &&
+    !upgrade(context, connection)
+  ) {
     enqueue(context, connection, { ...pending, awaits: "turn" })
     return answerReady(context, connection)
   }
@@ -133,7 +138,10 @@ const forwardSync = (context: ServiceContext, connection: Connection, pending: P
   forward(context, connection, pending, reader)
 }
 
-/** Submits the writes and syncs of a connection again, in their order, because the former leader will never answer them. */
+/**
+ * Submits the writes and syncs of a connection again, in their order, because the former leader
+ * will never answer them.
+ */
 export const repeatRequests = (context: ServiceContext, connection: Connection): void => {
   for (const pending of connection.pending.slice(connection.pendingFrom)) {
     if (pending.awaits === "commit") submit(context, connection, pending, readerOfCopy(pending))
@@ -158,10 +166,16 @@ const answerPing = (context: ServiceContext, connection: Connection, xid: number
 }
 
 /**
- * Handles a ping. On a learner, it waits for the earlier requests, as in ZooKeeper: if a write is stuck, the leader may not hear of the session
- * either, so the client must try another server in time. A server that expires sessions itself has renewed this one, and answers at once.
+ * Handles a ping. On a learner, it waits for the earlier requests, as in ZooKeeper: if a write is
+ * stuck, the leader may not hear of the session either, so the client must try another server in
+ * time. A server that expires sessions itself has renewed this one, and answers at once.
  */
-export const receivePing = (context: ServiceContext, connection: Connection, xid: number, receivedAtMs: number): void => {
+export const receivePing = (
+  context: ServiceContext,
+  connection: Connection,
+  xid: number,
+  receivedAtMs: number,
+): void => {
   if (isIdle(connection) || ordersTransactions(context)) return answerPing(context, connection, xid)
   enqueue(context, connection, {
     xid,
@@ -195,7 +209,12 @@ const answerRequest = (
     send(context, connection)
   } else if (reads.has(type)) answerRead(context, connection, tree, xid, type, reader, identities)
   else {
-    beginReply(context, tree, xid, context.mode === "read-only" ? errorCode.notReadOnly : errorCode.ephemeralOnLocalSession)
+    beginReply(
+      context,
+      tree,
+      xid,
+      context.mode === "read-only" ? errorCode.notReadOnly : errorCode.ephemeralOnLocalSession,
+    )
     send(context, connection)
   }
   countAnswer(context, connection, tree, xid, receivedAtMs, false)
@@ -211,8 +230,15 @@ export const answerReady = (context: ServiceContext, connection: Connection): vo
   }
 }
 
-/** The event that a request of this type waits for. Undefined for an operation that clients may not send. */
-const waitConditionOf = (context: ServiceContext, connection: Connection, type: number): Pending["awaits"] | undefined => {
+/**
+ * The event that a request of this type waits for. Undefined for an operation that clients may not
+ * send.
+ */
+const waitConditionOf = (
+  context: ServiceContext,
+  connection: Connection,
+  type: number,
+): Pending["awaits"] | undefined => {
   if (reads.has(type)) return "turn"
   if (type === opCode.sync) return context.mode === "read-only" || ordersTransactions(context) ? "turn" : "sync"
   if (!writes.has(type)) return undefined
@@ -220,7 +246,10 @@ const waitConditionOf = (context: ServiceContext, connection: Connection, type: 
   return context.mode === "read-only" ? "turn" : "commit"
 }
 
-/** Handles a request. The reader is at the start of its body. (Spec: Ask, Read, ReadBehind, Watch and Sync in module Sessions.) */
+/**
+ * Handles a request. The reader is at the start of its body. (Spec: Ask, Read, ReadBehind, Watch
+ * and Sync in module Sessions.)
+ */
 export const receiveRequest = (
   context: ServiceContext,
   connection: Connection,
@@ -244,11 +273,22 @@ export const receiveRequest = (
       reader,
     )
   const isWrite = waitsFor === "commit"
-  // The audit log needs the request of a write after its transaction is applied, and the next leader may need it again.
+  // The audit log needs the request of a write after its transaction is applied, and the next
+  // leader may need it again.
   const { audit, failOver } = context.dependencies
   const copy = isWrite && audit === undefined && failOver === undefined ? undefined : context.copyRequest(reader)
   const parts = type === opCode.multi ? create2Parts(reader) : noParts
-  const pending: Pending = { xid, type, receivedAtMs, identities, awaits: waitsFor, bytes, copy, from: copy?.at ?? 0, create2Parts: parts }
+  const pending: Pending = {
+    xid,
+    type,
+    receivedAtMs,
+    identities,
+    awaits: waitsFor,
+    bytes,
+    copy,
+    from: copy?.at ?? 0,
+    create2Parts: parts,
+  }
   if (isWrite) return write(context, connection, pending, reader)
   enqueue(context, connection, pending)
   if (waitsFor === "sync") forwardSync(context, connection, pending, reader)

@@ -53,23 +53,27 @@ export type ServiceContext = {
   /** The total size of the unanswered requests on all connections, in bytes. */
   outstandingBytes: number
   /**
-   * Writes whose connection closed before their transactions were applied, by session, oldest first. Without this record, the service could
-   * mistake such a transaction for the result of a later write, if the session's next connection uses the same xid.
+   * Writes whose connection closed before their transactions were applied, by session, oldest
+   * first. Without this record, the service could mistake such a transaction for the result of a
+   * later write, if the session's next connection uses the same xid.
    */
   readonly abandoned: Map<bigint, Pending[]>
   /**
-   * Sessions that the leader has not confirmed yet, each with its newest connection. `unanswered` is the number of REVALIDATE requests for
-   * the session that the leader has not answered.
+   * Sessions that the leader has not confirmed yet, each with its newest connection. `unanswered`
+   * is the number of REVALIDATE requests for the session that the leader has not answered.
    */
   readonly revalidating: Map<bigint, { readonly connection: Connection; readonly unanswered: number }>
   /**
-   * Syncs that were sent to the leader and are not answered yet, oldest first. Each function is called with true when the leader has answered, and
-   * with false if the role ends before.
+   * Syncs that were sent to the leader and are not answered yet, oldest first. Each function is
+   * called with true when the leader has answered, and with false if the role ends before.
    */
   readonly syncs: ((isAnswered: boolean) => void)[]
   /** The unfinished request of this server itself. */
   ordered: { readonly cxid: number; readonly done: (outcome: OrderOutcome) => void } | undefined
-  /** The zxid of the last transaction that this server has proposed in its current role; zero if there is none. */
+  /**
+   * The zxid of the last transaction that this server has proposed in its current role; zero if
+   * there is none.
+   */
   proposed: Zxid
   /** Unfinished reconfig requests, by session, on the server that orders transactions. */
   readonly memberChanges: Map<bigint, MemberChange>
@@ -80,26 +84,34 @@ export type ServiceContext = {
 }
 
 /**
- * The end of a request of the server itself. `decided`: its transaction is applied, which can be an error. `unsupported`: the leader does not know
- * such requests. `ended`: this server no longer has the same role.
+ * The end of a request of the server itself. `decided`: its transaction is applied, which can be an
+ * error. `unsupported`: the leader does not know such requests. `ended`: this server no longer has
+ * the same role.
  */
 export type OrderOutcome = "decided" | "unsupported" | "ended"
 
 /** True if this server orders transactions itself. */
 export const ordersTransactions = ({ mode }: ServiceContext): boolean => mode === "leader" || mode === "standalone"
 
-/** Counts a new unanswered request. Above the limits, the connection is paused until `resumeReading`. */
+/**
+ * Counts a new unanswered request. Above the limits, the connection is paused until
+ * `resumeReading`.
+ */
 export const addOutstanding = (context: ServiceContext, connection: Connection, { bytes }: Pending): void => {
   const { outstandingMax, outstandingBytesMax } = context.settings
   context.outstanding += 1
   context.outstandingBytes += bytes
-  if ((context.outstanding <= outstandingMax && context.outstandingBytes <= outstandingBytesMax) || connection.paused) return
+  if ((context.outstanding <= outstandingMax && context.outstandingBytes <= outstandingBytesMax) || connection.paused)
+    return
   connection.paused = true
   context.pausedConnections.add(connection)
   connection.transport.pause()
 }
 
-/** Subtracts a request from the number and size of unanswered requests, after it was answered or dropped. */
+/**
+ * Subtracts a request from the number and size of unanswered requests, after it was answered or
+ * dropped.
+ */
 export const removeOutstanding = (context: ServiceContext, { bytes }: Pending): void => {
   context.outstanding -= 1
   context.outstandingBytes -= bytes
@@ -111,7 +123,8 @@ export const continueReading = (
   { phase, paused, awaitsLogin, withheld, transport }: Connection,
 ): void => {
   if (awaitsLogin || isStopping) return
-  if (phase === "open" && hold === undefined && !paused && (withheld?.bytes ?? 0) < sizes.withheldBytesPaused) transport.resume()
+  if (phase === "open" && hold === undefined && !paused && (withheld?.bytes ?? 0) < sizes.withheldBytesPaused)
+    transport.resume()
 }
 
 /** Resumes the paused connections once the unanswered requests are below half of the limits. */
@@ -130,7 +143,10 @@ export const resumeReading = (context: ServiceContext): void => {
   context.pausedConnections.clear()
 }
 
-/** Drops the requests of a closed connection. Its writes still count as unanswered until their transactions are applied. */
+/**
+ * Drops the requests of a closed connection. Its writes still count as unanswered until their
+ * transactions are applied.
+ */
 const abandon = (context: ServiceContext, { session, pending, pendingFrom }: Connection): void => {
   const left = pending.slice(pendingFrom)
   const writes = left.filter(({ awaits }) => awaits === "commit")
@@ -139,8 +155,9 @@ const abandon = (context: ServiceContext, { session, pending, pendingFrom }: Con
 }
 
 /**
- * Returns true if the transaction with this session and xid is the result of a write whose connection has closed. In this case, also
- * removes the write from `abandoned`. (Apache: CommitProcessor, whose queues outlive connections.)
+ * Returns true if the transaction with this session and xid is the result of a write whose
+ * connection has closed. In this case, also removes the write from `abandoned`.
+ * (Apache: CommitProcessor, whose queues outlive connections.)
  */
 export const isAbandoned = (context: ServiceContext, session: bigint, xid: number): boolean => {
   const writes = context.abandoned.get(session)
@@ -154,8 +171,8 @@ export const isAbandoned = (context: ServiceContext, session: bigint, xid: numbe
 }
 
 /**
- * Removes the record of an ended session's abandoned writes, and no longer counts them as unanswered. The record is only needed while the
- * session can have another connection.
+ * Removes the record of an ended session's abandoned writes, and no longer counts them as
+ * unanswered. The record is only needed while the session can have another connection.
  */
 export const forgetAbandoned = (context: ServiceContext, session: bigint): void => {
   for (const write of context.abandoned.get(session) ?? []) removeOutstanding(context, write)
@@ -171,8 +188,16 @@ const reasonsWithAnswer: ReadonlySet<string> = new Set([
   "unknown_operation",
 ])
 
-/** Closes a connection after all queued data is sent, and removes its state. (Spec: Break in module Sessions.) */
-export const closeConnection = (context: ServiceContext, connection: Connection, reason: string, why?: string): void => {
+/**
+ * Closes a connection after all queued data is sent, and removes its state. (Spec: Break in module
+ * Sessions.)
+ */
+export const closeConnection = (
+  context: ServiceContext,
+  connection: Connection,
+  reason: string,
+  why?: string,
+): void => {
   if (connection.phase === "closed") return
   const isConnecting = connection.phase === "connecting"
   connection.phase = "closed"
@@ -203,7 +228,10 @@ export const beginFrame = (context: ServiceContext): Writer => {
   return frame
 }
 
-/** Starts a response with the tree's last zxid in its header. Write the body into the returned writer. */
+/**
+ * Starts a response with the tree's last zxid in its header. Write the body into the returned
+ * writer.
+ */
 export const beginReply = (context: ServiceContext, tree: Tree, xid: number, err = 0): Writer => {
   const writer = beginFrame(context)
   writeReplyHeader(writer, xid, tree.zxidHigh, tree.zxidLow, err)

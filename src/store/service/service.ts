@@ -1,10 +1,12 @@
 /**
- * Serves clients while the server has a role: connections, sessions, ordered requests, watches. The service runs in one
- * thread, and every call completes synchronously. Responses to writes and syncs follow later: a write waits until its transaction is
- * applied, and a sync waits for the leader's answer. (Apache: ZooKeeperServer and its request processors.)
+ * Serves clients while the server has a role: connections, sessions, ordered requests, watches. The
+ * service runs in one thread, and every call completes synchronously. Responses to writes and syncs
+ * follow later: a write waits until its transaction is applied, and a sync waits for the leader's
+ * answer. (Apache: ZooKeeperServer and its request processors.)
  *
  *     frame ──► read ────────────────────────────► response
- *           └─► write ──► propose or forward … applied ──► watch events, response, reads queued behind the write
+ *           └─► write ──► propose or forward … applied ──► watch events, response,
+ *                                                        reads queued behind the write
  *
  * Between two roles, holding.ts keeps the connections and their unanswered requests.
  */
@@ -33,7 +35,15 @@ import { answerCommit } from "./commits.ts"
 import { type Connection, firstPending, isIdle, newConnection } from "./connection.ts"
 import { gateOf } from "./gate.ts"
 import { beginHold, canContinue, closeAll, endHold } from "./holding.ts"
-import { confirmRenewals, leadConfirmed, noLeases, probeAnswered, probeSession, releaseWaiters, whenConfirmed } from "./leases.ts"
+import {
+  confirmRenewals,
+  leadConfirmed,
+  noLeases,
+  probeAnswered,
+  probeSession,
+  releaseWaiters,
+  whenConfirmed,
+} from "./leases.ts"
 import { countLoad, type Load } from "./load.ts"
 import { cutOff, owesAnswers, stopReading } from "./leaving.ts"
 import { continueMemberChange, moveXid, orderRequest, parseWrite } from "./ordering.ts"
@@ -57,11 +67,14 @@ import { sendEvents } from "./watching.ts"
 
 /** The callbacks of one client's transport. */
 export type Client = {
-  /** Handles the frame in `bytes.subarray(from, to)`, without its length prefix. The service does not keep the array. */
+  /**
+   * Handles the frame in `bytes.subarray(from, to)`, without its length prefix. The service does
+   * not keep the array.
+   */
   readonly frame: (bytes: Uint8Array, from: number, to: number) => void
   /**
-   * Renews the session, because the client is alive. Called when a request has arrived but must wait, and when the client reads responses
-   * while the server has stopped reading its requests.
+   * Renews the session, because the client is alive. Called when a request has arrived but must
+   * wait, and when the client reads responses while the server has stopped reading its requests.
    */
   readonly heard: () => void
   /** Handles the end of the connection, unless the service has closed it. */
@@ -70,8 +83,9 @@ export type Client = {
 
 export type Service = {
   /**
-   * Accepts a connection. Returns undefined while no clients are served. The client port then calls this function again when the client's
-   * first request arrives, and closes the connection if the result is still undefined.
+   * Accepts a connection. Returns undefined while no clients are served. The client port then calls
+   * this function again when the client's first request arrives, and closes the connection if the
+   * result is still undefined.
    */
   readonly accept: (transport: ClientTransport) => Client | undefined
   /** Starts to serve clients in a role and an epoch; the epoch is 0 on a standalone server. */
@@ -84,55 +98,85 @@ export type Service = {
   readonly stopReading: () => void
   /** True while a request that was read has no answer, in a role. */
   readonly owesAnswers: () => boolean
-  /** Disconnects and refuses clients while this server has no working leader, so that they keep their sessions elsewhere. */
+  /**
+   * Disconnects and refuses clients while this server has no working leader, so that they keep
+   * their sessions elsewhere.
+   */
   readonly cutOff: (isCutOff: boolean) => void
-  /** Must be called when the log was truncated or replaced, because the answers that wait for the next role may then be wrong. */
+  /**
+   * Must be called when the log was truncated or replaced, because the answers that wait for the
+   * next role may then be wrong.
+   */
   readonly treeReplaced: () => void
   /** On a leader: handles the answer to `confirmLead`. */
   readonly leadConfirmed: () => void
   /**
-   * Sends the watch events and answers for a transaction. Must be called with each result of the tree's `apply`, before any other call of
-   * the service, so that no client reads a change before its event.
+   * Sends the watch events and answers for a transaction. Must be called with each result of the
+   * tree's `apply`, before any other call of the service, so that no client reads a change before
+   * its event.
    */
   readonly applied: (result: Applied) => void
   /**
-   * Expires sessions, and deletes unused containers, expired TTL nodes and ephemeral nodes without an owner. Must be called at every tick.
+   * Expires sessions, and deletes unused containers, expired TTL nodes and ephemeral nodes without
+   * an owner. Must be called at every tick.
    */
   readonly tick: () => void
   /** On a leader: handles a request that a learner forwarded for one of its clients. */
   readonly forwarded: (learner: number, request: ForwardedRequest) => void
-  /** On a leader: drops the syncs of a disconnected learner. The learner expects no answers to them after it reconnects. */
+  /**
+   * On a leader: drops the syncs of a disconnected learner. The learner expects no answers to them
+   * after it reconnects.
+   */
   readonly learnerLeft: (learner: number) => void
   /** On a leader: renews sessions that a learner reported as active. */
   readonly touched: (sessions: readonly SessionTimeout[]) => void
-  /** On a leader: moves a session to the learner that asked, if the session is open. The answer comes now or later, unless the role ends. */
+  /**
+   * On a leader: moves a session to the learner that asked, if the session is open. The answer
+   * comes now or later, unless the role ends.
+   */
   readonly revalidate: (learner: number, session: SessionTimeout, answer: MoveAnswer) => void
-  /** On a learner: returns the sessions that were active since the last call. Must be called for each PING of the leader. */
+  /**
+   * On a learner: returns the sessions that were active since the last call. Must be called for
+   * each PING of the leader.
+   */
   readonly takeTouched: () => readonly SessionTimeout[]
   /**
-   * On a learner: disconnects the clients whose sessions may expire soon, because the leader has not asked for them. They can still keep their
-   * sessions on another server. Also ends a hold that lasts too long. Must be called several times in each tick.
+   * On a learner: disconnects the clients whose sessions may expire soon, because the leader has
+   * not asked for them. They can still keep their sessions on another server. Also ends a hold that
+   * lasts too long. Must be called several times in each tick.
    */
   readonly releaseUnreported: () => void
   /**
-   * On a learner: handles the leader's answer to `revalidate`. `proposed` is the zxid of the leader's last proposal before the answer; zero
-   * or omitted if the learner does not know it.
+   * On a learner: handles the leader's answer to `revalidate`. `proposed` is the zxid of the
+   * leader's last proposal before the answer; zero or omitted if the learner does not know it.
    */
   readonly revalidated: (session: bigint, isValid: boolean, proposed?: Zxid.Zxid) => void
   /** On a learner: handles the leader's answer to the oldest sync. */
   readonly synced: () => void
-  /** Orders a request of the server itself, which needs no permissions, and calls `done` at its end. There must be no other one. */
+  /**
+   * Orders a request of the server itself, which needs no permissions, and calls `done` at its end.
+   * There must be no other one.
+   */
   readonly order: (request: RestoringRequest, done: (outcome: OrderOutcome) => void) => void
-  /** Calls `done` when all transactions are applied that were committed before this call. Its argument is false if the role ends first. */
+  /**
+   * Calls `done` when all transactions are applied that were committed before this call. Its
+   * argument is false if the role ends first.
+   */
   readonly sync: (done: (isSynced: boolean) => void) => void
-  /** Counts the load by session and path until the returned function is called. There must be no other count. */
+  /**
+   * Counts the load by session and path until the returned function is called. There must be no
+   * other count.
+   */
   readonly countLoad: () => () => Load
   readonly status: ServiceStatus
 }
 
 const headerBytes = 8
 
-/** The limit for the withheld output of all connections, in bytes. Above it, a connection with much output is closed. */
+/**
+ * The limit for the withheld output of all connections, in bytes. Above it, a connection with much
+ * output is closed.
+ */
 const withheldBytesMax = 2 ** 26
 
 /** Forgets everything that belongs to the role, except the connections. */
@@ -147,14 +191,17 @@ const endRole = (context: ServiceContext): void => {
   context.preparation.forget()
 }
 
-/** Renews the session of a connection. Returns the current time, so that the caller does not read the clock again. */
+/**
+ * Renews the session of a connection. Returns the current time, so that the caller does not read
+ * the clock again.
+ */
 const renewSession = (context: ServiceContext, connection: Connection): number => {
   const { dependencies, settings, sessions } = context
   const now = dependencies.elapsedMs()
   connection.renewedAtMs = now
   const tick = Math.floor((now + connection.stats.timeoutMs) / settings.tickTimeMs)
-  // On the server that expires the session, a second renewal within a tick has no effect. A learner must record each
-  // request, because it clears its list of active sessions at every PING.
+  // On the server that expires the session, a second renewal within a tick has no effect. A learner
+  // must record each request, because it clears its list of active sessions at every PING.
   if (tick === connection.touchedTick && ordersTransactions(context)) return now
   connection.touchedTick = tick
   sessions.renew(connection.session, connection.stats.timeoutMs, now)
@@ -167,12 +214,12 @@ const heard = (context: ServiceContext, connection: Connection): number => {
   return connection.heardAtMs
 }
 
-/** Creates a service that does not serve clients yet. */
-export const serviceOf = (
+/** The state of a service without a role and without clients. */
+const contextOf = (
   settings: Settings,
   dependencies: ServiceDependencies,
-  { service: sizes, prepare: prepareSizes } = usualSizes,
-): Service => {
+  { service: sizes, prepare: prepareSizes }: typeof usualSizes,
+): ServiceContext => {
   const counters = noCounters(sizes)
   const context: ServiceContext = {
     throttle: throttleOf(settings.throttle, settings.serverId),
@@ -216,7 +263,13 @@ export const serviceOf = (
     learnerSyncs: [],
     pausedConnections: new Set(),
   }
-  const { sessions } = context
+  return context
+}
+
+/** Creates a service that does not serve clients yet. */
+export const serviceOf = (settings: Settings, dependencies: ServiceDependencies, sizes = usualSizes): Service => {
+  const context = contextOf(settings, dependencies, sizes)
+  const { sessions, counters } = context
 
   const request = (connection: Connection, reader: Jute.Reader): void => {
     const xid = Jute.readInt(reader, "xid")
@@ -251,7 +304,9 @@ export const serviceOf = (
     }
     if (to - from < headerBytes) return closeConnection(context, connection, "malformed_request")
     counters.requests += 1
-    return context.load === undefined ? request(connection, reader) : context.load.countRequest(connection, reader, request)
+    return context.load === undefined
+      ? request(connection, reader)
+      : context.load.countRequest(connection, reader, request)
   }
 
   const addSession = (session: bigint, timeoutMs: number): void => {
@@ -264,8 +319,10 @@ export const serviceOf = (
   const answer = (connection: Connection, tree: Tree, result: Applied): void => {
     const { txn } = result
     const pending = firstPending(connection)
-    // The answer to the sync is lost with the leader. The reads after it must not see this write, but the tree contains it already.
-    if (pending?.awaits === "sync" && context.hold !== undefined) return closeConnection(context, connection, "server_stops_serving")
+    // The answer to the sync is lost with the leader. The reads after it must not see this write,
+    // but the tree contains it already.
+    if (pending?.awaits === "sync" && context.hold !== undefined)
+      return closeConnection(context, connection, "server_stops_serving")
     if (pending?.awaits !== "commit" || pending.xid !== txn.cxid) return
     if (connection.after !== Zxid.zero && Zxid.compare(zxidOf(txn), connection.after) <= 0) return
     const { body } = txn
@@ -273,7 +330,8 @@ export const serviceOf = (
     if (body.type === txnType.closeSession && pending.type !== opCode.closeSession) return
     dequeue(context, connection, pending)
     // The session has moved: the client continues on its other connection.
-    if (body.type === txnType.error && body.err === errorCode.sessionMoved) return closeConnection(context, connection, "session_moved")
+    if (body.type === txnType.error && body.err === errorCode.sessionMoved)
+      return closeConnection(context, connection, "session_moved")
     answerCommit(context, connection, tree, pending, result)
     auditWrite(context, connection, pending, result)
     countAnswer(context, connection, tree, pending.xid, pending.receivedAtMs, true)
@@ -281,7 +339,10 @@ export const serviceOf = (
     else answerReady(context, connection)
   }
 
-  /** Answers the learners' syncs that wait only for transactions up to `zxid`, which is the last applied one. */
+  /**
+   * Answers the learners' syncs that wait only for transactions up to `zxid`, which is the last
+   * applied one.
+   */
   const answerLearnerSyncs = (zxid: Zxid.Zxid): void => {
     for (
       let oldest = context.learnerSyncs[0];
@@ -293,7 +354,10 @@ export const serviceOf = (
     }
   }
 
-  /** Sends the watch events of a transaction, and then the answers that wait for it. (Spec: Apply in module Sessions.) */
+  /**
+   * Sends the watch events of a transaction, and then the answers that wait for it. (Spec: Apply in
+   * module Sessions.)
+   */
   const applied = (result: Applied): void => {
     // A server that has ended its role applies the rest of its log.
     if (context.mode === undefined && context.hold === undefined) return
@@ -334,10 +398,12 @@ export const serviceOf = (
   /** Ends the sessions whose clients were silent for too long. (Spec: Expire in module Sessions.) */
   const expireSessions = (): void => {
     if (context.mode === undefined) return
-    // Pings may be waiting in a paused connection. Other clients can keep it paused for any time, so only its own requests keep its session.
+    // Pings may be waiting in a paused connection. Other clients can keep it paused for any time,
+    // so only its own requests keep its session.
     for (const connection of context.pausedConnections) if (!isIdle(connection)) heard(context, connection)
     const nowMs = dependencies.elapsedMs()
-    // A client that has moved may have left its connection open, and its session can last for any time.
+    // A client that has moved may have left its connection open, and its session can last for any
+    // time.
     for (const connection of context.connections)
       if (connection.hasMoved && nowMs - connection.heardAtMs > connection.stats.timeoutMs)
         closeConnection(context, connection, "session_moved")
@@ -363,9 +429,14 @@ export const serviceOf = (
     if (silentMs <= settings.tickTimeMs) return
     for (const connection of context.bySession.values()) {
       const { timeoutMs } = connection.stats
-      // The last report that has reached the leader can be half a tick older. Clients give up a silent server after two thirds of their timeout,
-      // and an earlier limit would disconnect more of them than ZooKeeper does while a link loses packets.
-      if (connection.phase === "open" && !connection.isLocal && silentMs > Math.max(timeoutMs - settings.tickTimeMs, (2 * timeoutMs) / 3))
+      // The last report that has reached the leader can be half a tick older. Clients give up a
+      // silent server after two thirds of their timeout, and an earlier limit would disconnect more
+      // of them than ZooKeeper does while a link loses packets.
+      if (
+        connection.phase === "open" &&
+        !connection.isLocal &&
+        silentMs > Math.max(timeoutMs - settings.tickTimeMs, (2 * timeoutMs) / 3)
+      )
         closeConnection(context, connection, "leader_silent")
     }
   }
@@ -386,7 +457,13 @@ export const serviceOf = (
       opcode === opCode.createSession
         ? ({ _tag: "createSession", timeOut: Jute.readInt(bodyReader, "timeOut") } as const)
         : parseWrite(bodyReader, opcode)
-    orderRequest(context, { session: sessionId, cxid, owner: learner, identities: authinfo ?? [], request: bodyReader.failure ?? parsed })
+    orderRequest(context, {
+      session: sessionId,
+      cxid,
+      owner: learner,
+      identities: authinfo ?? [],
+      request: bodyReader.failure ?? parsed,
+    })
   }
 
   const stop = (): void => {
@@ -397,7 +474,8 @@ export const serviceOf = (
 
   return {
     accept: (transport) => {
-      if ((context.mode === undefined && context.hold === undefined) || context.isStopping || context.isCutOff) return undefined
+      if ((context.mode === undefined && context.hold === undefined) || context.isStopping || context.isCutOff)
+        return undefined
       const connection = newConnection(transport, dependencies.wallClockMs())
       context.connections.add(connection)
       return {
@@ -408,7 +486,8 @@ export const serviceOf = (
           context.gate.heard(connection)
         },
         // Clients that send four-letter words never ask for a session.
-        ended: () => closeConnection(context, connection, connection.phase === "new" ? "left_without_session" : "client_left"),
+        ended: () =>
+          closeConnection(context, connection, connection.phase === "new" ? "left_without_session" : "client_left"),
       }
     },
     serve: (mode, epoch) => {

@@ -4,9 +4,10 @@
  *     63    56 55                        16 15    9 8      0
  *     | server | start time in milliseconds | count | server |
  *
- * As in ZooKeeper, the highest byte is the lowest byte of the server id, and the first id of a process contains its start time. ZooKeeper
- * counts in all of the lowest 16 bits, so servers 1 and 257 can allocate the same id. Here the lowest 9 bits depend only on the server, and
- * differ between servers that share the highest byte.
+ * As in ZooKeeper, the highest byte is the lowest byte of the server id, and the first id of a
+ * process contains its start time. ZooKeeper counts in all of the lowest 16 bits, so servers 1 and
+ * 257 can allocate the same id. Here the lowest 9 bits depend only on the server, and differ
+ * between servers that share the highest byte.
  */
 
 const lowBits = 9
@@ -15,13 +16,17 @@ const countingBits = 56
 /** The distance between two consecutive ids of one server. */
 const step = 1n << BigInt(lowBits)
 
-/** The bits for start time and count. The count overflows into the time, and the time wraps to 0 every 34.8 years. */
+/**
+ * The bits for start time and count. The count overflows into the time, and the time wraps to 0
+ * every 34.8 years.
+ */
 const countingMask = (1n << BigInt(countingBits)) - 1n
 
 /**
- * The bits that depend only on the server id. They are unique for server ids below 65536. Two servers with larger ids can have the same
- * bits, but not if their ids differ in only one byte. ZooKeeper marks TTL nodes with the highest byte 0xff, so server 255 uses the highest
- * byte of server 254 and another value in the lowest bits.
+ * The bits that depend only on the server id. They are unique for server ids below 65536. Two
+ * servers with larger ids can have the same bits, but not if their ids differ in only one byte.
+ * ZooKeeper marks TTL nodes with the highest byte 0xff, so server 255 uses the highest byte of
+ * server 254 and another value in the lowest bits.
  */
 const serverBits = (serverId: number): bigint => {
   const lowest = serverId % 256
@@ -31,7 +36,10 @@ const serverBits = (serverId: number): bigint => {
   return (BigInt(high) << BigInt(countingBits)) | BigInt(low)
 }
 
-/** The next id of the same server. It skips 0, which no session has, and 0x8000000000000000, which marks containers. */
+/**
+ * The next id of the same server. It skips 0, which no session has, and 0x8000000000000000, which
+ * marks containers.
+ */
 export const sessionIdAfter = (id: bigint): bigint => {
   const counted = (id + step) & countingMask
   return BigInt.asIntN(64, (id & ~countingMask) | (counted === 0n ? step : counted))

@@ -1,6 +1,7 @@
 /**
- * The sessions that a server knows. A leader or standalone server expires the global sessions. A learner reports its active sessions to the
- * leader. Every server expires its own local sessions. (Apache: SessionTrackerImpl, LeaderSessionTracker, LearnerSessionTracker,
+ * The sessions that a server knows. A leader or standalone server expires the global sessions. A
+ * learner reports its active sessions to the leader. Every server expires its own local sessions.
+ * (Apache: SessionTrackerImpl, LeaderSessionTracker, LearnerSessionTracker,
  * UpgradeableSessionTracker.)
  */
 import { usualSizes } from "../../base/sizes.ts"
@@ -16,9 +17,9 @@ export type Owner = number
 /** The registry of one server. Times are in milliseconds of a monotonic clock. */
 export type SessionRegistry = {
   /**
-   * Starts a role. The timeouts of all sessions begin again. If `expires` is true, this server expires the global sessions.
-   * `sessions` is the live session table of the tree, which the registry reads until the next role starts. Local sessions end,
-   * unless `keepsLocal` is true.
+   * Starts a role. The timeouts of all sessions begin again. If `expires` is true, this server
+   * expires the global sessions. `sessions` is the live session table of the tree, which the
+   * registry reads until the next role starts. Local sessions end, unless `keepsLocal` is true.
    */
   readonly begin: (expires: boolean, sessions: ReadonlyMap<bigint, number>, nowMs: number, keepsLocal?: boolean) => void
   /** Allocates a session id that no known session has. */
@@ -39,8 +40,8 @@ export type SessionRegistry = {
   /** Moves an open session to another server. Returns false if it is not open. */
   readonly revalidate: (session: bigint, owner: Owner, timeoutMs: number, nowMs: number) => boolean
   /**
-   * The error code for a write of this session through the server `owner`; 0 if the session is open and has not moved. If the session has
-   * no owner yet, `owner` becomes its owner.
+   * The error code for a write of this session through the server `owner`; 0 if the session is open
+   * and has not moved. If the session has no owner yet, `owner` becomes its owner.
    */
   readonly refusal: (session: bigint, owner: Owner) => number
   /** Refuses further writes of a session whose closeSession transaction is proposed. */
@@ -66,8 +67,9 @@ export const sessionRegistryOf = (
   let touched = new Map<bigint, number>()
   const rememberedMs = Math.max(maxSessionTimeoutMs, endedSessionsMsMin)
   /**
-   * The global sessions that have ended recently. A request that a learner has delayed can arrive after the end of its session. With local
-   * sessions, the leader would take it for the request of a local one. (Apache's leaders do.)
+   * The global sessions that have ended recently. A request that a learner has delayed can arrive
+   * after the end of its session. With local sessions, the leader would take it for the request of
+   * a local one. (Apache's leaders do.)
    */
   let ended = { latest: new Set<bigint>(), earlier: new Set<bigint>(), untilMs: 0 }
 
@@ -86,7 +88,8 @@ export const sessionRegistryOf = (
       if (expiresHere) for (const [session, timeoutMs] of sessions) global.add(session, timeoutMs, nowMs)
     },
     next: () => {
-      // The id can already be in use if the clock was set back since an earlier start, or if the data came from another server.
+      // The id can already be in use if the clock was set back since an earlier start, or if the
+      // data came from another server.
       while (isKnown(next)) next = sessionIdAfter(next)
       const session = next
       next = sessionIdAfter(session)
@@ -131,9 +134,10 @@ export const sessionRegistryOf = (
       }
       if (state === "closing") return errorCode.sessionExpired
       if (ended.latest.has(session) || ended.earlier.has(session)) return errorCode.sessionExpired
-      // A session that is unknown here may be a local session of this server or of a learner. (Apache:
-      // LeaderSessionTracker.checkSession.)
-      const isLocal = owner === serverId ? local.stateOf(session) === "open" : localSessions && !isAllocatedBy(serverId, session)
+      // A session that is unknown here may be a local session of this server or of a learner.
+      // (Apache: LeaderSessionTracker.checkSession.)
+      const isLocal =
+        owner === serverId ? local.stateOf(session) === "open" : localSessions && !isAllocatedBy(serverId, session)
       return isLocal ? errorCode.ok : errorCode.sessionExpired
     },
     markClosing: (session) => global.setClosing(session),

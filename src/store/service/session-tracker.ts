@@ -1,7 +1,8 @@
 /**
- * Session expiry. Expiry times are rounded up to a multiple of the tick. Sessions with the same expiry time form a bucket, and expire
- * together. A session that is active twice within a tick stays in its bucket. (Apache: SessionTrackerImpl, ExpiryQueue.) All times are in
- * milliseconds of a monotonic clock.
+ * Session expiry. Expiry times are rounded up to a multiple of the tick. Sessions with the same
+ * expiry time form a bucket, and expire together. A session that is active twice within a tick
+ * stays in its bucket. (Apache: SessionTrackerImpl, ExpiryQueue.) All times are in milliseconds of
+ * a monotonic clock.
  */
 
 type Session = {
@@ -19,7 +20,10 @@ type SessionState = "open" | "closing" | "unknown"
 export type Tracker = {
   /** Adds a session, or renews a known one with this timeout. */
   readonly add: (session: bigint, timeoutMs: number, nowMs: number) => void
-  /** Renews a session that was active, optionally with a new timeout. Returns false if the session is closing or unknown. */
+  /**
+   * Renews a session that was active, optionally with a new timeout. Returns false if the session
+   * is closing or unknown.
+   */
   readonly touch: (session: bigint, nowMs: number, timeoutMs?: number) => boolean
   /** Removes a session that has ended. */
   readonly remove: (session: bigint) => void
@@ -27,7 +31,10 @@ export type Tracker = {
   readonly setClosing: (session: bigint) => void
   readonly stateOf: (session: bigint) => SessionState
   readonly timeoutOf: (session: bigint) => number | undefined
-  /** The owner that `setOwner` has set last: the server to which the session's client is connected. Undefined if there is none. */
+  /**
+   * The owner that `setOwner` has set last: the server to which the session's client is connected.
+   * Undefined if there is none.
+   */
   readonly owner: (session: bigint) => unknown
   readonly setOwner: (session: bigint, owner: unknown) => void
   /** Marks expired sessions as closing, and returns them ordered by expiry time. */
@@ -45,7 +52,8 @@ export const trackerOf = (tickTimeMs: number): Tracker => {
   const sessions = new Map<bigint, Session>()
   const buckets = new Map<number, Set<Session>>()
 
-  const expiryOf = (timeoutMs: number, nowMs: number): number => (Math.floor((nowMs + timeoutMs) / tickTimeMs) + 1) * tickTimeMs
+  const expiryOf = (timeoutMs: number, nowMs: number): number =>
+    (Math.floor((nowMs + timeoutMs) / tickTimeMs) + 1) * tickTimeMs
 
   const addToBucket = (session: Session): void => {
     const bucket = buckets.get(session.expiresAtMs)
@@ -117,7 +125,10 @@ export const trackerOf = (tickTimeMs: number): Tracker => {
     },
     nextExpiryMs: () => expiryTimes()[0],
     buckets: () =>
-      expiryTimes().map((expiresAtMs) => ({ expiresAtMs, sessions: Array.from(buckets.get(expiresAtMs) ?? [], ({ id }) => id) })),
+      expiryTimes().map((expiresAtMs) => ({
+        expiresAtMs,
+        sessions: Array.from(buckets.get(expiresAtMs) ?? [], ({ id }) => id),
+      })),
     get size() {
       return sessions.size
     },

@@ -1,6 +1,6 @@
 /**
- * Counters of the service and its connections, shown by srvr, stat, cons and mntr. (Apache: ServerStats, ServerCnxn.)
- * Times are in milliseconds; wall-clock times count from 1970.
+ * Counters of the service and its connections, shown by srvr, stat, cons and mntr.
+ * (Apache: ServerStats, ServerCnxn.) Times are in milliseconds; wall-clock times count from 1970.
  */
 import { type Sizes, usualSizes } from "../../base/sizes.ts"
 import { opCode } from "../request/request.ts"
@@ -20,8 +20,8 @@ export type Latency = {
   count: number
   last: number
   /**
-   * A ring buffer of the latest response times, for percentiles. Response number n is at n modulo the length. Undefined
-   * where no percentiles are needed.
+   * A ring buffer of the latest response times, for percentiles. Response number n is at n modulo
+   * the length. Undefined where no percentiles are needed.
    */
   readonly recent: Float64Array | undefined
 }
@@ -29,8 +29,15 @@ export type Latency = {
 /** A child of the root: its name as bytes, and the sizes of the reads or changes of the nodes there. */
 type ChildTraffic = { readonly name: Uint8Array; readonly sizes: Latency }
 
-/** The sizes of reads or changes by child of the root. `byHash` has the last used child for each hash of a name. */
-type Traffic = { readonly childrenMax: number; readonly byName: Map<string, ChildTraffic>; readonly byHash: (ChildTraffic | undefined)[] }
+/**
+ * The sizes of reads or changes by child of the root. `byHash` has the last used child for each
+ * hash of a name.
+ */
+type Traffic = {
+  readonly childrenMax: number
+  readonly byName: Map<string, ChildTraffic>
+  readonly byHash: (ChildTraffic | undefined)[]
+}
 
 /** The statistics of one client connection. */
 export type ConnectionStats = {
@@ -66,7 +73,10 @@ export type Counters = {
   readonly updateLatency: Latency
   /** The number of closed connections for each reason. */
   readonly closed: Map<string, number>
-  /** The number of requests that exceeded a quota while this server led, by the first name of their path. */
+  /**
+   * The number of requests that exceeded a quota while this server led, by the first name of their
+   * path.
+   */
   readonly quotaErrors: Map<string, number>
   readonly readTraffic: Traffic
   readonly writeTraffic: Traffic
@@ -91,7 +101,10 @@ export type Counters = {
   maxResponseBytes: number
 }
 
-/** Creates an empty record of response times. It keeps the latest `recentMax` response times for percentiles. */
+/**
+ * Creates an empty record of response times. It keeps the latest `recentMax` response times for
+ * percentiles.
+ */
 export const noLatency = (recentMax = 0): Latency => ({
   min: 0,
   max: 0,
@@ -162,7 +175,15 @@ const resetCounters = (counters: Counters, sizes: Sizes["service"]): void => {
   const { closed, quotaErrors, latency, readLatency, updateLatency, readTraffic, writeTraffic } = counters
   for (const name of quotaErrors.keys()) quotaErrors.set(name, 0)
   for (const one of [latency, readLatency, updateLatency]) resetLatency(one)
-  Object.assign(counters, noCounters(sizes), { closed, quotaErrors, latency, readLatency, updateLatency, readTraffic, writeTraffic })
+  Object.assign(counters, noCounters(sizes), {
+    closed,
+    quotaErrors,
+    latency,
+    readLatency,
+    updateLatency,
+    readTraffic,
+    writeTraffic,
+  })
 }
 
 /** The status of a running service. Functions that return an array create a new one at each call. */
@@ -174,8 +195,8 @@ export type ServiceStatus = {
   /** The number of unanswered requests on all connections. */
   readonly outstanding: () => number
   /**
-   * The global sessions that this server expires, by expiry time on a monotonic clock. Empty on a learner, because only the leader expires
-   * global sessions.
+   * The global sessions that this server expires, by expiry time on a monotonic clock. Empty on a
+   * learner, because only the leader expires global sessions.
    */
   readonly sessionBuckets: () => readonly { readonly expiresAtMs: number; readonly sessions: readonly bigint[] }[]
   /** All global sessions with their timeouts, from the tree. */
@@ -185,10 +206,16 @@ export type ServiceStatus = {
   /** The number of learners' syncs that wait for a commit on this leader. */
   readonly pendingSyncs: () => number
   /**
-   * `watches` is the number of watches for nodes and their data. `paths` and `connections` are the numbers of their paths and connections.
-   * `childWatches` is the number of watches for children. Persistent and recursive watches count in both numbers.
+   * `watches` is the number of watches for nodes and their data. `paths` and `connections` are the
+   * numbers of their paths and connections. `childWatches` is the number of watches for children.
+   * Persistent and recursive watches count in both numbers.
    */
-  readonly watches: () => { readonly connections: number; readonly paths: number; readonly watches: number; readonly childWatches: number }
+  readonly watches: () => {
+    readonly connections: number
+    readonly paths: number
+    readonly watches: number
+    readonly childWatches: number
+  }
   /** The watched paths of each session. The iterator produces entries on demand. */
   readonly watchesBySession: () => Iterable<readonly [session: bigint, paths: Iterable<string>]>
   /** The sessions that watch each path. The iterator produces entries on demand. */
@@ -199,7 +226,10 @@ export type ServiceStatus = {
   readonly resetConnections: () => void
 }
 
-/** Children with longer names are not counted. A name stays in memory after its node is deleted, and `mntr` repeats it in ten lines. */
+/**
+ * Children with longer names are not counted. A name stays in memory after its node is deleted, and
+ * `mntr` repeats it in ten lines.
+ */
 const nameBytesMax = 255
 
 const slash = 0x2f
@@ -210,13 +240,17 @@ const isAt = ({ name }: ChildTraffic, bytes: Uint8Array, from: number, to: numbe
   return true
 }
 
-/** Counts an access to the path in these bytes. The root itself does not count. (Apache: DataTree.updateReadStat, updateWriteStat.) */
+/**
+ * Counts an access to the path in these bytes. The root itself does not count.
+ * (Apache: DataTree.updateReadStat, updateWriteStat.)
+ */
 export const countTraffic = (traffic: Traffic, bytes: Uint8Array, from: number, to: number, size: number): void => {
   let end = from + 1
   let hash = 0
   for (; end < to && bytes[end] !== slash; end += 1) hash = (31 * hash + (bytes[end] as number)) & (hashes - 1)
   if (end <= from + 1 || end - (from + 1) > nameBytesMax) return
-  // Decoding the name is slow, and applications use few children, so most accesses find theirs by the hash.
+  // Decoding the name is slow, and applications use few children, so most accesses find theirs by
+  // the hash.
   let child = traffic.byHash[hash]
   if (child === undefined || !isAt(child, bytes, from + 1, end)) {
     const name = Jute.textOf(bytes, from + 1, end)

@@ -1,6 +1,6 @@
 /**
- * Limits the rate of new connections: a token bucket, and optionally a random share of refused connections that grows while the bucket is empty.
- * (Apache: BlueThrottle.)
+ * Limits the rate of new connections: a token bucket, and optionally a random share of refused
+ * connections that grows while the bucket is empty. (Apache: BlueThrottle.)
  */
 import { Random } from "../../base/random.ts"
 

@@ -1,6 +1,6 @@
 /**
- * Watches. The events of a transaction are sent as soon as it is applied, before any response that shows the change.
- * (Apache: DataTree's watch managers, NIOServerCnxn.process.)
+ * Watches. The events of a transaction are sent as soon as it is applied, before any response that
+ * shows the change. (Apache: DataTree's watch managers, NIOServerCnxn.process.)
  */
 import type { Zxid } from "../../base/zxid.ts"
 import { hasPermission, hasPermissionAt, permission } from "../prepare/access.ts"
@@ -21,15 +21,28 @@ const connected = 3
 /** The xid of watch events. */
 const eventXid = -1
 
-/** Sends an event. The zxid is that of the transaction that caused it, or -1 (both halves) if it is unknown. */
-const sendEvent = (context: ServiceContext, connection: Connection, type: number, path: string, zxidHigh = -1, zxidLow = -1): void => {
+/**
+ * Sends an event. The zxid is that of the transaction that caused it, or -1 (both halves) if it is
+ * unknown.
+ */
+const sendEvent = (
+  context: ServiceContext,
+  connection: Connection,
+  type: number,
+  path: string,
+  zxidHigh = -1,
+  zxidLow = -1,
+): void => {
   const writer = beginFrame(context)
   writeReplyHeader(writer, eventXid, zxidHigh, zxidLow, 0)
   writeWatchEvent(writer, { type, state: connected, path })
   send(context, connection, false)
 }
 
-/** Fires the watches of one change. A client that may not read a node gets no event for it, as in ZooKeeper since 3.8.4. */
+/**
+ * Fires the watches of one change. A client that may not read a node gets no event for it, as in
+ * ZooKeeper since 3.8.4.
+ */
 const fireWatches = (context: ServiceContext, change: Change, { zxidHigh, zxidLow }: Layout): void =>
   context.watches[change.type](pathOf(change), (connection, type, path) => {
     const acl = (type === eventType.childrenChanged ? change.parentAcl : undefined) ?? change.acl
@@ -39,7 +52,8 @@ const fireWatches = (context: ServiceContext, change: Change, { zxidHigh, zxidLo
 
 /** Sends the watch events for the changes of a transaction. */
 export const sendEvents = (context: ServiceContext, { txn, changes, changeCount }: Applied): void => {
-  for (let index = 0; index < changeCount && !context.watches.isEmpty; index += 1) fireWatches(context, changes[index] as Change, txn)
+  for (let index = 0; index < changeCount && !context.watches.isEmpty; index += 1)
+    fireWatches(context, changes[index] as Change, txn)
 }
 
 /** Closes the connection whose watches use the most memory, if all watches together use too much. */
@@ -52,8 +66,8 @@ const limitMemory = (context: ServiceContext): void => {
 
 /** Adds a watch. */
 export const addWatch = (context: ServiceContext, connection: Connection, path: string, kind: WatchKind): void => {
-  // A setWatches request adds several watches. If one of them exceeds the memory limit, the connection can be closed before the next one is
-  // added.
+  // A setWatches request adds several watches. If one of them exceeds the memory limit, the
+  // connection can be closed before the next one is added.
   if (connection.phase === "closed") return
   context.watches.add(connection, path, kind)
   limitMemory(context)
@@ -63,18 +77,36 @@ const isAfter = (rows: Int32Array, at: number, { epoch, counter }: Zxid): boolea
   (rows[at] as number) > epoch || (rows[at] === epoch && (rows[at + 1] as number) >>> 0 > counter)
 
 /** The event for a change that a watch has missed, if the node exists. */
-const missedEvents = { data: eventType.dataChanged, exist: eventType.created, child: eventType.childrenChanged } as const
+const missedEvents = {
+  data: eventType.dataChanged,
+  exist: eventType.created,
+  child: eventType.childrenChanged,
+} as const
 
 /**
- * Restores a one-time watch, or fires it if it has missed a change after `since`. Without `since`, it has missed one. A missing node has no
- * access control list, and `exists` shows every client that it is missing. So every client gets the event for its deletion.
+ * Restores a one-time watch, or fires it if it has missed a change after `since`. Without `since`,
+ * it has missed one. A missing node has no access control list, and `exists` shows every client
+ * that it is missing. So every client gets the event for its deletion.
  */
-const restore = (context: ServiceContext, connection: Connection, tree: Tree, list: OneTimeList, path: string, since?: Zxid): void => {
+const restore = (
+  context: ServiceContext,
+  connection: Connection,
+  tree: Tree,
+  list: OneTimeList,
+  path: string,
+  since?: Zxid,
+): void => {
   if (connection.phase === "closed") return
   const row = findText(tree, path)
   if (row === Row.none)
-    return list === "exist" ? addWatch(context, connection, path, "data") : sendEvent(context, connection, eventType.deleted, path)
-  if (list !== "exist" && since !== undefined && !isAfter(tree.table.rows, row + (list === "data" ? Row.mzxid : Row.pzxid), since))
+    return list === "exist"
+      ? addWatch(context, connection, path, "data")
+      : sendEvent(context, connection, eventType.deleted, path)
+  if (
+    list !== "exist" &&
+    since !== undefined &&
+    !isAfter(tree.table.rows, row + (list === "data" ? Row.mzxid : Row.pzxid), since)
+  )
     return addWatch(context, connection, path, list)
   if (hasPermissionAt(tree, row, permission.read, connection.identities, context.settings.prepare))
     return sendEvent(context, connection, missedEvents[list], path)
@@ -82,22 +114,28 @@ const restore = (context: ServiceContext, connection: Connection, tree: Tree, li
   limitMemory(context)
 }
 
-/** Restores the watches of a client's earlier connection. (Apache: DataTree.setWatches, which checks permissions since 3.9.6.) */
+/**
+ * Restores the watches of a client's earlier connection. (Apache: DataTree.setWatches, which checks
+ * permissions since 3.9.6.)
+ */
 export const setWatches = (
   context: ServiceContext,
   connection: Connection,
   tree: Tree,
   request: Extract<ReadRequest, { readonly _tag: "setWatches" }>,
 ): void => {
-  for (const list of oneTimeLists) for (const path of request[list]) restore(context, connection, tree, list, path, request.relativeZxid)
+  for (const list of oneTimeLists)
+    for (const path of request[list]) restore(context, connection, tree, list, path, request.relativeZxid)
   for (const path of request.persistent) addWatch(context, connection, path, "persistent")
   for (const path of request.persistentRecursive) addWatch(context, connection, path, "recursive")
 }
 
 /**
- * Sends the events that setWatches has withheld, if a new identity permits them. A client may send its credentials after its watches.
- * ZooKeeper handles the two requests in different threads, so such a client can get the events there, too.
+ * Sends the events that setWatches has withheld, if a new identity permits them. A client may send
+ * its credentials after its watches. ZooKeeper handles the two requests in different threads, so
+ * such a client can get the events there, too.
  */
 export const sendWithheldEvents = (context: ServiceContext, connection: Connection): void => {
-  for (const [list, path] of context.watches.takeWithheld(connection)) restore(context, connection, context.dependencies.tree(), list, path)
+  for (const [list, path] of context.watches.takeWithheld(connection))
+    restore(context, connection, context.dependencies.tree(), list, path)
 }

@@ -2,8 +2,8 @@
 import { PathMap } from "../../../base/path-map.ts"
 
 /**
- * `once` ends with the first event. `persistent` receives all events of its path. `recursive` receives all events of its path and
- * its descendants, except childrenChanged.
+ * `once` ends with the first event. `persistent` receives all events of its path. `recursive`
+ * receives all events of its path and its descendants, except childrenChanged.
  */
 export const mode = { once: 1, persistent: 2, recursive: 4 } as const
 
@@ -12,7 +12,10 @@ export const allModes = mode.once | mode.persistent | mode.recursive
 
 const modesOfChildren = mode.once | mode.persistent
 
-/** The watch of one watcher at one path. `modes` is the sum of its modes. Watches of the same path form a linked list, the newest first. */
+/**
+ * The watch of one watcher at one path. `modes` is the sum of its modes. Watches of the same path
+ * form a linked list, the newest first.
+ */
 type Watch<W> = {
   readonly watcher: W
   readonly path: string
@@ -41,7 +44,13 @@ const watchBytes = 160
 const bytesOf = <W>({ path }: Watch<W>): number => watchBytes + path.length
 
 /** An empty table. */
-export const emptyTable = <W>(): Table<W> => ({ byPath: new Map(), byWatcher: new Map(), count: 0, recursive: new PathMap(), bytes: 0 })
+export const emptyTable = <W>(): Table<W> => ({
+  byPath: new Map(),
+  byWatcher: new Map(),
+  count: 0,
+  recursive: new PathMap(),
+  bytes: 0,
+})
 
 const countRecursive = <W>({ recursive }: Table<W>, path: string, change: number): void => {
   const count = (recursive.get(path) ?? 0) + change
@@ -49,7 +58,10 @@ const countRecursive = <W>({ recursive }: Table<W>, path: string, change: number
   else recursive.set(path, count)
 }
 
-/** Adds a watch, or adds the modes to the watcher's existing watch at this path. (Apache: WatchStats, since 3.9.) */
+/**
+ * Adds a watch, or adds the modes to the watcher's existing watch at this path.
+ * (Apache: WatchStats, since 3.9.)
+ */
 export const add = <W>(table: Table<W>, watcher: W, path: string, modes: number): void => {
   const { byPath, byWatcher } = table
   let watches = byWatcher.get(watcher)
@@ -84,7 +96,8 @@ const unlink = <W>(table: Table<W>, watch: Watch<W>): void => {
 const removeWatch = <W>(table: Table<W>, watch: Watch<W>): void => {
   unlink(table, watch)
   const watches = table.byWatcher.get(watch.watcher)
-  // Most watchers have one watch, and deleting the last entry of a map takes longer than creating a new map.
+  // Most watchers have one watch, and deleting the last entry of a map takes longer than creating a
+  // new map.
   if (watches?.size === 1) table.byWatcher.delete(watch.watcher)
   else watches?.delete(watch.path)
 }
@@ -131,7 +144,10 @@ export const watchersAt = <W>({ byPath }: Table<W>, path: string): readonly W[] 
 
 const noWatchers: ReadonlySet<never> = new Set<never>()
 
-/** Returns the watchers to notify of a change of a path's children, each once. Removes their one-time watches. */
+/**
+ * Returns the watchers to notify of a change of a path's children, each once. Removes their
+ * one-time watches.
+ */
 export const takeForChildren = <W>(table: Table<W>, path: string): ReadonlySet<W> => {
   const newest = table.byPath.get(path)
   if (newest === undefined) return noWatchers
@@ -144,8 +160,8 @@ export const takeForChildren = <W>(table: Table<W>, path: string): ReadonlySet<W
 }
 
 /**
- * Returns the watchers to notify when a node is created, deleted or changed, each once. Includes the watchers with a recursive watch at an
- * ancestor. Removes the one-time watches at this path.
+ * Returns the watchers to notify when a node is created, deleted or changed, each once. Includes
+ * the watchers with a recursive watch at an ancestor. Removes the one-time watches at this path.
  */
 export const takeForNode = <W>(table: Table<W>, path: string): ReadonlySet<W> => {
   const newest = table.byPath.get(path)

@@ -1,14 +1,15 @@
 /**
- * The watches of a server: one table for nodes and their data, one for children. (Apache: dataWatches and childWatches of
- * DataTree.) The tables are updated before the watchers are notified, so each watcher gets an event once, even if it changes its
- * watches when it is notified.
+ * The watches of a server: one table for nodes and their data, one for children.
+ * (Apache: dataWatches and childWatches of DataTree.) The tables are updated before the watchers
+ * are notified, so each watcher gets an event once, even if it changes its watches when it is
+ * notified.
  */
 import { eventType } from "../../request/reply.ts"
 import * as Table from "./table.ts"
 
 /**
- * getData and exists add `data` watches, getChildren adds `child` watches. addWatch adds `persistent` and `recursive` watches, which are in
- * both tables.
+ * getData and exists add `data` watches, getChildren adds `child` watches. addWatch adds
+ * `persistent` and `recursive` watches, which are in both tables.
  */
 export type WatchKind = "data" | "child" | "persistent" | "recursive"
 
@@ -30,13 +31,19 @@ export type Watches<W> = {
   readonly remove: (watcher: W, path: string, which: WatchSelection) => boolean
   /** True if the watcher has a selected watch at this path. */
   readonly has: (watcher: W, path: string, which: WatchSelection) => boolean
-  /** Keeps a restored watch that has missed a change of a node which the watcher may not read. Further changes do not fire it. */
+  /**
+   * Keeps a restored watch that has missed a change of a node which the watcher may not read.
+   * Further changes do not fire it.
+   */
   readonly withhold: (watcher: W, path: string, list: OneTimeList) => void
   /** Removes and returns the withheld watches of a watcher. */
   readonly takeWithheld: (watcher: W) => readonly (readonly [list: OneTimeList, path: string])[]
   /** Removes all watches of a watcher. */
   readonly forget: (watcher: W) => void
-  /** Notifies the watchers of a change of a node. Creation and deletion also notify the child watches of the parent. */
+  /**
+   * Notifies the watchers of a change of a node. Creation and deletion also notify the child
+   * watches of the parent.
+   */
   readonly created: (path: string, notify: Notify<W>) => void
   readonly deleted: (path: string, notify: Notify<W>) => void
   readonly dataChanged: (path: string, notify: Notify<W>) => void
@@ -46,10 +53,15 @@ export type Watches<W> = {
   /** The watcher whose watches take the most memory. */
   readonly largestWatcher: () => W | undefined
   /**
-   * The counts of the data table, as `wchs` shows them. `childWatches` is the number of watches in the child table. `mntr` shows the sum of
-   * `watches` and `childWatches`.
+   * The counts of the data table, as `wchs` shows them. `childWatches` is the number of watches in
+   * the child table. `mntr` shows the sum of `watches` and `childWatches`.
    */
-  readonly counts: () => { readonly connections: number; readonly paths: number; readonly watches: number; readonly childWatches: number }
+  readonly counts: () => {
+    readonly connections: number
+    readonly paths: number
+    readonly watches: number
+    readonly childWatches: number
+  }
   /** The data table, as `wchc` and `wchp` show it. Changes during the iteration can be included. */
   readonly byWatcher: () => Iterable<readonly [watcher: W, paths: Iterable<string>]>
   readonly byPath: () => Iterable<readonly [path: string, watchers: readonly W[]]>
@@ -83,7 +95,8 @@ export const watchesOf = <W extends object>(): Watches<W> => {
       const fromChild = Table.remove(child, watcher, path, inChild[which])
       return fromData || fromChild
     },
-    has: (watcher, path, which) => Table.has(data, watcher, path, inData[which]) || Table.has(child, watcher, path, inChild[which]),
+    has: (watcher, path, which) =>
+      Table.has(data, watcher, path, inData[which]) || Table.has(child, watcher, path, inChild[which]),
     withhold: (watcher, path, list) => Table.add(withheld[list], watcher, path, once),
     takeWithheld: (watcher) =>
       oneTimeLists.flatMap((list) => {
@@ -128,7 +141,12 @@ export const watchesOf = <W extends object>(): Watches<W> => {
       }
       return found
     },
-    counts: () => ({ connections: data.byWatcher.size, paths: data.byPath.size, watches: data.count, childWatches: child.count }),
+    counts: () => ({
+      connections: data.byWatcher.size,
+      paths: data.byPath.size,
+      watches: data.count,
+      childWatches: child.count,
+    }),
     *byWatcher() {
       for (const [watcher, watches] of data.byWatcher) yield [watcher, watches.keys()]
     },
