@@ -5,6 +5,7 @@
 import * as Effect from "effect/Effect"
 import { open } from "../../src/server/client-port/client-port.ts"
 import { defaultServiceSettings } from "../../src/server/config/service-settings.ts"
+import { nodeLayer } from "../../src/server/system/services.ts"
 
 const answer = Uint8Array.from({ length: 20 }, (_, index) => (index === 3 ? 16 : 0))
 
@@ -16,7 +17,7 @@ const program = Effect.gen(function* () {
       accept: (line) => ({ frame: () => line.send(answer), heard: () => undefined, ended: () => undefined }),
       fourLetterWord: () => undefined,
     },
-  })
+  }).pipe(Effect.provide(nodeLayer))
   process.on("message", () => void process.send?.(process.cpuUsage()))
   process.send?.(plain?.port)
   return yield* Effect.never

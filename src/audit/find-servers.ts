@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, statSync } from "node:fs"
 import { dirname, join, resolve } from "node:path"
 import { type Ensemble, isVoter } from "../base/ensemble.ts"
+import { nodeFiles } from "../platform/files.ts"
 import { readBytes, readNamed, textOf } from "../platform/small-files.ts"
 import { isMembershipKey, membersIn, readMembership } from "../server/config/membership.ts"
 import { parseProperties } from "../server/config/properties.ts"
@@ -9,6 +10,7 @@ import type { Problem } from "../server/config/settings-reader.ts"
 import { readInParts } from "../server/disk/file-reading.ts"
 import type { Folders } from "../server/disk/file-steps.ts"
 import { foldersOf, namesIn } from "../server/disk/folders.ts"
+import { nodeSystem } from "../server/system/system.ts"
 import { type FileNames, logsIn, snapshotsIn } from "../store/storage/directory.ts"
 import { recordsIn } from "../store/storage/log-record.ts"
 import { readMyId } from "../store/storage/number-file.ts"
@@ -73,7 +75,7 @@ type Configured = Found & {
 
 /** Reads the folders and the members from a zoo.cfg. Ignores all other keys, so that it accepts the file of any release. */
 const readConfiguration = (path: string, logPath: string | undefined): Configured => {
-  const found = readBytes(path)
+  const found = readBytes(path, nodeSystem)
   if ("wrong" in found) throw new NotAudited(`${path}: ${found.wrong}`)
   const { entries } = parseProperties(textOf(found))
   const valueOf = (key: string): string | undefined => entries.findLast((entry) => entry.key === key)?.value
@@ -103,7 +105,7 @@ const readConfiguration = (path: string, logPath: string | undefined): Configure
 }
 
 const idIn = (dataDir: string): number | undefined => {
-  const found = readBytes(join(dataDir, "myid"))
+  const found = readBytes(join(dataDir, "myid"), nodeSystem)
   if ("wrong" in found) return undefined
   const read = readMyId(new TextEncoder().encode(/^[^\r\n]*/.exec(textOf(found))?.[0] ?? ""))
   return read._tag === "Number" ? read.value : undefined
@@ -113,7 +115,7 @@ const idIn = (dataDir: string): number | undefined => {
 const fileVersionsOf = (folders: Folders): string =>
   [...new Set(Object.values(folders))]
     .flatMap((folder) =>
-      (existsSync(folder) ? namesIn(folder).names : []).map((name) => {
+      (existsSync(folder) ? namesIn(folder, nodeFiles).names : []).map((name) => {
         const stat = statSync(join(folder, name), { throwIfNoEntry: false })
         return `${folder}/${name} ${stat?.size} ${stat?.mtimeMs}`
       }),
@@ -135,7 +137,7 @@ const locate = (
     // An operator can have moved version-2 away. If the data directory is also missing, its disk is probably not mounted.
     const isMoved = !existsSync(folders.data) && existsSync(dirname(folders.data))
     const namesOf = (folder: string, mayBeGone: boolean): FileNames["data"] =>
-      mayBeGone && !existsSync(folder) ? { names: [] } : attempt(folder, () => namesIn(folder))
+      mayBeGone && !existsSync(folder) ? { names: [] } : attempt(folder, () => namesIn(folder, nodeFiles))
     const data = namesOf(folders.data, isMoved)
     // With the record of the newest log, a rule reports the loss of the logs.
     return { data, log: isSameFolder ? data : namesOf(folders.log, isMoved || recordsIn(data.names).length > 0) }
@@ -158,6 +160,7 @@ const locate = (
       pathOf: (name, folder = name.startsWith("log.") ? "log" : "data") => join(name === "myid" ? dataDir : folders[folder], name),
       read: (reading, pause) =>
         readInParts(folders, reading, {
+          system: nodeSystem,
           before: async ({ file: { folder, name }, offset }) => {
             const file = join(folders[folder], name)
             progress(offset === 0 ? file : `${file}, ${Math.round(offset / 2 ** 20)} MiB`)

@@ -3,6 +3,7 @@ import { statSync } from "node:fs"
 import { basename, dirname } from "node:path"
 import * as Zxid from "../base/zxid.ts"
 import { readInParts } from "../server/disk/file-reading.ts"
+import { nodeSystem } from "../server/system/system.ts"
 import {
   type FileNames,
   type FileReading,
@@ -93,7 +94,7 @@ const inSnapshot = async (path: string): Promise<FoundTree> => {
   const name = snapshotsIn([basename(path)])[0] ?? discardedSnapshot(basename(path))
   if (name === undefined)
     throw new NotAudited(`${path}: the name of a snapshot is snapshot.<zxid>, with .gz or .snappy if it is compressed`)
-  const read = await readInParts({ data: folder, log: folder }, readSnapshotFile(name, treeReplica().load))
+  const read = await readInParts({ data: folder, log: folder }, readSnapshotFile(name, treeReplica().load), { system: nodeSystem })
   if (read._tag === "Unusable") throw new NotAudited(`${path}: ${read.what}`)
   return { name: path, tree: read.state.tree, at: name.zxid, source: undefined, isLive: false, hidden: [] }
 }

@@ -6,8 +6,10 @@ import { join } from "node:path"
 import { counted } from "../base/plural.ts"
 import { usualSizes } from "../base/sizes.ts"
 import * as Zxid from "../base/zxid.ts"
+import { nodeFiles } from "../platform/files.ts"
 import { type Disk, diskOver } from "../server/disk/file-steps.ts"
 import { foldersOf, makeFolder } from "../server/disk/folders.ts"
+import { nodeSystem } from "../server/system/system.ts"
 import { snapshotName } from "../store/storage/directory.ts"
 import { inData, replaceFile } from "../store/storage/file-step.ts"
 import { zxidOf } from "../store/storage/log-entry.ts"
@@ -235,8 +237,8 @@ export const rescue = async (
   if (until !== undefined && !(until instanceof Date)) await checkZxid(facts, base, until)
 
   const folders = foldersOf(to, to)
-  attempt(to, () => makeFolder(folders.data))
-  const disk = diskOver(folders)
+  attempt(to, () => makeFolder(folders.data, nodeFiles))
+  const disk = diskOver(folders, nodeSystem)
   try {
     if (base.snapshot === undefined) {
       const { body, digest } = treeReplica().save(treeReplica().empty())

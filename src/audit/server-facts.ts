@@ -1,4 +1,5 @@
 /** Collects the facts about the files of one server: logs, snapshots, epochs, the recovered tree, and the predicted next start. */
+import { usualSizes } from "../base/sizes.ts"
 import * as Zxid from "../base/zxid.ts"
 import type { Membership } from "../server/config/membership.ts"
 import { certainDefect, lossOf, mayBeRestored, usableData } from "../server/disk/repair.ts"
@@ -155,8 +156,8 @@ function* zoocheckStart(names: FileNames, isMember: boolean) {
   const earlier = mayLackLog || hasGap ? yield* recovery(withoutRecords(names), replica, settings) : found
   const defect = certainDefect(found)
   const kind = isMember && defect?.isMistake !== true ? lossOf(found) : undefined
-  const { last, epochs, loss } = usableData(found)
-  const { count, first: differing } = usableData(earlier).state.differing
+  const { last, epochs, loss } = usableData(found, usualSizes)
+  const { count, first: differing } = usableData(earlier, usualSizes).state.differing
   return {
     starts: { zoocheck: defect === undefined ? startAfter(found) : refusedStart(defect), "earlier zoocheck": startAfter(earlier) },
     loss: kind && { kind, last, epochs, mayBeRestored: mayBeRestored(found), epochDefect: loss?.epochDefect },

@@ -2,6 +2,7 @@
 import { existsSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import * as Effect from "effect/Effect"
+import { nodeFiles } from "../platform/files.ts"
 import { makeFolder } from "../server/disk/folders.ts"
 import { runChild } from "./child.ts"
 
@@ -27,7 +28,7 @@ const pom = (artifacts: readonly string[]): string => `<project>
  */
 export const fetchJars = Effect.fnUntraced(function* (folder: string, artifacts: readonly string[]): Effect.fn.Return<string | null> {
   if (existsSync(folder)) return null
-  makeFolder(dirname(folder))
+  makeFolder(dirname(folder), nodeFiles)
   const scratch = mkdtempSync(join(dirname(folder), "maven-"))
   const fetch = Effect.gen(function* () {
     writeFileSync(join(scratch, "pom.xml"), pom(artifacts))

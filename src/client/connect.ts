@@ -4,6 +4,7 @@
 import type { ConnectionOptions } from "node:tls"
 import { deferred } from "../base/deferred.ts"
 import { respondTo } from "../platform/digest-md5.ts"
+import { nodeRandomness } from "../platform/randomness.ts"
 import { askOf, type Options } from "./ask.ts"
 import { type Client, hasEnded, type SessionOptions, setRenewing } from "./client.ts"
 import { clockOf, setClock, unlessAborted } from "./clock.ts"
@@ -49,7 +50,7 @@ export const loginWith = ({ username, password }: SaslOptions): (() => Login) =>
           return Buffer.compare(token, expected) === 0 ? undefined : "the server has not proved that it knows the password"
         }
         step = "verify"
-        const answer = token === null ? "the server has no users for a login by SASL" : respondTo(token, username, password)
+        const answer = token === null ? "the server has no users for a login by SASL" : respondTo(token, username, password, nodeRandomness)
         if (typeof answer === "string") return answer
         expected = answer.expected
         return answer.response

@@ -50,7 +50,7 @@ export const kerberosLoginWith = (options: KerberosOptions, graceMs: number, ela
   return ({ host, ip }) => {
     let exchange: InitiatorExchange | undefined
     const step = async (token: Uint8Array | null): Promise<InitiatorStep> => {
-      loaded ??= kerberosCode.load().then((code) => code.initiatorOf(options, { pattern, realm: undefined, canonicalizes }, config))
+      loaded ??= kerberosCode.load().then((code) => code.clientInitiatorOf(options, { pattern, realm: undefined, canonicalizes }, config))
       exchange ??= (await loaded)(host, ip)
       return exchange.answer(token)
     }

@@ -3,7 +3,7 @@
  * Java: com.sun.security.sasl.digest. Apache: SaslServerCallbackHandler, SecurityUtils.createSaslClient.)
  */
 import { createHash, timingSafeEqual } from "node:crypto"
-import { nodeRandomness } from "./randomness.ts"
+import type { Randomness } from "./randomness.ts"
 
 /** The names of the service for which a password counts. */
 export type Realm = { readonly realm: string; readonly uri: string }
@@ -59,7 +59,7 @@ export const challengeOf = (nonce: string, { realm }: Realm = realms.clients): U
   bytesOf(`realm="${realm}",nonce="${nonce}",charset=utf-8,algorithm=md5-sess`)
 
 /** Creates a random nonce. */
-export const newNonce = (randomness = nodeRandomness): string => randomness.bytes(30).toString("base64")
+export const newNonce = (randomness: Randomness): string => randomness.bytes(30).toString("base64")
 
 /** The values that a response proves: those of the challenge, of the client, and the user with the password. */
 type Proven = {
@@ -121,8 +121,8 @@ export const respondTo = (
   challenge: Uint8Array,
   user: string,
   password: string,
+  randomness: Randomness,
   { realm, uri: digestUri }: Realm = realms.clients,
-  randomness = nodeRandomness,
 ): ClientResponse | string => {
   const directives = directivesOf(Buffer.from(challenge).toString("latin1"))
   const nonce = directives?.get("nonce")

@@ -27,10 +27,11 @@ export const filePieceBytes = 65_536
 /** The part of a server's system that reads files. */
 type FileAccess = { readonly files: Files; readonly sizes: { readonly filePieceBytes: number } }
 
-const nodeAccess: FileAccess = { files: nodeFiles, sizes: { filePieceBytes } }
+/** The files of Node.js. */
+export const nodeAccess: FileAccess = { files: nodeFiles, sizes: { filePieceBytes } }
 
 /** Reads a file up to a size limit, or returns the reason why it cannot be read. A running server must use `readBytesLater`. */
-export const readBytes = (path: string, { files, sizes } = nodeAccess, bytesMax = textBytesMax): Buffer<ArrayBuffer> | Unreadable => {
+export const readBytes = (path: string, { files, sizes }: FileAccess, bytesMax = textBytesMax): Buffer<ArrayBuffer> | Unreadable => {
   try {
     const file = files.fs.openSync(path, "r")
     try {
@@ -54,7 +55,7 @@ export const readBytes = (path: string, { files, sizes } = nodeAccess, bytesMax 
 /** Like `readBytes`, but does not block the main thread if the volume hangs. */
 export const readBytesLater = async (
   path: string,
-  { files, sizes } = nodeAccess,
+  { files, sizes }: FileAccess,
   bytesMax = textBytesMax,
 ): Promise<Buffer<ArrayBuffer> | Unreadable> => {
   try {

@@ -9,7 +9,7 @@
  * only to reset the used time.
  */
 
-import { type Clock, nodeClock } from "./clock.ts"
+import type { Clock } from "./clock.ts"
 
 /** The work of one connection. */
 export type Job = {
@@ -44,7 +44,7 @@ export type TimeSlices = {
 
 export type TimeSlicesOptions = {
   /** The source of `readClock` and `nextTurn`. */
-  readonly clock?: Clock
+  readonly clock: Clock
   /** Returns the current time, in ms. */
   readonly readClock?: () => number
   /** The clock for `isOver` and `end`. If the jobs read the clock often, its last reading is precise enough, and costs nothing. */
@@ -75,13 +75,13 @@ export const jobOf = (work: () => boolean, expectedMs = (): number => 0): Job =>
 
 /** Creates the scheduler of one process or port. */
 export const timeSlicesOf = ({
-  clock = nodeClock,
+  clock,
   readClock = clock.read,
   lastReading = readClock,
   sliceMs = 1,
   turnMs = 10,
   nextTurn = clock.setImmediate,
-}: TimeSlicesOptions = {}): TimeSlices => {
+}: TimeSlicesOptions): TimeSlices => {
   /** The waiting jobs by descending rank. The last one runs next. */
   const waiting: Job[] = []
   /** The start of the current slice. */

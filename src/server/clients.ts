@@ -1,7 +1,6 @@
 /** Runs the service for clients (src/store/service): derives its settings from the configuration, and gives it clocks and a timer. */
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
-import type { Machine } from "../platform/machine.ts"
 import type { AccessSettings } from "../store/prepare/access.ts"
 import { errorCode } from "../store/request/error-code.ts"
 import { type Audit, auditLine } from "../store/service/auditing.ts"
@@ -16,7 +15,8 @@ import type { Clock } from "../platform/clock.ts"
 import type { LogSettings } from "./config/log-keys.ts"
 import type { ServiceSettings } from "./config/service-settings.ts"
 import { auditPart, type Log, warnOnce } from "./log/log.ts"
-import { nodeSystem, type System } from "./system/system.ts"
+import { Machine, Sizes, SystemClock } from "./system/services.ts"
+import type { System } from "./system/system.ts"
 import { logRefusals, treeLimits } from "./tree-limits.ts"
 
 /** The server id that a standalone server puts into its session ids. */
@@ -82,8 +82,8 @@ export const serviceSettingsOf = (
   tickTimeMs: number,
   reconfigure: Settings["prepare"]["reconfigure"],
   log: Log,
-  serverId = standaloneId,
-  { clock, machine, sizes }: System = nodeSystem,
+  serverId: number,
+  { clock, machine, sizes }: System,
 ): Settings => {
   const { sessions, requests, authentication, containers, clientPort } = settings
   return {
@@ -120,7 +120,6 @@ export const serviceSettingsOf = (
 }
 
 type ServiceOptions = {
-  readonly system: System
   readonly settings: Settings
   /** The value of the key `leaderServes`. If it is false, the server accepts no clients while it leads. */
   readonly leaderServes: boolean
@@ -153,32 +152,33 @@ export const startTicks = (tick: () => void, tickTimeMs: number, clock: Clock): 
 }
 
 /** Creates the service, and calls its `tick` regularly until the scope closes. */
-export const openService = ({
-  system: { clock, sizes },
+export const openService = Effect.fnUntraced(function* ({
   settings,
   leaderServes,
   dependencies,
-}: ServiceOptions): Effect.Effect<Service, never, Scope.Scope> =>
-  Effect.acquireRelease(
-    Effect.sync(() => {
-      const clocks = clocksOf(clock)
-      const service = serviceOf(settings, { ...dependencies, wallClockMs: clocks.wallMs, elapsedMs: clocks.elapsedMs }, sizes.store)
-      const accept: Service["accept"] = (transport) =>
-        !leaderServes && service.status.mode() === "leader" ? undefined : service.accept(transport)
-      return {
-        service: { ...service, accept },
-        endTicks: startTicks(service.tick, settings.tickTimeMs, clock),
-        // After a pause of this process, the leader's PING may still be unread. So the event loop reads the sockets first.
-        releasing: clock.setInterval(() => clock.setImmediate(service.releaseUnreported), settings.tickTimeMs / 4),
-      }
-    }),
-    ({ service, endTicks, releasing }) =>
+}: ServiceOptions): Effect.fn.Return<Service, never, SystemClock | Sizes | Scope.Scope> {
+  const clock = yield* SystemClock
+  const sizes = yield* Sizes
+  const clocks = clocksOf(clock)
+  const service = serviceOf(settings, { ...dependencies, wallClockMs: clocks.wallMs, elapsedMs: clocks.elapsedMs }, sizes.store)
+  yield* Effect.acquireRelease(
+    Effect.sync(() => ({
+      endTicks: startTicks(service.tick, settings.tickTimeMs, clock),
+      // After a pause of this process, the leader's PING may still be unread. So the event loop reads the sockets first.
+      releasing: clock.setInterval(() => clock.setImmediate(service.releaseUnreported), settings.tickTimeMs / 4),
+    })),
+    ({ endTicks, releasing }) =>
       Effect.sync(() => {
         endTicks()
         clock.clearInterval(releasing)
         service.stop()
       }),
-  ).pipe(Effect.map(({ service }) => service))
+  )
+  return {
+    ...service,
+    accept: (transport) => (!leaderServes && service.status.mode() === "leader" ? undefined : service.accept(transport)),
+  }
+})
 
 /** The time for which a stopped learner waits for the results of its clients' requests, and the pause between two looks, in ms. */
 const answersWithinMs = 1000
@@ -191,13 +191,10 @@ export const answerAccepted = Effect.fnUntraced(function* (service: Service, may
 })
 
 /** Records the start of the server, and its end when the scope closes. Returns undefined if the audit log is disabled. (Apache: ZKAuditProvider.) */
-export const openAuditLog = (
-  settings: LogSettings["audit"],
-  log: Log,
-  machine: Machine,
-): Effect.Effect<Audit | undefined, never, Scope.Scope> =>
+export const openAuditLog = (settings: LogSettings["audit"], log: Log): Effect.Effect<Audit | undefined, never, Machine | Scope.Scope> =>
   Effect.gen(function* () {
     if (settings === null) return undefined
+    const machine = yield* Machine
     const user = machine.userName() ?? String(process.getuid?.() ?? "")
     const line: Audit["line"] = (text, isFailure) => log(isFailure ? "ERROR" : "INFO", text, auditPart)
     line(auditLine({ user, operation: "serverStart" }, "success"), false)

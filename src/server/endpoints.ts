@@ -28,12 +28,13 @@ import { openScrubbing } from "./disk/scrubbing.ts"
 import { backupsOf } from "./administration/backups.ts"
 import { accessSettingsOf } from "./clients.ts"
 import { type Log, logRejections } from "./log/log.ts"
+import { readSystem, type Services } from "./system/services.ts"
 
 /** A port cannot be opened, or its TLS keys cannot be read. The message is one line that begins with the configuration key. */
 export type EndpointError = ClientPortError | HttpPortError | TlsError
 
 export type EndpointOptions = {
-  readonly status: Omit<ServerStatus, "service" | "configurationText" | "clientPort" | "disk" | "load">
+  readonly status: Omit<ServerStatus, "system" | "service" | "configurationText" | "clientPort" | "disk" | "load">
   readonly service: Service
   readonly database: Database
   readonly log: Log
@@ -45,10 +46,11 @@ const configurationText = (file: string, system: System): string | null => {
   return typeof found === "string" ? found : null
 }
 
-const securityOf = Effect.fnUntraced(function* ({ clientPort, tls, authentication }: ServiceSettings, log: Log, system: System) {
+const securityOf = Effect.fnUntraced(function* ({ clientPort, tls, authentication }: ServiceSettings, log: Log) {
   if (clientPort.secure === null && !clientPort.tlsOnPlainPort) return null
-  const renewals = yield* openRenewals(tls, "ssl.", log, system)
-  const options = yield* readTls(tls, "ssl.", system)
+  const system = yield* readSystem
+  const renewals = yield* openRenewals(tls, "ssl.", log)
+  const options = yield* readTls(tls, "ssl.")
   return {
     tls: options,
     renewals,
@@ -65,16 +67,17 @@ export const openEndpoints = Effect.fnUntraced(function* ({
   service,
   database,
   log,
-}: EndpointOptions): Effect.fn.Return<ClientPort.ClientPort, EndpointError, Scope.Scope> {
-  const { system } = given
+}: EndpointOptions): Effect.fn.Return<ClientPort.ClientPort, EndpointError, Services | Scope.Scope> {
+  const system = yield* readSystem
   const { service: settings, dataDir, dataLogDir, scrubIntervalMs } = given.config.settings
   // Undefined until both client ports are open. A four-letter word can arrive at the first port before the second one is open.
   let counters: ClientPort.ClientPort["counters"] | undefined
   const folders = foldersOf(dataDir, dataLogDir)
   const meter = folderMeter(folders, database.waits, system.files)
-  const space = yield* watchDiskSpace({ system, folders, configFile: given.config.file, log })
+  const space = yield* watchDiskSpace({ folders, configFile: given.config.file, log })
   const status: ServerStatus = {
     ...given,
+    system,
     get ensemble() {
       return given.ensemble
     },
@@ -86,9 +89,8 @@ export const openEndpoints = Effect.fnUntraced(function* ({
   }
   const logRefusals = logRejections(log, "client port")
   const port = yield* ClientPort.open({
-    system,
     settings: settings.clientPort,
-    security: yield* securityOf(settings, log, system),
+    security: yield* securityOf(settings, log),
     refused: (address, reason, why) => logRefusals(reason, why, address),
     serving: { accept: service.accept, fourLetterWord: (word, _, rest) => fourLetterWord(word, status, rest) },
   })
@@ -107,12 +109,12 @@ export const openEndpoints = Effect.fnUntraced(function* ({
     isServing: () => isServing(status),
     isReadOnly: () => service.status.mode() === "read-only",
     access: accessSettingsOf(settings),
-    authentication: authenticationOf(settings.authentication),
+    authentication: authenticationOf(settings.authentication, { randomness: system.randomness }),
     certificates: settings.authentication,
     elapsedMs: given.stats.clocks.elapsedMs,
   })
   yield* openAdministration(status, log, backups)
-  yield* openAutopurge(settings.purge, database, log, system.clock)
+  yield* openAutopurge(settings.purge, database, log)
   yield* openScrubbing({
     files: database.scrubbed,
     intervalMs: scrubIntervalMs,

@@ -3,7 +3,6 @@ import { join } from "node:path"
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
-import type { Clock } from "../platform/clock.ts"
 import type { Files } from "../platform/files.ts"
 import { defaultLogSettings } from "../store/storage/log-writer.ts"
 import type { ServerStats } from "./administration/server-stats.ts"
@@ -16,6 +15,7 @@ import { foldersOf } from "./disk/folders.ts"
 import { linesFor } from "./disk/setting-aside.ts"
 import type { Log } from "./log/log.ts"
 import { ownFolders } from "./ownership.ts"
+import { readSystem, type Services, SystemClock } from "./system/services.ts"
 import type { System } from "./system/system.ts"
 
 /** The server's files cannot be opened, or a disk operation has failed. The message is one line. */
@@ -29,27 +29,27 @@ export type DiskEvents = Pick<DatabaseOptions, "done" | "repaired" | "alone"> & 
 }
 
 /** Keeps the data folders locked and the database open until the scope closes. */
-export const openFiles = (
+export const openFiles = Effect.fnUntraced(function* (
   settings: ServerSettings,
-  system: System,
   stats: ServerStats,
   log: Log,
   events: DiskEvents,
-): Effect.Effect<Database, DiskError, Scope.Scope> => {
+): Effect.fn.Return<Database, DiskError, Services | Scope.Scope> {
   const { dataDir, dataLogDir } = settings
   const lost = (message: string): void => events.failed(new DiskError({ message }))
-  return ownFolders(foldersOf(dataDir, dataLogDir), log, lost, system).pipe(
+  yield* ownFolders(foldersOf(dataDir, dataLogDir), log, lost).pipe(
     Effect.mapError(({ cause }) => new DiskError({ message: filesMessage(dataDir, cause) })),
-    Effect.andThen(watchDisk(log, system.clock)),
-    Effect.flatMap((waits) => openLocked(settings, system, stats, log, waits, events)),
   )
-}
+  const waits = yield* watchDisk(log)
+  return yield* openLocked(settings, yield* readSystem, stats, log, waits, events)
+})
 
 /** The interval at which the log repeats that the disk stalls, in ms. */
 const repeatMs = 60_000
 
 /** Ages the file operations until the scope closes, and logs the beginning and the end of each stall. */
-const watchDisk = Effect.fnUntraced(function* (log: Log, clock: Clock): Effect.fn.Return<FileWaits, never, Scope.Scope> {
+const watchDisk = Effect.fnUntraced(function* (log: Log): Effect.fn.Return<FileWaits, never, SystemClock | Scope.Scope> {
+  const clock = yield* SystemClock
   const waits = fileWaits()
   let stalledMs = 0
   const tick = (): void => {

@@ -5,13 +5,12 @@ import { leads } from "../protocol/machine/roles.ts"
 import type { Input, State } from "../protocol/machine/state.ts"
 import { handOverFile, refusalFile } from "./config/data-folders.ts"
 import type { Log } from "./log/log.ts"
-import type { System } from "./system/system.ts"
+import { Files, SystemClock } from "./system/services.ts"
 
 /** The pause between two looks for the file, in ms. */
 const lookEveryMs = 1000
 
 export type HandOverOptions = {
-  readonly system: System
   readonly dataDir: string
   /** Undefined before the first step. */
   readonly state: () => State | undefined
@@ -20,7 +19,9 @@ export type HandOverOptions = {
 }
 
 /** Looks for requests while this server leads. Returns the function that carries out `HandOverRefused`. */
-export const openHandOver = Effect.fnUntraced(function* ({ system: { files, clock }, dataDir, state, feed, log }: HandOverOptions) {
+export const openHandOver = Effect.fnUntraced(function* ({ dataDir, state, feed, log }: HandOverOptions) {
+  const files = yield* Files
+  const clock = yield* SystemClock
   const file = join(dataDir, handOverFile)
   // A request concerns one process. Its file can outlast a crash, or return after a power loss, and would then depose a healthy leader.
   try {

@@ -4,7 +4,7 @@
  * contains both the received bytes and the tree. (Apache: Learner.syncWithLeader, Follower.processPacket, ZKDatabase.deserializeSnapshot.)
  */
 import { assert } from "../base/assert.ts"
-import { type Sizes, usualSizes } from "../base/sizes.ts"
+import type { Sizes } from "../base/sizes.ts"
 import { format, type Zxid } from "../base/zxid.ts"
 import type { Input, State } from "../protocol/machine/state.ts"
 import { type ReplayedTree, treeReplica } from "../store/storage/replica.ts"
@@ -34,7 +34,7 @@ type ArrivingSnapshot = {
 const replica = treeReplica()
 
 /** Creates the parser of one snapshot. `label` is the zxid in the SNAP packet. */
-export const arrivingSnapshot = (label: Zxid, sizes = usualSizes): ArrivingSnapshot => {
+export const arrivingSnapshot = (label: Zxid, sizes: Sizes): ArrivingSnapshot => {
   const input = inputFrom(() => undefined)
   const reading = treeReplica({ sizes }).load(input, 0, label)
   let step = reading.next()
@@ -73,7 +73,7 @@ export type IncomingOptions = {
   readonly refuse: (connection: Connection, why: string) => void
   /** Limit for the transactions that a learner has received, but not applied, in bytes. It applies after the synchronization. */
   readonly heldBytesMax?: number
-  readonly sizes?: Sizes
+  readonly sizes: Sizes
 }
 
 export type Incoming = {

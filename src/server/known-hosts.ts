@@ -7,8 +7,8 @@ import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type { Clock } from "../platform/clock.ts"
 import { findAddresses } from "../platform/host-addresses.ts"
-import type { Network } from "../platform/network.ts"
 import type { Log } from "./log/log.ts"
+import { Network, SystemClock } from "./system/services.ts"
 import type { System } from "./system/system.ts"
 
 /** The time for which a question waits for the name service if an earlier answer is known, in ms. */
@@ -49,21 +49,21 @@ const remembering = <A>(clock: Clock, known: Map<string, A>, ask: (key: string) 
 }
 
 export type KnownHosts = {
-  /** The system for connections to other servers. */
-  readonly system: System
+  /** The network for connections to other servers. */
+  readonly forConnections: System["network"]
   /** The network for their logins, which can need canonical names. Checks of certificates use no former answers. */
-  readonly forLogins: Network
+  readonly forLogins: System["network"]
   /** Looks up all members in the background. Must be called when one may have a new address, because this server may never have called it. */
   readonly learn: () => void
 }
 
 /** Remembers addresses until the scope closes. `members` returns the hosts in the `server.N` lines. */
 export const openKnownHosts = Effect.fnUntraced(function* (
-  system: System,
   members: () => readonly string[],
   log: Log,
-): Effect.fn.Return<KnownHosts, never, Scope.Scope> {
-  const { network, clock } = system
+): Effect.fn.Return<KnownHosts, never, Network | SystemClock | Scope.Scope> {
+  const network = yield* Network
+  const clock = yield* SystemClock
   const known = new Map<string, readonly string[]>()
   /** The known hosts whose last lookup has failed. */
   const failing = new Set<string>()
@@ -112,7 +112,7 @@ export const openKnownHosts = Effect.fnUntraced(function* (
       clock.clearTimeout(timer)
     }),
   )
-  const lookup: Network["lookup"] = (host, options, found) => {
+  const lookup: typeof network.lookup = (host, options, found) => {
     // Any caller of the election port can name a host.
     if (!members().includes(host)) return network.lookup(host, options, found)
     // `found` runs outside of the promise, so that its errors end the process like those of any other callback.
@@ -126,7 +126,7 @@ export const openKnownHosts = Effect.fnUntraced(function* (
     )
   }
   return {
-    system: { ...system, network: { ...network, lookup } },
+    forConnections: { ...network, lookup },
     forLogins: {
       ...network,
       addressesOf: remembering(clock, new Map(), network.addressesOf),

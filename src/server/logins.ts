@@ -1,7 +1,6 @@
 /** Prepares the logins of clients and of other servers when a server starts. Loads the code for Kerberos only if the JAAS file needs it. */
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
-import type { Network } from "../platform/network.ts"
 import type { Authentication } from "../store/service/dependencies.ts"
 import { authenticationOf } from "./client-port/authentication.ts"
 import type { PeerLoginSettings } from "./config/security-keys.ts"
@@ -10,7 +9,7 @@ import type * as Kerberos from "../platform/kerberos/kerberos.ts"
 import { kerberosCode } from "../platform/kerberos/load.ts"
 import type { PeerLogins } from "./peer-security/peer-security.ts"
 import { type Log, warnOnce } from "./log/log.ts"
-import type { System } from "./system/system.ts"
+import { Network, Randomness } from "./system/services.ts"
 
 /** A keytab or the library for Kerberos cannot be used. The message is one line. */
 export class KerberosError extends Data.TaggedError("KerberosError")<{ readonly message: string }> {}
@@ -36,13 +35,14 @@ export const openAuthentication = Effect.fnUntraced(function* (
   { service: { authentication }, dataDir }: ServerSettings,
   keyNode: () => Uint8Array | null,
   log: Log,
-  { network, randomness }: System,
-): Effect.fn.Return<Authentication, KerberosError> {
+): Effect.fn.Return<Authentication, KerberosError, Network | Randomness> {
+  const network = yield* Network
+  const randomness = yield* Randomness
   const { kerberos: settings, saslUsers } = authentication
   const hasPasswords = (saslUsers?.size ?? 0) > 0
   const kerberos =
     settings === null ? undefined : yield* openKerberos((code) => code.openForClients(settings, dataDir, network), hasPasswords, log)
-  return authenticationOf(authentication, keyNode, { kerberos, randomness, warn: warnOnce(log) })
+  return authenticationOf(authentication, { kerberos, randomness, warn: warnOnce(log) }, keyNode)
 })
 
 /** Creates the logins between servers; null without SASL. `members` returns the hosts in the `server.N` lines. */
@@ -50,11 +50,11 @@ export const openPeerLogins = Effect.fnUntraced(function* (
   { peerLogin, dataDir }: { readonly peerLogin: PeerLoginSettings | null; readonly dataDir: string },
   members: () => readonly string[],
   log: Log,
-  network: Network,
-): Effect.fn.Return<PeerLogins | null, KerberosError> {
+): Effect.fn.Return<PeerLogins | null, KerberosError, Network> {
   if (peerLogin === null) return null
   const { accepted, own: password, kerberos: settings } = peerLogin
   if (settings === null) return { logins: accepted, own: password }
+  const network = yield* Network
   const { keys, own } = settings
   // A server that does not log in itself does not require it of others either.
   const isOptional = accepted.users.size > 0 || (own ?? password) === null

@@ -6,7 +6,7 @@ import { FilesRefused } from "./disk/database.ts"
 import type { Folders } from "./disk/file-steps.ts"
 import { type Owned, ownerText, type Taken, takeFolders } from "./disk/folder-owner.ts"
 import type { Log } from "./log/log.ts"
-import type { System } from "./system/system.ts"
+import { readSystem, type Services } from "./system/services.ts"
 
 /** Time to wait until another server releases its lock. A supervisor may start a server while the previous one is still shutting down. */
 const waitSeconds = 5
@@ -16,12 +16,12 @@ const retryMs = 50
 export class NotOwned extends Data.TaggedError("NotOwned")<{ readonly cause: unknown }> {}
 
 /** Locks the folders until the scope closes. Calls `lost` if the lock is lost while the server runs. */
-export const ownFolders = (
+export const ownFolders = Effect.fnUntraced(function* (
   folders: Folders,
   log: Log,
   lost: (why: string) => void,
-  system: System,
-): Effect.Effect<void, NotOwned, Scope.Scope> => {
+): Effect.fn.Return<void, NotOwned, Services | Scope.Scope> {
+  const system = yield* readSystem
   const take = Effect.try({
     try: (): Owned | Taken =>
       takeFolders(
@@ -39,7 +39,7 @@ export const ownFolders = (
     catch: (cause) => new NotOwned({ cause }),
   })
   // Only the pauses can be interrupted. An interruption between `take` and `addFinalizer` would leave the folders locked.
-  return Effect.uninterruptibleMask((restore) =>
+  yield* Effect.uninterruptibleMask((restore) =>
     Effect.gen(function* () {
       let result = yield* take
       for (let leftMs = waitSeconds * 1000; result._tag === "Taken"; leftMs -= retryMs) {
@@ -60,4 +60,4 @@ export const ownFolders = (
       if (unprotected !== undefined) log("WARN", `${unprotected}; a second server would not be noticed, so make sure that there is none`)
     }),
   )
-}
+})

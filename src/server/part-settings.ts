@@ -1,5 +1,5 @@
 /** Derives the settings of the state machine (src/protocol/machine) and of the ports between servers from the configuration. */
-import { usualSizes } from "../base/sizes.ts"
+import type { Sizes } from "../base/sizes.ts"
 import { epochMax } from "../base/zxid.ts"
 import { times } from "../protocol/election/election.ts"
 import { bootstrapMs } from "../protocol/machine/voting.ts"
@@ -27,8 +27,8 @@ const shutdownMsMax = 12_000
 export const stateMachineSettings = (
   { settings, own }: ServerConfig,
   members: Members,
+  { windowSize, firstCounter, unloggedBytesMax }: Sizes["protocol"],
   lastCounter = counterMax,
-  { windowSize, firstCounter, unloggedBytesMax } = usualSizes.protocol,
 ): Settings => {
   const self = own.id
   const { ensemble, text: configuration } = effectiveConfiguration(members)

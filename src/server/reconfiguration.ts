@@ -3,7 +3,7 @@
  * PrepRequestProcessor, case reconfig; QuorumPeer.processReconfig.)
  */
 import type { Zxid } from "../base/zxid.ts"
-import { type Files, nodeFiles } from "../platform/files.ts"
+import type { Files } from "../platform/files.ts"
 import type { ReconfigRequest, Reconfigure } from "../store/prepare/draft.ts"
 import { isStep } from "../store/prepare/reconfiguring.ts"
 import { errorCode } from "../store/request/error-code.ts"
@@ -40,7 +40,7 @@ import {
 } from "./members.ts"
 
 export type ReconfigurationOptions = {
-  readonly files?: Files
+  readonly files: Files
   readonly config: ServerConfig
   readonly tree: () => Tree
   readonly log: Log
@@ -90,15 +90,7 @@ const quorumRemedy = (leader: ZabState, { ensemble }: Membership): string => {
 }
 
 /** Creates the part of a server that handles reconfigurations. */
-export const reconfigurationOf = ({
-  files = nodeFiles,
-  config,
-  tree,
-  log,
-  zab,
-  known: knownNow,
-  moved,
-}: ReconfigurationOptions): Reconfiguration => {
+export const reconfigurationOf = ({ files, config, tree, log, zab, known: knownNow, moved }: ReconfigurationOptions): Reconfiguration => {
   const { settings, own, file } = config
   const { reconfigEnabled } = settings
   const self = own.id

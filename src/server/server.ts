@@ -1,11 +1,6 @@
 /**
- * Puts a server together, in three steps:
- *
- * 1. The *services* are everything that a server needs from outside: files, network, clock, randomness, machine and sizes.
- * 2. A *layer* provides them. A process uses `nodeLayer`, and the simulation has its own (properties/server/system/layer.ts).
- * 3. `startServer` (src/cli/zk-server/start.ts) reads them once, with `readSystem`, and loads the configuration. Then `open` creates the
- *    *parts* of a member, passes the plain values to them, and connects them to the state machine of src/protocol/machine. standalone.ts
- *    does the same with fewer parts.
+ * Puts a member of an ensemble together. `open` creates its *parts*, and connects them to the state machine of src/protocol/machine.
+ * standalone.ts does the same with fewer parts. The parts get files, network and clock from the *services* in system/services.ts.
  *
  *     election port ──┐                   ┌── database: tree, log and snapshots
  *     quorum port ────┼── state machine ──┤
@@ -14,17 +9,10 @@
  * (Apache: QuorumPeer.)
  */
 import * as Cause from "effect/Cause"
-import * as Context from "effect/Context"
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
-import * as Layer from "effect/Layer"
 import * as Scope from "effect/Scope"
-import { nodeClock } from "../platform/clock.ts"
-import { nodeFiles } from "../platform/files.ts"
-import { nodeMachine } from "../platform/machine.ts"
-import { nodeNetwork } from "../platform/network.ts"
-import { nodeRandomness } from "../platform/randomness.ts"
 import { standing } from "../protocol/election/election.ts"
 import { driverOf, type Host } from "../protocol/machine/executor.ts"
 import { idMax, isForeign, originOf } from "../protocol/machine/identity.ts"
@@ -57,50 +45,13 @@ import { reconfigurationOf } from "./reconfiguration.ts"
 import type { ServerError } from "./server-error.ts"
 import { openShortage } from "./shortage.ts"
 import { clientAddress, standaloneMembers } from "./standalone-members.ts"
-import { usualServerSizes } from "./system/sizes.ts"
-import type { System } from "./system/system.ts"
+import { Network, readSystem, type Services } from "./system/services.ts"
 import { timersOf } from "./timers.ts"
 import { openTraceFile } from "./trace-file.ts"
 import { tracingOf, zabTracingOf } from "./tracing.ts"
 import { emptyWrite, openZabHost } from "./zab-host.ts"
 
-/** Files and folders, and their locks. */
-export class Files extends Context.Service<Files, System["files"]>()("zoocheck/Files") {}
-/** TCP, TLS, the name service and Kerberos. */
-export class Network extends Context.Service<Network, System["network"]>()("zoocheck/Network") {}
-/** Clocks and timers. */
-export class Clock extends Context.Service<Clock, System["clock"]>()("zoocheck/Clock") {}
-/** Random pauses, intervals and nonces. */
-export class Randomness extends Context.Service<Randomness, System["randomness"]>()("zoocheck/Randomness") {}
-/** The names of host and user, the memory, and signals. */
-export class Machine extends Context.Service<Machine, System["machine"]>()("zoocheck/Machine") {}
-/** The sizes of buffers and blocks, also those of the store. */
-export class Sizes extends Context.Service<Sizes, System["sizes"]>()("zoocheck/Sizes") {}
-
-export type Services = Files | Network | Clock | Randomness | Machine | Sizes
-
-/** The services of a real process. */
-export const nodeLayer: Layer.Layer<Services> = Layer.mergeAll(
-  Layer.succeed(Files, nodeFiles),
-  Layer.succeed(Network, nodeNetwork),
-  Layer.succeed(Clock, nodeClock),
-  Layer.succeed(Randomness, nodeRandomness),
-  Layer.succeed(Machine, nodeMachine),
-  Layer.succeed(Sizes, usualServerSizes),
-)
-
-/** Reads all services, so that the code for each request calls plain functions, and takes no steps of Effect. */
-export const readSystem: Effect.Effect<System, never, Services> = Effect.all({
-  files: Files,
-  network: Network,
-  clock: Clock,
-  randomness: Randomness,
-  machine: Machine,
-  sizes: Sizes,
-})
-
 export type ServerOptions = {
-  readonly system: System
   readonly config: ServerConfig
   readonly log: Log
   /** The file to which the trace of elections is appended; null for none. */
@@ -131,22 +82,22 @@ export type Server = {
  * The parts of the server refer to each other in their callbacks. These are called only after all parts exist.
  */
 export const open = Effect.fnUntraced(function* ({
-  system,
   config,
   log,
   traceFile,
   zabTraceFile = null,
   onStep = () => undefined,
   lastCounter,
-}: ServerOptions): Effect.fn.Return<Server, ServerError, Scope.Scope> {
+}: ServerOptions): Effect.fn.Return<Server, ServerError, Services | Scope.Scope> {
+  const system = yield* readSystem
   const { settings, own } = config
   const { clock } = system
   const openedAtMs = clock.now()
   const defect = yield* Deferred.make<never, DiskError>()
   const moved = yield* Deferred.make<void>()
   const readyToStop = yield* Deferred.make<void>()
-  const trace = traceFile === null ? undefined : yield* openTraceFile(traceFile, log, system)
-  const zabTracing = zabTraceFile === null ? undefined : zabTracingOf(yield* openTraceFile(zabTraceFile, log, system), own.id)
+  const trace = traceFile === null ? undefined : yield* openTraceFile(traceFile, log)
+  const zabTracing = zabTraceFile === null ? undefined : zabTracingOf(yield* openTraceFile(zabTraceFile, log), own.id)
   const stats = serverStats(clocksOf(clock), system.sizes)
   const updateMetrics = protocolMetrics(stats)
   const eventLog = eventLogOf(log, config, clock)
@@ -156,7 +107,7 @@ export const open = Effect.fnUntraced(function* ({
   const hasHeartbeats = settings.service.sessions.keepConnections && trace === undefined
   let stopBeats: (() => void) | undefined
 
-  const database = yield* openFiles(settings, system, stats, log, {
+  const database = yield* openFiles(settings, stats, log, {
     hasOtherVoters: settings.servers.some(({ id, role }) => id !== own.id && role === "participant"),
     done: (done) => {
       const isReplaced = done._tag === "Truncated" || done._tag === "SnapshotInstalled"
@@ -191,7 +142,6 @@ export const open = Effect.fnUntraced(function* ({
   )
 
   const awaitIntact = yield* openShortage({
-    system,
     dataDir: settings.dataDir,
     hasLoss: database.recovered.loss !== undefined,
     state: () => driver.state(),
@@ -200,7 +150,6 @@ export const open = Effect.fnUntraced(function* ({
   })
 
   const handOverRefused = yield* openHandOver({
-    system,
     dataDir: settings.dataDir,
     state: () => (started ? driver.state() : undefined),
     feed: (input) => driver.feed(input),
@@ -256,7 +205,7 @@ export const open = Effect.fnUntraced(function* ({
     readyToStop: () => void clock.setImmediate(() => Deferred.doneUnsafe(readyToStop, Effect.void)),
   })
   const machineSettings = {
-    ...stateMachineSettings(config, reconfiguration.first, lastCounter, system.sizes.store.protocol),
+    ...stateMachineSettings(config, reconfiguration.first, system.sizes.store.protocol, lastCounter),
     reader: reconfiguration.reader,
   }
   const driver = driverOf({
@@ -280,13 +229,12 @@ export const open = Effect.fnUntraced(function* ({
   })
 
   const service = yield* openService({
-    system,
     settings: serviceSettingsOf(settings.service, settings.tickTimeMs, reconfiguration.reconfigure, log, own.id, system),
     leaderServes: settings.service.sessions.leaderServes,
     dependencies: {
       tree,
-      authentication: yield* openAuthentication(settings, keyNodeIn(tree), log, system),
-      audit: yield* openAuditLog(settings.log.audit, log, system.machine),
+      authentication: yield* openAuthentication(settings, keyNodeIn(tree), log),
+      audit: yield* openAuditLog(settings.log.audit, log),
       failOver: settings.service.sessions.keepConnections
         ? {
             leaderServes: settings.service.sessions.leaderServes,
@@ -311,13 +259,12 @@ export const open = Effect.fnUntraced(function* ({
   // notice at once that their leader stops.
   const peers = yield* Scope.fork(yield* Effect.scope)
   const hosts = (): readonly string[] => reconfiguration.servers().map((line) => line.host)
-  const knownHosts = yield* openKnownHosts(system, hosts, log).pipe(Scope.provide(peers))
+  const knownHosts = yield* openKnownHosts(hosts, log).pipe(Scope.provide(peers))
   const security = yield* openPeerSecurity(
     settings.peerTls,
-    yield* openPeerLogins(settings, hosts, log, knownHosts.forLogins),
+    yield* openPeerLogins(settings, hosts, log).pipe(Effect.provideService(Network, knownHosts.forLogins)),
     hosts,
     log,
-    system,
   )
   const stopCheck: StopCheck = stopCheckOf({
     clock,
@@ -344,9 +291,8 @@ export const open = Effect.fnUntraced(function* ({
       ...quorumPortSettings(config, isNew(database.recovered)),
       treeBytes: () => contentBytesOf(tree()),
       security,
-      system: knownHosts.system,
     },
-  }).pipe(Scope.provide(peers))
+  }).pipe(Scope.provide(peers), Effect.provideService(Network, knownHosts.forConnections))
   const electionPort = yield* ElectionPort.open({
     self: own.id,
     members: reconfiguration.servers(),
@@ -369,12 +315,11 @@ export const open = Effect.fnUntraced(function* ({
       if (event._tag === "Connected") knownHosts.learn()
       eventLog.electionPort(event)
     },
-    settings: { ...electionPortSettings(config), security, system: knownHosts.system },
-  }).pipe(Scope.provide(peers))
+    settings: { ...electionPortSettings(config), security },
+  }).pipe(Scope.provide(peers), Effect.provideService(Network, knownHosts.forConnections))
   const ensemble = { state: driver.state, connections: zabHost.connections, okToStop: stopCheck.ask }
   yield* openEndpoints({
     status: {
-      system,
       config: reconfiguration.config,
       replica: database.state,
       stats,

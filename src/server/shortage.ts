@@ -8,13 +8,12 @@ import type { Input, State } from "../protocol/machine/state.ts"
 import { shortageText } from "../protocol/machine/step-text.ts"
 import { continueFile } from "./config/data-folders.ts"
 import type { Log } from "./log/log.ts"
-import type { System } from "./system/system.ts"
+import { Files, SystemClock } from "./system/services.ts"
 
 /** The pause between two equal warnings, in ms. */
 const warnEveryMs = 60_000
 
 export type ShortageOptions = {
-  readonly system: System
   readonly dataDir: string
   /** False for an intact server, which never waits for its own repair. */
   readonly hasLoss: boolean
@@ -24,14 +23,9 @@ export type ShortageOptions = {
 }
 
 /** Returns the function that carries out `AwaitIntact`. */
-export const openShortage = Effect.fnUntraced(function* ({
-  system: { files, clock },
-  dataDir,
-  hasLoss,
-  state,
-  feed,
-  log,
-}: ShortageOptions) {
+export const openShortage = Effect.fnUntraced(function* ({ dataDir, hasLoss, state, feed, log }: ShortageOptions) {
+  const files = yield* Files
+  const clock = yield* SystemClock
   const file = join(dataDir, continueFile)
   // A command that was killed leaves its file, which is no decision about the next shortage.
   if (hasLoss) yield* Effect.promise(() => files.promises.rm(file, { force: true }).catch(() => undefined))

@@ -8,7 +8,7 @@ import type { Output } from "../protocol/machine/state.ts"
 import { askWord, reachableAddress } from "./administration/word-client.ts"
 import type { Address, ServerLine } from "./config/server-line.ts"
 import type { Log } from "./log/log.ts"
-import { nodeSystem } from "./system/system.ts"
+import type { System } from "./system/system.ts"
 
 /** The pause between two warnings about the same standalone server. */
 const warnEveryMs = 60_000
@@ -40,14 +40,13 @@ export type StandaloneMembers = {
 }
 
 /** `clientsOf` returns the address at which a member serves clients; undefined if it is not known. */
-export const standaloneMembers = (clientsOf: (id: ServerId) => Address | undefined, log: Log, system = nodeSystem): StandaloneMembers => {
+export const standaloneMembers = (clientsOf: (id: ServerId) => Address | undefined, log: Log, system: System): StandaloneMembers => {
   const warnedAtMs = new Map<ServerId, number>()
   return {
     ask: async ({ servers, withinMs }) => {
       const answers = servers.map(async (id) => {
         const address = clientsOf(id)
-        const zxid =
-          address === undefined ? undefined : standaloneZxid(await askWord("srvr", address, withinMs, null, system).catch(() => ""))
+        const zxid = address === undefined ? undefined : standaloneZxid(await askWord("srvr", address, withinMs, system).catch(() => ""))
         return zxid === undefined ? [] : [[id, zxid] as const]
       })
       return Object.fromEntries((await Promise.all(answers)).flat())

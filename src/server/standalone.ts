@@ -12,7 +12,7 @@ import { DiskError, openFiles } from "./files.ts"
 import type { Log } from "./log/log.ts"
 import { type KerberosError, openAuthentication } from "./logins.ts"
 import { type StandaloneLog, standaloneLog } from "./standalone-log.ts"
-import type { System } from "./system/system.ts"
+import { readSystem, type Services } from "./system/services.ts"
 
 export type StandaloneServer = {
   readonly database: Database
@@ -23,18 +23,17 @@ export type StandaloneServer = {
 
 /** Starts a standalone server that runs until the scope closes. */
 export const openStandalone = Effect.fnUntraced(function* ({
-  system,
   config,
   log,
 }: {
-  readonly system: System
   readonly config: StandaloneConfig
   readonly log: Log
-}): Effect.fn.Return<StandaloneServer, DiskError | EndpointError | KerberosError, Scope.Scope> {
+}): Effect.fn.Return<StandaloneServer, DiskError | EndpointError | KerberosError, Services | Scope.Scope> {
+  const system = yield* readSystem
   const { settings } = config
   const defect = yield* Deferred.make<never, DiskError>()
   const stats = serverStats(clocksOf(system.clock), system.sizes)
-  const database = yield* openFiles(settings, system, stats, log, {
+  const database = yield* openFiles(settings, stats, log, {
     alone: true,
     done: (done) => transactions.done(done),
     failed: (error) => Deferred.doneUnsafe(defect, Effect.fail(error)),
@@ -45,7 +44,6 @@ export const openStandalone = Effect.fnUntraced(function* ({
     stats.applied(tree(), applied)
   })
   const service: Service = yield* openService({
-    system,
     settings: serviceSettingsOf(
       settings.service,
       settings.tickTimeMs,
@@ -57,8 +55,8 @@ export const openStandalone = Effect.fnUntraced(function* ({
     leaderServes: true,
     dependencies: {
       tree,
-      authentication: yield* openAuthentication(settings, keyNodeIn(tree), log, system),
-      audit: yield* openAuditLog(settings.log.audit, log, system.machine),
+      authentication: yield* openAuthentication(settings, keyNodeIn(tree), log),
+      audit: yield* openAuditLog(settings.log.audit, log),
       propose: transactions.propose,
       forward: () => undefined,
       revalidate: () => undefined,
@@ -68,6 +66,6 @@ export const openStandalone = Effect.fnUntraced(function* ({
   log("INFO", `standalone server, configured by ${config.file}`)
   service.serve("standalone", 0)
   database.established()
-  yield* openEndpoints({ status: { system, config, replica: database.state, ensemble: null, stats }, service, database, log })
+  yield* openEndpoints({ status: { config, replica: database.state, ensemble: null, stats }, service, database, log })
   return { database, service, defect: Deferred.await(defect) }
 })

@@ -1,5 +1,5 @@
 /** The timers of the state machine. Its outputs contain their lengths. */
-import { nodeClock } from "../platform/clock.ts"
+import type { Clock } from "../platform/clock.ts"
 import { type Host, type Timer as Name, timerEnd } from "../protocol/machine/executor.ts"
 import { type Input, timerNames } from "../protocol/machine/state.ts"
 
@@ -14,7 +14,7 @@ type Timer = {
  * sockets. But a notification in these sockets might restart or stop the timer. So the timer first lets the event loop read the sockets,
  * and then calls `ended`.
  */
-export const timerOf = (ended: () => void, clock = nodeClock): Timer => {
+export const timerOf = (ended: () => void, clock: Clock): Timer => {
   let running: NodeJS.Timeout | undefined
   let ending: NodeJS.Immediate | undefined
   const stop = (): void => {
@@ -36,7 +36,7 @@ export const timerOf = (ended: () => void, clock = nodeClock): Timer => {
 export const timersOf = (
   feed: (input: Input) => void,
   random: () => number,
-  clock = nodeClock,
+  clock: Clock,
 ): Required<Pick<Host, "setTimer" | "stopTimer">> & { readonly close: () => void } => {
   const timers = new Map<Name, Timer>(
     [...timerNames, "election" as const].map((name) => [name, timerOf(() => feed(timerEnd(name)), clock)]),

@@ -2,10 +2,10 @@
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
-import type { Files } from "../platform/files.ts"
 import type { TraceEvent, TraceHeader, ZabEvent, ZabTraceHeader } from "../protocol/trace/event.ts"
 import { traceLine } from "../protocol/trace/writing.ts"
 import type { Log } from "./log/log.ts"
+import { Files, Sizes } from "./system/services.ts"
 import type { System } from "./system/system.ts"
 
 /** The trace file cannot be written or continued. */
@@ -38,7 +38,7 @@ export type TraceFile = {
 const newline = 0x0a
 
 /** An open file, and the size of the blocks in which it is read. */
-type Opened = { readonly fs: Files["fs"]; readonly fd: number; readonly blockBytes: number }
+type Opened = { readonly fs: System["files"]["fs"]; readonly fd: number; readonly blockBytes: number }
 
 /** The offset after the last complete line. An incomplete line follows if the process was killed while it wrote. */
 const endOfLines = ({ fs, fd, blockBytes }: Opened): number => {
@@ -117,31 +117,29 @@ const removeIncompleteLine = (file: string, opened: Opened, log: Log): void => {
 }
 
 /** Opens or creates a trace file, which is closed with the scope. */
-export const openTraceFile = (
+export const openTraceFile = Effect.fnUntraced(function* (
   file: string,
   log: Log,
-  { files: { fs }, sizes }: System,
-): Effect.Effect<TraceFile, TraceFileError, Scope.Scope> =>
-  Effect.map(
-    Effect.acquireRelease(
-      attempt(file, () => fs.openSync(file, "a+")),
-      (fd) => Effect.sync(() => fs.closeSync(fd)),
-    ),
-    (fd) => {
-      const opened: Opened = { fs, fd, blockBytes: sizes.traceBlockBytes }
-      let failed = false
-      return {
-        begin: (header, beginning) => begin(file, opened, header, beginning),
-        write: (line) => {
-          if (failed) return
-          try {
-            append(opened, Buffer.from(traceLine(line)))
-          } catch (error) {
-            failed = true
-            log("ERROR", `${file}: the trace ends here: ${whyOf(error)}`)
-            removeIncompleteLine(file, opened, log)
-          }
-        },
+): Effect.fn.Return<TraceFile, TraceFileError, Files | Sizes | Scope.Scope> {
+  const { fs } = yield* Files
+  const sizes = yield* Sizes
+  const fd = yield* Effect.acquireRelease(
+    attempt(file, () => fs.openSync(file, "a+")),
+    (descriptor) => Effect.sync(() => fs.closeSync(descriptor)),
+  )
+  const opened: Opened = { fs, fd, blockBytes: sizes.traceBlockBytes }
+  let failed = false
+  return {
+    begin: (header, beginning) => begin(file, opened, header, beginning),
+    write: (line) => {
+      if (failed) return
+      try {
+        append(opened, Buffer.from(traceLine(line)))
+      } catch (error) {
+        failed = true
+        log("ERROR", `${file}: the trace ends here: ${whyOf(error)}`)
+        removeIncompleteLine(file, opened, log)
       }
     },
-  )
+  }
+})

@@ -1,5 +1,5 @@
 /** Derives the size limits of the tree from the memory of the machine or container. */
-import { nodeMachine } from "../platform/machine.ts"
+import type { Machine } from "../platform/machine.ts"
 import { largestTree, nodesInPlaceMax, type TreeLimits } from "../store/tree/limits.ts"
 import type { Log } from "./log/log.ts"
 
@@ -34,7 +34,7 @@ export const treeLimitsFor = (memoryBytes: number, heapBytes: number): TreeLimit
 const youngGenerationBytes = 192 * mebibyte
 
 /** The limits for this machine or container. */
-export const treeLimits = (machine = nodeMachine): TreeLimits => {
+export const treeLimits = (machine: Machine): TreeLimits => {
   const { heap_size_limit: heap } = machine.heap()
   return treeLimitsFor(machine.memoryBytes(), Math.max(heap - youngGenerationBytes, heap / 4))
 }

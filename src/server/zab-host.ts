@@ -24,7 +24,7 @@ import type { Database } from "./disk/database.ts"
 import { type Connections, type ConnectionsOptions, open as openConnections, type QuorumPortError } from "./quorum-port/connections.ts"
 import type { Connection, ConnectionEvent, Ending } from "./quorum-port/connection.ts"
 import { incomingOf, signature, withCompleteSnapshot } from "./incoming.ts"
-import { nodeSystem } from "./system/system.ts"
+import { type Services, Sizes, SystemClock } from "./system/services.ts"
 
 /** The functions of the service that handle messages about clients. Leader and learners exchange these messages without Zab. */
 export type ClientTraffic = Pick<Service, "forwarded" | "learnerLeft" | "touched" | "revalidate" | "takeTouched" | "revalidated" | "synced">
@@ -79,9 +79,10 @@ const lastBeforeMove = (told: Zxid.Zxid, { pending }: State["zab"]): Zxid.Zxid =
 /** Opens the quorum port until the scope closes. */
 export const openZabHost = Effect.fnUntraced(function* (
   options: ZabHostOptions,
-): Effect.fn.Return<OpenZabHost, QuorumPortError, Scope.Scope> {
+): Effect.fn.Return<OpenZabHost, QuorumPortError, Services | Scope.Scope> {
   const { database, feed, state, clients } = options
-  const { clock, sizes } = options.settings.system ?? nodeSystem
+  const clock = yield* SystemClock
+  const sizes = yield* Sizes
   let stopped = false
   /** The leader's connection while reading from it is paused. */
   let paused: Connection | undefined

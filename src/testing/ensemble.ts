@@ -2,6 +2,7 @@
 import { deferred } from "../base/deferred.ts"
 import { askWord } from "../server/administration/word-client.ts"
 import { processClock } from "../client/clock.ts"
+import { nodeSystem } from "../server/system/system.ts"
 import { checkIsolation, checkKeys } from "./configuration-check.ts"
 import { type Links, openLinks } from "./proxy/links.ts"
 import { formatAddress } from "../store/wire/address.ts"
@@ -78,7 +79,7 @@ const statusOf = async ({ id, client }: TestServerLayout): Promise<Status | unde
   const { promise: answer, resolve } = deferred<string>()
   // If the test uses fake timers, the timeout of `askWord` never fires. `clock` uses real timers.
   const cancel = clock.after(statusTimeoutMs, () => resolve(""))
-  askWord("srvr", client, statusTimeoutMs).then(resolve, () => resolve(""))
+  askWord("srvr", client, statusTimeoutMs, nodeSystem).then(resolve, () => resolve(""))
   const text = await answer
   cancel()
   const mode = /^Mode: (.*)$/m.exec(text)?.[1]

@@ -2,6 +2,7 @@
 import { randomInt } from "node:crypto"
 import { writeFileSync } from "node:fs"
 import { join, resolve } from "node:path"
+import { nodeFiles } from "../platform/files.ts"
 import { freePortsFrom, loopback } from "./local-layout.ts"
 import type { Links, PeerPorts } from "./proxy/links.ts"
 import { reachableAddress } from "../server/administration/word-client.ts"
@@ -88,8 +89,8 @@ export const writeConfigurations = (
     const clientPort = given["clientPort"] === undefined || Number(given["clientPort"]) === 0 ? client : given["clientPort"]
     const [dataDir, host] = [String(given["dataDir"] ?? join(folder, "data")), String(given["clientPortAddress"] ?? loopback)]
     const settings = { ...defaults, ...members, ...given, dataDir, clientPort, clientPortAddress: host }
-    makeFolder(folder)
-    makeFolder(dataDir)
+    makeFolder(folder, nodeFiles)
+    makeFolder(dataDir, nodeFiles)
     if (size > 1) writeFileSync(join(dataDir, "myid"), `${id}\n`)
     const configFile = join(folder, "zoo.cfg")
     writeFileSync(

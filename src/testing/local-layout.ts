@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, statSync, writeFileSync } from "node:fs"
 import { createServer } from "node:net"
 import { join } from "node:path"
+import { nodeFiles } from "../platform/files.ts"
 import { ownershipFiles } from "../server/disk/folder-owner.ts"
 import { makeFolder } from "../server/disk/folders.ts"
 
@@ -69,7 +70,7 @@ export const writeLayout = async (folder: string, size: number, clientPort: numb
     const dataDir = join(serverFolder, "data")
     const configFile = join(serverFolder, "zoo.cfg")
     const adminPort = otherPorts[3 * index + 2] ?? 0
-    makeFolder(dataDir)
+    makeFolder(dataDir, nodeFiles)
     writeFileSync(join(dataDir, "myid"), `${id}\n`)
     const lines = [
       "tickTime=2000",

@@ -13,6 +13,7 @@ import { expect, it } from "vitest"
 import { type ConfigurationRefused, loadServerConfig, type ServerConfig, type StandaloneConfig } from "../../src/server/config/load.ts"
 import { configurationText } from "../../src/server/config/membership.ts"
 import type { Address } from "../../src/server/config/server-line.ts"
+import { nodeLayer } from "../../src/server/system/services.ts"
 import { isDeep } from "../deep.ts"
 import { apacheFor, newFolder } from "./servers.ts"
 
@@ -176,7 +177,12 @@ const isUseless = (fields: ReadonlyMap<string, string>): boolean => {
 }
 
 const load = (file: string): Promise<ServerConfig | StandaloneConfig | readonly string[]> =>
-  Effect.runPromise(loadServerConfig(file).pipe(Effect.catch((error: ConfigurationRefused) => Effect.succeed(error.lines))))
+  Effect.runPromise(
+    loadServerConfig(file).pipe(
+      Effect.provide(nodeLayer),
+      Effect.catch((error: ConfigurationRefused) => Effect.succeed(error.lines)),
+    ),
+  )
 
 it(`${count} configurations lead to the same settings as in ZooKeeper`, async (context) => {
   const { java, classPath } = apacheFor(context)

@@ -8,6 +8,7 @@ import { format, type Zxid } from "../../src/base/zxid.ts"
 import { configurationText } from "../../src/server/config/membership.ts"
 import { parseZooCfg } from "../../src/server/config/zoo-cfg.ts"
 import { open as openElectionPort } from "../../src/server/election-port/election-port.ts"
+import { nodeLayer } from "../../src/server/system/services.ts"
 import type { WirePacket } from "../../src/store/wire/quorum-packet-contents.ts"
 import { cut } from "../store/wire/arbitrary-messages.ts"
 import { quorumMessages } from "../store/wire/quorum-golden.ts"
@@ -115,7 +116,7 @@ const winElection = async (scope: Scope.Scope, places: readonly ServerFiles[], c
           if (state !== "LOOKING") return
           port.send(from, { state, leader: self, zxid: zero, electionEpoch, peerEpoch: 0, version: 2, configuration })
         },
-      }),
+      }).pipe(Effect.provide(nodeLayer)),
       scope,
     ),
   )

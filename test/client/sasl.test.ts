@@ -4,6 +4,7 @@ import { expect, it } from "vitest"
 import { loginWith } from "../../src/client/connect.ts"
 import { AuthFailed, BadArguments, ConnectionLoss, SessionClosedRequireSaslAuth, SessionExpired } from "../../src/client/error.ts"
 import { challengeOf, newNonce, verifyResponse } from "../../src/platform/digest-md5.ts"
+import { nodeRandomness } from "../../src/platform/randomness.ts"
 import { sessionTimeoutMs, worldOf } from "./world.ts"
 
 const bob = { username: "bob", password: "secret" }
@@ -13,7 +14,7 @@ it("a login proves any name and password, and checks the server's proof", () => 
   const property = fc.property(text, text, (username, password) => {
     const login = loginWith({ username, password })()
     expect(login.answer(null)).toHaveLength(0)
-    const nonce = newNonce()
+    const nonce = newNonce(nodeRandomness)
     const verified = verifyResponse(login.answer(challengeOf(nonce)) as Uint8Array, nonce, new Map([[username, password]]))
     expect(verified?.user).toBe(username)
     expect(login.answer(verified?.proof ?? null)).toBeUndefined()

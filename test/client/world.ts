@@ -6,6 +6,7 @@ import { clientAt } from "../../src/client/connect.ts"
 import type { Client, SessionOptions } from "../../src/client/client.ts"
 import type { Session } from "../../src/client/protocol/session-types.ts"
 import type { Transport } from "../../src/client/transport.ts"
+import { nodeRandomness } from "../../src/platform/randomness.ts"
 import { authenticationOf } from "../../src/server/client-port/authentication.ts"
 import { defaultServiceSettings } from "../../src/server/config/service-settings.ts"
 import { findText } from "../../src/store/tree/reading.ts"
@@ -83,7 +84,10 @@ export const worldOf = (seed: number, { requiresLogin = false } = {}): World => 
       wrongEnsembles += 1
       return "wrong ensemble" as const
     },
-    sasl: authenticationOf({ ...defaultServiceSettings(tickTimeMs).authentication, saslUsers: new Map([["bob", "secret"]]) }).sasl,
+    sasl: authenticationOf(
+      { ...defaultServiceSettings(tickTimeMs).authentication, saslUsers: new Map([["bob", "secret"]]) },
+      { randomness: nodeRandomness },
+    ).sasl,
   }
   const server = alone({
     holds: true,

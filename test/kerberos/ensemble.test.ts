@@ -4,7 +4,9 @@ import { connect as connectSocket } from "node:net"
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest"
 import { connect } from "../../src/client/index.ts"
 import { initiatorOf } from "../../src/platform/kerberos/kerberos.ts"
+import { nodeNetwork } from "../../src/platform/network.ts"
 import { logIn } from "../../src/server/peer-security/login.ts"
+import { nodeSystem } from "../../src/server/system/system.ts"
 import { encodeHandshake } from "../../src/store/wire/handshake.ts"
 import { ensembleOf } from "../apache/ensemble.ts"
 import { type Kdc, linesOf, otherRealm, realm, securedEnsemble, skipsKerberos, startKdc } from "./kdc.ts"
@@ -57,8 +59,9 @@ describe.skipIf(skipsKerberos())("an ensemble with Kerberos", () => {
         { principal, keytab: kdc.keytabOf(principal) },
         { pattern: "zkquorum/_HOST", realm, canonicalizes: false },
         kdc.config,
+        nodeNetwork,
       )
-      return new Promise((resolve) => logIn(socket, begin("127.0.0.1"), 120_000, resolve))
+      return new Promise((resolve) => logIn(socket, begin("127.0.0.1"), 120_000, resolve, nodeSystem))
     }
     const other = `is not the principal of a server; give its section QuorumLearner a principal like zkquorum/HOST@${realm} or learner/HOST@${realm}`
     const strangers = {

@@ -1,13 +1,14 @@
 /** Time slices with a simulated clock, one turn of the event loop after the other. */
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
+import { nodeClock } from "../../src/platform/clock.ts"
 import { type Job, jobOf, type TimeSlicesOptions, timeSlicesOf } from "../../src/platform/time-slices.ts"
 
 /** Time slices with a simulated clock and event loop. */
-const simulation = (options: TimeSlicesOptions = {}) => {
+const simulation = (options: Omit<TimeSlicesOptions, "clock"> = {}) => {
   let now = 0
   const turns: (() => void)[] = []
-  const slices = timeSlicesOf({ readClock: () => now, nextTurn: (work) => void turns.push(work), ...options })
+  const slices = timeSlicesOf({ clock: nodeClock, readClock: () => now, nextTurn: (work) => void turns.push(work), ...options })
   return {
     slices,
     now: () => now,

@@ -6,6 +6,7 @@ import { type Client, connect } from "../../src/client/index.ts"
 import { askWord } from "../../src/server/administration/word-client.ts"
 import { type ServerProcess, serverProcess } from "../../src/testing/server-process.ts"
 import { freePorts } from "../../properties/processes/real/ports.ts"
+import { nodeSystem } from "../../src/server/system/system.ts"
 
 type Role = "participant" | "observer"
 
@@ -80,7 +81,7 @@ export const growing = async (most: number, more: readonly string[] = []): Promi
     return made
   }
   const modeOf = async (id: number): Promise<string | undefined> => {
-    const answer = await askWord("srvr", { host, port: port(id, 0) }, 2000).catch(() => "")
+    const answer = await askWord("srvr", { host, port: port(id, 0) }, 2000, nodeSystem).catch(() => "")
     return /^Mode: (.*)$/m.exec(answer)?.[1]
   }
   const until = async <A>(ids: readonly number[], what: string, look: () => Promise<A | undefined>): Promise<A> => {

@@ -6,7 +6,7 @@ import { expect, it, vi } from "vitest"
 import { freePorts } from "../../properties/processes/real/ports.ts"
 import { startServer } from "../../src/cli/zk-server/start.ts"
 import type * as Rules from "../../src/protocol/machine/rules.ts"
-import { nodeLayer } from "../../src/server/server.ts"
+import { nodeLayer } from "../../src/server/system/services.ts"
 import { newFolder } from "./disk/folder.ts"
 
 vi.mock("../../src/protocol/machine/rules.ts", async (original) => ({

@@ -3,6 +3,7 @@ import { connect, createServer, type AddressInfo } from "node:net"
 import { describe, expect, it } from "vitest"
 import { majority } from "../../src/base/ensemble.ts"
 import { zero } from "../../src/base/zxid.ts"
+import { nodeClock } from "../../src/platform/clock.ts"
 import { times } from "../../src/protocol/election/election.ts"
 import type { Notification } from "../../src/protocol/election/notification.ts"
 import { driverOf, type Driver, type Host } from "../../src/protocol/machine/executor.ts"
@@ -161,7 +162,7 @@ describe("the election timer", () => {
       const timer = timerOf(() => {
         ended.push("ended")
         resolve()
-      })
+      }, nodeClock)
       timer.set(60_000)
       timer.set(1)
     })
@@ -175,7 +176,7 @@ describe("the election timer", () => {
     const client = connect((server.address() as AddressInfo).port, "127.0.0.1")
     const dataReceived = new Promise<void>((resolve) => {
       server.once("connection", (socket) => {
-        const timer = timerOf(() => void happened.push("ended"))
+        const timer = timerOf(() => void happened.push("ended"), nodeClock)
         socket.once("data", () => {
           happened.push("received")
           timer.stop()

@@ -4,6 +4,7 @@ import { describe, expect, it, vi } from "vitest"
 import type { ServerId } from "../../src/base/ensemble.ts"
 import type { Zxid } from "../../src/base/zxid.ts"
 import { askWord } from "../../src/server/administration/word-client.ts"
+import { nodeSystem } from "../../src/server/system/system.ts"
 import { contentOf } from "../../src/store/tree/content.ts"
 import { ensemble } from "./running.ts"
 
@@ -63,7 +64,7 @@ describe("three servers", () => {
     const { host, port } = three.configs.get(3)?.settings.service.clientPort.plain ?? expect.fail("server 3 has a client port")
     const client = connect({ host, port, allowHalfOpen: true })
     // The leader has accepted the client when it answers a later connection.
-    expect(await askWord("ruok", { host, port }, 10_000)).toBe("imok")
+    expect(await askWord("ruok", { host, port }, 10_000, nodeSystem)).toBe("imok")
     const lossOf = (id: ServerId): string | undefined => three.lines(id).find((line) => line.includes("lost its leader"))
     // With fake timers, the time limit for closing the client's connection is never reached.
     vi.useFakeTimers({ toFake: ["setTimeout"] })

@@ -6,6 +6,7 @@ import { afterEach, expect, it, vi } from "vitest"
 import { deferred } from "../../src/base/deferred.ts"
 import { connect } from "../../src/client/index.ts"
 import { askWord } from "../../src/server/administration/word-client.ts"
+import { nodeSystem } from "../../src/server/system/system.ts"
 import { ensemble } from "./running.ts"
 
 afterEach(() => {
@@ -41,7 +42,7 @@ it("a leader whose disk hangs commits with its followers, shows the operation, a
   const [leader] = [...servers.running].find(([, one]) => one.state().zab.role === "LEADING") ?? expect.fail("no leader")
   const { settings } = servers.configs.get(leader)!
   const address = { host: "127.0.0.1", port: settings.service.clientPort.plain!.port }
-  const ask = (word: string): Promise<string> => askWord(word, address, 60_000)
+  const ask = (word: string): Promise<string> => askWord(word, address, 60_000, nodeSystem)
   const logged = (text: string): Promise<void> => servers.until(() => servers.lines(leader).some((line) => line.includes(text)))
   // The liveness probe of examples/kubernetes.yaml.
   const probe = async (): Promise<number> => {

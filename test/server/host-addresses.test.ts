@@ -9,6 +9,7 @@ import { type ConnectionEvent, newChannelCounters } from "../../src/server/quoru
 import { connectToLeader } from "../../src/server/quorum-port/leader-connection.ts"
 import { defaultSettings } from "../../src/server/quorum-port/settings.ts"
 import { freePorts } from "../../properties/processes/real/ports.ts"
+import { nodeSystem } from "../../src/server/system/system.ts"
 import { silenceAddress } from "./silent-address.ts"
 
 const { lookup } = dns
@@ -55,7 +56,7 @@ describe("a server whose name has several addresses", () => {
         socket.destroy()
       }
       const options = { keepAlive: false, secure: null, name: undefined, opened: () => undefined }
-      dial({ addresses: [{ host, port }], timeoutMs, ...options, connected, failed: resolve })
+      dial({ system: nodeSystem, addresses: [{ host, port }], timeoutMs, ...options, connected, failed: resolve })
     })
 
   it("is reached for an election", async () => {
@@ -67,7 +68,7 @@ describe("a server whose name has several addresses", () => {
   /** Connects as a learner does. Returns the first event. */
   const followed = (host: string, initLimitMs: number): Promise<ConnectionEvent> =>
     new Promise((resolve) => {
-      const settings = { ...defaultSettings, initLimitMs, syncLimitMs: 1000, idleMs: 1000 }
+      const settings = { ...defaultSettings, system: nodeSystem, initLimitMs, syncLimitMs: 1000, idleMs: 1000 }
       const connection = connectToLeader({
         leader: 2,
         address: { host, port },

@@ -7,6 +7,7 @@ import { findAddresses } from "../../src/platform/host-addresses.ts"
 import { canonicalName } from "../../src/platform/kerberos/names.ts"
 import type { Network } from "../../src/platform/network.ts"
 import { openKnownHosts } from "../../src/server/known-hosts.ts"
+import { layerOf } from "../../src/server/system/services.ts"
 import { nodeSystem } from "../../src/server/system/system.ts"
 import { stopClock } from "./clock.ts"
 
@@ -33,9 +34,9 @@ const started = () => {
   const scope = Scope.makeUnsafe()
   onTestFinished(() => Effect.runPromise(Scope.close(scope, Exit.void)))
   const members = () => ["zoo1", "zoo2", "10.0.0.3"]
-  const opening = openKnownHosts({ ...nodeSystem, network }, members, (_, text) => void lines.push(text))
+  const opening = openKnownHosts(members, (_, text) => void lines.push(text)).pipe(Effect.provide(layerOf({ ...nodeSystem, network })))
   const hosts = Effect.runSync(Scope.provide(opening, scope))
-  const find = (host: string) => new Promise((resolve) => findAddresses(host, hosts.system.network.lookup, resolve))
+  const find = (host: string) => new Promise((resolve) => findAddresses(host, hosts.forConnections.lookup, resolve))
   return { ...hosts, service, lines, find }
 }
 

@@ -104,11 +104,12 @@ describe("the recorder of flushes", () => {
   const flushedBy = (folder: string, steps: string): number => {
     const script = `
       import { diskOver } from "${pathOf("src/server/disk/file-steps.ts")}"
+      import { nodeSystem } from "${pathOf("src/server/system/system.ts")}"
       import { create, datasync, inLog, truncateTo, writeAt } from "${pathOf("src/store/storage/file-step.ts")}"
       import { seal } from "${pathOf("src/store/storage/log-writer.ts")}"
       const log = inLog("log.1")
       const bytes = (count) => new Uint8Array(count).fill(7)
-      const disk = diskOver({ data: "${folder}", log: "${folder}" })
+      const disk = diskOver({ data: "${folder}", log: "${folder}" }, nodeSystem)
       await disk.run([${steps}])
       await disk.close()`
     const journal = join(folder, "flushed")

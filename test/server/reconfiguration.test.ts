@@ -1,5 +1,6 @@
 /** A change of several participants needs several configurations, between which no other change is accepted. */
 import { describe, expect, it } from "vitest"
+import { nodeFiles } from "../../src/platform/files.ts"
 import type { ReconfigRequest } from "../../src/store/prepare/draft.ts"
 import { preparationOf } from "../../src/store/prepare/prepare.ts"
 import { isStep } from "../../src/store/prepare/reconfiguring.ts"
@@ -30,6 +31,7 @@ const leader = () => {
   const logged: string[] = []
   const { tree } = replica()
   const reconfiguration = reconfigurationOf({
+    files: nodeFiles,
     config: config.own === null ? expect.fail("the server is not a member") : config,
     tree: () => tree,
     log: (_level, text) => void logged.push(text),

@@ -1,6 +1,7 @@
 /** Every tree that a server accepts can be saved and restored, with each field near its limit. */
 import fc from "fast-check"
 import { expect, it } from "vitest"
+import { usualSizes } from "../../src/base/sizes.ts"
 import { restoringRequests } from "../../src/store/prepare/restoring.ts"
 import type { Request } from "../../src/store/request/request.ts"
 import { writeRestoring } from "../../src/store/request/restoring.ts"
@@ -38,7 +39,7 @@ const serverOf = (maxBuffer: number, prepare: Partial<typeof settings.prepare> =
     client.say(frame)
     return answered(client)[0]?.err === 0
   }
-  return { ...backupsOf(database, { order, sync: service.sync }, txnBytesMax), tree, accepts }
+  return { ...backupsOf(database, { order, sync: service.sync }, txnBytesMax, usualSizes), tree, accepts }
 }
 
 const creation = (path: string, data: Uint8Array | null = null, acl: readonly Acl[] = openAcl): Request => ({

@@ -3,6 +3,7 @@ import { setImmediate as turn } from "node:timers/promises"
 import fc from "fast-check"
 import { expect, it } from "vitest"
 import { Random } from "../../src/base/random.ts"
+import { usualSizes } from "../../src/base/sizes.ts"
 import { restoringRequests } from "../../src/store/prepare/restoring.ts"
 import { type Backups, BackupRefused, backupsOf } from "../../src/server/administration/backups.ts"
 import { applyBytes } from "../../src/store/tree/apply.ts"
@@ -17,7 +18,12 @@ const partBytes = 1000
 
 /** The functions for backups of a server with this tree. */
 const backupsWith = (tree: Tree, service: Parameters<typeof backupsOf>[1]): Backups =>
-  backupsOf({ state: () => ({ tree }) as never, snapshot: () => freeze(tree, partBytes), takeSnapshot: () => undefined }, service, 2 ** 21)
+  backupsOf(
+    { state: () => ({ tree }) as never, snapshot: () => freeze(tree, partBytes), takeSnapshot: () => undefined },
+    service,
+    2 ** 21,
+    usualSizes,
+  )
 
 const treeAfter = (choices: Parameters<typeof historyOf>[0]): Tree => {
   const tree = emptyTree()

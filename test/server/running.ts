@@ -21,6 +21,7 @@ import { encodeTxn } from "../../src/store/tree/txn-codec.ts"
 import type { RepairTask } from "../../src/protocol/machine/repair.ts"
 import type { DiskTask } from "../../src/protocol/zab/disk-task.ts"
 import { freePorts } from "../../properties/processes/real/ports.ts"
+import { nodeLayer } from "../../src/server/system/services.ts"
 import { journal } from "./election-port/journal.ts"
 
 const cleanUps: (() => Promise<void> | void)[] = []
@@ -65,6 +66,7 @@ export const writePast = async (dataDir: string, { currentEpoch, acceptedEpoch, 
   ]
   await new Promise<void>((resolve, reject) => {
     const opened = openDatabase({
+      system: nodeSystem,
       folders: foldersOf(dataDir, dataDir),
       windowSize: 1,
       logSettings: { preallocBytes: 0, marks: true },
@@ -151,7 +153,7 @@ export type Ensemble = {
 
 /** The error of a start that must fail. */
 export const failureOf = async (config: ServerConfig, traceFile: string | null = null): Promise<ServerError> =>
-  Effect.runPromise(Effect.flip(Effect.scoped(open({ system: nodeSystem, config, log: () => undefined, traceFile }))))
+  Effect.runPromise(Effect.flip(Effect.scoped(open({ config, log: () => undefined, traceFile }).pipe(Effect.provide(nodeLayer)))))
 
 /** Creates an ensemble whose servers do not run yet. */
 export const ensemble = async (settings: EnsembleSettings): Promise<Ensemble> => {
@@ -177,7 +179,6 @@ export const ensemble = async (settings: EnsembleSettings): Promise<Ensemble> =>
     const server = await Effect.runPromise(
       Scope.provide(
         open({
-          system: nodeSystem,
           config,
           log: (level, text) => happened.add({ id, line: `${level} ${text}` }),
           traceFile: traceFile ?? null,
@@ -186,7 +187,7 @@ export const ensemble = async (settings: EnsembleSettings): Promise<Ensemble> =>
             states.set(id, state)
             happened.add(stepOf(id))
           },
-        }),
+        }).pipe(Effect.provide(nodeLayer)),
         scope,
       ),
     )

@@ -2,6 +2,7 @@
 import { type AddressInfo, createServer } from "node:net"
 import { afterEach, expect, it, vi } from "vitest"
 import { standaloneMembers } from "../../src/server/standalone-members.ts"
+import { nodeSystem } from "../../src/server/system/system.ts"
 
 const minuteMs = 60_000
 const five = { epoch: 0, counter: 5 }
@@ -18,7 +19,7 @@ it("returns the last zxids of standalone servers only", async () => {
     }),
   )
   const clientsOf = (id: number) => (ports[id - 1] === undefined ? undefined : { host: "127.0.0.1", port: ports[id - 1] ?? 0 })
-  const { ask } = standaloneMembers(clientsOf, () => undefined)
+  const { ask } = standaloneMembers(clientsOf, () => undefined, nodeSystem)
   expect(await ask({ _tag: "AskStandalone", servers: [1, 2, 3], withinMs: 60_000 })).toEqual({ 1: five })
   for (const server of servers) await new Promise((closed) => void server.close(closed))
   expect(await ask({ _tag: "AskStandalone", servers: [1], withinMs: 60_000 })).toEqual({})
@@ -31,6 +32,7 @@ it("repeats the warning every minute, and names the remedy", () => {
   const { warn } = standaloneMembers(
     () => ({ host: "127.0.0.1", port: 2181 }),
     (_, text) => void warnings.push(text),
+    nodeSystem,
   )
   const awaits = { _tag: "AwaitStandalone", server: 1, zxid: five } as const
   warn(awaits)

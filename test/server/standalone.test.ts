@@ -12,6 +12,7 @@ import { openDatabase } from "../../src/server/disk/database.ts"
 import { foldersOf } from "../../src/server/disk/folders.ts"
 import { openStandalone, type StandaloneServer } from "../../src/server/standalone.ts"
 import { emptySnapshot } from "../../src/protocol/zab/learner.ts"
+import { nodeLayer } from "../../src/server/system/services.ts"
 import { nodeSystem } from "../../src/server/system/system.ts"
 import { folder } from "./running.ts"
 
@@ -45,12 +46,15 @@ const configure = async (lines: readonly string[], encoding: BufferEncoding = "u
 type Running = StandaloneServer & { readonly stop: () => Promise<void> }
 
 const start = async ({ file }: Configured): Promise<Running> => {
-  const config = await Effect.runPromise(loadServerConfig(file))
+  const config = await Effect.runPromise(loadServerConfig(file).pipe(Effect.provide(nodeLayer)))
   if (config.own !== null) return expect.fail("the server is not standalone")
   const scope = Scope.makeUnsafe()
   const stop = (): Promise<void> => Effect.runPromise(Scope.close(scope, Exit.void))
   closers.push(stop)
-  return { ...(await Effect.runPromise(Scope.provide(openStandalone({ system: nodeSystem, config, log: () => undefined }), scope))), stop }
+  return {
+    ...(await Effect.runPromise(Scope.provide(openStandalone({ config, log: () => undefined }).pipe(Effect.provide(nodeLayer)), scope))),
+    stop,
+  }
 }
 
 describe("a standalone server", () => {
@@ -86,7 +90,9 @@ describe("a standalone server", () => {
     expect([existsSync(initialize), readdirSync(join(dataDir, "version-2")).includes("snapshot.0")]).toEqual([false, true])
     await stop()
     rmSync(join(dataDir, "version-2"), { recursive: true })
-    const { lines } = await Effect.runPromise(Effect.flip(loadServerConfig(configured.file)) as Effect.Effect<ConfigurationRefused>)
+    const { lines } = await Effect.runPromise(
+      Effect.flip(loadServerConfig(configured.file).pipe(Effect.provide(nodeLayer))) as Effect.Effect<ConfigurationRefused>,
+    )
     expect(lines).toEqual([expect.stringContaining("db.autocreate: is false, and there is no database")])
   })
 
@@ -94,6 +100,7 @@ describe("a standalone server", () => {
     const configured = await configure(["admin.enableServer=false"])
     await new Promise<void>((resolve, reject) => {
       const opened = openDatabase({
+        system: nodeSystem,
         folders: foldersOf(configured.dataDir, configured.dataDir),
         windowSize: 1,
         failed: reject,

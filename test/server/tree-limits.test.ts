@@ -1,4 +1,5 @@
 import { expect, it } from "vitest"
+import { nodeMachine } from "../../src/platform/machine.ts"
 import { logRefusals, treeLimits, treeLimitsFor } from "../../src/server/tree-limits.ts"
 import { largestTree } from "../../src/store/tree/limits.ts"
 
@@ -13,7 +14,7 @@ it("the limit of the tree leaves a quarter of the memory for everything else", (
 it("the limit of the tree has a minimum for small machines, and a maximum for the data structures", () => {
   expect(treeLimitsFor(gibibyte / 10, gibibyte / 20).nodeBytesMax).toBe(gibibyte / 16)
   expect(treeLimitsFor(1000 * gibibyte, 100 * gibibyte)).toEqual(largestTree)
-  expect(treeLimits().nodeBytesMax).toBeGreaterThanOrEqual(gibibyte / 16)
+  expect(treeLimits(nodeMachine).nodeBytesMax).toBeGreaterThanOrEqual(gibibyte / 16)
 })
 
 it("the limit for the number of nodes is higher if there is memory to copy their rows", () => {

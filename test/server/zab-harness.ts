@@ -4,6 +4,7 @@ import * as Exit from "effect/Exit"
 import * as Scope from "effect/Scope"
 import { afterEach } from "vitest"
 import { majority } from "../../src/base/ensemble.ts"
+import { nodeClock } from "../../src/platform/clock.ts"
 import { times } from "../../src/protocol/election/election.ts"
 import { type ConnectionEvent, type EndingReason, endingReasons } from "../../src/server/quorum-port/connection.ts"
 import type { Connections, ConnectionsOptions } from "../../src/server/quorum-port/connections.ts"
@@ -13,6 +14,7 @@ import { type ClientTraffic, openZabHost } from "../../src/server/zab-host.ts"
 import { server as protocolServer } from "../../src/protocol/machine/server.ts"
 import type { State } from "../../src/protocol/machine/state.ts"
 import type { Txn } from "../../src/protocol/zab/packet.ts"
+import { nodeLayer } from "../../src/server/system/services.ts"
 import { says, voteFor } from "../protocol/election/conversation.ts"
 import { roleSettings } from "../protocol/machine/role-settings.ts"
 import { newFolder, openIn, type Opened } from "./disk/folder.ts"
@@ -96,7 +98,7 @@ export const zabServer = async (
     },
     onDefect: (defect) => happened.fail(defect),
   })
-  const timers = timersOf(driver.feed, () => 0)
+  const timers = timersOf(driver.feed, () => 0, nodeClock)
   const zab = await Effect.runPromise(
     Scope.provide(
       openZabHost({
@@ -113,7 +115,7 @@ export const zabServer = async (
         },
         delivered: (txn) => void delivered.push(txn),
         clients: nobody,
-      }),
+      }).pipe(Effect.provide(nodeLayer)),
       scope,
     ),
   )

@@ -3,6 +3,7 @@ import { setTimeout as pause } from "node:timers/promises"
 import { setFlagsFromString } from "node:v8"
 import { runInNewContext } from "node:vm"
 import { describe, expect, it, vi } from "vitest"
+import { usualSizes } from "../../src/base/sizes.ts"
 import type { Zxid } from "../../src/base/zxid.ts"
 import { incomingOf } from "../../src/server/incoming.ts"
 import { signature } from "../../src/server/incoming.ts"
@@ -217,6 +218,7 @@ describe("a leader that sends proposals without committing them", () => {
     let fed = 0
     let phase = "SYNCHRONIZATION"
     const incoming = incomingOf({
+      sizes: usualSizes,
       database: { truncationProblem: async () => undefined },
       state: () => ({ zab: { role: "FOLLOWING", leader: 3, epoch: 1, phase } }) as never,
       feed: () => {

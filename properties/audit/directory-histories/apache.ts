@@ -57,7 +57,7 @@ export const apacheRun = async (
   applied: ReplayedTree,
 ): Promise<void> => {
   const { release, isMember, writes, lag, nodesAtOnce } = run
-  const disk = diskOver(folders, undefined, system)
+  const disk = diskOver(folders, system)
   const waiting: Uint8Array[] = []
   let log = logWriter(recovered.last, { preallocBytes: 1024, marks: false })
   let snapshot: ReturnType<typeof snapshotOf> | undefined

@@ -100,7 +100,7 @@ export const databaseOptions = {
   logSettings: { preallocBytes: 1024, marks: true },
   done: () => undefined,
   failed: () => undefined,
-} as const satisfies DatabaseOptions
+} as const satisfies Omit<DatabaseOptions, "system">
 
 /** Opens the database on a copy of a disk. If the database refuses the files, returns the error message. */
 const opened = (machine: Machine, disk: Image, alone: boolean, trustsEmpty: boolean): Promise<Started | string> =>

@@ -10,6 +10,7 @@ import * as code from "../../../src/platform/kerberos/kerberos.ts"
 import { kerberosCode } from "../../../src/platform/kerberos/load.ts"
 import { nodeNetwork } from "../../../src/platform/network.ts"
 import { logIn } from "../../../src/server/peer-security/login.ts"
+import { nodeSystem } from "../../../src/server/system/system.ts"
 import { pick } from "../../campaign/ensembles.ts"
 import { quorumPort, type SimulatedEnsemble, type SimulatedMember, type Simulation } from "../ensemble.ts"
 import type { SimulatedFault } from "./faults.ts"
@@ -52,7 +53,7 @@ export const kerberosOf = ({ world, tree }: Simulation, { random, servesAlways, 
   // Visitors have no services. They get the library in this way, also in the client.
   const visitorsCode: typeof code = {
     ...code,
-    initiatorOf: (login, services, config) => code.initiatorOf(login, services, config, { ...nodeNetwork, openGss: () => gss }),
+    clientInitiatorOf: (login, services, config) => code.initiatorOf(login, services, config, { ...nodeNetwork, openGss: () => gss }),
   }
   // A real import would end at a moment that the seed does not determine.
   kerberosCode.load = () => Promise.resolve(visitorsCode)
@@ -60,7 +61,7 @@ export const kerberosOf = ({ world, tree }: Simulation, { random, servesAlways, 
   const wrong: string[] = []
   let hastyVisitors = 0
   const initiatorOf = (principal: string, name: string) =>
-    visitorsCode.initiatorOf(loginOf(principal), { pattern: `${name}/_HOST`, realm, canonicalizes: false }, undefined)
+    visitorsCode.clientInitiatorOf(loginOf(principal), { pattern: `${name}/_HOST`, realm, canonicalizes: false }, undefined)
   const limits = { sessionTimeoutMs: visitMs, connectTimeoutMs: visitMs }
 
   /** Each visit returns the visitor's ids; undefined if it was refused or interrupted. */
@@ -98,10 +99,16 @@ export const kerberosOf = ({ world, tree }: Simulation, { random, servesAlways, 
       socket.on("error", () => undefined).once("close", () => resolve(false))
       setTimeout(() => socket.destroy(), visitMs)
       socket.once("connect", () =>
-        logIn(socket, initiatorOf(principal, names.QuorumServer)(machine.host), visitMs, (failure) => {
-          resolve(failure === null)
-          socket.destroy()
-        }),
+        logIn(
+          socket,
+          initiatorOf(principal, names.QuorumServer)(machine.host),
+          visitMs,
+          (failure) => {
+            resolve(failure === null)
+            socket.destroy()
+          },
+          nodeSystem,
+        ),
       )
     })
 

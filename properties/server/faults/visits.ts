@@ -3,6 +3,7 @@ import { connect as connectSecurely, type ConnectionOptions, type TLSSocket } fr
 import { connect } from "../../../src/client/index.ts"
 import { askWord } from "../../../src/server/administration/word-client.ts"
 import { logIn } from "../../../src/server/peer-security/login.ts"
+import { nodeSystem } from "../../../src/server/system/system.ts"
 import { type Authority, authorityCertificate, keyStoreOf } from "./certificates.ts"
 import { electionPort, quorumPort } from "../ensemble.ts"
 
@@ -57,7 +58,7 @@ export const isAccepted = async (host: string, { kind, issuer, trusts, login }: 
   const tls = { ca: authorityCertificate(trusts), ...(store !== undefined && { key: store, cert: store }) }
   switch (kind) {
     case "four-letter word":
-      return (await askWord("srvr", { host, port: secureClientPort }, visitMs, tls).catch(() => "")) !== ""
+      return (await askWord("srvr", { host, port: secureClientPort }, visitMs, nodeSystem, tls).catch(() => "")) !== ""
     case "session": {
       const options = { tls, sasl: login, sessionTimeoutMs: 2000, connectTimeoutMs: visitMs }
       const client = await connect(`${host}:${secureClientPort}`, options).catch(() => undefined)
@@ -71,7 +72,7 @@ export const isAccepted = async (host: string, { kind, issuer, trusts, login }: 
       })
     case "quorum port":
       return withSocket({ ...tls, host, port: quorumPort }, (socket, done) =>
-        logIn(socket, login, visitMs, (wrong) => done(wrong === null)),
+        logIn(socket, login, visitMs, (wrong) => done(wrong === null), nodeSystem),
       )
   }
 }

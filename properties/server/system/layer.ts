@@ -1,11 +1,11 @@
-/** Runs the program of a server with simulated services. This is the counterpart of `nodeLayer` in src/server/server.ts. */
+/** Runs the program of a server with simulated services. This is the counterpart of `nodeLayer` in src/server/system/services.ts. */
 import * as EffectClock from "effect/Clock"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import type * as Fiber from "effect/Fiber"
 import * as Layer from "effect/Layer"
 import { MixedScheduler } from "effect/Scheduler"
-import { Clock, Files, Machine, Network, Randomness, type Services, Sizes } from "../../../src/server/server.ts"
+import { layerOf, type Services } from "../../../src/server/system/services.ts"
 import type { System } from "../../../src/server/system/system.ts"
 
 /** The clock of Effect itself, which `Effect.sleep` and `Effect.retry` use. */
@@ -27,17 +27,6 @@ const effectClockOf = ({ wallMs, now, setTimeout, clearTimeout }: System["clock"
   }
 }
 
-const layerOf = ({ files, network, clock, randomness, machine, sizes }: System): Layer.Layer<Services> =>
-  Layer.mergeAll(
-    Layer.succeed(Files, files),
-    Layer.succeed(Network, network),
-    Layer.succeed(Clock, clock),
-    Layer.succeed(Randomness, randomness),
-    Layer.succeed(Machine, machine),
-    Layer.succeed(Sizes, sizes),
-    Layer.succeed(EffectClock.Clock, effectClockOf(clock)),
-  )
-
 /** Starts a program in the current simulated process. A fiber that yields continues in a simulated turn of the event loop. */
 export const runSimulated = <A>(program: Effect.Effect<A, never, Services>, system: System): Fiber.Fiber<A> => {
   const { setImmediate, clearImmediate } = system.clock
@@ -45,5 +34,6 @@ export const runSimulated = <A>(program: Effect.Effect<A, never, Services>, syst
     const immediate = setImmediate(run)
     return () => clearImmediate(immediate)
   })
-  return Effect.runFork(Effect.provide(program, layerOf(system)), { scheduler })
+  const layer = Layer.merge(layerOf(system), Layer.succeed(EffectClock.Clock, effectClockOf(system.clock)))
+  return Effect.runFork(Effect.provide(program, layer), { scheduler })
 }

@@ -1,4 +1,4 @@
-/** The values of the services (src/server/server.ts) that a simulated server gets. */
+/** The values of the services (src/server/system/services.ts) that a simulated server gets. */
 import { type Clock, readingsOf } from "../../../src/platform/clock.ts"
 import type { Files } from "../../../src/platform/files.ts"
 import type { Gss } from "../../../src/platform/kerberos/gss.ts"

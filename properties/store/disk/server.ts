@@ -86,7 +86,7 @@ export class Failed extends Error {
 }
 
 const runSteps = async (system: System, steps: readonly FileStep[]): Promise<void> => {
-  const disk = diskOver(folders, undefined, system)
+  const disk = diskOver(folders, system)
   try {
     await disk.run(steps).finally(disk.close)
   } catch (error) {

@@ -1,8 +1,10 @@
 /** The reference for all answers: zoocheck's own service with the default settings, in memory and with simulated time. */
 import { lengthBytes } from "../../client/protocol/requests.ts"
+import { nodeRandomness } from "../../platform/randomness.ts"
 import { authenticationOf } from "../../server/client-port/authentication.ts"
 import { defaultServiceSettings } from "../../server/config/service-settings.ts"
-import { serviceSettingsOf } from "../../server/clients.ts"
+import { serviceSettingsOf, standaloneId } from "../../server/clients.ts"
+import { nodeSystem } from "../../server/system/system.ts"
 import { serviceOf } from "../../store/service/service.ts"
 import { apply, emptyApplied } from "../../store/tree/apply.ts"
 import { emptyTree } from "../../store/tree/tree.ts"
@@ -16,8 +18,10 @@ const settings = serviceSettingsOf(
   tickTimeMs,
   undefined,
   () => undefined,
+  standaloneId,
+  nodeSystem,
 )
-const authentication = authenticationOf(defaults.authentication)
+const authentication = authenticationOf(defaults.authentication, { randomness: nodeRandomness })
 const address = "127.0.0.1"
 
 /** Starts a standalone server with an empty tree. It answers each request before it reads the next one. */

@@ -8,6 +8,7 @@ import { ConnectionLoss, Unimplemented } from "../../client/error.ts"
 import { isClientError } from "../../client/failure.ts"
 import { nodeTransport, type Transport } from "../../client/transport.ts"
 import { askWord } from "../../server/administration/word-client.ts"
+import { nodeSystem } from "../../server/system/system.ts"
 import { parseAddress } from "../../store/wire/address.ts"
 import { withRemedy } from "../named-servers.ts"
 import { NotAudited } from "../not-audited.ts"
@@ -159,7 +160,7 @@ export const closeSessions = (servers: readonly Server[]): Promise<unknown> =>
 /** True if a server reports that it does not serve clients. */
 const lacksQuorum = async (name: string, { tls }: Access): Promise<boolean> => {
   const address = parseAddress(name)
-  const answer = address && (await askWord("srvr", address, statusTimeoutMs, tls ?? null).catch(() => ""))
+  const answer = address && (await askWord("srvr", address, statusTimeoutMs, nodeSystem, tls ?? null).catch(() => ""))
   return answer?.includes("not currently serving requests") === true
 }
 

@@ -1,5 +1,6 @@
 /** The ids and roles of the audited servers. */
 import { askWord } from "../../server/administration/word-client.ts"
+import { nodeSystem } from "../../server/system/system.ts"
 import { type Address, parseAddress } from "../../store/wire/address.ts"
 import { type Access } from "./access.ts"
 import type { Target } from "./fault-commands.ts"
@@ -43,6 +44,6 @@ export const targetsFrom = (configuration: string, addresses: readonly Address[]
 
 /** The role of a server, such as "leader"; undefined if it is unknown, for example because the server does not allow `srvr`. */
 export const roleOf = async (address: Address, { tls }: Access): Promise<string | undefined> => {
-  const answer = await askWord("srvr", address, statusTimeoutMs, tls ?? null).catch(() => "")
+  const answer = await askWord("srvr", address, statusTimeoutMs, nodeSystem, tls ?? null).catch(() => "")
   return /^Mode: (.+)$/m.exec(answer)?.[1]
 }

@@ -4,6 +4,7 @@
  * Observer.observeLeader.)
  */
 import { majority, type ServerId } from "../../base/ensemble.ts"
+import { usualSizes } from "../../base/sizes.ts"
 import * as Zxid from "../../base/zxid.ts"
 import { times } from "../../protocol/election/election.ts"
 import { type ConnectionEvent, type Ending, newChannelCounters } from "../../server/quorum-port/connection.ts"
@@ -22,6 +23,7 @@ import type { WirePacket } from "../../store/wire/quorum-packet-contents.ts"
 import type { DiskResult, DiskTask } from "../../protocol/zab/disk-task.ts"
 import type { Txn } from "../../protocol/zab/packet.ts"
 import type { Recovered } from "../../protocol/zab/state.ts"
+import { nodeSystem } from "../../server/system/system.ts"
 import { packetLimits } from "../packet-limits.ts"
 
 /** A connection to a leader that has sent its tree, and sends each further transaction. */
@@ -144,6 +146,7 @@ export const follow = ({ id: leader, address }: Leader, self: ServerId, signal: 
       },
     })
     const incoming = incomingOf({
+      sizes: usualSizes,
       database: { truncationProblem: () => Promise.resolve(undefined) },
       state: driver.state,
       feed: driver.feed,
@@ -168,6 +171,7 @@ export const follow = ({ id: leader, address }: Leader, self: ServerId, signal: 
       address,
       settings: {
         ...defaultSettings,
+        system: nodeSystem,
         initLimitMs: silenceMs,
         syncLimitMs: silenceMs,
         idleMs: silenceMs,

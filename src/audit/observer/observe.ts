@@ -9,6 +9,7 @@ import type { Client } from "../../client/client.ts"
 import { connect } from "../../client/connect.ts"
 import { isClientError } from "../../client/failure.ts"
 import { askWord } from "../../server/administration/word-client.ts"
+import { nodeSystem } from "../../server/system/system.ts"
 import { type Address, formatAddress, isWildcard } from "../../store/wire/address.ts"
 import { type DiffReport, diffReportOf } from "../diff.ts"
 import { namedServers } from "../named-servers.ts"
@@ -86,7 +87,7 @@ const connectTo = (target: string, connectTimeoutMs: number, signal?: AbortSigna
  * leader without a quorum raise its epochs.
  */
 const refuseOldLeaders = async (address: Address): Promise<void> => {
-  const answer = await askWord("srvr", address, statusTimeoutMs).catch(() => "")
+  const answer = await askWord("srvr", address, statusTimeoutMs, nodeSystem).catch(() => "")
   const [, version] = /^Zookeeper version: (3\.5\.[0-3])\b/m.exec(answer) ?? []
   if (version === undefined) return
   throw new NotAudited(

@@ -3,6 +3,7 @@ import { mkdirSync, rmSync, statSync, writeFileSync } from "node:fs"
 import { join, resolve } from "node:path"
 import type { Ensemble, ServerId } from "../../base/ensemble.ts"
 import { readBytes } from "../../platform/small-files.ts"
+import { nodeSystem } from "../../server/system/system.ts"
 import { NotAudited } from "../not-audited.ts"
 import { wireChecker } from "./checker.ts"
 import { newFileMark, type PlanOptions, planWire, type WirePlan, type WireServer } from "./configuration.ts"
@@ -88,7 +89,7 @@ const disturbanceOf = (rules: readonly FaultRule[], onFault: FaultsOptions["onFa
 
 /** Refuses to replace a file that this tool has not written, such as the zoo.cfg of a server. @throws NotAudited */
 const refuseOther = (path: string): void => {
-  const found = readBytes(path)
+  const found = readBytes(path, nodeSystem)
   if ("wrong" in found ? found.isAbsent : found.includes(newFileMark)) return
   throw new NotAudited(`${path} exists, and was not written by this command; choose another folder with --to`)
 }

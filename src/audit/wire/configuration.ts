@@ -11,6 +11,7 @@ import { isMembershipKey, membersIn, readMembership } from "../../server/config/
 import { isMarked, readBytes, readNamed, textOf } from "../../platform/small-files.ts"
 import { type Entry, type FileEntry, parseProperties } from "../../server/config/properties.ts"
 import { type Address, readServerLine, type ServerLine } from "../../server/config/server-line.ts"
+import { nodeSystem } from "../../server/system/system.ts"
 import { NotAudited } from "../not-audited.ts"
 
 /** The ports of a server, and the addresses under which the proxy reaches them. */
@@ -85,7 +86,7 @@ const valueOf = (entries: readonly Entry[], wanted: string): string | undefined 
 const readSource = (argument: string, isOnly: boolean): Source => {
   const [, given, path = argument] = /^(\d+)=(.*)$/s.exec(argument) ?? []
   const file = path
-  const bytes = readBytes(file)
+  const bytes = readBytes(file, nodeSystem)
   if ("wrong" in bytes) return refuse(`${file}: ${bytes.wrong}`)
   const text = textOf(bytes)
   // Its other servers are the proxy, which would connect to itself.

@@ -1,10 +1,12 @@
 /** Removes old snapshots and logs of the server whose zoo.cfg is in the folder ZOOCFGDIR. (Apache: zkCleanup.sh, PurgeTxnLog.) */
 import { existsSync, lstatSync, statSync } from "node:fs"
 import { join } from "node:path"
+import { nodeFiles } from "../../platform/files.ts"
 import { readDataFolders } from "../../server/config/data-folders.ts"
 import type { Folders } from "../../server/disk/file-steps.ts"
 import { foldersOf, makeFolder, readFolders } from "../../server/disk/folders.ts"
 import { purgeFolders } from "../../server/disk/purging.ts"
+import { nodeSystem } from "../../server/system/system.ts"
 import { logsIn, refusalText, snapshotsIn } from "../../store/storage/directory.ts"
 import { retainedMin } from "../../store/storage/purge.ts"
 import { misplacedFile } from "../../store/storage/recovery.ts"
@@ -23,7 +25,7 @@ const fail = (message: string): ToolFailure => new ToolFailure(unexpectedError, 
 
 /** The logs and snapshots in the folders, with their times of modification. */
 const filesIn = async (folders: Folders): Promise<readonly { readonly path: string; readonly timeMs: number }[]> => {
-  const { data, log } = await readFolders(folders)
+  const { data, log } = await readFolders(folders, nodeFiles)
   // If logs or snapshots are in the wrong folder, the purge could remove files that a server still needs.
   const misplaced = misplacedFile({ data, log })
   if (misplaced !== undefined) throw fail(refusalText(misplaced))
@@ -42,7 +44,7 @@ export const runCleanup = async (args: readonly string[], { out, err, environmen
   }
   if (flag !== "-n" || folder.length > 1 || !/^\+?\d{1,9}$/.test(count) || Number(count) < retainedMin) return showUsage()
   const file = configFileOf(undefined, environment, existsSync)
-  const configured = readDataFolders(file)
+  const configured = readDataFolders(file, nodeSystem)
   if ("wrong" in configured) throw fail(`${file}: ${configured.wrong}`)
   const { dataLogDir } = configured
   // As in Apache's script, DIR is only allowed if the configuration has no separate dataLogDir.
@@ -52,12 +54,12 @@ export const runCleanup = async (args: readonly string[], { out, err, environmen
   if (missing !== undefined) throw fail(`${missing}: there is no such folder`)
 
   const folders = foldersOf(dataDir, dataLogDir)
-  for (const path of [folders.data, folders.log]) makeFolder(path)
+  for (const path of [folders.data, folders.log]) makeFolder(path, nodeFiles)
   const before = await filesIn(folders)
   const dateOf = dateFormat(localeOf(environment), "medium")
   let code = 0
   try {
-    await purgeFolders(folders, Number(count))
+    await purgeFolders(folders, Number(count), nodeSystem)
   } catch (error) {
     err(`${error instanceof Error ? error.message : String(error)}\n`)
     code = unexpectedError

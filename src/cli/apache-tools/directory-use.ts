@@ -6,6 +6,7 @@ import { readdirSync, readFileSync, readlinkSync, realpathSync } from "node:fs"
 import { resolve } from "node:path"
 import { type DataFolders, readDataFolders } from "../../server/config/data-folders.ts"
 import type { Environment } from "../../server/config/java-properties.ts"
+import { nodeSystem } from "../../server/system/system.ts"
 import { isServer, pidIn } from "../zk-server/running-process.ts"
 import { pidFileOf } from "../zk-server/script-paths.ts"
 
@@ -34,7 +35,7 @@ const isServerOf = (pid: string, dataDir: string): boolean => {
   const file = main === -1 ? undefined : words[main + 1]
   const folder = attempt(() => readlinkSync(`/proc/${pid}/cwd`))
   if (file === undefined || folder === undefined) return false
-  const configured = readDataFolders(resolve(folder, file))
+  const configured = readDataFolders(resolve(folder, file), nodeSystem)
   return !("wrong" in configured) && realPath(resolve(folder, configured.dataDir)) === dataDir
 }
 

@@ -1,9 +1,11 @@
 /** Creates the data directories of a new server. With `--force`, removes existing data. (Apache: zkServer-initialize.sh.) */
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
+import { nodeFiles } from "../../platform/files.ts"
 import { initialize, readDataFolders } from "../../server/config/data-folders.ts"
 import { ownerText, takeFolders } from "../../server/disk/folder-owner.ts"
 import { foldersOf, makeFolder } from "../../server/disk/folders.ts"
+import { nodeSystem } from "../../server/system/system.ts"
 import { readMyId } from "../../store/storage/number-file.ts"
 import { configFileOf } from "../zk-server/script-paths.ts"
 import type { Console } from "./console.ts"
@@ -45,7 +47,7 @@ const fail = (message: string): ToolFailure => new ToolFailure(unexpectedError, 
 const replaceFolders = (folders: readonly string[]): void => {
   const replaced = folders.filter((folder) => existsSync(folder)).map((folder) => ({ folder, old: `${folder}.removed-${process.pid}` }))
   for (const { folder, old } of replaced) renameSync(folder, old)
-  for (const folder of folders) makeFolder(folder)
+  for (const folder of folders) makeFolder(folder, nodeFiles)
   for (const { old } of replaced) rmSync(old, { recursive: true, force: true })
 }
 
@@ -58,7 +60,7 @@ export const runInitialize = async (args: readonly string[], { out, environment 
   }
   const { id, isForced } = parsed
   const file = parsed.file ?? configFileOf(undefined, environment, existsSync)
-  const configured = readDataFolders(file)
+  const configured = readDataFolders(file, nodeSystem)
   if ("wrong" in configured) throw fail(`${file}: ${configured.wrong}`)
 
   const { dataDir, dataLogDir } = configured
@@ -70,7 +72,7 @@ export const runInitialize = async (args: readonly string[], { out, environment 
     out(`data directory already exists at ${dirname(existing[0])}; --force deletes the data in it\n`)
     return unexpectedError
   }
-  const owned = takeFolders(existing, { renewed: () => undefined, lost: () => undefined })
+  const owned = takeFolders(existing, { renewed: () => undefined, lost: () => undefined }, nodeSystem)
   if (owned._tag === "Taken") throw fail(`${owned.folder}: ${ownerText(owned)} uses this folder; stop that server first`)
   try {
     const user = existing.length === 0 ? undefined : processUsing(configured, environment)

@@ -4,6 +4,7 @@
  */
 import { basename, dirname } from "node:path"
 import { readInParts } from "../../server/disk/file-reading.ts"
+import { nodeSystem } from "../../server/system/system.ts"
 import { adler32 } from "../../store/storage/adler32.ts"
 import { fileInput, type FileReading, type FileRequest, Unreadable } from "../../store/storage/directory.ts"
 import { inLog } from "../../store/storage/file-step.ts"
@@ -29,7 +30,7 @@ export const readLogFile = async <A>(path: string, { out }: Console, read: (inpu
     return yield* read(input)
   }
   try {
-    return await readInParts({ data: folder, log: folder }, reading())
+    return await readInParts({ data: folder, log: folder }, reading(), { system: nodeSystem })
   } catch (error) {
     throw error instanceof Unreadable ? new ToolFailure(unexpectedError, `${path}: ${error.message}`) : error
   }

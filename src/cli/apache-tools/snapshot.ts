@@ -3,6 +3,7 @@ import { accessSync, constants, statSync } from "node:fs"
 import { basename, dirname } from "node:path"
 import * as Zxid from "../../base/zxid.ts"
 import { readInParts } from "../../server/disk/file-reading.ts"
+import { nodeSystem } from "../../server/system/system.ts"
 import type { Compression } from "../../store/storage/directory.ts"
 import { readSnapshotFile } from "../../store/storage/snapshot-file.ts"
 import { pathText } from "../../store/tree/reading.ts"
@@ -56,6 +57,7 @@ export const loadSnapshot = async (
       tree = found.tree
       return { _tag: "Body", state: found.tree, end: found.end }
     }),
+    { system: nodeSystem },
   )
   if (read._tag === "Unusable") {
     const problem = `${path}${read.offset === undefined ? "" : `, offset ${read.offset}`}: ${read.what}`

@@ -7,6 +7,7 @@ import type * as Scope from "effect/Scope"
 import { deferred } from "../../base/deferred.ts"
 import { askWord } from "../../server/administration/word-client.ts"
 import { type Owned, takeFolder } from "../../server/disk/folder-owner.ts"
+import { nodeSystem } from "../../server/system/system.ts"
 import { loopback, reuseError, type ServerLayout, writeLayout } from "../../testing/local-layout.ts"
 import type { EnsembleDisplay, EnsembleEvent } from "./display.ts"
 import { type Member, type MemberExit, memberOf } from "./member.ts"
@@ -49,7 +50,7 @@ const epochOf = ({ folder }: ServerLayout): number => {
 }
 
 const readStatus = async (layout: ServerLayout): Promise<ServerStatus> => {
-  const answer = await askWord("srvr", { host: loopback, port: layout.clientPort }, statusTimeoutMs).catch(() => "")
+  const answer = await askWord("srvr", { host: loopback, port: layout.clientPort }, statusTimeoutMs, nodeSystem).catch(() => "")
   return parseStatus(answer, epochOf(layout))
 }
 
@@ -64,7 +65,7 @@ const openFolder = (named: string | null): Effect.Effect<string, string, Scope.S
     )
   const folder = resolve(named)
   const take = Effect.try({
-    try: () => takeFolder(folder, { renewed: () => undefined, lost: () => undefined }),
+    try: () => takeFolder(folder, { renewed: () => undefined, lost: () => undefined }, nodeSystem),
     catch: (error) => `${folder}: cannot be used: ${textOf(error)}; choose another folder`,
   })
   const owned = Effect.flatMap(take, (taken): Effect.Effect<Owned, string> => {

@@ -1,6 +1,7 @@
 /** The command `zoocheck image-variables`, which only docker-entrypoint.sh calls. Prints the translated variables as commands of the shell. */
 import { existsSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
+import { nodeFiles } from "../../platform/files.ts"
 import { readNamed } from "../../platform/small-files.ts"
 import type { Environment } from "../../server/config/java-properties.ts"
 import { isWritable } from "../zk-server/script-paths.ts"
@@ -18,7 +19,7 @@ const escaped = (value: string): string => value.replaceAll("\\", "\\\\").replac
 
 /** Writes the JAAS file, and returns its path. */
 const writeLogins = (logins: readonly string[], { ZOO_CONF_DIR = "", ZOO_DATA_DIR = "" }: Environment): string => {
-  const hasOwnFolder = isWritable(ZOO_CONF_DIR)
+  const hasOwnFolder = isWritable(ZOO_CONF_DIR, nodeFiles)
   const file = join(hasOwnFolder ? ZOO_CONF_DIR : ZOO_DATA_DIR, "jaas-of-variables.conf")
   writeFileSync(file, logins.join(""), { mode: 0o600 })
   // `docker exec` does not run the entrypoint, but zkCli.sh reads this file.

@@ -8,6 +8,7 @@ import * as Flag from "effect/cli/Flag"
 import * as Effect from "effect/Effect"
 import { makeFolder } from "../../server/disk/folders.ts"
 import { cacheDirectory, findJava, mavenJar, officialJar } from "../../../packages/tla/tlc/installation.ts"
+import { nodeFiles } from "../../platform/files.ts"
 import { runMain } from "../platform.ts"
 import { cachedJar, checksumOf, storeJar } from "./cache.ts"
 import { download, type Fetched, fromMaven } from "./download.ts"
@@ -17,7 +18,7 @@ const print = (line: string): Effect.Effect<void> => Effect.sync(() => void proc
 /** Creates the folder if necessary. Returns the reason if it is not writable, otherwise null. */
 const writeError = (directory: string): string | null => {
   try {
-    makeFolder(directory)
+    makeFolder(directory, nodeFiles)
     accessSync(directory, constants.W_OK)
     return null
   } catch (error) {

@@ -15,6 +15,7 @@ import { parseProperties } from "../../server/config/properties.ts"
 import { readTls } from "../../server/config/security-keys.ts"
 import { defaultServiceSettings } from "../../server/config/service-settings.ts"
 import { type Problem, problemLine, type Setting, settingsReader } from "../../server/config/settings-reader.ts"
+import { nodeLayer } from "../../server/system/services.ts"
 
 /** An error whose message has one line for each wrong property. */
 class TlsConfigurationError extends Error {}
@@ -48,7 +49,7 @@ export const tlsOptionsFrom = async (file: string | undefined, environment: Envi
   const settings = readTls(reading, defaultServiceSettings(1).tls)
   if (problems.length > 0) throw new TlsConfigurationError(problems.map(problemLine).join("\n"))
   const { readClientTls } = await import("../../server/tls/security.ts")
-  const options = await Effect.runPromise(readClientTls(settings))
+  const options = await Effect.runPromise(readClientTls(settings).pipe(Effect.provide(nodeLayer)))
   return isTrue("ssl.hostnameVerification", true) ? options : { ...options, checkServerIdentity: () => undefined }
 }
 

@@ -8,6 +8,7 @@ import * as Option from "effect/Option"
 import { terminalSafeJson } from "../../base/printable.ts"
 import { parseConnectString } from "../../client/protocol/connect-string.ts"
 import { askWord } from "../../server/administration/word-client.ts"
+import { nodeSystem } from "../../server/system/system.ts"
 import { formatAddress } from "../../store/wire/address.ts"
 import { toStandardOutput } from "../audit/terminal.ts"
 import { type Order, orders, type Sample, takeSample } from "./sample.ts"
@@ -30,7 +31,7 @@ const sourcesOf = (hosts: string, ca: string | undefined, cert: string | undefin
     for (const address of parsed.servers)
       sources.set(
         formatAddress(address),
-        wordSource((word) => askWord(word, address, answerMs, tls)),
+        wordSource((word) => askWord(word, address, answerMs, nodeSystem, tls)),
       )
   }
   return sources

@@ -13,6 +13,7 @@ import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import { zero } from "../../base/zxid.ts"
 import { readInParts } from "../../server/disk/file-reading.ts"
+import { nodeSystem } from "../../server/system/system.ts"
 import { reachOf } from "../../store/storage/snapshot-file.ts"
 import type { CommandContext } from "./control.ts"
 
@@ -61,7 +62,9 @@ export const askAdminServer = (
 /** Returns the reason why a file is not a complete snapshot. */
 const problemIn = async (path: string): Promise<string | undefined> => {
   const folder = dirname(path)
-  const reach = await readInParts({ data: folder, log: folder }, reachOf({ name: basename(path), zxid: zero, compression: "none" }))
+  const reach = await readInParts({ data: folder, log: folder }, reachOf({ name: basename(path), zxid: zero, compression: "none" }), {
+    system: nodeSystem,
+  })
   return reach === undefined ? "the received snapshot is incomplete" : undefined
 }
 

@@ -14,7 +14,8 @@ import { readNamed } from "../../platform/small-files.ts"
 import type { Environment } from "../../server/config/java-properties.ts"
 import { clientKeysIn } from "../../server/config/security-keys.ts"
 import type { TlsSettings } from "../../server/config/service-settings.ts"
-import { nodeLayer } from "../../server/server.ts"
+import { nodeLayer } from "../../server/system/services.ts"
+import { nodeSystem } from "../../server/system/system.ts"
 import { requestContinue } from "./continue.ts"
 import { type CommandContext, commandLine, startInBackground, stopInBackground } from "./control.ts"
 import { requestHandOver } from "./hand-over.ts"
@@ -56,7 +57,7 @@ const withAnswers =
   (run: (file: string, ask: () => Promise<string>, context: CommandContext, found: ClientAddress) => Promise<number>): Run =>
   (file, context) =>
     Effect.promise(async () => {
-      const found = await findClientAddress(file, context.environment)
+      const found = await findClientAddress(file, context.environment, nodeSystem)
       if ("address" in found) return run(file, () => askServer(found, context.environment), context, found)
       for (const line of [...found, `${file}: names no port for clients`]) context.err(`${line}\n`)
       return failed
@@ -165,14 +166,14 @@ const tlsOptionsOf = async (settings: TlsSettings, environment: Environment): Pr
   const { readTls } = await import("../../server/tls/security.ts")
   const keys = clientKeysIn(environment, readNamed) ?? settings.keys
   const none: Pick<ConnectionOptions, "key" | "cert"> = {}
-  const { key, cert } = await Effect.runPromise(readTls({ ...settings, keys })).catch(() => none)
+  const { key, cert } = await Effect.runPromise(readTls({ ...settings, keys }).pipe(Effect.provide(nodeLayer))).catch(() => none)
   return { ...(key === undefined || cert === undefined ? none : { key, cert }), rejectUnauthorized: false }
 }
 
 /** Sends a word that a server always allows. The answer is empty if the server cannot be reached. */
 const askServer = ({ address, tls }: ClientAddress, environment: Environment, word = "srvr"): Promise<string> =>
   (tls === null ? Promise.resolve(null) : tlsOptionsOf(tls, environment))
-    .then((options) => askWord(word, reachableAddress(address), statusTimeoutMs, options))
+    .then((options) => askWord(word, reachableAddress(address), statusTimeoutMs, nodeSystem, options))
     .catch(() => "")
 
 /**
@@ -206,7 +207,7 @@ const queryStatus = async ({ address, tls }: ClientAddress, { out, err, environm
  * configuration file.
  */
 export const printStatus = async (file: string, context: CommandContext): Promise<number> => {
-  const found = await findClientAddress(file, context.environment)
+  const found = await findClientAddress(file, context.environment, nodeSystem)
   if ("address" in found) return queryStatus(found, context)
   for (const line of found) context.err(`${line}\n`)
   context.out("Unable to find either secure or unsecure client port in any configs. Terminating.\n")
@@ -215,7 +216,7 @@ export const printStatus = async (file: string, context: CommandContext): Promis
 
 /** Prints `imok` if the server would answer `ruok` like this. That word is disabled by default, so the command reads the same from `srvr`. */
 const printHealth = async (file: string, { out, err, environment }: CommandContext): Promise<number> => {
-  const found = await findClientAddress(file, environment)
+  const found = await findClientAddress(file, environment, nodeSystem)
   const fail = (...lines: readonly string[]): number => {
     for (const line of lines) err(`${line}\n`)
     return failed

@@ -3,6 +3,7 @@ import { existsSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
 import { continueFile, readDataFolders } from "../../server/config/data-folders.ts"
+import { nodeSystem } from "../../server/system/system.ts"
 import type { CommandContext } from "./control.ts"
 
 /** The time within which a waiting server takes the file, in ms. It looks twice in a second, once it has waited for two seconds. */
@@ -21,7 +22,7 @@ export const requestContinue = async (file: string, answer: string, { out, err }
   if (shortage === undefined) return fail("nothing was changed: this server does not wait for intact servers")
   if (!/^Repair: /m.test(answer))
     return fail(`nothing was changed: this server votes already; run this command on a server under repair (${shortage})`)
-  const folders = readDataFolders(file)
+  const folders = readDataFolders(file, nodeSystem)
   if ("wrong" in folders) return fail(`${file}: ${folders.wrong}`)
   const request = join(folders.dataDir, continueFile)
   try {

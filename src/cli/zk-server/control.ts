@@ -6,10 +6,13 @@ import { closeSync, openSync, readFileSync, rmSync, statSync, writeFileSync } fr
 import { dirname, resolve } from "node:path"
 import * as Effect from "effect/Effect"
 import type * as FileSystem from "effect/FileSystem"
+import { nodeFiles } from "../../platform/files.ts"
 import type { Environment } from "../../server/config/java-properties.ts"
 import { readDataFolders } from "../../server/config/data-folders.ts"
 import { type ConfigurationRefused, loadServerConfig } from "../../server/config/load.ts"
 import { makeFolder } from "../../server/disk/folders.ts"
+import { nodeLayer } from "../../server/system/services.ts"
+import { nodeSystem } from "../../server/system/system.ts"
 import { exitReasonIn, foregroundCommand, spawnServer } from "../../testing/spawn.ts"
 import { outputVariable } from "./log-output.ts"
 import { outputFileOf, pidFileOf } from "./script-paths.ts"
@@ -59,7 +62,7 @@ export const startInBackground = Effect.fnUntraced(function* (
       return failed
     }
     const output = outputFileOf(dataDir, environment)
-    for (const path of [pidFile, output]) makeFolder(dirname(path))
+    for (const path of [pidFile, output]) makeFolder(dirname(path), nodeFiles)
     const log = openSync(output, "a")
     const { size } = statSync(output)
     const child = spawnServer(file, {
@@ -85,6 +88,7 @@ export const startInBackground = Effect.fnUntraced(function* (
     return 0
   }
   return yield* loadServerConfig(file, environment).pipe(
+    Effect.provide(nodeLayer),
     Effect.flatMap(({ settings, warnings }) =>
       Effect.promise(async () => {
         const code = await launch(settings.dataDir).catch((error: unknown) => fail(`${message(error)}\n`))
@@ -99,7 +103,7 @@ export const startInBackground = Effect.fnUntraced(function* (
 
 /** Reads `dataDir` without checking the rest of the configuration, so that `print-cmd` works although the file has errors. */
 const dataDirIn = (file: string): string | undefined => {
-  const found = readDataFolders(file)
+  const found = readDataFolders(file, nodeSystem)
   return "wrong" in found ? undefined : found.dataDir
 }
 
@@ -111,7 +115,7 @@ export const stopInBackground = async (file: string, { out, err, environment }: 
     err(`${reason}\n`)
     return failed
   }
-  const found = readDataFolders(file)
+  const found = readDataFolders(file, nodeSystem)
   const dataDir = "wrong" in found ? undefined : found.dataDir
   if ("wrong" in found && (environment["ZOOPIDFILE"] ?? "") === "")
     return fail(`${file}: ${found.wrong}; name the configuration with which the server was started`)

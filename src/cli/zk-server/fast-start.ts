@@ -3,7 +3,7 @@
  * `server start-foreground` is parsed here; all other command lines need the full parser.
  */
 import * as Effect from "effect/Effect"
-import { nodeLayer } from "../../server/server.ts"
+import { nodeLayer } from "../../server/system/services.ts"
 import { runProcess } from "../process.ts"
 import { processStreams, type ServerOptions, serverStopPolicy, startServer } from "./start.ts"
 

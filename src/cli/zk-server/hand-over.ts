@@ -3,6 +3,7 @@ import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "nod
 import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
 import { handOverFile, readDataFolders, refusalFile } from "../../server/config/data-folders.ts"
+import { nodeSystem } from "../../server/system/system.ts"
 import type { CommandContext } from "./control.ts"
 
 /** The time within which the leader must follow its successor, in ms. It looks for the request once in a second. */
@@ -31,7 +32,7 @@ export const requestHandOver = async (
     out("This server does not lead.\n")
     return 0
   }
-  const folders = readDataFolders(file)
+  const folders = readDataFolders(file, nodeSystem)
   if ("wrong" in folders) return fail(`${file}: ${folders.wrong}`)
   const [request, refusal] = [join(folders.dataDir, handOverFile), join(folders.dataDir, refusalFile)]
   try {

@@ -8,7 +8,7 @@ import type { Environment } from "../../server/config/java-properties.ts"
 import type { ServerSettings } from "../../server/config/zoo-cfg.ts"
 import type { Output } from "../../server/log/log.ts"
 import { type LogWriter, openLogFile } from "../../server/log/log-files.ts"
-import { nodeSystem, type System } from "../../server/system/system.ts"
+import type { System } from "../../server/system/system.ts"
 import { logFolderOf, logNameOf } from "./script-paths.ts"
 
 /**
@@ -49,7 +49,7 @@ export const openLogOutputs = async (
   { log, dataDir }: Pick<ServerSettings, "log" | "dataDir">,
   out: LogWriter,
   environment: Environment,
-  system: System = nodeSystem,
+  system: System,
 ): Promise<LogOutputs> => {
   const files: Awaited<ReturnType<typeof openLogFile>>[] = []
   const warnings: string[] = []
@@ -70,7 +70,7 @@ export const openLogOutputs = async (
   const console = outputFile === "" || log.console === "OFF" ? out : ((await fileAt(outputFile)) ?? out)
   const name = (): string => log.name ?? logNameOf(environment, "log", system.machine)
   const inFolder = (file: string): string =>
-    isAbsolute(file) ? file : join(log.folder ?? logFolderOf(dataDir, environment, undefined, system.files), file)
+    isAbsolute(file) ? file : join(log.folder ?? logFolderOf(dataDir, environment, system.files), file)
   const rollingFile = log.file === "OFF" ? undefined : await fileAt(inFolder(name()))
   const auditFile = log.audit === null ? undefined : await fileAt(inFolder(log.audit.name), auditLimits)
   return {

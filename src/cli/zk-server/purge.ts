@@ -9,6 +9,8 @@ import * as Option from "effect/Option"
 import { loadServerConfig } from "../../server/config/load.ts"
 import { foldersOf } from "../../server/disk/folders.ts"
 import { purgeFolders } from "../../server/disk/purging.ts"
+import { nodeLayer } from "../../server/system/services.ts"
+import { nodeSystem } from "../../server/system/system.ts"
 import { retainedMin } from "../../store/storage/purge.ts"
 import type { CommandContext } from "./control.ts"
 import { configFileOf } from "./script-paths.ts"
@@ -31,11 +33,12 @@ export const purgeServer = Effect.fnUntraced(function* (
     const folders = foldersOf(dataDir, dataLogDir)
     const missing = [folders.data, folders.log].find((folder) => !existsSync(folder))
     if (missing !== undefined) return fail(filesCode, [`${missing}: folder does not exist; a server creates it at its first start`])
-    const removed = await purgeFolders(folders, retained)
+    const removed = await purgeFolders(folders, retained, nodeSystem)
     out(removed.length === 0 ? "nothing to remove\n" : removed.map((name) => `removed ${name}\n`).join(""))
     return 0
   }
   return yield* loadServerConfig(file, environment).pipe(
+    Effect.provide(nodeLayer),
     Effect.flatMap(({ settings: { dataDir, dataLogDir } }) =>
       Effect.promise(() =>
         purge(dataDir, dataLogDir).catch((error: unknown) => fail(filesCode, [error instanceof Error ? error.message : String(error)])),

@@ -2,8 +2,8 @@
 import { constants } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
-import { nodeFiles } from "../../platform/files.ts"
-import { nodeMachine } from "../../platform/machine.ts"
+import { type Files, nodeFiles } from "../../platform/files.ts"
+import { type Machine, nodeMachine } from "../../platform/machine.ts"
 import type { Environment } from "../../server/config/java-properties.ts"
 
 /**
@@ -26,7 +26,7 @@ export const pidFileOf = (dataDir: string, { ZOOPIDFILE: named = "" }: Environme
 const installation = fileURLToPath(new URL("../../..", import.meta.url))
 
 /** True if this process may create files in the folder. */
-export const isWritable = (folder: string, files = nodeFiles): boolean => {
+export const isWritable = (folder: string, files: Files): boolean => {
   try {
     files.fs.accessSync(folder, constants.W_OK)
     return true
@@ -39,12 +39,7 @@ export const isWritable = (folder: string, files = nodeFiles): boolean => {
  * The folder for logs: ZOO_LOG_DIR, or else `logs` beside `bin`, as for ZooKeeper. Without ZOO_LOG_DIR, it is `logs` in the data directory
  * if the installation is read-only or in `node_modules`, where npm removes foreign files.
  */
-export const logFolderOf = (
-  dataDir: string,
-  { ZOO_LOG_DIR: named = "" }: Environment,
-  installed = installation,
-  files = nodeFiles,
-): string => {
+export const logFolderOf = (dataDir: string, { ZOO_LOG_DIR: named = "" }: Environment, files: Files, installed = installation): string => {
   if (named !== "") return named
   const besideBin = join(installed, "logs")
   const isUsable = !/[\\/]node_modules[\\/]/.test(installed) && isWritable(files.fs.existsSync(besideBin) ? besideBin : installed, files)
@@ -52,9 +47,9 @@ export const logFolderOf = (
 }
 
 /** The default name of a log, with the names of user and host. */
-export const logNameOf = ({ USER: user = "" }: Environment, ending: "out" | "log", machine = nodeMachine): string =>
+export const logNameOf = ({ USER: user = "" }: Environment, ending: "out" | "log", machine: Machine): string =>
   `zookeeper-${user}-server-${machine.hostName()}.${ending}`
 
 /** The output file of a server in the background. */
 export const outputFileOf = (dataDir: string, environment: Environment): string =>
-  join(logFolderOf(dataDir, environment), logNameOf(environment, "out"))
+  join(logFolderOf(dataDir, environment, nodeFiles), logNameOf(environment, "out", nodeMachine))

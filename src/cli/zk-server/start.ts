@@ -9,9 +9,11 @@ import type { Environment } from "../../server/config/java-properties.ts"
 import { loadServerConfig } from "../../server/config/load.ts"
 import { type Log, logTo } from "../../server/log/log.ts"
 import { descriptorWriter, type LogWriter } from "../../server/log/log-files.ts"
-import { open, readSystem, type Server, type Services } from "../../server/server.ts"
+import { open, type Server } from "../../server/server.ts"
 import { errorLine, type ServerError } from "../../server/server-error.ts"
 import { openStandalone } from "../../server/standalone.ts"
+import { readSystem, type Services } from "../../server/system/services.ts"
+import { nodeSystem } from "../../server/system/system.ts"
 import type { StopPolicy } from "../process.ts"
 import { openLogOutputs } from "./log-output.ts"
 import { configFileOf } from "./script-paths.ts"
@@ -75,8 +77,8 @@ export const startServer = Effect.fnUntraced(function* (
   const system = yield* readSystem
   const file = configFileOf(named ?? undefined, environment, system.files.fs.existsSync)
   /** Runs the server once. Returns the exit code, or undefined if the server must restart. */
-  const runOnce = (traceFile: string | null, zabTraceFile: string | null): Effect.Effect<number | undefined> =>
-    loadServerConfig(file, environment, system).pipe(
+  const runOnce = (traceFile: string | null, zabTraceFile: string | null): Effect.Effect<number | undefined, never, Services> =>
+    loadServerConfig(file, environment).pipe(
       Effect.flatMap((config) =>
         Effect.acquireUseRelease(
           Effect.promise(() => openLogOutputs(config.settings, console, environment, system)),
@@ -84,8 +86,8 @@ export const startServer = Effect.fnUntraced(function* (
             const log = logTo(outputs, config.own?.id ?? null, audit, system.clock)
             for (const warning of [...config.warnings, ...warnings]) log("WARN", warning, "Configuration")
             const stopLogging = logSignals(log, system.machine)
-            const server: Effect.Effect<Pick<Server, "defect"> & Partial<Pick<Server, "moved">>, ServerError, Scope.Scope> =
-              config.own === null ? openStandalone({ config, log, system }) : open({ config, log, system, traceFile, zabTraceFile })
+            const server: Effect.Effect<Pick<Server, "defect"> & Partial<Pick<Server, "moved">>, ServerError, Services | Scope.Scope> =
+              config.own === null ? openStandalone({ config, log }) : open({ config, log, traceFile, zabTraceFile })
             // The reason is the last line, also if the log and the errors go to the same file.
             const failLast = (code: number, line: string) => Effect.andThen(Effect.promise(flush), fail(code, [line]))
             return server.pipe(
@@ -124,7 +126,7 @@ const print = (text: string): void => {
 /** The streams of this process. They do not use `process.stdout`, because that stream writes nothing more after its first error. */
 export const processStreams: Streams = {
   out: print,
-  console: descriptorWriter(standardOutput),
+  console: descriptorWriter(standardOutput, nodeSystem),
   err: (text) => void process.stderr.write(text),
 }
 

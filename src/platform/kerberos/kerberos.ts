@@ -143,7 +143,7 @@ export const initiatorOf = (
   login: KerberosLogin,
   { pattern, realm, canonicalizes }: Services,
   config: string | undefined,
-  network = nodeNetwork,
+  network: Network,
 ): BeginLogin => {
   const gss = network.openGss(config)
   const [first, second] = sourcesOf(login)
@@ -172,6 +172,10 @@ export const initiatorOf = (
     })
   }
 }
+
+/** Prepares the logins of `zoocheck/client`, which always runs on Node.js, and loads the code for its network only with this module. */
+export const clientInitiatorOf = (login: KerberosLogin, services: Services, config: string | undefined): BeginLogin =>
+  initiatorOf(login, services, config, nodeNetwork)
 
 /** Prepares the logins of this server at others. Needs no KDC. Returns the problem if the keytab cannot be used. */
 export const openLearner = async (

@@ -4,13 +4,13 @@ import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import { type Address, formatAddress } from "../../store/wire/address.ts"
 import { secureArrivals } from "../client-port/secure-arrivals.ts"
-import type { System } from "../system/system.ts"
 import { openRenewals } from "../tls/renewal.ts"
 import { revocationCheckOf } from "../tls/revocation.ts"
 import { readTls, type TlsError } from "../tls/security.ts"
 import type { HttpSettings } from "../config/service-settings.ts"
 import { formatIp } from "../../platform/host-addresses.ts"
 import { type Log, logRejections } from "../log/log.ts"
+import { readSystem, type Services } from "../system/services.ts"
 import type { BackupCommands } from "./backup-commands.ts"
 import { awaitedCommandNames, commandNames, measuresFolders, runAwaitedCommand, runCommand } from "./commands.ts"
 import { observeCollections } from "./vm-metrics.ts"
@@ -22,11 +22,12 @@ import { diskFailure, type ServerStatus } from "./server-status.ts"
 const pendingMax = 64
 
 /** Reads the keys. Returns undefined without TLS. */
-const httpSecurityOf: (settings: HttpSettings, log: Log, system: System) => Effect.Effect<HttpSecurity | undefined, TlsError, Scope.Scope> =
-  Effect.fnUntraced(function* ({ secure, idleTimeoutMs }, log, system) {
+const httpSecurityOf: (settings: HttpSettings, log: Log) => Effect.Effect<HttpSecurity | undefined, TlsError, Services | Scope.Scope> =
+  Effect.fnUntraced(function* ({ secure, idleTimeoutMs }, log) {
     if (secure === null) return undefined
-    const renewals = yield* openRenewals(secure.tls, "ssl.quorum.", log, system)
-    const tls = yield* readTls(secure.tls, "ssl.quorum.", system)
+    const system = yield* readSystem
+    const renewals = yield* openRenewals(secure.tls, "ssl.quorum.", log)
+    const tls = yield* readTls(secure.tls, "ssl.quorum.")
     const checkRevocation = revocationCheckOf(secure.tls, tls, renewals, system)
     const refused = logRejections(log, "AdminServer")
     return (add) => {
@@ -133,14 +134,13 @@ const openAdminServer = Effect.fnUntraced(function* (
   status: ServerStatus,
   log: Log,
   backups: BackupCommands | null,
-): Effect.fn.Return<Address | null, HttpPortError | TlsError, Scope.Scope> {
+): Effect.fn.Return<Address | null, HttpPortError | TlsError, Services | Scope.Scope> {
   const { http } = status.config.settings.service.administration
   if (http === null) return null
   const { host, port, path, idleTimeoutMs } = http
-  const secure = yield* httpSecurityOf(http, log, status.system)
+  const secure = yield* httpSecurityOf(http, log)
   const nameIn = ({ pathname }: URL): string => pathname.split("/").at(-1) ?? ""
   return yield* openHttpPort({
-    system: status.system,
     key: "admin.serverPort",
     address: { host, port },
     otherwise: "admin.enableServer=false",
@@ -167,13 +167,12 @@ const openAdminServer = Effect.fnUntraced(function* (
 const openMetrics = Effect.fnUntraced(function* (
   status: ServerStatus,
   log: Log,
-): Effect.fn.Return<Address | null, HttpPortError, Scope.Scope> {
+): Effect.fn.Return<Address | null, HttpPortError, Services | Scope.Scope> {
   const { prometheus } = status.config.settings.service.administration
   if (prometheus === null) return null
   const { host, port, processInfo } = prometheus
   if (processInfo) observeCollections()
   const address = yield* openHttpPort({
-    system: status.system,
     key: "metricsProvider.httpPort",
     address: { host, port },
     otherwise: "remove metricsProvider.className",
@@ -195,7 +194,7 @@ export const openAdministration = Effect.fnUntraced(function* (
   status: ServerStatus,
   log: Log,
   backups: BackupCommands | null = null,
-): Effect.fn.Return<Administration, HttpPortError | TlsError, Scope.Scope> {
+): Effect.fn.Return<Administration, HttpPortError | TlsError, Services | Scope.Scope> {
   const admin = yield* openAdminServer(status, log, backups)
   const metrics = yield* openMetrics(status, log)
   return { admin, metrics }

@@ -1,6 +1,6 @@
 /** Reads a backup from a running server, and restores it with transactions. (Apache: ZooKeeperServer.takeSnapshot, restoreFromSnapshot.) */
 import { gunzipSync } from "node:zlib"
-import { usualSizes } from "../../base/sizes.ts"
+import type { Sizes } from "../../base/sizes.ts"
 import * as Zxid from "../../base/zxid.ts"
 import { restoringRequests } from "../../store/prepare/restoring.ts"
 import { type RestoringRequest, writeRestoring } from "../../store/request/restoring.ts"
@@ -40,7 +40,7 @@ const unzipped = (file: Uint8Array): Uint8Array => {
 }
 
 /** Reads the tree in a snapshot file. @throws BackupRefused */
-export const treeIn = (file: Uint8Array, sizes = usualSizes): Tree => {
+export const treeIn = (file: Uint8Array, sizes: Sizes): Tree => {
   const bytes = gzipMagic.every((byte, at) => file[at] === byte) ? unzipped(file) : file
   const input = new SummedInput<number>(function* (offset) {
     return yield offset
@@ -75,7 +75,7 @@ export const backupsOf = (
   database: Pick<Database, "state" | "snapshot" | "takeSnapshot">,
   service: Pick<Service, "order" | "sync">,
   txnBytesMax: number,
-  sizes = usualSizes,
+  sizes: Sizes,
 ): Backups => {
   const tree = (): Tree => database.state().tree
   let isRestoring = false

@@ -15,8 +15,9 @@ import { deadlinesOf } from "../client-port/limits.ts"
 import type { SecureArrivals } from "../client-port/secure-arrivals.ts"
 import { formatIp } from "../../platform/host-addresses.ts"
 import { jobOf, type TimeSlices, timeSlicesOf } from "../../platform/time-slices.ts"
+import { readSystem, type Services } from "../system/services.ts"
 import type { ServerSizes } from "../system/sizes.ts"
-import { nodeSystem, type System } from "../system/system.ts"
+import type { System } from "../system/system.ts"
 import { type PacedConnection, pacedConnection } from "./paced-connection.ts"
 
 /** An HTTP response. */
@@ -147,7 +148,6 @@ type PostOptions = {
 export type HttpSecurity = (add: (socket: Socket, certificate?: X509Certificate) => void) => SecureArrivals
 
 export type HttpPortOptions = {
-  readonly system?: System
   readonly key: HttpPortError["key"]
   /** Port 0 selects a free port. */
   readonly address: Address
@@ -223,13 +223,10 @@ export const closing = { Connection: "close" } as const
 const accepted: HttpAnswer = plainText(100, "")
 
 /** Handles HTTP on the connections of a port. */
-const httpConnections = ({
-  system: { clock, sizes } = nodeSystem,
-  idleTimeoutMs,
-  answer,
-  post,
-  slices = timeSlicesOf({ clock, turnMs: 5 }),
-}: HttpPortOptions) => {
+const httpConnections = (
+  { clock, sizes }: System,
+  { idleTimeoutMs, answer, post, slices = timeSlicesOf({ clock, turnMs: 5 }) }: HttpPortOptions,
+) => {
   /** The connections in the order of their last request. */
   const connections = new Map<Duplex, Connection>()
   // The time limit is for the complete request. A client that sends it byte by byte gets no more time.
@@ -313,10 +310,13 @@ const httpConnections = ({
 }
 
 /** Opens the port until the scope closes. All connections then end. Returns the address on which the port listens. */
-export const openHttpPort = (options: HttpPortOptions): Effect.Effect<Address, HttpPortError, Scope.Scope> => {
-  const { system = nodeSystem, key, address, otherwise } = options
+export const openHttpPort = Effect.fnUntraced(function* (
+  options: HttpPortOptions,
+): Effect.fn.Return<Address, HttpPortError, Services | Scope.Scope> {
+  const system = yield* readSystem
+  const { key, address, otherwise } = options
   const listen = Effect.callback<{ readonly port: number; readonly close: Effect.Effect<void> }, HttpPortError>((resume) => {
-    const connections = httpConnections(options)
+    const connections = httpConnections(system, options)
     const arrivals = options.secure?.(connections.add)
     const server = system.network.createServer(
       { allowHalfOpen: true, noDelay: true },
@@ -344,8 +344,6 @@ export const openHttpPort = (options: HttpPortOptions): Effect.Effect<Address, H
     })
     return close
   })
-  return Effect.map(
-    Effect.acquireRelease(listen, ({ close }) => close, { interruptible: true }),
-    ({ port }) => ({ host: address.host, port }),
-  )
-}
+  const { port } = yield* Effect.acquireRelease(listen, ({ close }) => close, { interruptible: true })
+  return { host: address.host, port }
+})

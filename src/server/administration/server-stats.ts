@@ -3,7 +3,7 @@ import type { Zxid } from "../../base/zxid.ts"
 import { type Applied, digestOf, lastZxid } from "../../store/tree/apply.ts"
 import type { Tree } from "../../store/tree/tree.ts"
 import { measure, type Metrics, newMetrics } from "../log/metrics.ts"
-import { usualServerSizes } from "../system/sizes.ts"
+import type { ServerSizes } from "../system/sizes.ts"
 
 /** The digest of the tree after the transaction with this zxid. */
 export type Digest = { readonly zxid: Zxid; readonly value: bigint }
@@ -49,7 +49,7 @@ const slowFlushMs = 1000
 const defaultTraceMask = 306n
 
 /** Creates the statistics of a server that starts now. */
-export const serverStats = (clocks: Clocks, sizes = usualServerSizes): ServerStats => {
+export const serverStats = (clocks: Clocks, sizes: ServerSizes): ServerStats => {
   const metrics = newMetrics(sizes)
   const propagation = metrics.summary("propagation_latency")
   const flushes = metrics.summary("fsynctime")

@@ -1,7 +1,7 @@
 /** Sends a four-letter word to a server's client port. (Apache: FourLetterWordClient.) */
 import type { ConnectionOptions } from "node:tls"
 import type { Address } from "../config/server-line.ts"
-import { nodeSystem } from "../system/system.ts"
+import type { System } from "../system/system.ts"
 
 /**
  * The maximum size of an answer, in bytes. If an answer is longer, the client closes the connection, and returns the part that it has
@@ -26,8 +26,8 @@ export const askWord = (
   word: string,
   { host, port }: Address,
   timeoutMs: number,
+  { network, clock }: System,
   tls: ConnectionOptions | null = null,
-  { network, clock } = nodeSystem,
 ): Promise<string> =>
   new Promise((resolve, reject) => {
     const target = { host, port, autoSelectFamilyAttemptTimeout: Math.ceil(timeoutMs / addressesTried) }

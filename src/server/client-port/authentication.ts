@@ -35,9 +35,9 @@ const digest = (
   return [...(id === superDigest ? [superUser] : []), { scheme: "digest", id, ...(!credentials.includes(":") && { isSecret: true }) }]
 }
 
-/** The parts of the authentication that only a running server has. */
+/** The source of nonces, and the parts of the authentication that only a running server has. */
 type SaslOfServer = {
-  readonly randomness?: Randomness
+  readonly randomness: Randomness
   /** Begins a login with Kerberos; undefined without it. */
   readonly kerberos?: (() => AcceptorExchange) | undefined
   /** Logs a failed login whose client stays connected. */
@@ -110,8 +110,8 @@ const isMultiple = (auth: Uint8Array, key: Uint8Array | null): boolean => {
 /** Creates the authentication with these settings. `keyNode` returns the data of the node `/key`, for the scheme `key`. */
 export const authenticationOf = (
   settings: AuthenticationSettings,
+  server: SaslOfServer,
   keyNode: () => Uint8Array | null = () => null,
-  server: SaslOfServer = {},
 ): Authentication => {
   const { saslUsers, ensembleNames } = settings
   return {

@@ -9,14 +9,14 @@ import type { TlsOptions } from "node:tls"
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
-import { type Network, nodeNetwork } from "../../platform/network.ts"
+import type { Network } from "../../platform/network.ts"
 import type { Identity } from "../../store/prepare/access.ts"
 import { type Address, formatAddress, isWildcard } from "../../store/wire/address.ts"
 import { bindFailure } from "../../platform/bind-failure.ts"
 import type { ClientPortSettings, TlsSettings } from "../config/service-settings.ts"
 import { remoteOf } from "../../platform/host-addresses.ts"
 import { type TimeSlices, timeSlicesOf } from "../../platform/time-slices.ts"
-import { nodeSystem, type System } from "../system/system.ts"
+import { readSystem, type Services } from "../system/services.ts"
 import type { Serving } from "./connection.ts"
 import { clientConnections, type Counters, type Reason } from "./connections.ts"
 import { type SecureArrivals, secureArrivals, type SecureOptions } from "./secure-arrivals.ts"
@@ -112,7 +112,7 @@ type WithHandle = { _handle: object | null }
  * with the shared buffer and the number of received bytes, and may use the buffer only during the call. If this version of Node.js stores
  * the handle elsewhere, the connection stays on its socket.
  */
-export const adopt = (accepted: Socket, receive: (bytes: Uint8Array, count: number) => void, network = nodeNetwork): Socket => {
+export const adopt = (accepted: Socket, receive: (bytes: Uint8Array, count: number) => void, network: Network): Socket => {
   const withHandle = accepted as unknown as WithHandle
   const handle = withHandle._handle
   if (handle === null || typeof handle !== "object") return receiveData(accepted, receive).resume()
@@ -151,7 +151,6 @@ export type Security = {
 }
 
 export type ClientPortOptions = {
-  readonly system?: System
   readonly settings: ClientPortSettings
   /** Null if no port accepts TLS. */
   readonly security: Security | null
@@ -184,17 +183,17 @@ const defaults = { behindBytesMax, flushTimeoutMs: 5000 }
  * Opens the ports until the scope closes. When the scope closes, clients still receive their last answers, if that takes no longer than
  * `flushTimeoutMs`.
  */
-export const open: (options: ClientPortOptions) => Effect.Effect<ClientPort, ClientPortError, Scope.Scope> = Effect.fnUntraced(function* ({
-  system = nodeSystem,
+export const open = Effect.fnUntraced(function* ({
   settings,
   security,
   serving,
   refused = () => undefined,
-  // The service reads the clock for each request, so the last reading is recent.
-  slices = timeSlicesOf({ clock: system.clock, lastReading: system.clock.lastReading }),
   ...others
-}) {
-  const connections = clientConnections({ system, settings, serving, refused, slices, ...defaults, ...others })
+}: ClientPortOptions): Effect.fn.Return<ClientPort, ClientPortError, Services | Scope.Scope> {
+  const system = yield* readSystem
+  // The service reads the clock for each request, so the last reading is recent.
+  const slices = others.slices ?? timeSlicesOf({ clock: system.clock, lastReading: system.clock.lastReading })
+  const connections = clientConnections({ system, settings, serving, refused, ...defaults, ...others, slices })
   const { admit, keep, begin, refuse, counters } = connections
 
   const takePlain = (accepted: Socket): void => {

@@ -4,7 +4,7 @@
 import type { X509Certificate } from "node:crypto"
 import type { Socket } from "node:net"
 import type { SecureContext, Server, TlsOptions, TLSSocket } from "node:tls"
-import { nodeSystem, type System } from "../system/system.ts"
+import type { System } from "../system/system.ts"
 import { type Counters, newCounters, type Reason } from "./connections.ts"
 import { deadlinesOf } from "./limits.ts"
 import type { CheckClientNames } from "../tls/client-names.ts"
@@ -22,7 +22,7 @@ export const handshakeFailure = (error: Error): string =>
 const handshakeRecord = 0x16
 
 export type SecureOptions = {
-  readonly system?: System
+  readonly system: System
   /** Keys and trusted certificates. */
   readonly tls: TlsOptions
   /** Reports new keys and certificates. */
@@ -75,7 +75,7 @@ const allowPartialChains = (server: Server, { allowPartialTrustChain }: TlsOptio
 
 /** Creates the handler of new connections. */
 export const secureArrivals = ({
-  system = nodeSystem,
+  system,
   tls,
   renewals,
   checkRevocation = null,

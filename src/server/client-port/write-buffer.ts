@@ -4,7 +4,7 @@
  * use too much memory, the server disconnects the clients whose unsent answers have at least the average size.
  */
 import type { Socket } from "node:net"
-import { type ServerSizes, usualServerSizes } from "../system/sizes.ts"
+import type { ServerSizes } from "../system/sizes.ts"
 
 /** A pool of buffers for answers that wait to be written. Reusing buffers is faster than allocating new ones. */
 type BufferPool = {
@@ -81,7 +81,7 @@ export type Outgoing = {
 }
 
 /** Creates the shared data, without unsent bytes. */
-export const sharedOutgoing = (behindBytesMax: number, sizes = usualServerSizes): Outgoing => ({
+export const sharedOutgoing = (behindBytesMax: number, sizes: ServerSizes): Outgoing => ({
   sizes,
   turn: newTurn(),
   small: bufferPool(sizes.smallAnswerBytes, 2048),

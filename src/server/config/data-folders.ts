@@ -1,7 +1,8 @@
 /** Reads the paths of the data folders from a configuration, and identifies the server that they belong to. */
 import { join } from "node:path"
-import { nodeFiles } from "../../platform/files.ts"
+import type { Files } from "../../platform/files.ts"
 import { readBytes, textOf } from "../../platform/small-files.ts"
+import type { System } from "../system/system.ts"
 import type { Membership } from "./membership.ts"
 import { parseProperties } from "./properties.ts"
 import type { ServerLine } from "./server-line.ts"
@@ -32,7 +33,7 @@ export const refusalFile = "hand-over.refused"
 export const withMisnamedFolders = <Settings extends DataFolders>(
   settings: Settings,
   byBytes: string,
-  files = nodeFiles,
+  files: Files,
 ): { readonly settings: Settings; readonly warnings: readonly string[] } => {
   const entries = parseProperties(byBytes).entries
   const warnings: string[] = []
@@ -57,14 +58,14 @@ export const withMisnamedFolders = <Settings extends DataFolders>(
  * Reads only `dataDir` and `dataLogDir` from a configuration file. Other keys may be missing or invalid. Returns the problem if the file
  * cannot be read, or if `dataDir` is missing. (Apache: zkCleanup.sh, zkServer-initialize.sh.)
  */
-export const readDataFolders = (file: string): DataFolders | { readonly wrong: string } => {
-  const found = readBytes(file)
+export const readDataFolders = (file: string, system: System): DataFolders | { readonly wrong: string } => {
+  const found = readBytes(file, system)
   if ("wrong" in found) return found
   const { entries } = parseProperties(textOf(found))
   const valueOf = (key: string): string => entries.findLast((entry) => entry.key === key)?.value ?? ""
   const dataDir = valueOf("dataDir")
   if (dataDir === "") return { wrong: "has no dataDir" }
-  return withMisnamedFolders({ dataDir, dataLogDir: valueOf("dataLogDir") || dataDir }, found.toString("latin1")).settings
+  return withMisnamedFolders({ dataDir, dataLogDir: valueOf("dataLogDir") || dataDir }, found.toString("latin1"), system.files).settings
 }
 
 /** The path and the content of a file. `text` is null if the file does not exist. */

@@ -4,7 +4,7 @@
  */
 import { dirname, join, resolve } from "node:path"
 import { shown } from "../../base/printable.ts"
-import { nodeFiles } from "../../platform/files.ts"
+import type { Files } from "../../platform/files.ts"
 import { keyOfProperty, knownKeys, suggestedKey } from "./keys.ts"
 import type { Setting } from "./settings-reader.ts"
 
@@ -85,7 +85,7 @@ const loggingFiles = ["logback.xml", "log4j.properties", "log4j2.xml", "log4j2.p
  * Warns about settings of Java and of its logging libraries, with one line each. They have no effect here, but operators rely on them: on a port
  * for JMX, on an agent that exports metrics, or on a log level. Nobody relies on other flags, such as those for Java's memory.
  */
-export const javaWarnings = (file: string, environment: Environment, { fs } = nodeFiles): readonly string[] => {
+export const javaWarnings = (file: string, environment: Environment, { fs }: Files): readonly string[] => {
   const valueOf = (name: string): string => environment[name] ?? ""
   const folders = [dirname(file), ...(valueOf("ZOOCFGDIR") === "" ? [] : [valueOf("ZOOCFGDIR")])]
   const files = folders.flatMap((folder) => loggingFiles.map((name) => join(folder, name)))

@@ -5,9 +5,10 @@ import * as Effect from "effect/Effect"
 import type { Files } from "../../platform/files.ts"
 import type { Folders } from "../disk/file-steps.ts"
 import { foldersOf } from "../disk/folders.ts"
-import { nodeSystem, type System } from "../system/system.ts"
+import type { System } from "../system/system.ts"
 import { type FoundFile, initialize, readMyId, roleWarning, withMisnamedFolders } from "./data-folders.ts"
 import { readBytes, textOf, textReaderOf } from "../../platform/small-files.ts"
+import { readSystem, type Services } from "../system/services.ts"
 import { type Environment, javaWarnings, propertiesOf } from "./java-properties.ts"
 import type { Address, ServerLine } from "./server-line.ts"
 import type { ServiceSettings } from "./service-settings.ts"
@@ -149,8 +150,8 @@ const readConfiguration = (
 export const loadServerConfig = Effect.fnUntraced(function* (
   file: string,
   environment: Environment = {},
-  system: System = nodeSystem,
-): Effect.fn.Return<ServerConfig | StandaloneConfig, ConfigurationRefused> {
+): Effect.fn.Return<ServerConfig | StandaloneConfig, ConfigurationRefused, Services> {
+  const system = yield* readSystem
   const { text, byBytes } = yield* readConfiguration(file, system)
   const { given: properties, all: systemProperties, warnings: aboutProperties } = propertiesOf(environment)
   const parsed = parseZooCfg(file, text, { properties, readFile: textReaderOf(system), systemProperties })

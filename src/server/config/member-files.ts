@@ -3,7 +3,7 @@
  * QuorumPeer.setQuorumVerifier, QuorumPeerConfig.writeDynamicConfig, editStaticConfig, backupOldConfig.)
  */
 import { dirname } from "node:path"
-import { type Files, nodeFiles } from "../../platform/files.ts"
+import type { Files } from "../../platform/files.ts"
 import { isMarked, textOf } from "../../platform/small-files.ts"
 import { syncFolder } from "../disk/folders.ts"
 import { configurationText, isMembershipKey, type Membership } from "./membership.ts"
@@ -69,7 +69,7 @@ const replace = async (files: Files, path: string, content: Buffer, mode: number
  * If a file cannot be read or written, rejects with the system's error. Even then, the configuration file has either its old or its new
  * content. Calls must not overlap.
  */
-export const writeMembers = async (file: string, membership: Membership, own: ServerLine | undefined, files = nodeFiles): Promise<void> => {
+export const writeMembers = async (file: string, membership: Membership, own: ServerLine | undefined, files: Files): Promise<void> => {
   const target = await files.promises.realpath(file)
   const { text: configuration, encoding } = await readText(target, files)
   const mode = (await files.promises.stat(target)).mode & 0o777

@@ -1,7 +1,7 @@
 /** Regularly removes old snapshots and logs while the server runs. (Apache: DatadirCleanupManager.) */
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
-import { nodeClock } from "../../platform/clock.ts"
+import { SystemClock } from "../system/services.ts"
 import type { Database } from "./database.ts"
 
 /** The longest delay of a Node.js timer, in ms. */
@@ -11,13 +11,13 @@ const timerMax = 2 ** 31 - 1
  * Removes old files now, and then every `intervalMs` until the scope closes. Does nothing if `intervalMs` is 0. If a file cannot be
  * removed, logs a warning, and tries again after the interval.
  */
-export const openAutopurge = (
+export const openAutopurge = Effect.fnUntraced(function* (
   { retained, intervalMs }: PurgeSettings,
   { purge }: Pick<Database, "purge">,
   log: (level: "INFO" | "WARN", text: string) => void,
-  clock = nodeClock,
-): Effect.Effect<void, never, Scope.Scope> => {
-  if (intervalMs === 0) return Effect.void
+): Effect.fn.Return<void, never, SystemClock | Scope.Scope> {
+  if (intervalMs === 0) return
+  const clock = yield* SystemClock
   let timer: NodeJS.Timeout | undefined
   let closed = false
   /** Calls `run` after this time. An interval of more than 24 days needs several timers. */
@@ -38,13 +38,13 @@ export const openAutopurge = (
       },
     )
   }
-  return Effect.acquireRelease(Effect.sync(run), () =>
+  yield* Effect.acquireRelease(Effect.sync(run), () =>
     Effect.sync(() => {
       closed = true
       clock.clearTimeout(timer)
     }),
   )
-}
+})
 
 /** The removal of old snapshots. */
 export type PurgeSettings = {

@@ -40,7 +40,7 @@ import { type FrozenSnapshot, freeze } from "../../store/tree/snapshot.ts"
 import type { Txn } from "../../protocol/zab/packet.ts"
 import { emptySnapshot } from "../../protocol/zab/learner.ts"
 import type { DiskResult, DiskTask } from "../../protocol/zab/disk-task.ts"
-import { nodeSystem, type System } from "../system/system.ts"
+import type { System } from "../system/system.ts"
 import { failureText } from "./disk-space.ts"
 import { diskOver, type Folders } from "./file-steps.ts"
 import { readInParts } from "./file-reading.ts"
@@ -53,7 +53,7 @@ import { keeperOf, type SetAside } from "./setting-aside.ts"
 import { isFull, type SnapshotInterval, snapshotsOf } from "./snapshots.ts"
 
 export type DatabaseOptions = {
-  readonly system?: System
+  readonly system: System
   readonly folders: Folders
   /** The number of recent transactions that stay in memory, so that a leader can send them to learners. */
   readonly windowSize: number
@@ -197,8 +197,8 @@ const recoverFolders = async (
   { windowSize, alone = false, repairs = false, trustsEmpty = false }: RecoveryOptions,
 ) => {
   const sizes = system.sizes.store
-  const disk = diskOver(folders, waits, system, alone)
-  const names = (): Promise<FileNames> => readFolders(folders, waits, system.files)
+  const disk = diskOver(folders, system, waits, alone)
+  const names = (): Promise<FileNames> => readFolders(folders, system.files, waits)
   /** Runs a function of src/store/storage on the files that exist now. */
   const readFiles = async <A>(reading: (names: FileNames) => FileReading<A>): Promise<A> =>
     readInParts(folders, reading(await names()), { waits, system })
@@ -243,7 +243,7 @@ const recoverFolders = async (
  * @throws FilesRefused if the files cannot be used or repaired, or the system's error if they cannot be read or written
  */
 export const openDatabase = async ({
-  system = nodeSystem,
+  system,
   folders,
   logSettings = defaultLogSettings,
   logSizeLimitBytes = 0,
@@ -506,7 +506,7 @@ export const openDatabase = async ({
     purge: (retained) =>
       closed || hasFailed || repair.hasDamagedFiles()
         ? Promise.resolve([])
-        : exclusively(() => purgeFolders(folders, retained, waits, system)),
+        : exclusively(() => purgeFolders(folders, retained, system, waits)),
     scrubbed: {
       system,
       folders,

@@ -7,7 +7,7 @@ import { snapshotsIn } from "../../store/storage/directory.ts"
 import type { Folder } from "../../store/storage/file-step.ts"
 import { retainedMin } from "../../store/storage/purge.ts"
 import type { Log } from "../log/log.ts"
-import type { System } from "../system/system.ts"
+import { readSystem, type Services } from "../system/services.ts"
 import { errorCodeOf, type Folders } from "./file-steps.ts"
 import { fileWaits } from "./file-waits.ts"
 import { purgeSteps } from "./purging.ts"
@@ -30,15 +30,15 @@ const plenty = 5e9
 /** The space counts as sufficient again at this multiple of the limit, so that small changes cause no series of warnings. */
 const recoveredFactor = 1.25
 
-export type DiskSpaceOptions = { readonly system: System; readonly folders: Folders; readonly configFile: string; readonly log: Log }
+export type DiskSpaceOptions = { readonly folders: Folders; readonly configFile: string; readonly log: Log }
 
 /** Watches until the scope closes. No operation counts as a stall of the disk, because the server waits for none. */
 export const watchDiskSpace = Effect.fnUntraced(function* ({
-  system,
   folders,
   configFile,
   log,
-}: DiskSpaceOptions): Effect.fn.Return<DiskSpace, never, Scope.Scope> {
+}: DiskSpaceOptions): Effect.fn.Return<DiskSpace, never, Services | Scope.Scope> {
+  const system = yield* readSystem
   const { clock, files } = system
   const paths = [...new Set([folders.data, folders.log])]
   const free = new Map<string, number>()

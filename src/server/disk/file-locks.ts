@@ -9,7 +9,7 @@
 import { constants } from "node:fs"
 import { resolve } from "node:path"
 import type { Files, SqliteDatabase } from "../../platform/files.ts"
-import { nodeSystem, type System } from "../system/system.ts"
+import type { System } from "../system/system.ts"
 
 /** The result of an attempt to lock a file. */
 type Attempt =
@@ -110,7 +110,7 @@ const isLockable = (file: string, { files, randomness }: System): boolean => {
  * Tries to lock a file, without waiting for another process. Creates the file if it does not exist. `release` does not remove the file.
  * @throws the system's error if the file cannot be created, read or replaced
  */
-export const lockFile = (path: string, system = nodeSystem): Attempt => {
+export const lockFile = (path: string, system: System): Attempt => {
   const { files } = system
   const file = resolve(path)
   create(file, files)

@@ -7,7 +7,7 @@ import { join } from "node:path"
 import { createGunzip } from "node:zlib"
 import { type FileReading, type FileRequest, Incomplete, notGzip, unreadable, Unreadable } from "../../store/storage/directory.ts"
 import { plain } from "../../store/wire/quorum-packet-reading.ts"
-import { nodeSystem, type System } from "../system/system.ts"
+import type { System } from "../system/system.ts"
 import type { Folders } from "./file-steps.ts"
 import { fileWaits, type FileWaits } from "./file-waits.ts"
 
@@ -68,7 +68,7 @@ const gzipSource = (path: string, { files, sizes }: System): Source => {
   }
 }
 
-type ReadingOptions = { readonly before?: (request: FileRequest) => Promise<void>; readonly waits?: FileWaits; readonly system?: System }
+type ReadingOptions = { readonly before?: (request: FileRequest) => Promise<void>; readonly waits?: FileWaits; readonly system: System }
 
 /**
  * Runs a function of src/store/storage that requests parts of files, and returns its result. Calls `before` with each request, waits until its
@@ -77,7 +77,7 @@ type ReadingOptions = { readonly before?: (request: FileRequest) => Promise<void
 export const readInParts = async <A>(
   folders: Folders,
   reading: FileReading<A>,
-  { before, waits = fileWaits(), system = nodeSystem }: ReadingOptions = {},
+  { before, waits = fileWaits(), system }: ReadingOptions,
 ): Promise<A> => {
   let source: (Source & { readonly path: string }) | undefined
   const close = async (): Promise<void> => {

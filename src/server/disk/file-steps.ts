@@ -9,7 +9,7 @@ import type { Files } from "../../platform/files.ts"
 import type { FlushThread, Write } from "../../platform/flush-thread.ts"
 import type { FileName, FileStep, Folder } from "../../store/storage/file-step.ts"
 import { sectorBytes } from "../../store/storage/torn-tail.ts"
-import { nodeSystem, type System } from "../system/system.ts"
+import type { System } from "../system/system.ts"
 import { fileWaits, type FileWaits } from "./file-waits.ts"
 import { syncFolder } from "./folders.ts"
 
@@ -100,7 +100,7 @@ const operations: Readonly<Record<FileStep["_tag"], string>> = {
  * Creates an executor for these folders. `waits` records each step while it runs. Only a server that `isAlone` polls for the end of a flush: members
  * that share a machine would take the processors from each other. (Spec: Proceed in module Recovery.)
  */
-export const diskOver = (folders: Folders, waits: FileWaits = fileWaits(), system = nodeSystem, isAlone = false): Disk => {
+export const diskOver = (folders: Folders, system: System, waits: FileWaits = fileWaits(), isAlone = false): Disk => {
   const { files } = system
   /** The bytes that the next sync has to write. */
   let unsyncedBytes = 0

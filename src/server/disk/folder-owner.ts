@@ -5,7 +5,7 @@
 import type { FSWatcher } from "node:fs"
 import { join } from "node:path"
 import type { Files } from "../../platform/files.ts"
-import { nodeSystem, type System } from "../system/system.ts"
+import type { System } from "../system/system.ts"
 import { lockFile } from "./file-locks.ts"
 import { makeFolder } from "./folders.ts"
 
@@ -164,7 +164,7 @@ const watchLock = (folder: string, file: string, release: () => void, { renewed,
  * Tries to become the owner of a folder, without waiting. Creates the folder if it does not exist.
  * @throws the system's error if the folder cannot be written
  */
-export const takeFolder = (folder: string, events: OwnerEvents, system = nodeSystem): Owned | Taken => {
+export const takeFolder = (folder: string, events: OwnerEvents, system: System): Owned | Taken => {
   const { files } = system
   makeFolder(folder, files)
   const file = join(folder, lockName)
@@ -175,7 +175,7 @@ export const takeFolder = (folder: string, events: OwnerEvents, system = nodeSys
 }
 
 /** Tries to become the owner of all these folders. If one is taken, releases the others. Several paths may mean the same folder. */
-export const takeFolders = (folders: readonly string[], events: OwnerEvents, system = nodeSystem): Owned | Taken => {
+export const takeFolders = (folders: readonly string[], events: OwnerEvents, system: System): Owned | Taken => {
   const { files } = system
   const owned = new Map<string, Owned>()
   const release = (): void => {

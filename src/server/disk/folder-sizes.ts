@@ -1,7 +1,7 @@
 /** Measures the data folders of a running server for reports such as `dirs`. */
 import { join } from "node:path"
 import type { Zxid } from "../../base/zxid.ts"
-import { nodeFiles } from "../../platform/files.ts"
+import type { Files } from "../../platform/files.ts"
 import { snapshotsIn } from "../../store/storage/directory.ts"
 import type { Folders } from "./file-steps.ts"
 import type { FileWaits } from "./file-waits.ts"
@@ -21,7 +21,7 @@ export type FolderMeter = {
 }
 
 /** Creates the meter. Reports at the same time share one measurement, so that they occupy only one thread. */
-export const folderMeter = (folders: Folders, waits: FileWaits, { promises } = nodeFiles): FolderMeter => {
+export const folderMeter = (folders: Folders, waits: FileWaits, { promises }: Files): FolderMeter => {
   let sizes: FolderSizes = { data: 0, log: 0, newestSnapshot: undefined }
   let measuring: Promise<void> | undefined
 

@@ -1,7 +1,7 @@
 /** Creates and syncs folders, and finds and lists the data folders of a server. */
 import type { Dirent } from "node:fs"
 import { dirname, join } from "node:path"
-import { type Files, nodeFiles } from "../../platform/files.ts"
+import type { Files } from "../../platform/files.ts"
 import type { FileNames } from "../../store/storage/directory.ts"
 import type { Folders } from "./file-steps.ts"
 import { fileWaits, type FileWaits } from "./file-waits.ts"
@@ -31,7 +31,7 @@ const trySyncFolder = (path: string, files: Files): void => {
  * loss, with all synced files in it. The option `recursive` of `mkdirSync` would never return if the system refuses a folder, as in /proc.
  * @throws the system's error
  */
-export const makeFolder = (path: string, files = nodeFiles): void => {
+export const makeFolder = (path: string, files: Files): void => {
   if (isFolder(path, files)) return
   const parent = dirname(path)
   if (parent !== path) makeFolder(parent, files)
@@ -65,10 +65,10 @@ const filesAmong = (entries: readonly Dirent[]): FileNames["data"] => ({
 })
 
 /** Lists the files in a folder. @throws the system's error */
-export const namesIn = (path: string): FileNames["data"] => filesAmong(nodeFiles.fs.readdirSync(path, { withFileTypes: true }))
+export const namesIn = (path: string, files: Files): FileNames["data"] => filesAmong(files.fs.readdirSync(path, { withFileTypes: true }))
 
 /** Lists the files in the folders without blocking. Rejects with the system's error. */
-export const readFolders = async (folders: Folders, waits: FileWaits = fileWaits(), files = nodeFiles): Promise<FileNames> => {
+export const readFolders = async (folders: Folders, files: Files, waits: FileWaits = fileWaits()): Promise<FileNames> => {
   const list = async (path: string): Promise<FileNames["data"]> =>
     filesAmong(await waits.during("listing", path, files.promises.readdir(path, { withFileTypes: true })))
   const data = await list(folders.data)

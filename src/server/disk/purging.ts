@@ -5,7 +5,7 @@ import type { Files } from "../../platform/files.ts"
 import { snapshotsIn } from "../../store/storage/directory.ts"
 import type { FileStep } from "../../store/storage/file-step.ts"
 import { neededLogs, purge } from "../../store/storage/purge.ts"
-import { nodeSystem, type System } from "../system/system.ts"
+import type { System } from "../system/system.ts"
 import { diskOver, type Folders } from "./file-steps.ts"
 import { readInParts } from "./file-reading.ts"
 import { fileWaits, type FileWaits } from "./file-waits.ts"
@@ -39,7 +39,7 @@ const isUsable = async (path: string, files: Files): Promise<boolean> => {
 
 /** The steps of a purge. */
 export const purgeSteps = async (folders: Folders, retained: number, waits: FileWaits, system: System): Promise<readonly FileStep[]> => {
-  const { data, log } = await readFolders(folders, waits, system.files)
+  const { data, log } = await readFolders(folders, system.files, waits)
   const names = { data: data.names, log: log.names }
   const usable = new Set<string>()
   for (const { name } of snapshotsIn(names.data)) {
@@ -57,11 +57,11 @@ export const purgeSteps = async (folders: Folders, retained: number, waits: File
 export const purgeFolders = async (
   folders: Folders,
   retained: number,
+  system: System,
   waits: FileWaits = fileWaits(),
-  system = nodeSystem,
 ): Promise<readonly string[]> => {
   const steps = await purgeSteps(folders, retained, waits, system)
-  const disk = diskOver(folders, waits, system)
+  const disk = diskOver(folders, system, waits)
   try {
     await disk.run(steps)
   } finally {

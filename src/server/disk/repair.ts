@@ -3,7 +3,7 @@
  * restart finds the loss again. Damaged files stay untouched until this task, or until the first task that changes data.
  */
 import { basename, dirname } from "node:path"
-import { usualSizes } from "../../base/sizes.ts"
+import { type Sizes, usualSizes } from "../../base/sizes.ts"
 import * as Zxid from "../../base/zxid.ts"
 import type { Loss } from "../../protocol/machine/repair.ts"
 import { defectText, type FileNames, type Refusal, restoreAdvice } from "../../store/storage/directory.ts"
@@ -59,7 +59,7 @@ export const defectIn = (folders: Folders, refusal: Refusal): string => {
 export const certainDefect = (found: Found): Refusal | undefined => (found._tag === "Refused" ? found : found.loss?.missing)
 
 /** The data with which a server starts: an empty tree if its files are damaged. */
-export const usableData = (found: Found, sizes = usualSizes): Recovered<ReplayedTree> =>
+export const usableData = (found: Found, sizes: Sizes): Recovered<ReplayedTree> =>
   found._tag === "Recovered"
     ? found
     : {
@@ -86,13 +86,13 @@ export const mayBeRestored = (found: Found): boolean =>
 
 /** The verdict on the files of a member; undefined if they are intact. */
 export const lossOf = (found: Found): Loss | undefined =>
-  certainDefect(found) === undefined ? usableData(found).loss && "possible" : "certain"
+  certainDefect(found) === undefined ? usableData(found, usualSizes).loss && "possible" : "certain"
 
 const lossIn = (folders: Folders, found: Found): Repair["found"] => {
   const [loss, defect] = [lossOf(found), certainDefect(found)]
   if (loss === undefined) return undefined
   if (defect !== undefined) return { loss, why: defectIn(folders, defect) }
-  const { last, loss: signs } = usableData(found)
+  const { last, loss: signs } = usableData(found, usualSizes)
   const usual = Zxid.equal(last, Zxid.zero) ? "there is no data" : "no epoch file shows that an ensemble has written this data"
   return { loss, why: `${folders.data}: ${signs?.epochDefect ?? usual}` }
 }

@@ -136,7 +136,7 @@ const passOf = ({ files, isActive, metrics, log }: ScrubbingOptions, sleep: (ms:
       if (endsLog) await files.roll()
       // A snapshot can be completed during the listing, so the expected one is noted first.
       const state = { tree: files.tree(), flushed: files.flushed(), snapshot: files.snapshot() }
-      return { ...state, names: await readFolders(folders, waits, system.files) }
+      return { ...state, names: await readFolders(folders, system.files, waits) }
     })
 
   const readSlowly = <A>(view: View, reading: FileReading<A>): Promise<A> => {
@@ -182,7 +182,7 @@ const passOf = ({ files, isActive, metrics, log }: ScrubbingOptions, sleep: (ms:
       if (!(await readInParts(folders, isDamagedLog(name), { waits, system }))) return
       await files.exclusively(async () => {
         requireUnchanged(view)
-        const { names } = (await readFolders(folders, waits, system.files)).log
+        const { names } = (await readFolders(folders, system.files, waits)).log
         // A purge may have removed the log.
         if (!names.includes(name)) return
         const [from, to] = [pathOf(inLog(name)), keptName(name, names)]

@@ -99,7 +99,7 @@ export const snapshotsOf = ({
   omitted,
   failed,
 }: SnapshotsOptions): Snapshots => {
-  const disk = diskOver(folders, waits, system)
+  const disk = diskOver(folders, system, waits)
   let { txns: txnsLeft, bytes: bytesLeft } = interval()
   let closed = false
   let current: (Current & { readonly ended: Promise<Zxid.Zxid | undefined> }) | undefined

@@ -6,13 +6,13 @@ import { isIP, type Socket } from "node:net"
 import { findAddresses } from "../../platform/host-addresses.ts"
 import { type Address, formatAddress } from "../../store/wire/address.ts"
 import type { PeerSecurity } from "../peer-security/peer-security.ts"
-import { nodeSystem, type System } from "../system/system.ts"
+import type { System } from "../system/system.ts"
 
 /** An attempt to connect. */
 export type Dialing = { readonly cancel: () => void }
 
 type DialingOptions = {
-  readonly system?: System
+  readonly system: System
   readonly addresses: readonly Address[]
   readonly timeoutMs: number
   readonly keepAlive: boolean
@@ -32,17 +32,7 @@ const reasonOf = (error: unknown): string =>
   error instanceof Error ? ("code" in error && typeof error.code === "string" ? error.code : error.message) : String(error)
 
 /** Starts an attempt. Calls the callbacks only after this function has returned, and none after `cancel`. */
-export const dial = ({
-  system = nodeSystem,
-  addresses,
-  timeoutMs,
-  keepAlive,
-  secure,
-  name,
-  opened,
-  connected,
-  failed,
-}: DialingOptions): Dialing => {
+export const dial = ({ system, addresses, timeoutMs, keepAlive, secure, name, opened, connected, failed }: DialingOptions): Dialing => {
   const { clock, network } = system
   let current: Socket | null = null
   let why = "no address is known"

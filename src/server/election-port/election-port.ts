@@ -11,7 +11,8 @@ import { type Address, formatAddress, isWildcard } from "../../store/wire/addres
 import { bindFailure } from "../../platform/bind-failure.ts"
 import type { PeerSecurity } from "../peer-security/peer-security.ts"
 import { type TimeSlices, timeSlicesOf } from "../../platform/time-slices.ts"
-import { nodeSystem, type System } from "../system/system.ts"
+import { readSystem, type Services } from "../system/services.ts"
+import type { System } from "../system/system.ts"
 import { callers } from "./callers.ts"
 import { type Connection, connectionOver } from "./connection.ts"
 import { type Counters, type ElectionPortEvent, newCounters, type Rejection } from "./events.ts"
@@ -45,8 +46,7 @@ export type Settings = {
 /**
  * The defaults. They are the same as in ZooKeeper, for all settings that ZooKeeper also has. `handshakeTimeoutMs` is 5 ticks of 2 seconds.
  */
-export const defaultSettings: Settings = {
-  system: nodeSystem,
+export const defaultSettings: Omit<Settings, "system"> = {
   listenOnAllAddresses: false,
   bindAttempts: 3,
   bindPauseMs: 1000,
@@ -188,7 +188,7 @@ export type ElectionPortOptions = {
   /** Called for each heartbeat. Without it, the port announces none, and refuses them. */
   readonly onHeartbeat?: ((from: ServerId, heartbeat: Heartbeat) => void) | undefined
   readonly onEvent?: (event: ElectionPortEvent) => void
-  readonly settings?: Partial<Settings>
+  readonly settings?: Partial<Omit<Settings, "system">>
   /** Shares the processing time between all connections. */
   readonly slices?: TimeSlices
 }
@@ -234,92 +234,98 @@ const addressesOf = (members: readonly Elector[]): ReadonlyMap<ServerId, Address
  * Opens the election port. When the scope closes, all connections end. If invalid data arrives, the port closes the connection and counts
  * the reason. The data has no other effect.
  */
-export const open: (options: ElectionPortOptions) => Effect.Effect<ElectionPort, ElectionPortError, Scope.Scope> = Effect.fnUntraced(
-  function* ({ self, members, onNotification, onHeartbeat, onEvent = () => undefined, settings: given = {}, ...others }) {
-    const addresses = addressesOf(members)
-    const own = addresses.get(self)
-    assert(own !== undefined, "a server is a member of its own configuration")
-    const settings = { ...defaultSettings, ...given }
-    const { slices = timeSlicesOf({ clock: settings.system.clock }) } = others
-    const counters = newCounters()
-    const sockets = socketSet()
-    let address = own
-    let closing = false
+export const open = Effect.fnUntraced(function* ({
+  self,
+  members,
+  onNotification,
+  onHeartbeat,
+  onEvent = () => undefined,
+  settings: given = {},
+  ...others
+}: ElectionPortOptions): Effect.fn.Return<ElectionPort, ElectionPortError, Services | Scope.Scope> {
+  const addresses = addressesOf(members)
+  const own = addresses.get(self)
+  assert(own !== undefined, "a server is a member of its own configuration")
+  const settings: Settings = { ...defaultSettings, ...given, system: yield* readSystem }
+  const { slices = timeSlicesOf({ clock: settings.system.clock }) } = others
+  const counters = newCounters()
+  const sockets = socketSet()
+  let address = own
+  let closing = false
 
-    const reject = (connection: Connection, reason: Rejection, detail: string, peer?: ServerId): void => {
-      connection.close()
-      // Connections that end because the port closes are not counted as rejected.
+  const reject = (connection: Connection, reason: Rejection, detail: string, peer?: ServerId): void => {
+    connection.close()
+    // Connections that end because the port closes are not counted as rejected.
+    if (closing) return
+    counters.rejected[reason] += 1
+    onEvent({ _tag: "Rejected", reason, detail, remote: connection.remote, peer })
+  }
+  const peers = peersOf(addresses, {
+    self,
+    ownAddress: () => address,
+    settings,
+    slices,
+    counters,
+    origins: others.origins,
+    onNotification,
+    onHeartbeat,
+    onEvent,
+    reject,
+    opened: sockets.add,
+  })
+  const readHandshake = callers({ settings, introduced: peers.introduced, reject })
+  const secured = settings.security?.accept({
+    handshakeTimeoutMs: settings.handshakeTimeoutMs,
+    pendingMax: settings.handshakesMax,
+    beginsWithLogin: false,
+    accepted: (socket) => readHandshake(connectionOver(socket, slices)),
+    refused: (remote, detail) => {
       if (closing) return
-      counters.rejected[reason] += 1
-      onEvent({ _tag: "Rejected", reason, detail, remote: connection.remote, peer })
-    }
-    const peers = peersOf(addresses, {
-      self,
-      ownAddress: () => address,
-      settings,
-      slices,
-      counters,
-      origins: others.origins,
-      onNotification,
-      onHeartbeat,
-      onEvent,
-      reject,
-      opened: sockets.add,
-    })
-    const readHandshake = callers({ settings, introduced: peers.introduced, reject })
-    const secured = settings.security?.accept({
-      handshakeTimeoutMs: settings.handshakeTimeoutMs,
-      pendingMax: settings.handshakesMax,
-      beginsWithLogin: false,
-      accepted: (socket) => readHandshake(connectionOver(socket, slices)),
-      refused: (remote, detail) => {
-        if (closing) return
-        counters.rejected.security += 1
-        onEvent({ _tag: "Rejected", reason: "security", detail, remote, peer: undefined })
-      },
-    })
-    const listener = listenerOf({
-      self,
-      own,
-      settings,
-      retrying: ({ message }) => onEvent({ _tag: "Retrying", why: message }),
-      bound: (port) => {
-        address = { host: own.host, port }
-      },
-      accepted: (socket) => {
-        counters.accepted += 1
-        sockets.add(socket)
-        if (secured === undefined) readHandshake(connectionOver(socket, slices))
-        else secured.arrived(socket)
-      },
-      acceptFailed: () => {
-        counters.acceptFailed += 1
-      },
-    })
+      counters.rejected.security += 1
+      onEvent({ _tag: "Rejected", reason: "security", detail, remote, peer: undefined })
+    },
+  })
+  const listener = listenerOf({
+    self,
+    own,
+    settings,
+    retrying: ({ message }) => onEvent({ _tag: "Retrying", why: message }),
+    bound: (port) => {
+      address = { host: own.host, port }
+    },
+    accepted: (socket) => {
+      counters.accepted += 1
+      sockets.add(socket)
+      if (secured === undefined) readHandshake(connectionOver(socket, slices))
+      else secured.arrived(socket)
+    },
+    acceptFailed: () => {
+      counters.acceptFailed += 1
+    },
+  })
 
-    yield* Effect.addFinalizer(() =>
-      Effect.callback<void>((resume) => {
-        closing = true
-        secured?.close()
-        peers.close()
-        // `listener.close` calls back only after all accepted connections have ended. So the sockets are closed now, and not only in its
-        // callback.
-        listener.close(() => sockets.close(() => resume(Effect.void)))
-        sockets.close(() => undefined)
-      }),
-    )
-    yield* listener.listen
-    const { send, sendHeartbeat, connected, call, lookingAgain, established } = peers
-    return {
-      address,
-      send,
-      sendHeartbeat,
-      connected,
-      call,
-      lookingAgain,
-      established,
-      configure: (now) => peers.configure(addressesOf(now)),
-      counters,
-    }
-  },
-)
+  yield* Effect.addFinalizer(() =>
+    Effect.callback<void>((resume) => {
+      closing = true
+      secured?.close()
+      peers.close()
+      // `listener.close` calls back only after all accepted connections have ended. So the sockets are closed now, and not only in its
+      // callback.
+      listener.close(() => sockets.close(() => resume(Effect.void)))
+      sockets.close(() => undefined)
+    }),
+  )
+  yield* listener.listen
+  const { send, sendHeartbeat, connected, call, lookingAgain, established } = peers
+  return {
+    address,
+    send,
+    sendHeartbeat,
+    connected,
+    call,
+    lookingAgain,
+    established,
+    configure: (now) => peers.configure(addressesOf(now)),
+    counters,
+  }
+})

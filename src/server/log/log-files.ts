@@ -6,7 +6,7 @@ import type { FileHandle } from "node:fs/promises"
 import { dirname } from "node:path"
 import type { Files } from "../../platform/files.ts"
 import type { ServerSizes } from "../system/sizes.ts"
-import { nodeSystem, type System } from "../system/system.ts"
+import type { System } from "../system/system.ts"
 
 export type LogWriter = {
   /** Adds text that ends with a line end. Never waits, and never throws. */
@@ -78,7 +78,7 @@ const writerOver = (
 }
 
 /** Creates a writer for an open descriptor, such as that of the standard output. */
-export const descriptorWriter = (descriptor: number, system = nodeSystem): LogWriter =>
+export const descriptorWriter = (descriptor: number, system: System): LogWriter =>
   writerOver(system.sizes, (bytes) => writeAll(descriptor, bytes, system))
 
 const exists = (path: string, files: Files): Promise<boolean> =>
@@ -115,7 +115,7 @@ const createFolder = async (path: string, files: Files): Promise<void> => {
 export const openLogFile = async (
   path: string,
   { bytesMax, keptFiles }: { readonly bytesMax: number; readonly keptFiles: number },
-  system = nodeSystem,
+  system: System,
 ): Promise<LogWriter & { readonly close: () => Promise<void> }> => {
   const { files } = system
   const openFile = async (): Promise<FileHandle> => {

@@ -1,7 +1,7 @@
 /** Log lines in ZooKeeper's format. */
 import type { ServerId } from "../../base/ensemble.ts"
 import { printable } from "../../base/printable.ts"
-import { nodeClock } from "../../platform/clock.ts"
+import type { Clock } from "../../platform/clock.ts"
 
 export type LogLevel = "DEBUG" | "INFO" | "WARN" | "ERROR"
 
@@ -47,7 +47,7 @@ const callerOf = (callee: Log): string => {
 export const auditPart = "audit.Slf4jAuditLogger"
 
 /** Creates a log that writes each line to the outputs that accept its level. The lines of `auditPart` have an output of their own. */
-export const logTo = (outputs: readonly Output[], self: ServerId | null, audit?: Output, clock = nodeClock): Log => {
+export const logTo = (outputs: readonly Output[], self: ServerId | null, audit: Output | undefined, clock: Clock): Log => {
   const log: Log = (level, text, part = "Server") => {
     if (part === auditPart) {
       const isAccepted = audit !== undefined && logLevels.indexOf(audit.threshold) <= logLevels.indexOf(level)

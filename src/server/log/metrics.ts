@@ -3,7 +3,7 @@
  * those of ZooKeeper's mntr. (Apache: ServerMetrics, ZooKeeperServer.registerMetrics, LeaderZooKeeperServer.registerMetrics.)
  */
 import { countLatency, type Latency, noLatency } from "../../store/service/statistics.ts"
-import { usualServerSizes } from "../system/sizes.ts"
+import type { ServerSizes } from "../system/sizes.ts"
 
 /** Metrics whose values are computed each time the metrics are read. */
 export const gauges = {
@@ -138,7 +138,7 @@ export type Metrics = {
 export const measure: (summary: Summary, value: number) => void = countLatency
 
 /** Creates an empty registry. */
-export const newMetrics = (sizes = usualServerSizes): Metrics => {
+export const newMetrics = (sizes: ServerSizes): Metrics => {
   const counted = new Map<CounterName, Counter>()
   const measured = new Map<SummaryName, Summary>()
   const getOrCreate = <Name, A>(all: Map<Name, A>, name: Name, create: () => A): A => {

@@ -14,11 +14,11 @@ import {
   respondTo,
   verifyResponse,
 } from "../../platform/digest-md5.ts"
-import { nodeRandomness, type Randomness } from "../../platform/randomness.ts"
+import type { Randomness } from "../../platform/randomness.ts"
 import type { ClientLogin } from "../config/login-config.ts"
 import type { AcceptorExchange, InitiatorExchange, InitiatorStep } from "../../platform/kerberos/exchange.ts"
 import type { AcceptedLogins } from "../config/security-keys.ts"
-import { nodeSystem } from "../system/system.ts"
+import type { System } from "../system/system.ts"
 
 /** The beginning of each packet. No other message between servers begins with it. */
 const magic = Uint8Array.of(0x5f, 0x24, 0x35, 0x01, 0x35, 0x01, 0xed, 0xcc)
@@ -99,7 +99,7 @@ const refusing = (outcome: string): LoginAnswer => ({
 })
 
 /** Creates the function that handles the bytes of one caller. Its first token decides the mechanism. */
-export const loginExchange = ({ users, kerberos, isRequired }: AcceptedLogins, randomness = nodeRandomness): Step => {
+export const loginExchange = ({ users, kerberos, isRequired }: AcceptedLogins, randomness: Randomness): Step => {
   let nonce: string | undefined
   let withKerberos: AcceptorExchange | undefined
   return inTurns((bytes) => {
@@ -197,7 +197,7 @@ const withPassword = ({ username, password }: ClientLogin, randomness: Randomnes
   const next = ({ status, token }: LoginPacket): LoginAnswer => {
     if (status === statuses.failure) return { outcome: `the other server refuses the SASL login of ${username}` }
     if (expected === undefined) {
-      const answer = respondTo(token, username, password, realms.servers, randomness)
+      const answer = respondTo(token, username, password, randomness, realms.servers)
       if (typeof answer === "string") return { outcome: answer }
       expected = answer.expected
       return sending(answer.response)
@@ -239,7 +239,7 @@ export const logIn = (
   own: ClientLogin | InitiatorExchange,
   timeoutMs: number,
   done: LoggedIn,
-  { clock, randomness } = nodeSystem,
+  { clock, randomness }: System,
 ): void => exchange(socket, timeoutMs, "password" in own ? withPassword(own, randomness) : withTicket(own), done, clock)
 
 /** Lets the server on the other side log in. */
@@ -248,5 +248,5 @@ export const acceptLogin = (
   logins: AcceptedLogins,
   timeoutMs: number,
   done: LoggedIn,
-  { clock, randomness } = nodeSystem,
+  { clock, randomness }: System,
 ): void => exchange(socket, timeoutMs, { step: loginExchange(logins, randomness) }, done, clock)

@@ -8,7 +8,7 @@ import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type { Network } from "../../platform/network.ts"
 import { handshakeFailure, type SecureArrivals, secureArrivals } from "../client-port/secure-arrivals.ts"
-import { nodeSystem, type System } from "../system/system.ts"
+import type { System } from "../system/system.ts"
 import { type CheckClientNames, clientNamesCheck, nameServiceFor } from "../tls/client-names.ts"
 import { openRenewals, type Renewals } from "../tls/renewal.ts"
 import { type RevocationCheck, revocationCheckOf } from "../tls/revocation.ts"
@@ -16,6 +16,7 @@ import { readTls, type TlsError } from "../tls/security.ts"
 import type { AcceptedLogins, PeerTlsSettings } from "../config/security-keys.ts"
 import { formatIp, withoutFinalDot } from "../../platform/host-addresses.ts"
 import type { Log } from "../log/log.ts"
+import { readSystem, type Services } from "../system/services.ts"
 import { acceptLogin, type LoggedIn, logIn, type OwnLogin } from "./login.ts"
 
 type TlsOfPeers = {
@@ -151,7 +152,7 @@ const acceptTls = (
   })
 
 /** Creates the security of all connections between servers. */
-export const peerSecurityOf = ({ tls, logins, own }: PeerSecurityOptions, system = nodeSystem): PeerSecurity => ({
+export const peerSecurityOf = ({ tls, logins, own }: PeerSecurityOptions, system: System): PeerSecurity => ({
   dial: tls === null || tls.client === null ? null : dialer(system.network, tls.client, tls.names.ofServers, tls.checkRevocation),
   logIn:
     own === null
@@ -225,32 +226,24 @@ const readPeerTls = Effect.fnUntraced(function* (
   { isCalling, acceptsPlain, tls }: PeerTlsSettings,
   members: () => readonly string[],
   log: Log,
-  system: System,
-): Effect.fn.Return<TlsOfPeers, TlsError, Scope.Scope> {
-  const renewals = yield* openRenewals(tls, "ssl.quorum.", log, system)
-  const server = yield* readTls(tls, "ssl.quorum.", system)
+): Effect.fn.Return<TlsOfPeers, TlsError, Services | Scope.Scope> {
+  const renewals = yield* openRenewals(tls, "ssl.quorum.", log)
+  const server = yield* readTls(tls, "ssl.quorum.")
   const client = isCalling ? clientOptions(server) : null
   if (client !== null) renewals?.((renewed) => void Object.assign(client, clientOptions(renewed)))
   const names = { ofServers: tls.serverNames, ofCallers: tls.clientNames }
-  const checkRevocation = revocationCheckOf(tls, server, renewals, system)
+  const checkRevocation = revocationCheckOf(tls, server, renewals, yield* readSystem)
   return { server, client, renewals, checkRevocation, acceptsPlain, names, members, detectionTimeoutMs: tls.detectionTimeoutMs }
 })
 
 /** Returns null if the servers use neither TLS nor SASL. `members` returns the hosts in the `server.N` lines. */
-export const openPeerSecurity: (
+export const openPeerSecurity = Effect.fnUntraced(function* (
   peerTls: PeerTlsSettings | null,
   logins: PeerLogins | null,
   members: () => readonly string[],
   log: Log,
-  system?: System,
-) => Effect.Effect<PeerSecurity | null, TlsError, Scope.Scope> = Effect.fnUntraced(function* (
-  peerTls,
-  logins,
-  members,
-  log,
-  system = nodeSystem,
-) {
+): Effect.fn.Return<PeerSecurity | null, TlsError, Services | Scope.Scope> {
   if (peerTls === null && logins === null) return null
-  const tls = peerTls === null ? null : yield* readPeerTls(peerTls, members, log, system)
-  return peerSecurityOf({ tls, logins: null, own: null, ...logins }, system)
+  const tls = peerTls === null ? null : yield* readPeerTls(peerTls, members, log)
+  return peerSecurityOf({ tls, logins: null, own: null, ...logins }, yield* readSystem)
 })

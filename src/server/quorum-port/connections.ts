@@ -11,6 +11,7 @@ import { assert } from "../../base/assert.ts"
 import type { ServerId } from "../../base/ensemble.ts"
 import { type Address, formatAddress, isWildcard } from "../../store/wire/address.ts"
 import { bindFailure } from "../../platform/bind-failure.ts"
+import { readSystem, type Services } from "../system/services.ts"
 import { type ChannelCounters, type Connection, type ConnectionEvent, newChannelCounters } from "./connection.ts"
 import { connectToLeader } from "./leader-connection.ts"
 import { learnerConnections } from "./learner-connections.ts"
@@ -93,7 +94,7 @@ export type ConnectionsOptions = {
   /** All servers of the configuration, including this one. */
   readonly members: readonly QuorumServer[]
   readonly on: (event: ConnectionEvent) => void
-  readonly settings: Partial<Settings> & Pick<Settings, "initLimitMs" | "syncLimitMs" | "idleMs">
+  readonly settings: Partial<Omit<Settings, "system">> & Pick<Settings, "initLimitMs" | "syncLimitMs" | "idleMs">
 }
 
 export type Connections = {
@@ -124,16 +125,16 @@ const addressesOf = (members: readonly QuorumServer[]): ReadonlyMap<ServerId, Ad
   new Map(members.map(({ id, host, quorumPort }): [ServerId, Address] => [id, { host, port: quorumPort }]))
 
 /** Opens the quorum port. When the scope closes, all connections end. */
-export const open = ({
+export const open = Effect.fnUntraced(function* ({
   self,
   members,
   on,
   settings: given,
-}: ConnectionsOptions): Effect.Effect<Connections, QuorumPortError, Scope.Scope> => {
+}: ConnectionsOptions): Effect.fn.Return<Connections, QuorumPortError, Services | Scope.Scope> {
   let addresses = addressesOf(members)
   const own = addresses.get(self)
   assert(own !== undefined, "a server is a member of its own configuration")
-  const settings: Settings = { ...defaultSettings, ...given }
+  const settings: Settings = { ...defaultSettings, ...given, system: yield* readSystem }
   const counters = newChannelCounters()
   const sockets = new Set<Socket>()
   let closing = false
@@ -211,7 +212,8 @@ export const open = ({
       look()
       for (const socket of sockets) socket.destroy()
     })
-  return Effect.map(Effect.acquireRelease(acquire, release, { interruptible: true }), ({ port }) => ({
+  const { port } = yield* Effect.acquireRelease(acquire, release, { interruptible: true })
+  return {
     address: { host: own.host, port },
     lead,
     follow,
@@ -223,5 +225,5 @@ export const open = ({
       addresses = addressesOf(now)
     },
     counters,
-  }))
-}
+  }
+})

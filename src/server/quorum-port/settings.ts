@@ -1,7 +1,7 @@
 /** Timeouts and limits of a quorum port. */
 import { defaultLimits, type PacketLimits } from "../../store/wire/quorum-packet.ts"
 import type { PeerSecurity } from "../peer-security/peer-security.ts"
-import { nodeSystem, type System } from "../system/system.ts"
+import type { System } from "../system/system.ts"
 
 export type Settings = {
   readonly system: System
@@ -62,11 +62,10 @@ export type Settings = {
 const queueBytesMax = 256 * 1024 * 1024
 
 /**
- * The defaults of all settings except `initLimitMs`, `syncLimitMs` and `idleMs`, which the caller must give. (Apache:
+ * The defaults of all settings except `system`, `initLimitMs`, `syncLimitMs` and `idleMs`, which the caller must give. (Apache:
  * Learner.connectToLeader.)
  */
 export const defaultSettings = {
-  system: nodeSystem,
   listenOnAllAddresses: false,
   bindAttempts: 3,
   bindPauseMs: 1000,

@@ -1,4 +1,4 @@
-/** The values of a server's services (see src/server/server.ts) as one plain record, from which each part takes what it needs. */
+/** The values of a server's services (services.ts) as one plain record, from which each plain function takes what it needs. */
 import { type Clock, nodeClock } from "../../platform/clock.ts"
 import { type Files, nodeFiles } from "../../platform/files.ts"
 import { type Machine, nodeMachine } from "../../platform/machine.ts"
@@ -15,7 +15,7 @@ export type System = {
   readonly sizes: ServerSizes
 }
 
-/** The default of the parts that commands, the audit and tests also use without a server. A server always passes its own system. */
+/** The services of Node.js. Commands, the audit and tests pass them to the parts of a server; no part imports them. */
 export const nodeSystem: System = {
   files: nodeFiles,
   network: nodeNetwork,

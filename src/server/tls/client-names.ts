@@ -5,7 +5,7 @@
 import type { X509Certificate } from "node:crypto"
 import { isIP } from "node:net"
 import { formatIp, withoutFinalDot } from "../../platform/host-addresses.ts"
-import { type NameService, nodeNetwork } from "../../platform/network.ts"
+import type { NameService } from "../../platform/network.ts"
 
 /**
  * Returns the reason why the certificate does not belong to the other side, which has this IP address; undefined if it does. Looks up no name if
@@ -14,7 +14,7 @@ import { type NameService, nodeNetwork } from "../../platform/network.ts"
 export type CheckClientNames = (certificate: X509Certificate, address: string, isWaiting: () => boolean) => Promise<string | undefined>
 
 /** The name service for a setting: null if only addresses count. */
-export const nameServiceFor = (names: "address" | "host", service: NameService = nodeNetwork): NameService | null =>
+export const nameServiceFor = (names: "address" | "host", service: NameService): NameService | null =>
   names === "address" ? null : service
 
 /** The most host names in a certificate that are looked up. */

@@ -8,7 +8,7 @@ import type { Files } from "../../platform/files.ts"
 import type { TlsPrefix } from "../config/keys.ts"
 import type { TlsSettings } from "../config/service-settings.ts"
 import type { Log } from "../log/log.ts"
-import { nodeSystem } from "../system/system.ts"
+import { readSystem, type Services } from "../system/services.ts"
 import { loadPkcs12 } from "./key-store.ts"
 import { readTls, type ServerTls } from "./security.ts"
 
@@ -45,24 +45,24 @@ export const openRenewals = (
   settings: TlsSettings,
   prefix: TlsPrefix,
   log: Log,
-  system = nodeSystem,
   everyMs = intervalMs,
-): Effect.Effect<Renewals | undefined, never, Scope.Scope> =>
+): Effect.Effect<Renewals | undefined, never, Services | Scope.Scope> =>
   Effect.gen(function* () {
     if (!settings.renews) return undefined
+    const system = yield* readSystem
     const files = [settings.keys, settings.trusted].filter((file) => file !== null)
     const paths = files.map(({ path }) => path)
     // A Java key store can be replaced by a PKCS#12 file. Loading its reader only then would block the running server.
     if (files.some(({ format }) => format !== "PEM")) yield* Effect.promise(loadPkcs12)
     const listeners: ((tls: ServerTls) => void)[] = []
     let known = yield* Effect.promise(() => stateOf(paths, system.files))
-    const run = Effect.runPromiseWith(yield* Effect.context())
+    const run = Effect.runPromiseWith(yield* Effect.context<Services>())
     let latest: ServerTls | undefined
     let warning = ""
     const check = async (): Promise<void> => {
       const now = await stateOf(paths, system.files)
       if (now === known) return
-      const read = await run(Effect.result(readTls(settings, prefix, system)))
+      const read = await run(Effect.result(readTls(settings, prefix)))
       if (read._tag === "Success") {
         known = now
         latest = read.success

@@ -8,7 +8,7 @@ import { isIP } from "node:net"
 import type { Clock } from "../../platform/clock.ts"
 import type { Network } from "../../platform/network.ts"
 import type { TlsSettings } from "../config/service-settings.ts"
-import { nodeSystem } from "../system/system.ts"
+import type { System } from "../system/system.ts"
 import type { Renewals } from "./renewal.ts"
 import type { Point, RevocationList, Subject, Validity } from "./revocation-data.ts"
 import type { ServerTls } from "./security.ts"
@@ -146,7 +146,7 @@ export type Trusted = { readonly authorities: readonly X509Certificate[]; readon
 export type RevocationCheck = (certificate: X509Certificate) => Promise<string | undefined>
 
 /** Creates the check. If neither a list nor an authority has an answer, the certificate is refused. */
-export const revocationCheck = (asksStatus: boolean, { authorities, lists }: Trusted, { clock, network } = nodeSystem): RevocationCheck => {
+export const revocationCheck = (asksStatus: boolean, { authorities, lists }: Trusted, { clock, network }: System): RevocationCheck => {
   const loaded = decoder.load()
   /** The results by certificate, so that a caller whose time limit was too short for the answers can soon connect. */
   const results = answersBy<Result>(clock)
@@ -239,7 +239,7 @@ export const revocationCheckOf = (
   { checksLists, asksStatus }: Pick<TlsSettings, "checksLists" | "asksStatus">,
   tls: ServerTls,
   renewals: Renewals | undefined,
-  system = nodeSystem,
+  system: System,
 ): RevocationCheck | null => {
   if (!checksLists && !asksStatus) return null
   const checkWith = ({ ca = [], lists = [] }: ServerTls): RevocationCheck =>

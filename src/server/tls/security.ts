@@ -7,7 +7,8 @@ import { readBytesLater } from "../../platform/small-files.ts"
 import type { TlsPrefix } from "../config/keys.ts"
 import type { KeyFile, TlsSettings } from "../config/service-settings.ts"
 import { type Parsed, wrong } from "../config/settings-reader.ts"
-import { nodeSystem, type System } from "../system/system.ts"
+import { readSystem, type Services } from "../system/services.ts"
+import type { System } from "../system/system.ts"
 import { isJavaKeyStore, type KeyStore, locked, readJavaKeyStore, readPem, readPkcs12 } from "./key-store.ts"
 
 /**
@@ -151,8 +152,9 @@ const readAllowed = (
 const withoutTrusted: Readonly<Record<TlsPrefix, Pick<TlsOptions, "ca">>> = { "ssl.": { ca: [] }, "ssl.quorum.": {} }
 
 /** Reads the keys, and creates the options of Node.js for the server. */
-export const readTls: (settings: TlsSettings, prefix?: TlsPrefix, system?: System) => Effect.Effect<ServerTls, TlsError> =
-  Effect.fnUntraced(function* (settings, prefix = "ssl.", system = nodeSystem) {
+export const readTls: (settings: TlsSettings, prefix?: TlsPrefix) => Effect.Effect<ServerTls, TlsError, Services> = Effect.fnUntraced(
+  function* (settings, prefix = "ssl.") {
+    const system = yield* readSystem
     const { keys, trusted, clientCertificate, checksLists, asksStatus } = settings
     if (keys === null)
       return yield* new TlsError({
@@ -179,18 +181,22 @@ export const readTls: (settings: TlsSettings, prefix?: TlsPrefix, system?: Syste
       // As in Java, every certificate in the trust store is trusted, even if the certificate of its issuer is missing.
       allowPartialTrustChain: true,
     }
-  })
+  },
+)
 
 /**
  * Reads the keys and trusted certificates of a client. If they are not set, the defaults of Node.js apply: the client sends no certificate,
  * and trusts the public certificate authorities.
  */
-export const readClientTls: (settings: TlsSettings) => Effect.Effect<ConnectionOptions, TlsError> = Effect.fnUntraced(function* (settings) {
-  const { keys, trusted } = settings
-  return {
-    ...(yield* readAllowed(settings, "ssl.")),
-    ...(keys === null ? {} : yield* readOwnKey(keys, "ssl.", nodeSystem)),
-    ...(trusted === null ? {} : { ca: (yield* readTrusted(trusted, "ssl.", nodeSystem)).ca }),
-    allowPartialTrustChain: true,
-  }
-})
+export const readClientTls: (settings: TlsSettings) => Effect.Effect<ConnectionOptions, TlsError, Services> = Effect.fnUntraced(
+  function* (settings) {
+    const system = yield* readSystem
+    const { keys, trusted } = settings
+    return {
+      ...(yield* readAllowed(settings, "ssl.")),
+      ...(keys === null ? {} : yield* readOwnKey(keys, "ssl.", system)),
+      ...(trusted === null ? {} : { ca: (yield* readTrusted(trusted, "ssl.", system)).ca }),
+      allowPartialTrustChain: true,
+    }
+  },
+)

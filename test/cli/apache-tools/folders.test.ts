@@ -18,6 +18,7 @@ import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest"
 import { takeFolder } from "../../../src/server/disk/folder-owner.ts"
+import { nodeSystem } from "../../../src/server/system/system.ts"
 import { runWith } from "./running.ts"
 
 const golden = fileURLToPath(new URL("../../golden/standalone-data/version-2", import.meta.url))
@@ -134,7 +135,7 @@ describe("zkServer-initialize.sh", () => {
 
   it("deletes nothing while a server uses the folder", async () => {
     const names = copyData()
-    const own = takeFolder(join(folder, "data/version-2"), { renewed: () => undefined, lost: () => undefined })
+    const own = takeFolder(join(folder, "data/version-2"), { renewed: () => undefined, lost: () => undefined }, nodeSystem)
     await refused()
     if (own._tag === "Owned") own.release()
     expect(dataNames()).toEqual(names)

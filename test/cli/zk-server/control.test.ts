@@ -14,6 +14,7 @@ import { type CommandContext, commandLine, startInBackground, stopInBackground }
 import { configFileOf, logFolderOf } from "../../../src/cli/zk-server/script-paths.ts"
 import { isServer } from "../../../src/cli/zk-server/running-process.ts"
 import { freePorts } from "../../../properties/processes/real/ports.ts"
+import { nodeFiles } from "../../../src/platform/files.ts"
 import { startCommand } from "./process.ts"
 
 const script = fileURLToPath(new URL("../../../bin/zkServer.sh", import.meta.url))
@@ -247,10 +248,10 @@ describe("zkServer.sh", () => {
 
 describe("logFolderOf", () => {
   it("returns ZOO_LOG_DIR, or else logs beside bin, or else logs in the data directory", () => {
-    expect(logFolderOf("/data", { ZOO_LOG_DIR: "/logs" })).toBe("/logs")
-    expect(logFolderOf("/data", {})).toBe(fileURLToPath(new URL("../../../logs", import.meta.url)))
-    expect(logFolderOf("/data", {}, "/project/node_modules/zoocheck/")).toBe("/data/logs")
-    expect(logFolderOf("/data", {}, "/absent/zoocheck/")).toBe("/data/logs")
+    expect(logFolderOf("/data", { ZOO_LOG_DIR: "/logs" }, nodeFiles)).toBe("/logs")
+    expect(logFolderOf("/data", {}, nodeFiles)).toBe(fileURLToPath(new URL("../../../logs", import.meta.url)))
+    expect(logFolderOf("/data", {}, nodeFiles, "/project/node_modules/zoocheck/")).toBe("/data/logs")
+    expect(logFolderOf("/data", {}, nodeFiles, "/absent/zoocheck/")).toBe("/data/logs")
   })
 })
 

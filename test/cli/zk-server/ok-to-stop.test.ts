@@ -7,6 +7,7 @@ import { describe, expect, it, onTestFinished } from "vitest"
 import { printOkToStop } from "../../../src/cli/zk-server/ok-to-stop.ts"
 import { connect } from "../../../src/client/index.ts"
 import { findClientAddress } from "../../../src/server/config/client-address.ts"
+import { nodeSystem } from "../../../src/server/system/system.ts"
 import { ensemble } from "../../../src/testing/index.ts"
 import { startCommand } from "./process.ts"
 
@@ -76,7 +77,7 @@ describe("with servers that do not know the question", () => {
     const lines = [1, 2, 3].map((id) => `server.${id}=127.0.0.1:288${id}:388${id}${hasPorts ? `;218${id}` : ""}`)
     writeFileSync(join(folder, "myid"), "1\n")
     writeFileSync(join(folder, "zoo.cfg"), [`dataDir=${folder}`, "clientPort=2181", "initLimit=5", "syncLimit=2", ...lines].join("\n"))
-    const found = await findClientAddress(join(folder, "zoo.cfg"), {})
+    const found = await findClientAddress(join(folder, "zoo.cfg"), {}, nodeSystem)
     if (!("address" in found)) throw new Error(found.join("\n"))
     let text = ""
     const print = (line: string): void => void (text += line)

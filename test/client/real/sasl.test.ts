@@ -10,6 +10,7 @@ import { AuthFailed, type Client, connect, permission, SessionClosedRequireSaslA
 import { askWord } from "../../../src/server/administration/word-client.ts"
 import { standalone } from "../../../src/testing/index.ts"
 import { freePorts } from "../../../properties/processes/real/ports.ts"
+import { nodeSystem } from "../../../src/server/system/system.ts"
 import { findApache } from "../../apache/installation.ts"
 import { type ServerProcess, startProcess } from "../../apache/server-process.ts"
 
@@ -144,7 +145,7 @@ it("an aborted attempt leaves no session, although the server accepts no request
   await using server = await standalone({ config: { ...settings, "java.security.auth.login.config": users } })
   const [host = "", port = ""] = server.connectString.split(":")
   const sessions = async (): Promise<string | undefined> =>
-    /^zk_global_sessions\t(\d+)$/m.exec(await askWord("mntr", { host, port: Number(port) }, 10_000))?.[1]
+    /^zk_global_sessions\t(\d+)$/m.exec(await askWord("mntr", { host, port: Number(port) }, 10_000, nodeSystem))?.[1]
   await server.pause(1)
   const attempts = Array.from({ length: 5 }, () => connect(server.connectString, { sasl: bob, signal: AbortSignal.timeout(200) }))
   expect(new Set((await Promise.allSettled(attempts)).map(({ status }) => status))).toEqual(new Set(["rejected"]))

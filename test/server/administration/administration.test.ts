@@ -7,6 +7,7 @@ import fc from "fast-check"
 import { afterEach, describe, expect, it } from "vitest"
 import { type Administration, openAdministration } from "../../../src/server/administration/administration.ts"
 import type { AdministrationSettings } from "../../../src/server/config/service-settings.ts"
+import { nodeLayer } from "../../../src/server/system/services.ts"
 import { type Given, type StandIn, standIn } from "./stand-in.ts"
 
 const closers: (() => unknown)[] = []
@@ -35,7 +36,9 @@ const open = async (settings: Partial<AdministrationSettings>, given: Given = {}
   const log: string[] = []
   const scope = Scope.makeUnsafe()
   closers.push(() => Effect.runPromise(Scope.close(scope, Exit.void)))
-  const opened = openAdministration(withSettings(standIn(given), settings), (level, text) => void log.push(`${level} ${text}`))
+  const opened = openAdministration(withSettings(standIn(given), settings), (level, text) => void log.push(`${level} ${text}`)).pipe(
+    Effect.provide(nodeLayer),
+  )
   return { ...(await Effect.runPromise(Scope.provide(opened, scope))), log }
 }
 

@@ -4,8 +4,10 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Scope from "effect/Scope"
 import { afterEach, describe, expect, it } from "vitest"
+import { nodeClock } from "../../../src/platform/clock.ts"
 import { type HttpPortOptions, openHttpPort } from "../../../src/server/administration/http-port.ts"
 import { timeSlicesOf } from "../../../src/platform/time-slices.ts"
+import { nodeLayer } from "../../../src/server/system/services.ts"
 import { journal } from "../election-port/journal.ts"
 
 const closers: (() => unknown)[] = []
@@ -18,6 +20,7 @@ const openPort = async (answer: HttpPortOptions["answer"], idleTimeoutMs = 60_00
   let now = 0
   let turns = 0
   const slices = timeSlicesOf({
+    clock: nodeClock,
     readClock: () => now,
     nextTurn: (work) =>
       setImmediate(() => {
@@ -38,7 +41,7 @@ const openPort = async (answer: HttpPortOptions["answer"], idleTimeoutMs = 60_00
     },
     slices,
   }
-  const { port } = await Effect.runPromise(Scope.provide(openHttpPort(options), scope))
+  const { port } = await Effect.runPromise(Scope.provide(openHttpPort(options).pipe(Effect.provide(nodeLayer)), scope))
   return { port, turns: () => turns, spend: (ms: number) => void (now += ms) }
 }
 

@@ -6,6 +6,7 @@ import * as Exit from "effect/Exit"
 import * as Scope from "effect/Scope"
 import { afterEach, expect, it } from "vitest"
 import { openHttpPort } from "../../../src/server/administration/http-port.ts"
+import { nodeLayer } from "../../../src/server/system/services.ts"
 
 const scopes: Scope.Closeable[] = []
 afterEach(async () => {
@@ -28,7 +29,7 @@ it.each([
         idleTimeoutMs: 60_000,
         answer: (_, { body }) => ({ status: 200, body: `got ${Buffer.from(body).toString()}` }),
         post: { bytesMax: 100, refusal: ({ pathname }) => (pathname === "/refused" ? { status: 401, body: "refused" } : undefined) },
-      }),
+      }).pipe(Effect.provide(nodeLayer)),
       scope,
     ),
   )

@@ -6,6 +6,7 @@ import { mean, measure, newMetrics, quantiles } from "../../../src/server/log/me
 import { prometheusText } from "../../../src/server/administration/prometheus.ts"
 import { protocolMetrics } from "../../../src/server/administration/protocol-metrics.ts"
 import type { State, Step } from "../../../src/protocol/machine/state.ts"
+import { usualServerSizes } from "../../../src/server/system/sizes.ts"
 import { openAcl } from "../../../src/store/tree/acl.ts"
 import { type Applied, applyBytes, digestOf } from "../../../src/store/tree/apply.ts"
 import { emptyTree } from "../../../src/store/tree/tree.ts"
@@ -20,7 +21,7 @@ describe("a summary", () => {
         fc.array(fc.nat(1000), { minLength: 1, maxLength: 3000 }),
         fc.double({ min: 0, max: 1, noNaN: true }),
         (values, share) => {
-          const summary = newMetrics().summary("fsynctime")
+          const summary = newMetrics(usualServerSizes).summary("fsynctime")
           for (const value of values) measure(summary, value)
           const sum = values.reduce((total, value) => total + value, 0)
           expect(summary).toMatchObject({ count: values.length, total: sum, min: Math.min(...values), max: Math.max(...values) })
@@ -38,14 +39,14 @@ describe("a summary", () => {
   })
 
   it("is 0 everywhere before the first measurement", () => {
-    const summary = newMetrics().summary("readlatency")
+    const summary = newMetrics(usualServerSizes).summary("readlatency")
     expect([mean(summary), ...quantiles(summary, [0, 0.5, 1])]).toEqual([0, 0, 0, 0])
   })
 })
 
 describe("serverStats", () => {
   const apply = (count: number, from: number, time: number) => {
-    const stats = serverStats({ wallMs: () => 5000, elapsedMs: () => 0 })
+    const stats = serverStats({ wallMs: () => 5000, elapsedMs: () => 0 }, usualServerSizes)
     const tree = emptyTree()
     const digests: bigint[] = []
     for (let counter = from; counter < from + count; counter += 1) {
@@ -68,7 +69,7 @@ describe("serverStats", () => {
   })
 
   it("counts flushes that took more than a second", () => {
-    const stats = serverStats({ wallMs: () => 0, elapsedMs: () => 0 })
+    const stats = serverStats({ wallMs: () => 0, elapsedMs: () => 0 }, usualServerSizes)
     for (const tookMs of [3.2, 1500, 1000]) stats.flushed(tookMs, 2)
     expect(stats.slowFlushes).toBe(1)
     expect(stats.metrics.summary("fsynctime")).toMatchObject({ count: 3, total: 2503 })
@@ -87,7 +88,7 @@ describe("the protocol between servers", () => {
   /** The metrics after these steps, each with its time. */
   const countedIn = (steps: readonly (readonly [atMs: number, state: State, more?: Partial<Step>])[]) => {
     let now = 0
-    const stats = serverStats({ wallMs: () => 0, elapsedMs: () => now })
+    const stats = serverStats({ wallMs: () => 0, elapsedMs: () => now }, usualServerSizes)
     const count = protocolMetrics(stats)
     let before: State | undefined
     for (const [atMs, state, more] of steps) {

@@ -18,6 +18,7 @@ import { fileWaits } from "../../../src/server/disk/file-waits.ts"
 import type { Connection } from "../../../src/server/quorum-port/connection.ts"
 import { server as protocolServer } from "../../../src/protocol/machine/server.ts"
 import type { State } from "../../../src/protocol/machine/state.ts"
+import { usualServerSizes } from "../../../src/server/system/sizes.ts"
 import { nodeSystem } from "../../../src/server/system/system.ts"
 import { type ConnectionStats, type Mode, noCounters, noLatency, type ServiceStatus } from "../../../src/store/service/statistics.ts"
 import { openAcl } from "../../../src/store/tree/acl.ts"
@@ -178,7 +179,7 @@ export const standIn = (given: Given): StandIn => {
             connections: { with: (peer) => (peer === 4 ? observer : undefined) },
             okToStop: () => Promise.resolve({ verdict: "not yet", reason: "wait for server 2" }),
           },
-    stats: serverStats({ wallMs: () => wallMs, elapsedMs: () => elapsedMs }),
+    stats: serverStats({ wallMs: () => wallMs, elapsedMs: () => elapsedMs }, usualServerSizes),
     disk: { ...fileWaits(), measure: () => undefined, sizes: () => sizes, freeBytes: (folder) => (folder === "data" ? 5e9 : 7e9) },
     load: () => Promise.resolve({ ms: 2000, sessions: [], paths: [{ path: "/q", requests: 1, bytes: 90, ms: 0 }] }),
     asked,

@@ -3,13 +3,15 @@ import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { authenticationOf, digestOf } from "../../../src/server/client-port/authentication.ts"
 import { challengeOf, verifyResponse } from "../../../src/platform/digest-md5.ts"
+import { nodeRandomness } from "../../../src/platform/randomness.ts"
 import { type AuthenticationSettings, defaultServiceSettings } from "../../../src/server/config/service-settings.ts"
 import type { SaslExchange } from "../../../src/store/service/dependencies.ts"
 
 const defaults = defaultServiceSettings(2000).authentication
 const bytes = (text: string): Uint8Array => Uint8Array.from(Buffer.from(text))
 const text = (given: Uint8Array | null | undefined): string => Buffer.from(given ?? []).toString()
-const authentication = (settings: Partial<AuthenticationSettings> = {}) => authenticationOf({ ...defaults, ...settings })
+const authentication = (settings: Partial<AuthenticationSettings> = {}) =>
+  authenticationOf({ ...defaults, ...settings }, { randomness: nodeRandomness })
 
 /** The identities for these credentials with the scheme digest. */
 const show = (credentials: string, digest: Partial<AuthenticationSettings["digest"]> = {}) =>
@@ -53,7 +55,9 @@ describe("the authentication with other schemes", () => {
 
   it("accepts multiples of the number in the node /key with the scheme key", () => {
     const results = (key: string | null, ...given: readonly string[]) => {
-      const { authenticate } = authenticationOf({ ...defaults, keyEnabled: true }, () => (key === null ? null : bytes(key)))
+      const { authenticate } = authenticationOf({ ...defaults, keyEnabled: true }, { randomness: nodeRandomness }, () =>
+        key === null ? null : bytes(key),
+      )
       return given.map((auth) => authenticate("key", bytes(auth)) !== undefined)
     }
     expect(results("7", "14", "-7", "0", "8", "x", "")).toEqual([true, true, true, false, false, false])

@@ -8,10 +8,11 @@ import { fileURLToPath } from "node:url"
 import * as Effect from "effect/Effect"
 import forge from "node-forge"
 import { afterAll, expect, it } from "vitest"
-import type { NameService } from "../../../src/platform/network.ts"
+import { type NameService, nodeNetwork } from "../../../src/platform/network.ts"
 import { clientNamesCheck, nameServiceFor } from "../../../src/server/tls/client-names.ts"
 import { readTls } from "../../../src/server/tls/security.ts"
 import { defaultServiceSettings } from "../../../src/server/config/service-settings.ts"
+import { nodeLayer } from "../../../src/server/system/services.ts"
 import { callerOver, framed, openPort } from "./harness.ts"
 
 const server = fileURLToPath(new URL("fixtures/server.pem", import.meta.url))
@@ -67,7 +68,7 @@ it("closes connections whose certificates are for another client", async () => {
     answer: (line, frame) => line.send(framed(frame)),
     settings: { plain: null, secure: { host: "127.0.0.1", port: 0 } },
     security: {
-      tls: await Effect.runPromise(readTls(settings)),
+      tls: await Effect.runPromise(readTls(settings).pipe(Effect.provide(nodeLayer))),
       settings,
       checkNames: clientNamesCheck(serviceWith({ "127.0.0.1": "client.example" }, { "client.example": ["::1", "127.0.0.1"] })),
       identify: () => [],
@@ -131,7 +132,10 @@ it("accepts known names for every address, also with a final dot", async () => {
 })
 
 it("accepts only addresses if names are not looked up, and finds the name of this machine otherwise", async () => {
-  const [addresses, names] = [clientNamesCheck(nameServiceFor("address")), clientNamesCheck(nameServiceFor("host"))]
+  const [addresses, names] = [
+    clientNamesCheck(nameServiceFor("address", nodeNetwork)),
+    clientNamesCheck(nameServiceFor("host", nodeNetwork)),
+  ]
   expect(await addresses(new X509Certificate(certificates.address), "127.0.0.1", isWaiting)).toBeUndefined()
   expect(await addresses(new X509Certificate(pem), "127.0.0.2", isWaiting)).toContain("not for 127.0.0.2")
   const local = new X509Certificate(certificateOf({ commonName: "x", dns: "localhost" }))

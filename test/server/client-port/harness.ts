@@ -8,6 +8,7 @@ import { type ClientPort, type ClientPortOptions, open } from "../../../src/serv
 import type { Reason } from "../../../src/server/client-port/connections.ts"
 import { defaultServiceSettings } from "../../../src/server/config/service-settings.ts"
 import type { TimeSlices } from "../../../src/platform/time-slices.ts"
+import { nodeLayer } from "../../../src/server/system/services.ts"
 import type { ClientTransport } from "../../../src/store/service/dependencies.ts"
 import { type Journal, journal } from "../election-port/journal.ts"
 
@@ -88,7 +89,7 @@ export const openPort = async ({ settings = {}, security = null, answer, ...othe
           fourLetterWord: (word) =>
             word === "ruok" ? "imok" : word === "long" ? "x".repeat(3_000_000) : word === "stat" ? ["Mode: ", "leader"] : undefined,
         },
-      }),
+      }).pipe(Effect.provide(nodeLayer)),
       scope,
     ),
   )

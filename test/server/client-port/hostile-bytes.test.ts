@@ -2,6 +2,7 @@ import { PassThrough } from "node:stream"
 import type { Socket } from "node:net"
 import fc from "fast-check"
 import { expect, it } from "vitest"
+import { nodeNetwork } from "../../../src/platform/network.ts"
 import { adopt } from "../../../src/server/client-port/client-port.ts"
 import { call, framed, openPort } from "./harness.ts"
 
@@ -34,7 +35,7 @@ it("connections with random bytes are released at their end, and do not disturb 
 it("adopt also reads from streams without the internal handle of Node.js", async () => {
   const stream = new PassThrough()
   const received = new Promise<Uint8Array>((resolve) => {
-    expect(adopt(stream as unknown as Socket, (bytes, count) => resolve(bytes.slice(0, count)))).toBe(stream)
+    expect(adopt(stream as unknown as Socket, (bytes, count) => resolve(bytes.slice(0, count)), nodeNetwork)).toBe(stream)
   })
   stream.write(Uint8Array.of(1, 2, 3))
   expect(await received).toEqual(Uint8Array.of(1, 2, 3))

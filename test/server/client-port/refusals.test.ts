@@ -1,9 +1,11 @@
 import { createServer } from "node:net"
 import * as Effect from "effect/Effect"
 import { describe, expect, it } from "vitest"
+import { nodeClock } from "../../../src/platform/clock.ts"
 import { open } from "../../../src/server/client-port/client-port.ts"
 import { defaultServiceSettings } from "../../../src/server/config/service-settings.ts"
 import { timeSlicesOf } from "../../../src/platform/time-slices.ts"
+import { nodeLayer } from "../../../src/server/system/services.ts"
 import { call, callerOver, framed, openPort } from "./harness.ts"
 
 const one = framed(Uint8Array.of(1))
@@ -36,7 +38,7 @@ describe("a four-letter word", () => {
     ["stat", "Mode: leader"],
   ])("is answered even if %s must wait for other clients, and the client has ended its side meanwhile", async (word, answer) => {
     const turns: (() => void)[] = []
-    const slices = timeSlicesOf({ nextTurn: (work) => void turns.push(work) })
+    const slices = timeSlicesOf({ clock: nodeClock, nextTurn: (work) => void turns.push(work) })
     const port = await openPort({ slices: { ...slices, begin: () => false } })
     const caller = call(port)
     caller.socket.end(word)
@@ -145,7 +147,7 @@ describe("opening a client port", () => {
             settings: { ...defaultServiceSettings(2000).clientPort, plain: address },
             security: null,
             serving: { accept: () => undefined, fourLetterWord: () => undefined },
-          }),
+          }).pipe(Effect.provide(nodeLayer)),
         ),
       ),
     )

@@ -14,6 +14,7 @@ import { openRenewals } from "../../../src/server/tls/renewal.ts"
 import { revocationCheckOf } from "../../../src/server/tls/revocation.ts"
 import { readTls } from "../../../src/server/tls/security.ts"
 import { defaultServiceSettings } from "../../../src/server/config/service-settings.ts"
+import { nodeLayer } from "../../../src/server/system/services.ts"
 import { journal } from "../election-port/journal.ts"
 import { newAuthority } from "./authority.ts"
 import { type Caller, callerOver, framed, openPort } from "./harness.ts"
@@ -33,16 +34,13 @@ it("a revoked certificate and a new key of the server count for new connections,
   scopes.push(scope)
   const log = journal<string>()
   const renewals = await Effect.runPromise(
-    Scope.provide(
-      openRenewals(settings, "ssl.", (level, text) => log.add(`${level} ${text}`), nodeSystem, 10),
-      scope,
-    ),
+    Scope.provide(openRenewals(settings, "ssl.", (level, text) => log.add(`${level} ${text}`), 10).pipe(Effect.provide(nodeLayer)), scope),
   )
-  const tls = await Effect.runPromise(readTls(settings))
+  const tls = await Effect.runPromise(readTls(settings).pipe(Effect.provide(nodeLayer)))
   const port = await openPort({
     answer: (line, frame) => line.send(framed(frame)),
     settings: { plain: null, secure: { host: "127.0.0.1", port: 0 } },
-    security: { tls, renewals, checkRevocation: revocationCheckOf(settings, tls, renewals), settings, identify: () => [] },
+    security: { tls, renewals, checkRevocation: revocationCheckOf(settings, tls, renewals, nodeSystem), settings, identify: () => [] },
   })
   const options = (pem: string): ConnectionOptions => {
     const own = readFileSync(pem, "utf8")
@@ -93,7 +91,7 @@ it("a file that hangs stops neither the main thread nor other reads, and the log
   const content = readFileSync(paths[0] ?? "")
   for (const path of paths) {
     const settings = { ...defaultServiceSettings(2000).tls, keys: file(path), renews: true }
-    await Effect.runPromise(Scope.provide(openRenewals(settings, "ssl.", log, nodeSystem, 100), scope))
+    await Effect.runPromise(Scope.provide(openRenewals(settings, "ssl.", log, 100).pipe(Effect.provide(nodeLayer)), scope))
   }
   for (const path of paths) {
     execFileSync("mkfifo", [`${path}.pipe`])
@@ -121,7 +119,7 @@ it("an issuing authority without its root is also trusted after a renewal", asyn
   const own = readFileSync(authority.issueFor("alice", "DNS:localhost", "-cert", issuing, "-keyfile", issuing))
   const file = (path: string) => ({ path, format: "PEM", password: "" }) as const
   const settings = { ...defaultServiceSettings(2000).tls, keys: file(authority.issue("server")), trusted: file(issuing) }
-  const tls = await Effect.runPromise(readTls(settings))
+  const tls = await Effect.runPromise(readTls(settings).pipe(Effect.provide(nodeLayer)))
   const port = await openPort({
     answer: (line, frame) => line.send(framed(frame)),
     settings: { plain: null, secure: { host: "127.0.0.1", port: 0 } },

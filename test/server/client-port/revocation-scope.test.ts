@@ -3,6 +3,7 @@ import { X509Certificate } from "node:crypto"
 import { appendFileSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it, type TestContext } from "vitest"
+import { nodeSystem } from "../../../src/server/system/system.ts"
 import { readList, readStatus, statusRequest } from "../../../src/server/tls/revocation-data.ts"
 import { revocationCheck } from "../../../src/server/tls/revocation.ts"
 import { newAuthority } from "./authority.ts"
@@ -22,7 +23,7 @@ const prepared = (context: TestContext) => {
     return read("list.pem")
   }
   const verdict = async (certificate: X509Certificate, ...lists: readonly string[]): Promise<string> => {
-    const refusal = await revocationCheck(false, { authorities: [new X509Certificate(read("ca.pem"))], lists })(certificate)
+    const refusal = await revocationCheck(false, { authorities: [new X509Certificate(read("ca.pem"))], lists }, nodeSystem)(certificate)
     return refusal === undefined ? "good" : refusal.endsWith("is revoked") ? "revoked" : "unknown"
   }
   return { authority, path, read, certificateOf, listWith, verdict }

@@ -6,6 +6,7 @@ import type { AddressInfo } from "node:net"
 import { join } from "node:path"
 import { buffer } from "node:stream/consumers"
 import { afterEach, describe, expect, it, type TestContext, vi } from "vitest"
+import { nodeSystem } from "../../../src/server/system/system.ts"
 import { type RevocationCheck, revocationCheck, revocationCheckOf } from "../../../src/server/tls/revocation.ts"
 import type { ServerTls } from "../../../src/server/tls/security.ts"
 import { newAuthority } from "./authority.ts"
@@ -67,21 +68,21 @@ describe.for([
   it("revoked certificates are refused, and those whose authority cannot be asked", async (context) => {
     const { authority, asked, certificateOf, trusted } = await prepared(context)
     const [alice, eve, silent] = [certificateOf("alice"), certificateOf("eve"), certificateOf("silent", [])]
-    expect(await revocationCheck(asksStatus, trusted())(eve)).toBeUndefined()
+    expect(await revocationCheck(asksStatus, trusted(), nodeSystem)(eve)).toBeUndefined()
     authority.revoke("eve")
-    const check = revocationCheck(asksStatus, trusted())
+    const check = revocationCheck(asksStatus, trusted(), nodeSystem)
     expect(await bothWith(check, alice, eve)).toEqual([undefined, revoked])
     const count = asked.length
     expect([await check(eve), asked.length]).toEqual([revoked, count])
     expect(await check(silent)).toMatch(/^the revocation of the certificate cannot be checked: .*there is no revocation list$/)
-    expect(await revocationCheck(asksStatus, { authorities: [], lists: [] })(alice)).toContain("unknown")
+    expect(await revocationCheck(asksStatus, { authorities: [], lists: [] }, nodeSystem)(alice)).toContain("unknown")
   })
 
   it("answers are refused if another authority has signed them", async (context) => {
     const { authority, certificateOf, trusted } = await prepared(context)
     const [alice, before] = [certificateOf("alice"), trusted()]
     authority.openssl("req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=authority", "-keyout", "ca.key", "-out", "ca.pem")
-    expect(await revocationCheck(asksStatus, before)(alice)).toMatch(/is no revocation list of the authority/)
+    expect(await revocationCheck(asksStatus, before, nodeSystem)(alice)).toMatch(/is no revocation list of the authority/)
   })
 
   it("answers can have a signature with RSA-PSS", async (context) => {
@@ -89,7 +90,7 @@ describe.for([
     const { authority, asked, certificateOf, trusted } = await prepared(context, { signature })
     const [alice, eve] = [certificateOf("alice"), certificateOf("eve")]
     authority.revoke("eve")
-    expect(await bothWith(revocationCheck(asksStatus, trusted()), alice, eve)).toEqual([undefined, revoked])
+    expect(await bothWith(revocationCheck(asksStatus, trusted(), nodeSystem), alice, eve)).toEqual([undefined, revoked])
     expect(new Set(asked)).toEqual(new Set([asksStatus ? "/status" : "/list"]))
   })
 
@@ -99,7 +100,7 @@ describe.for([
     const now = Date.now()
     const checkAt = (minutes: number): Promise<string | undefined> => {
       vi.useFakeTimers({ toFake: ["Date"], now: now + minutes * 60_000 })
-      return revocationCheck(asksStatus, trusted())(alice)
+      return revocationCheck(asksStatus, trusted(), nodeSystem)(alice)
     }
     const day = 24 * 60
     const end = asksStatus ? day : 30 * day
@@ -118,13 +119,13 @@ it("lists are used if no server answers about the status", async (context) => {
     certificateOf("mallory", [missing, lists(`${address}/list`)]),
   ]
   for (const name of ["eve", "mallory"]) authority.revoke(name)
-  const check = revocationCheck(true, trusted())
+  const check = revocationCheck(true, trusted(), nodeSystem)
   expect([await check(alice), await check(eve), await check(mallory)]).toEqual([undefined, revoked, revoked])
 })
 
 it("all addresses of a list are tried", async (context) => {
   const { address, lists, certificateOf, trusted } = await prepared(context)
-  const check = revocationCheck(false, trusted())
+  const check = revocationCheck(false, trusted(), nodeSystem)
   expect(await check(certificateOf("alice", [lists("ldap://127.0.0.1/x", `${address}/missing`, `${address}/list`)]))).toBeUndefined()
   expect(await check(certificateOf("bob", [lists("ldap://127.0.0.1/x")]))).toMatch(/there is no revocation list$/)
   expect(await check(certificateOf("carol", [lists(`${address}/missing`)]))).toMatch(/missing: status 404$/)
@@ -145,7 +146,7 @@ it("a list that is only a part counts for the certificates that name it", async 
     certificateOf("intermediate", [lists(`${address}/list1`), "basicConstraints=critical,CA:TRUE"]),
   ]
   authority.revoke("eve")
-  const check = revocationCheck(false, trusted())
+  const check = revocationCheck(false, trusted(), nodeSystem)
   expect(await bothWith(check, alice, eve)).toEqual([undefined, revoked])
   expect(await bothWith(check, bob, intermediate)).toEqual([
     expect.stringMatching(/list2 is no valid revocation list for this certificate$/),
@@ -159,21 +160,21 @@ it("the lists in the trust store come first, until they are outdated", async (co
   authority.revoke("eve")
   newList()
   const own = { ...trusted(), lists: [readFileSync(join(authority.folder, "list.pem"), "utf8")] }
-  expect(await bothWith(revocationCheck(false, own), silent, eve)).toEqual([undefined, revoked])
+  expect(await bothWith(revocationCheck(false, own, nodeSystem), silent, eve)).toEqual([undefined, revoked])
   expect(asked).toEqual([])
   authority.revoke("silent")
   newList()
   const appended = { ...own, lists: [...own.lists, readFileSync(join(authority.folder, "list.pem"), "utf8")] }
-  expect(await revocationCheck(false, appended)(silent)).toBe(revoked)
+  expect(await revocationCheck(false, appended, nodeSystem)(silent)).toBe(revoked)
   vi.useFakeTimers({ toFake: ["Date"], now: Date.now() + 31 * 24 * 3_600_000 })
-  expect(await revocationCheck(false, own)(silent)).toMatch(/the revocation list in the trust store is not valid now$/)
-  await revocationCheck(false, own)(alice)
+  expect(await revocationCheck(false, own, nodeSystem)(silent)).toMatch(/the revocation list in the trust store is not valid now$/)
+  await revocationCheck(false, own, nodeSystem)(alice)
   expect(asked).toEqual(["/list"])
 })
 
 it("valid answers count while no authority can be asked", async (context) => {
   const { address, lists, certificateOf, trusted } = await prepared(context)
-  const check = revocationCheck(false, trusted())
+  const check = revocationCheck(false, trusted(), nodeSystem)
   const alice = certificateOf("alice", [lists(`${address}/list`)])
   expect(await check(alice)).toBeUndefined()
   for (const server of servers.splice(0)) {
@@ -212,7 +213,7 @@ it("an intermediate authority is checked, whichever order the caller gives to it
     openssl("ca", "-config", "ca.cnf", "-gencrl", "-out", "list.pem")
     const chain = ["leaf.pem", ...names].map((name) => new X509Certificate(read(name)))
     for (const [index, one] of chain.entries()) Object.defineProperty(one, "issuerCertificate", { value: chain[index + 1] })
-    return revocationCheck(false, { ...trusted(), lists: [read("list.pem"), read("between-list.pem")] })(chain[0]!)
+    return revocationCheck(false, { ...trusted(), lists: [read("list.pem"), read("between-list.pem")] }, nodeSystem)(chain[0]!)
   }
   const file = between.slice(folder.length + 1)
   const orders = [[file], [file, "ca.pem"], ["ca.pem", file]]
@@ -226,14 +227,18 @@ it("a revoked certificate is refused although one of another authority has the s
   const [alice, eve] = [one.certificateOf("alice"), other.certificateOf("eve")]
   expect(eve.serialNumber).toBe(alice.serialNumber)
   other.authority.revoke("eve")
-  const check = revocationCheck(false, { authorities: [...one.trusted().authorities, ...other.trusted().authorities], lists: [] })
+  const check = revocationCheck(
+    false,
+    { authorities: [...one.trusted().authorities, ...other.trusted().authorities], lists: [] },
+    nodeSystem,
+  )
   expect([await check(alice), await check(eve)]).toEqual([undefined, revoked])
 })
 
 it("a list from the network is used for an hour, also for a certificate that is first seen at the end of this hour", async (context) => {
   const { authority, certificateOf, trusted } = await prepared(context)
   const [alice, eve] = [certificateOf("alice"), certificateOf("eve")]
-  const check = revocationCheck(false, trusted())
+  const check = revocationCheck(false, trusted(), nodeSystem)
   const now = Date.now()
   const at = (minutes: number, certificate: X509Certificate) => {
     vi.useFakeTimers({ toFake: ["Date"], now: now + minutes * 60_000 })
@@ -259,10 +264,10 @@ it("an older list does not replace a newer one", async (context) => {
   authority.openssl("ca", "-config", "ca.cnf", "-gencrl", "-crl_lastupdate", "20200101000000Z", "-out", "old.pem")
   authority.revoke("eve")
   served = newList()
-  const check = revocationCheck(false, trusted())
+  const check = revocationCheck(false, trusted(), nodeSystem)
   expect(await check(eve)).toBe(revoked)
   served = readFileSync(join(authority.folder, "old.pem"))
-  expect(await revocationCheck(false, trusted())(eve)).toBeUndefined()
+  expect(await revocationCheck(false, trusted(), nodeSystem)(eve)).toBeUndefined()
   vi.useFakeTimers({ toFake: ["Date"], now: Date.now() + 2 * 3_600_000 })
   expect(await check(eve)).toBe(revoked)
 })
@@ -275,7 +280,7 @@ it("callers share one request to an authority that hangs, and are refused at its
     response.write("the beginning of an answer")
   })
   const [alice, bob] = [certificateOf("alice", [lists(address)]), certificateOf("bob", [lists(address)])]
-  const check = revocationCheck(false, trusted())
+  const check = revocationCheck(false, trusted(), nodeSystem)
   const refusal = expect.stringMatching(/cannot be checked: .*timeout/) as unknown
   expect(await Promise.all([check(alice), check(alice), check(bob)])).toEqual([refusal, refusal, refusal])
   expect(requests).toBe(1)
@@ -292,7 +297,7 @@ it("a list that arrives in the trust store while an authority is asked counts fo
     renew({ ca, lists: [readFileSync(join(authority.folder, "list.pem"), "utf8")] })
     response.end(before)
   })
-  const check = revocationCheckOf({ checksLists: true, asksStatus: false }, { ca }, (listener) => void (renew = listener))
+  const check = revocationCheckOf({ checksLists: true, asksStatus: false }, { ca }, (listener) => void (renew = listener), nodeSystem)
   expect(await check?.(certificateOf("eve", [lists(address)]))).toBe(revoked)
 })
 
@@ -312,7 +317,7 @@ it("lists that each cover some reasons count together", async (context) => {
   authority.openssl("ca", "-config", "ca.cnf", "-gencrl", "-out", "a.crl")
   authority.revoke("ba")
   authority.openssl("ca", "-config", "ca.cnf", "-gencrl", "-out", "b.crl")
-  const check = revocationCheck(false, trusted())
+  const check = revocationCheck(false, trusted(), nodeSystem)
   expect([await check(both), await check(half), await check(eve)]).toEqual([
     undefined,
     expect.stringContaining("cannot be checked"),

@@ -10,6 +10,8 @@ import { secureArrivals } from "../../../src/server/client-port/secure-arrivals.
 import type { RevocationCheck } from "../../../src/server/tls/revocation.ts"
 import { readTls } from "../../../src/server/tls/security.ts"
 import { defaultServiceSettings, type TlsSettings } from "../../../src/server/config/service-settings.ts"
+import { nodeLayer } from "../../../src/server/system/services.ts"
+import { nodeSystem } from "../../../src/server/system/system.ts"
 import { journal } from "../election-port/journal.ts"
 import { type Caller, callerOver, framed, openPort, type OpenPort, type PortOptions } from "./harness.ts"
 
@@ -34,7 +36,7 @@ const openSecure = async (
     ...others,
     settings: { plain: null, secure: { host: "127.0.0.1", port: 0 }, ...settings },
     security: {
-      tls: await Effect.runPromise(readTls(all)),
+      tls: await Effect.runPromise(readTls(all).pipe(Effect.provide(nodeLayer))),
       settings: all,
       checkRevocation,
       identify: (certificate) => identitiesOf(certificate, { x509SuperUser: alice }),
@@ -185,7 +187,8 @@ describe("a client port with TLS", () => {
     const turns = journal<() => void>()
     const secured = journal<Socket>()
     const arrivals = secureArrivals({
-      tls: await Effect.runPromise(readTls(all)),
+      system: nodeSystem,
+      tls: await Effect.runPromise(readTls(all).pipe(Effect.provide(nodeLayer))),
       handshakeTimeoutMs: 60_000,
       detectionTimeoutMs: 60_000,
       secured: secured.add,

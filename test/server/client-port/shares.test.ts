@@ -1,5 +1,6 @@
 /** Clients with many requests do not delay others. The simulated service determines the time. */
 import { describe, expect, it } from "vitest"
+import { nodeClock } from "../../../src/platform/clock.ts"
 import { opCode } from "../../../src/store/request/request.ts"
 import { timeSlicesOf } from "../../../src/platform/time-slices.ts"
 import type { ClientTransport } from "../../../src/store/service/dependencies.ts"
@@ -12,6 +13,7 @@ const ping = Uint8Array.of(255, 255, 255, 254, 0, 0, 0, opCode.ping)
 const sharedPort = async (costMs: number, options: PortOptions = {}): Promise<OpenPort & { readonly turns: () => number }> => {
   let [now, turns] = [0, 0]
   const slices = timeSlicesOf({
+    clock: nodeClock,
     readClock: () => now,
     nextTurn: (work) =>
       setImmediate(() => {
@@ -58,7 +60,7 @@ describe("clients with more requests than a turn of the event loop has time for"
   })
 
   it("do not delay a ping, which is answered even if the turn has no time left", async () => {
-    const slices = timeSlicesOf()
+    const slices = timeSlicesOf({ clock: nodeClock })
     let isFree = true
     const port = await openPort({
       answer: (line, frame) => line.send(framed(frame)),

@@ -8,6 +8,7 @@ import * as Effect from "effect/Effect"
 import { afterAll, describe, expect, it } from "vitest"
 import { cipherSuite, readTls } from "../../../src/server/tls/security.ts"
 import { defaultServiceSettings, type KeyFile, type TlsSettings } from "../../../src/server/config/service-settings.ts"
+import { nodeLayer } from "../../../src/server/system/services.ts"
 
 const fixture = (name: string): string => fileURLToPath(new URL(`fixtures/${name}`, import.meta.url))
 const formats: Readonly<Record<string, KeyFile["format"]>> = { pem: "PEM", p12: "PKCS12", jks: "JKS" }
@@ -18,7 +19,7 @@ const file = (name: string, password = "changeit"): KeyFile => ({
 })
 
 const read = (settings: Partial<TlsSettings>) =>
-  Effect.runPromise(readTls({ ...defaultServiceSettings(2000).tls, keys: file("server.pem"), ...settings }))
+  Effect.runPromise(readTls({ ...defaultServiceSettings(2000).tls, keys: file("server.pem"), ...settings }).pipe(Effect.provide(nodeLayer)))
 const errorOf = (settings: Partial<TlsSettings>): Promise<string> =>
   read(settings).then(
     () => "none",

@@ -15,14 +15,15 @@ import {
 } from "node:fs"
 import { tmpdir } from "node:os"
 import { join, relative } from "node:path"
-import * as NodeFileSystem from "@effect/platform-node-shared/NodeFileSystem"
 import * as Effect from "effect/Effect"
 import fc from "fast-check"
 import { afterEach, beforeEach, describe, expect, it } from "vitest"
+import { nodeFiles } from "../../../src/platform/files.ts"
 import { configurationText, isMembershipKey, type Membership, readMembership } from "../../../src/server/config/membership.ts"
 import { loadServerConfig, type ServerConfig } from "../../../src/server/config/load.ts"
 import { parseProperties } from "../../../src/server/config/properties.ts"
 import { writeMembers } from "../../../src/server/config/member-files.ts"
+import { nodeLayer } from "../../../src/server/system/services.ts"
 
 let folder = ""
 let file = ""
@@ -45,12 +46,13 @@ const write = (membership: Membership): Promise<void> =>
     file,
     membership,
     membership.servers.find(({ id }) => id === 1),
+    nodeFiles,
   )
 
 const textOf = (name: string): string => readFileSync(join(folder, name), "latin1")
 
 const loaded = async (): Promise<ServerConfig> => {
-  const config = await Effect.runPromise(loadServerConfig(file).pipe(Effect.provide(NodeFileSystem.layer)))
+  const config = await Effect.runPromise(loadServerConfig(file).pipe(Effect.provide(nodeLayer)))
   return config.own === null ? expect.fail("it runs alone") : config
 }
 
@@ -145,7 +147,7 @@ describe("zoo.cfg after a change of the members", () => {
     writeFileSync(file, clients + static3)
     await write(withoutClients)
     expect(textOf("zoo.cfg")).toBe(`${clients}${line()}\n`)
-    await writeMembers(file, three, undefined)
+    await writeMembers(file, three, undefined, nodeFiles)
     expect(textOf("zoo.cfg")).toBe(`${clients}${line()}\n`)
     await write(three)
     expect(textOf("zoo.cfg")).toBe(`clientPortListenBacklog=9\nsecureClientPort=2281\n${line()}\n`)
@@ -210,7 +212,7 @@ describe("zoo.cfg after a change of the members", () => {
     mkdirSync(join(folder, "k\u00f6nig \\ \u{1f981}"))
     file = join(folder, "k\u00f6nig \\ \u{1f981}", "zoo.cfg")
     writeFileSync(file, `${common()}${static3}`)
-    await writeMembers(relative(process.cwd(), file), three, three.servers[0])
+    await writeMembers(relative(process.cwd(), file), three, three.servers[0], nodeFiles)
     expect((await loaded()).settings.file).toBe(`${file}.dynamic.10000000a`)
   })
 })
@@ -218,8 +220,8 @@ describe("zoo.cfg after a change of the members", () => {
 describe("writing changed members", () => {
   it("fails with the error of the system", async () => {
     writeFileSync(file, "")
-    await expect(writeMembers(join(file, "zoo.cfg"), three, undefined)).rejects.toMatchObject({ code: "ENOTDIR" })
-    await expect(writeMembers(join(folder, "absent"), three, undefined)).rejects.toMatchObject({ code: "ENOENT" })
+    await expect(writeMembers(join(file, "zoo.cfg"), three, undefined, nodeFiles)).rejects.toMatchObject({ code: "ENOTDIR" })
+    await expect(writeMembers(join(folder, "absent"), three, undefined, nodeFiles)).rejects.toMatchObject({ code: "ENOENT" })
   })
 
   // A folder with the name of the file causes an error even for root.

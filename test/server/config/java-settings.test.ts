@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { expect, it, onTestFinished } from "vitest"
+import { nodeFiles } from "../../../src/platform/files.ts"
 import { javaWarnings } from "../../../src/server/config/java-properties.ts"
 
 it("reports settings of Java on which operators rely", () => {
@@ -16,7 +17,9 @@ it("reports settings of Java on which operators rely", () => {
     SERVER_JVMFLAGS: "-Xmx1g -javaagent:/opt/exporter.jar=9404:/opt/rules.yaml",
     JVMFLAGS: "-Dcom.sun.management.jmxremote.port=9999 -Dlogback.configurationFile=/logback.xml",
   }
-  expect(javaWarnings(join(folder, "zoo.cfg"), environment).map((line) => line.replace(`${folder}/`, "").replace(/;.*/, ""))).toEqual([
+  expect(
+    javaWarnings(join(folder, "zoo.cfg"), environment, nodeFiles).map((line) => line.replace(`${folder}/`, "").replace(/;.*/, "")),
+  ).toEqual([
     "JMXPORT: has no effect",
     "SERVER_JVMFLAGS: -javaagent:/opt/exporter.jar=9404:/opt/rules.yaml: has no effect",
     "JVMFLAGS: -Dcom.sun.management.jmxremote.port=9999: has no effect",
@@ -24,6 +27,6 @@ it("reports settings of Java on which operators rely", () => {
     "logback.xml: has no effect",
     "conf/log4j.properties: has no effect",
   ])
-  expect(javaWarnings(join(folder, "conf/zoo.cfg"), { ZOOCFGDIR: join(folder, "conf/") })).toHaveLength(1)
-  expect(javaWarnings("zoo.cfg", {})).toEqual([])
+  expect(javaWarnings(join(folder, "conf/zoo.cfg"), { ZOOCFGDIR: join(folder, "conf/") }, nodeFiles)).toHaveLength(1)
+  expect(javaWarnings("zoo.cfg", {}, nodeFiles)).toEqual([])
 })

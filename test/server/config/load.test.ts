@@ -6,6 +6,7 @@ import * as Effect from "effect/Effect"
 import { afterEach, beforeEach, describe, expect, it } from "vitest"
 import { type ConfigurationRefused, loadServerConfig, type ServerConfig, type StandaloneConfig } from "../../../src/server/config/load.ts"
 import { configurationText } from "../../../src/server/config/membership.ts"
+import { nodeLayer } from "../../../src/server/system/services.ts"
 
 let folder = ""
 beforeEach(() => {
@@ -35,7 +36,10 @@ const configuration = (...more: readonly string[]): string =>
 
 const load = (environment = {}): Promise<ServerConfig | StandaloneConfig | readonly string[]> =>
   Effect.runPromise(
-    loadServerConfig(join(folder, "zoo.cfg"), environment).pipe(Effect.catch((error: ConfigurationRefused) => Effect.succeed(error.lines))),
+    loadServerConfig(join(folder, "zoo.cfg"), environment).pipe(
+      Effect.provide(nodeLayer),
+      Effect.catch((error: ConfigurationRefused) => Effect.succeed(error.lines)),
+    ),
   )
 
 const loaded = async (): Promise<ServerConfig> => {

@@ -6,6 +6,8 @@ import { describe, expect, it } from "vitest"
 import { openAutopurge } from "../../../src/server/disk/autopurge.ts"
 import { foldersOf } from "../../../src/server/disk/folders.ts"
 import { purgeFolders } from "../../../src/server/disk/purging.ts"
+import { nodeLayer } from "../../../src/server/system/services.ts"
+import { nodeSystem } from "../../../src/server/system/system.ts"
 import { journal } from "../election-port/journal.ts"
 import { newFolder, type Opened, openIn, txn } from "./folder.ts"
 
@@ -53,8 +55,8 @@ describe("a purge", () => {
     const database = await withSnapshots(folder, 3)
     await database.close()
     truncateSync(join(folder, "version-2", "snapshot.10000001e"), 100)
-    expect(await purgeFolders(foldersOf(folder, folder), 3)).toEqual([])
-    expect(await purgeFolders(foldersOf(folder, folder), 2)).toEqual(["snapshot.0"])
+    expect(await purgeFolders(foldersOf(folder, folder), 3, nodeSystem)).toEqual([])
+    expect(await purgeFolders(foldersOf(folder, folder), 2, nodeSystem)).toEqual(["snapshot.0"])
   })
 })
 
@@ -65,7 +67,7 @@ it("a purge also removes an old snapshot that cannot be read", async () => {
   const unreadable = join(folder, "version-2", "snapshot.0")
   rmSync(unreadable)
   symlinkSync(join(folder, "nowhere"), unreadable)
-  expect(await purgeFolders(foldersOf(folder, folder), 2)).toContain("snapshot.0")
+  expect(await purgeFolders(foldersOf(folder, folder), 2, nodeSystem)).toContain("snapshot.0")
 })
 
 describe("autopurge", () => {
@@ -80,7 +82,9 @@ describe("autopurge", () => {
     await Effect.runPromise(
       Effect.scoped(
         Effect.andThen(
-          openAutopurge({ retained: 4, intervalMs: 1 }, { purge }, (level, text) => lines.add(`${level} ${text}`)),
+          openAutopurge({ retained: 4, intervalMs: 1 }, { purge }, (level, text) => lines.add(`${level} ${text}`)).pipe(
+            Effect.provide(nodeLayer),
+          ),
           Effect.promise(() => purges.until((entries) => entries.length === 4)),
         ),
       ),
@@ -94,6 +98,8 @@ describe("autopurge", () => {
 
   it("does nothing with an interval of 0", async () => {
     const purge = (): Promise<readonly string[]> => expect.fail("unexpected purge")
-    await Effect.runPromise(Effect.scoped(openAutopurge({ retained: 3, intervalMs: 0 }, { purge }, () => undefined)))
+    await Effect.runPromise(
+      Effect.scoped(openAutopurge({ retained: 3, intervalMs: 0 }, { purge }, () => undefined).pipe(Effect.provide(nodeLayer))),
+    )
   })
 })

@@ -4,10 +4,12 @@ import { syncBuiltinESMExports } from "node:module"
 import { join } from "node:path"
 import { gzipSync } from "node:zlib"
 import { describe, expect, it, onTestFinished, vi } from "vitest"
+import { usualSizes } from "../../../src/base/sizes.ts"
 import { format, type Zxid } from "../../../src/base/zxid.ts"
 import { openDatabase } from "../../../src/server/disk/database.ts"
 import { foldersOf } from "../../../src/server/disk/folders.ts"
 import { arrivingSnapshot, signature } from "../../../src/server/incoming.ts"
+import { nodeSystem } from "../../../src/server/system/system.ts"
 import { nodeCount } from "../../../src/store/tree/content.ts"
 import { filesOf, recorded } from "../../store/storage/golden-data.ts"
 import { createOf, lastLogged, newFolder, openAsFound, openIn, txn, write } from "./folder.ts"
@@ -22,6 +24,7 @@ const restored = (name: string, without: readonly string[] = []): string => {
 /** The error message for a dataDir that cannot be opened, without the path of the folder. */
 const openError = async (dataDir: string, dataLogDir = dataDir): Promise<string> => {
   const opened = openDatabase({
+    system: nodeSystem,
     folders: foldersOf(dataDir, dataLogDir),
     windowSize: 1,
     done: () => undefined,
@@ -36,7 +39,7 @@ const openError = async (dataDir: string, dataLogDir = dataDir): Promise<string>
 
 /** A snapshot that was received in these pieces. */
 const arrivedIn = (pieces: readonly Uint8Array[], label: Zxid) => {
-  const arriving = arrivingSnapshot(label)
+  const arriving = arrivingSnapshot(label, usualSizes)
   for (const piece of pieces) arriving.take(piece)
   return arriving.end(pieces.reduce((sum, { length }) => sum + length, 0))
 }

@@ -9,6 +9,7 @@ import { failureText, watchDiskSpace } from "../../../src/server/disk/disk-space
 import { fileWaits } from "../../../src/server/disk/file-waits.ts"
 import { foldersOf } from "../../../src/server/disk/folders.ts"
 import { purgeFolders } from "../../../src/server/disk/purging.ts"
+import { layerOf } from "../../../src/server/system/services.ts"
 import { nodeSystem, type System } from "../../../src/server/system/system.ts"
 
 /** A data folder with this many snapshots of 100 kB. */
@@ -40,7 +41,9 @@ const linesFor = async (folders: ReturnType<typeof foldersOf>, total: number, am
   }
   const clock = { ...nodeSystem.clock, setInterval: (run: () => void) => setInterval(run, 1) }
   const system = { ...nodeSystem, clock, files: { ...nodeSystem.files, promises } } as unknown as System
-  const watching = watchDiskSpace({ system, folders, configFile: "zoo.cfg", log: (level, text) => lines.push(`${level} ${text}`) })
+  const watching = watchDiskSpace({ folders, configFile: "zoo.cfg", log: (level, text) => lines.push(`${level} ${text}`) }).pipe(
+    Effect.provide(layerOf(system)),
+  )
   const space = await Effect.runPromise(Effect.scoped(Effect.tap(watching, () => Effect.promise(() => done))))
   expect(space.freeBytes("log")).toBe(amounts.at(-1))
   return lines.map((line) => line.replace(folders.data, "DIR"))
@@ -55,7 +58,7 @@ it("warns below a fifth, again at each half, and says how much a purge frees", a
     `WARN the disk fills: DIR has 90 MB of 1.0 GB free, ${remedy}`,
     "INFO DIR has 500 MB free again",
   ])
-  expect(await purgeFolders(folders, 3)).toEqual(["snapshot.2", "snapshot.1"])
+  expect(await purgeFolders(folders, 3, nodeSystem)).toEqual(["snapshot.2", "snapshot.1"])
   expect(await linesFor(folders, 1e9, [0, 0])).toEqual([expect.stringContaining("a purge would free nothing, so enlarge")])
 })
 

@@ -2,6 +2,7 @@ import { utimesSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it } from "vitest"
 import { deferred } from "../../../src/base/deferred.ts"
+import { nodeFiles } from "../../../src/platform/files.ts"
 import { fileWaits } from "../../../src/server/disk/file-waits.ts"
 import { folderMeter } from "../../../src/server/disk/folder-sizes.ts"
 import { foldersOf } from "../../../src/server/disk/folders.ts"
@@ -49,7 +50,7 @@ it("reports measure the folders, and use the last sizes while the disk stalls", 
   utimesSync(join(dataDir, "version-2/snapshot.10"), 5, 5)
   write(dataLogDir, { "log.1": "f" })
   const waits = fileWaits()
-  const meter = folderMeter(foldersOf(dataDir, dataLogDir), waits)
+  const meter = folderMeter(foldersOf(dataDir, dataLogDir), waits, nodeFiles)
   await meter.measure()
   const measured = { data: 5, log: 1, newestSnapshot: { zxid: { epoch: 0, counter: 16 }, writtenAtMs: 5000 } }
   expect(meter.sizes()).toEqual(measured)

@@ -8,6 +8,7 @@ import { afterEach, describe, expect, it } from "vitest"
 import { deferred } from "../../../src/base/deferred.ts"
 import { lockFile } from "../../../src/server/disk/file-locks.ts"
 import { type Owned, type OwnerEvents, takeFolder, takeFolders, type Taken } from "../../../src/server/disk/folder-owner.ts"
+import { nodeSystem } from "../../../src/server/system/system.ts"
 import { newFolder } from "./folder.ts"
 
 const silent: OwnerEvents = { renewed: () => undefined, lost: () => undefined }
@@ -19,6 +20,7 @@ afterEach(() => {
 })
 
 const source = fileURLToPath(new URL("../../../src/server/disk/folder-owner.ts", import.meta.url))
+const systemSource = fileURLToPath(new URL("../../../src/server/system/system.ts", import.meta.url))
 
 type Answer = (Pick<Owned, "_tag" | "unprotected"> | Taken) & { readonly pid: number }
 
@@ -29,8 +31,9 @@ const takeElsewhere = async (
 ): Promise<{ readonly answer: Answer; readonly child: ChildProcess; readonly kill: () => Promise<void> }> => {
   const script = `
     const { takeFolder } = await import(${JSON.stringify(source)})
+    const { nodeSystem } = await import(${JSON.stringify(systemSource)})
     if (process.env.AS_NOBODY && process.getuid() === 0) process.setuid(65534)
-    const result = takeFolder(${JSON.stringify(folder)}, { renewed: () => undefined, lost: () => undefined })
+    const result = takeFolder(${JSON.stringify(folder)}, { renewed: () => undefined, lost: () => undefined }, nodeSystem)
     process.send({ ...result, pid: process.pid })
     setInterval(() => undefined, 1000)`
   const child = spawn(process.execPath, ["--input-type=module", "-e", script], {
@@ -61,19 +64,19 @@ describe("the lock of a folder", () => {
     const first = await takeElsewhere(folder)
     expect(first.answer).toMatchObject({ _tag: "Owned" })
     const taken = { _tag: "Taken", folder, owner: { pid: first.answer.pid, host: hostname() } }
-    expect(takeFolder(folder, silent)).toEqual(taken)
+    expect(takeFolder(folder, silent, nodeSystem)).toEqual(taken)
     expect((await takeElsewhere(folder)).answer).toMatchObject(taken)
     first.child.kill("SIGSTOP")
-    expect(takeFolder(folder, silent)).toEqual(taken)
+    expect(takeFolder(folder, silent, nodeSystem)).toEqual(taken)
     await first.kill()
-    owned(takeFolder(folder, silent)).release()
+    owned(takeFolder(folder, silent, nodeSystem)).release()
   })
 
   it("belongs to one server of a process, and a second attempt in the same process does not release it", async () => {
     const folder = newFolder()
-    const first = owned(takeFolder(folder, silent))
+    const first = owned(takeFolder(folder, silent, nodeSystem))
     const taken = { _tag: "Taken", folder, owner: { pid: process.pid, host: hostname() } }
-    expect(takeFolder(folder, silent)).toEqual(taken)
+    expect(takeFolder(folder, silent, nodeSystem)).toEqual(taken)
     expect((await takeElsewhere(folder)).answer).toMatchObject(taken)
     first.release()
     expect(readdirSync(folder)).toEqual(["zoocheck.lock"])
@@ -84,29 +87,29 @@ describe("the lock of a folder", () => {
     const folder = newFolder()
     mkdirSync(join(folder, "data"))
     symlinkSync(join(folder, "data"), join(folder, "link"))
-    const both = owned(takeFolders([join(folder, "data"), join(folder, "link")], silent))
-    expect(takeFolder(join(folder, "link"), silent)._tag).toBe("Taken")
+    const both = owned(takeFolders([join(folder, "data"), join(folder, "link")], silent, nodeSystem))
+    expect(takeFolder(join(folder, "link"), silent, nodeSystem)._tag).toBe("Taken")
     both.release()
-    owned(takeFolder(join(folder, "link"), silent)).release()
+    owned(takeFolder(join(folder, "link"), silent, nodeSystem)).release()
   })
 
   it("is taken together with those of the server's other folders, or not at all", () => {
     const folder = newFolder()
     const [data, log, other] = [join(folder, "data"), join(folder, "log"), join(folder, "other")]
-    const first = owned(takeFolders([data, log], silent))
-    expect(takeFolders([other, log], silent)).toMatchObject({ _tag: "Taken", folder: log })
-    owned(takeFolder(other, silent)).release()
+    const first = owned(takeFolders([data, log], silent, nodeSystem))
+    expect(takeFolders([other, log], silent, nodeSystem)).toMatchObject({ _tag: "Taken", folder: log })
+    owned(takeFolder(other, silent, nodeSystem)).release()
     first.release()
   })
 
   it("is not copied with the files", () => {
     const folder = newFolder()
     const [data, copy] = [join(folder, "data"), join(folder, "copy")]
-    const first = owned(takeFolder(data, silent))
+    const first = owned(takeFolder(data, silent, nodeSystem))
     // Another process makes the copy, as for a backup.
     expect(spawnSync("cp", ["-r", data, copy]).status).toBe(0)
-    owned(takeFolder(copy, silent)).release()
-    expect(takeFolder(data, silent)._tag).toBe("Taken")
+    owned(takeFolder(copy, silent, nodeSystem)).release()
+    expect(takeFolder(data, silent, nodeSystem)._tag).toBe("Taken")
     first.release()
   })
 })
@@ -116,9 +119,9 @@ describe("a lock file", () => {
     const folder = newFolder()
     for (const content of ["x", "4711\n", "SQLite format 3\0", "x".repeat(10_000)]) {
       writeFileSync(join(folder, "zoocheck.lock"), content)
-      const first = owned(takeFolder(folder, silent))
+      const first = owned(takeFolder(folder, silent, nodeSystem))
       expect(first.unprotected).toBe(undefined)
-      expect(takeFolder(folder, silent)._tag).toBe("Taken")
+      expect(takeFolder(folder, silent, nodeSystem)._tag).toBe("Taken")
       first.release()
     }
   })
@@ -135,24 +138,24 @@ describe("a lock file", () => {
   it("is created again after it is removed, before another process can take the folder", async () => {
     const folder = newFolder()
     const renewed = deferred<string>()
-    const first = owned(takeFolder(folder, { renewed: renewed.resolve, lost: renewed.reject }))
+    const first = owned(takeFolder(folder, { renewed: renewed.resolve, lost: renewed.reject }, nodeSystem))
     for (const name of readdirSync(folder)) rmSync(join(folder, name))
     expect(await renewed.promise).toBe(join(folder, "zoocheck.lock"))
     expect((await takeElsewhere(folder)).answer).toMatchObject({ _tag: "Taken", owner: { pid: process.pid } })
     first.release()
-    owned(takeFolder(folder, silent)).release()
+    owned(takeFolder(folder, silent, nodeSystem)).release()
   })
 
   it("ends the ownership if it is replaced by that of another owner", async () => {
     const folder = newFolder()
     const lost = deferred<string>()
-    const first = owned(takeFolder(folder, { ...silent, lost: lost.resolve }))
-    const other = lockFile(join(folder, "other"))
+    const first = owned(takeFolder(folder, { ...silent, lost: lost.resolve }, nodeSystem))
+    const other = lockFile(join(folder, "other"), nodeSystem)
     renameSync(join(folder, "other"), join(folder, "zoocheck.lock"))
     writeFileSync(join(folder, "zoocheck.pid"), "4711\nelsewhere\n")
     expect(await lost.promise).toBe(`${folder}: its lock file was removed, and another process owns the folder now`)
     first.release()
-    const taken = takeFolder(folder, silent)
+    const taken = takeFolder(folder, silent, nodeSystem)
     expect(taken).toEqual({ _tag: "Taken", folder, owner: { pid: 4711, host: "elsewhere" } })
     if (other._tag === "Locked") other.release()
   })
@@ -165,7 +168,7 @@ describe("a lock file", () => {
     ] as const) {
       const data = join(folder, name)
       const lost = deferred<string>()
-      const first = owned(takeFolder(data, { ...silent, lost: lost.resolve }))
+      const first = owned(takeFolder(data, { ...silent, lost: lost.resolve }, nodeSystem))
       remove(data)
       expect(await lost.promise).toBe(`${data}: the folder was removed or replaced while it was in use`)
       first.release()
@@ -178,7 +181,7 @@ describe("a folder that cannot be locked", () => {
   it("is taken without protection, with a warning", () => {
     // SQLite does not support paths of this length.
     const folder = join(newFolder(), "d".repeat(200), "e".repeat(200), "f".repeat(200))
-    const { unprotected, release } = owned(takeFolder(folder, silent))
+    const { unprotected, release } = owned(takeFolder(folder, silent, nodeSystem))
     expect(unprotected).toBe(`${folder} cannot be locked: unable to open database file`)
     release()
   })

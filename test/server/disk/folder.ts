@@ -12,6 +12,7 @@ import { encodeTxn } from "../../../src/store/tree/txn-codec.ts"
 import type { RepairResult } from "../../../src/protocol/machine/repair.ts"
 import type { Txn } from "../../../src/protocol/zab/packet.ts"
 import type { DiskResult } from "../../../src/protocol/zab/disk-task.ts"
+import { nodeSystem } from "../../../src/server/system/system.ts"
 import { type Journal, journal } from "../election-port/journal.ts"
 
 const cleanUps: (() => Promise<void> | void)[] = []
@@ -64,6 +65,7 @@ export const openAsFound = async (dataDir: string, options: Partial<DatabaseOpti
   const failures: string[] = []
   const snapshots = journal<string>()
   const database = await openDatabase({
+    system: nodeSystem,
     folders: foldersOf(dataDir, dataDir),
     windowSize: 500,
     logSettings: { preallocBytes: 0, marks: true },

@@ -8,6 +8,7 @@ import { describe, expect, it, onTestFinished, vi } from "vitest"
 import { newMetrics } from "../../../src/server/log/metrics.ts"
 import { openScrubbing, type ScrubbingOptions } from "../../../src/server/disk/scrubbing.ts"
 import { emptySnapshot } from "../../../src/protocol/zab/learner.ts"
+import { usualServerSizes } from "../../../src/server/system/sizes.ts"
 import { lastLogged, newFolder, type Opened, openIn, txn } from "./folder.ts"
 
 const eventually = (holds: () => boolean): Promise<boolean> => vi.waitUntil(holds, { timeout: 60_000, interval: 2 })
@@ -58,7 +59,7 @@ const server = async ({ isIdle = false, alone = true } = {}) => {
 }
 
 const scrub = (database: Opened, options: Partial<ScrubbingOptions> = {}) => {
-  const [scope, metrics, warnings] = [Scope.makeUnsafe(), newMetrics(), [] as string[]]
+  const [scope, metrics, warnings] = [Scope.makeUnsafe(), newMetrics(usualServerSizes), [] as string[]]
   const log: ScrubbingOptions["log"] = (level, text) => void (level === "WARN" && warnings.push(text))
   const opened = openScrubbing({ files: database.scrubbed, intervalMs: 1, isActive: () => true, metrics, log, ...options })
   Effect.runSync(Scope.provide(opened, scope))

@@ -7,6 +7,7 @@ import type { ServerId } from "../../../src/base/ensemble.ts"
 import type { Notification } from "../../../src/protocol/election/notification.ts"
 import { type ElectionPort, type ElectionPortOptions, open } from "../../../src/server/election-port/election-port.ts"
 import type { ElectionPortEvent } from "../../../src/server/election-port/events.ts"
+import { nodeLayer } from "../../../src/server/system/services.ts"
 import { type Journal, journal } from "./journal.ts"
 import { type RawServer, rawServer } from "./raw-peer.ts"
 
@@ -39,7 +40,7 @@ export const openPort = async (options: Omit<ElectionPortOptions, "onNotificatio
         ...options,
         onNotification: (from, notification) => events.add({ _tag: "Received", from, notification }),
         onEvent: events.add,
-      }),
+      }).pipe(Effect.provide(nodeLayer)),
       scope,
     ),
   )

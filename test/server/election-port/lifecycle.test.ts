@@ -4,6 +4,7 @@ import * as Fiber from "effect/Fiber"
 import { describe, expect, it } from "vitest"
 import { ElectionPortError, type ElectionPortOptions, open, type Settings } from "../../../src/server/election-port/election-port.ts"
 import type { ElectionPortEvent } from "../../../src/server/election-port/events.ts"
+import { nodeLayer } from "../../../src/server/system/services.ts"
 import { freePort, introducedCaller, rawCaller, rawServer } from "./raw-peer.ts"
 import { member, note, openPort, openRawServer } from "./harness.ts"
 
@@ -15,7 +16,8 @@ const options = (port: number, settings: Partial<Settings>, host = "127.0.0.1"):
 })
 
 /** The error of an attempt to open a port, which must fail. */
-const failure = (given: ElectionPortOptions): Promise<ElectionPortError> => Effect.runPromise(Effect.flip(Effect.scoped(open(given))))
+const failure = (given: ElectionPortOptions): Promise<ElectionPortError> =>
+  Effect.runPromise(Effect.flip(Effect.scoped(open(given).pipe(Effect.provide(nodeLayer)))))
 
 /** The open TCP servers and sockets of this process. Closed ones disappear after some turns of the event loop. */
 const handlesLeft = async (): Promise<readonly string[]> => {
@@ -66,7 +68,9 @@ describe("binding the election port", () => {
 
   it("can be interrupted, and then the port is free", async () => {
     const occupant = await rawServer(await freePort())
-    const fiber = Effect.runFork(Effect.scoped(open(options(occupant.port, { bindAttempts: 0, bindPauseMs: 1 }))))
+    const fiber = Effect.runFork(
+      Effect.scoped(open(options(occupant.port, { bindAttempts: 0, bindPauseMs: 1 })).pipe(Effect.provide(nodeLayer))),
+    )
     await new Promise(setImmediate)
     await Effect.runPromise(Fiber.interrupt(fiber))
     await occupant.close()
@@ -76,7 +80,7 @@ describe("binding the election port", () => {
 
   it("can be interrupted while the host name is resolved", async () => {
     const port = await freePort()
-    const fiber = Effect.runFork(Effect.scoped(open(options(port, {}, "localhost"))))
+    const fiber = Effect.runFork(Effect.scoped(open(options(port, {}, "localhost")).pipe(Effect.provide(nodeLayer))))
     await Effect.runPromise(Fiber.interrupt(fiber))
     expect(await handlesLeft()).toEqual([])
     const successor = await openRawServer(port)
@@ -124,7 +128,7 @@ describe("closing the election port", () => {
 
   it("happens when the program that uses it fails", async () => {
     const electionPort = await freePort()
-    const program = Effect.andThen(open(options(electionPort, {})), Effect.fail("the server gave up"))
+    const program = Effect.andThen(open(options(electionPort, {})).pipe(Effect.provide(nodeLayer)), Effect.fail("the server gave up"))
     const exit = await Effect.runPromiseExit(Effect.scoped(program))
     expect(Exit.isFailure(exit)).toBe(true)
     const successor = await openRawServer(electionPort)

@@ -6,13 +6,14 @@ import { describe, expect, it, onTestFinished } from "vitest"
 import type { AcceptorStep } from "../../../src/platform/kerberos/exchange.ts"
 import { encodeLoginPacket } from "../../../src/server/peer-security/login.ts"
 import { peerSecurityOf } from "../../../src/server/peer-security/peer-security.ts"
+import { nodeSystem } from "../../../src/server/system/system.ts"
 import { encodeNotification, frame } from "../../../src/store/wire/notification.ts"
 import { encodeHandshake } from "../../../src/store/wire/handshake.ts"
 import { member, note, openPort } from "./harness.ts"
 import { freePort, introducedCaller, rawCaller } from "./raw-peer.ts"
 
 const openWithLogins = () => {
-  const security = peerSecurityOf({ tls: null, logins: { users: new Map([["peer", "secret"]]), isRequired: false }, own: null })
+  const security = peerSecurityOf({ tls: null, logins: { users: new Map([["peer", "secret"]]), isRequired: false }, own: null }, nodeSystem)
   return openPort({ self: 1, members: [member(1), member(2, 1)], settings: { security } })
 }
 
@@ -44,7 +45,7 @@ describe("a caller whose ticket is still being checked", () => {
   ])("is not admitted if it %s, although no login is required", async (_, behind, handshakeTimeoutMs) => {
     const answers: ((step: AcceptorStep) => void)[] = []
     const kerberos = () => () => new Promise<AcceptorStep>((resolve) => void answers.push(resolve))
-    const security = peerSecurityOf({ tls: null, logins: { users: new Map(), kerberos, isRequired: false }, own: null })
+    const security = peerSecurityOf({ tls: null, logins: { users: new Map(), kerberos, isRequired: false }, own: null }, nodeSystem)
     const port = await openPort({ self: 1, members: [member(1), member(2, 1)], settings: { security, handshakeTimeoutMs } })
     const peer = await rawCaller(port.address.port)
     peer.write(Buffer.concat([encodeHandshake({ layout: "V1", sid: 2, addresses: [{ host: "127.0.0.1", port: 1 }] }), ticket, behind]))
@@ -65,7 +66,7 @@ describe("a server with TLS 1.3 that refuses the caller after the handshake", ()
     const names = { ofServers: undefined, ofCallers: undefined }
     // The caller has no certificate.
     const tls = { server: { key: pem, cert: pem }, client: { ca: pem }, acceptsPlain: false, names, detectionTimeoutMs: 5000 }
-    const security = peerSecurityOf({ tls, logins: null, own: null })
+    const security = peerSecurityOf({ tls, logins: null, own: null }, nodeSystem)
     const port = await openPort({
       self: 2,
       members: [member(1, (server.address() as AddressInfo).port), member(2)],
@@ -82,17 +83,20 @@ describe("a server with TLS 1.3 that refuses the caller after the handshake", ()
 describe("two ports with TLS and logins", () => {
   it("deliver a notification that waits for the end of the login", async () => {
     const keys = { key: pem, cert: pem, ca: pem }
-    const security = peerSecurityOf({
-      tls: {
-        server: { ...keys, requestCert: true },
-        client: keys,
-        acceptsPlain: false,
-        names: { ofServers: "address", ofCallers: "address" },
-        detectionTimeoutMs: 5000,
+    const security = peerSecurityOf(
+      {
+        tls: {
+          server: { ...keys, requestCert: true },
+          client: keys,
+          acceptsPlain: false,
+          names: { ofServers: "address", ofCallers: "address" },
+          detectionTimeoutMs: 5000,
+        },
+        logins: { users: new Map([["peer", "secret"]]), isRequired: true },
+        own: { username: "peer", password: "secret" },
       },
-      logins: { users: new Map([["peer", "secret"]]), isRequired: true },
-      own: { username: "peer", password: "secret" },
-    })
+      nodeSystem,
+    )
     const members = [member(1, await freePort()), member(2, await freePort())]
     const one = await openPort({ self: 1, members, settings: { security } })
     const two = await openPort({ self: 2, members, settings: { security } })

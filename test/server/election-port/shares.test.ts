@@ -1,5 +1,6 @@
 /** Peers that send more notifications than can be processed in one turn of the event loop. */
 import { expect, it } from "vitest"
+import { nodeClock } from "../../../src/platform/clock.ts"
 import { timeSlicesOf } from "../../../src/platform/time-slices.ts"
 import { encodeNotification, frame } from "../../../src/store/wire/notification.ts"
 import { member, note, openPort } from "./harness.ts"
@@ -8,6 +9,7 @@ import { introducedCaller } from "./raw-peer.ts"
 it("a peer that floods notifications does not delay those of another", async () => {
   let [now, turns] = [0, 0]
   const slices = timeSlicesOf({
+    clock: nodeClock,
     // Each notification takes this long: the clock is read after it.
     readClock: () => (now += 0.5),
     nextTurn: (work) =>

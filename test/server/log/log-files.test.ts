@@ -4,6 +4,7 @@ import { syncBuiltinESMExports } from "node:module"
 import { join } from "node:path"
 import { afterEach, describe, expect, it, vi } from "vitest"
 import { descriptorWriter, openLogFile } from "../../../src/server/log/log-files.ts"
+import { nodeSystem } from "../../../src/server/system/system.ts"
 import { folder } from "../running.ts"
 
 afterEach(() => {
@@ -15,7 +16,7 @@ describe("a log file", () => {
   it("is renamed at its maximum size, and the configured number of old files is kept", async () => {
     const logs = join(folder(), "logs")
     const path = join(logs, "a.log")
-    const { write, close } = await openLogFile(path, { bytesMax: 10, keptFiles: 2 })
+    const { write, close } = await openLogFile(path, { bytesMax: 10, keptFiles: 2 }, nodeSystem)
     for (const text of ["first\n", "2\n", "second\n", "third\n", "fourth\n", "a line that is longer\n"]) write(text)
     await close()
     expect(readdirSync(logs).toSorted()).toEqual(["a.log", "a.log.1", "a.log.2"])
@@ -25,7 +26,9 @@ describe("a log file", () => {
 
   it("can be opened while another server creates the same folder", async () => {
     const logs = join(folder(), "var", "logs")
-    const files = await Promise.all(["a.log", "b.log"].map((name) => openLogFile(join(logs, name), { bytesMax: 10, keptFiles: 1 })))
+    const files = await Promise.all(
+      ["a.log", "b.log"].map((name) => openLogFile(join(logs, name), { bytesMax: 10, keptFiles: 1 }, nodeSystem)),
+    )
     await Promise.all(files.map(({ close }) => close()))
     expect(readdirSync(logs).toSorted()).toEqual(["a.log", "b.log"])
   })
@@ -33,7 +36,7 @@ describe("a log file", () => {
   it("is created again at the next rotation after it or its folder was deleted, and older files stay", async () => {
     const logs = folder()
     const path = join(logs, "a.log")
-    const { write, flush, close } = await openLogFile(path, { bytesMax: 10, keptFiles: 1 })
+    const { write, flush, close } = await openLogFile(path, { bytesMax: 10, keptFiles: 1 }, nodeSystem)
     for (const text of ["first\n", "second\n"]) write(text)
     await flush()
     rmSync(path)
@@ -48,7 +51,7 @@ describe("a log file", () => {
 
   it("counts the lines that could not be written, and reports them before the next one", async () => {
     const path = join(folder(), "a.log")
-    const { write, flush, close } = await openLogFile(path, { bytesMax: 1000, keptFiles: 1 })
+    const { write, flush, close } = await openLogFile(path, { bytesMax: 1000, keptFiles: 1 }, nodeSystem)
     write("one\n")
     await flush()
     const full = vi.spyOn(fs, "write").mockImplementation((...args: any[]) => args.at(-1)(new Error("ENOSPC: no space left on device")))
@@ -69,7 +72,7 @@ it("lines for a pipe that nobody reads wait in memory up to a limit, and the oth
   const path = join(folder(), "pipe")
   execFileSync("mkfifo", [path])
   const pipe = openSync(path, constants.O_RDWR | constants.O_NONBLOCK)
-  const { write, flush } = descriptorWriter(pipe)
+  const { write, flush } = descriptorWriter(pipe, nodeSystem)
   const line = `${"x".repeat(2 ** 20 - 1)}\n`
   for (let count = 0; count < 20; count += 1) write(line)
   let text = ""

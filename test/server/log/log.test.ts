@@ -5,6 +5,7 @@ import { times } from "../../../src/protocol/election/election.ts"
 import { type LogLevel, logLine, logRejections, logTo, rejectionsText } from "../../../src/server/log/log.ts"
 import { roleText } from "../../../src/protocol/machine/step-text.ts"
 import { quorumPeer } from "../../../properties/protocol/elections/world/quorum-peer.ts"
+import { nodeClock } from "../../../src/platform/clock.ts"
 
 const origin = { part: "Server", line: "12" }
 
@@ -30,6 +31,8 @@ describe("a line of the log", () => {
         { threshold: "OFF", write: (line) => void written.none.push(line) },
       ],
       1,
+      undefined,
+      nodeClock,
     )
     log("DEBUG", "a")
     log("WARN", "b", "AdminServer")

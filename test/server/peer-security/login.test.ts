@@ -2,7 +2,9 @@
 import { once } from "node:events"
 import { connect, createServer, type Socket } from "node:net"
 import { afterEach, describe, expect, it } from "vitest"
+import { nodeRandomness } from "../../../src/platform/randomness.ts"
 import { accepted, acceptLogin, encodeLoginPacket, logIn, loginExchange, takeLoginPacket } from "../../../src/server/peer-security/login.ts"
+import { nodeSystem } from "../../../src/server/system/system.ts"
 
 const users = new Map([["peer", "secret"]])
 const sockets: Socket[] = []
@@ -28,8 +30,8 @@ const pair = async (): Promise<readonly [Socket, Socket]> => {
 const exchanged = async (password: string, isRequired = true) => {
   const [caller, called] = await pair()
   const ends = await Promise.all([
-    new Promise((resolve) => logIn(caller, { username: "peer", password }, 5000, resolve)),
-    new Promise((resolve) => acceptLogin(called, { users, isRequired }, 5000, resolve)),
+    new Promise((resolve) => logIn(caller, { username: "peer", password }, 5000, resolve, nodeSystem)),
+    new Promise((resolve) => acceptLogin(called, { users, isRequired }, 5000, resolve, nodeSystem)),
   ])
   return { caller, called, ends }
 }
@@ -59,7 +61,7 @@ describe("the SASL login between servers", () => {
 
   it("keeps what a caller without a login has sent, if none is required", async () => {
     const [caller, called] = await pair()
-    const done = new Promise((resolve) => acceptLogin(called, { users, isRequired: false }, 5000, resolve))
+    const done = new Promise((resolve) => acceptLogin(called, { users, isRequired: false }, 5000, resolve, nodeSystem))
     caller.write("FOLLOWERINFO")
     expect(await done).toBe(null)
     expect(await next(called)).toBe("FOLLOWERINFO")
@@ -68,7 +70,7 @@ describe("the SASL login between servers", () => {
   it("refuses callers without a login, and silent ones, if one is required", async () => {
     const refused = async (write: string): Promise<unknown> => {
       const [caller, called] = await pair()
-      const done = new Promise((resolve) => acceptLogin(called, { users, isRequired: true }, 50, resolve))
+      const done = new Promise((resolve) => acceptLogin(called, { users, isRequired: true }, 50, resolve, nodeSystem))
       if (write !== "") caller.write(write)
       return done
     }
@@ -83,6 +85,6 @@ describe("the SASL login between servers", () => {
     const long = Buffer.from(packet)
     long.writeInt32BE(1 << 30, 12)
     expect(takeLoginPacket(long)).toBe("other")
-    expect(loginExchange({ users, isRequired: false })(Buffer.from("hello"))).toEqual({ taken: 0, outcome: accepted })
+    expect(loginExchange({ users, isRequired: false }, nodeRandomness)(Buffer.from("hello"))).toEqual({ taken: 0, outcome: accepted })
   })
 })

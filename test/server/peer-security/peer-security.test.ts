@@ -7,6 +7,7 @@ import { afterEach, describe, expect, it } from "vitest"
 import type { PeerTlsSettings } from "../../../src/server/config/security-keys.ts"
 import { defaultServiceSettings, type KeyFile, type TlsSettings } from "../../../src/server/config/service-settings.ts"
 import { openPeerSecurity } from "../../../src/server/peer-security/peer-security.ts"
+import { nodeLayer } from "../../../src/server/system/services.ts"
 
 const file = (name: string): KeyFile => ({
   path: fileURLToPath(new URL(`../client-port/fixtures/${name}`, import.meta.url)),
@@ -31,7 +32,9 @@ const settingsOf = (change: Partial<PeerTlsSettings> = {}, keys: Partial<TlsSett
 const noLog = (): void => undefined
 
 const securityOf = async (settings: PeerTlsSettings, members: readonly string[] = []) => {
-  const security = await Effect.runPromise(Effect.scoped(openPeerSecurity(settings, null, () => members, noLog)))
+  const security = await Effect.runPromise(
+    Effect.scoped(openPeerSecurity(settings, null, () => members, noLog).pipe(Effect.provide(nodeLayer))),
+  )
   if (security === null) throw new Error("there is no TLS")
   return security
 }
@@ -203,7 +206,13 @@ describe("TLS between servers", () => {
 
   it("names the key if a file cannot be read", async () => {
     const error = await Effect.runPromise(
-      Effect.flip(Effect.scoped(openPeerSecurity(settingsOf({}, { keys: { ...own, path: "/missing.pem" } }), null, () => [], noLog))),
+      Effect.flip(
+        Effect.scoped(
+          openPeerSecurity(settingsOf({}, { keys: { ...own, path: "/missing.pem" } }), null, () => [], noLog).pipe(
+            Effect.provide(nodeLayer),
+          ),
+        ),
+      ),
     )
     expect(error.message).toMatch(/^ssl\.quorum\.keyStore\.location: \/missing\.pem: /)
   })

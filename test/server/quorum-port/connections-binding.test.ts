@@ -7,6 +7,7 @@ import { describe, expect, it } from "vitest"
 import type { ConnectionEvent } from "../../../src/server/quorum-port/connection.ts"
 import { open } from "../../../src/server/quorum-port/connections.ts"
 import { tcpOptions } from "../../../src/server/quorum-port/settings.ts"
+import { nodeLayer } from "../../../src/server/system/services.ts"
 import { journal } from "../election-port/journal.ts"
 import { followerInfo, rawLeader, rawLearner, settings } from "./connections-harness.ts"
 
@@ -23,7 +24,7 @@ const optionsOn = (quorumPort: number, host = "127.0.0.1") => ({
 describe("binding a quorum port", () => {
   it("fails with the key, the address, the reason and a remedy", async () => {
     const taken = await rawLeader()
-    const error = await Effect.runPromise(Effect.flip(Effect.scoped(open(optionsOn(taken.port)))))
+    const error = await Effect.runPromise(Effect.flip(Effect.scoped(open(optionsOn(taken.port)).pipe(Effect.provide(nodeLayer)))))
     expect(error).toMatchObject({ _tag: "QuorumPortError", key: "server.1", code: "EADDRINUSE" })
     expect(error.message).toBe(
       `server.1: cannot listen on the quorum port 127.0.0.1:${taken.port}: another process listens there (EADDRINUSE); ` +
@@ -33,9 +34,9 @@ describe("binding a quorum port", () => {
 
   it("uses all addresses of the machine with quorumListenOnAllIPs", async () => {
     const options = optionsOn(0, "192.0.2.1")
-    const error = await Effect.runPromise(Effect.flip(Effect.scoped(open(options))))
+    const error = await Effect.runPromise(Effect.flip(Effect.scoped(open(options).pipe(Effect.provide(nodeLayer)))))
     expect(error).toMatchObject({ code: "EADDRNOTAVAIL", right: expect.stringContaining("quorumListenOnAllIPs=true") })
-    const everywhere = open({ ...options, settings: { ...settings, listenOnAllAddresses: true } })
+    const everywhere = open({ ...options, settings: { ...settings, listenOnAllAddresses: true } }).pipe(Effect.provide(nodeLayer))
     const reached = Effect.flatMap(everywhere, ({ address }) =>
       Effect.promise(
         () =>
@@ -56,7 +57,9 @@ describe("binding a quorum port", () => {
     const events: string[] = []
     const on = (event: ConnectionEvent): void => void events.push(event._tag === "Retrying" ? event.why : event._tag)
     const bind = (bindAttempts: number) =>
-      Effect.scoped(open({ ...optionsOn(taken.port), on, settings: { ...settings, bindAttempts, bindPauseMs: 1 } }))
+      Effect.scoped(
+        open({ ...optionsOn(taken.port), on, settings: { ...settings, bindAttempts, bindPauseMs: 1 } }).pipe(Effect.provide(nodeLayer)),
+      )
     const { message } = await Effect.runPromise(Effect.flip(bind(1)))
     expect(events).toEqual([])
     expect(await Effect.runPromise(Effect.flip(bind(3)))).toMatchObject({ message })
@@ -69,7 +72,7 @@ describe("binding a quorum port", () => {
   it("ends with the scope, which closes all connections without events and frees the port", async () => {
     const events = journal<ConnectionEvent>()
     const scope = Scope.makeUnsafe()
-    const port = await Effect.runPromise(Scope.provide(open({ ...optionsOn(0), on: events.add }), scope))
+    const port = await Effect.runPromise(Scope.provide(open({ ...optionsOn(0), on: events.add }).pipe(Effect.provide(nodeLayer)), scope))
     port.lead()
     const learner = await rawLearner(port, followerInfo(2))
     const caller = await rawLearner(port)

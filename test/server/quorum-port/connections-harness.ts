@@ -9,6 +9,7 @@ import { defaultLimits, type PacketSender } from "../../../src/store/wire/quorum
 import { encodePacket, type WirePacket } from "../../../src/store/wire/quorum-packet-contents.ts"
 import { type Connection, type ConnectionEvent, type EndingReason, endingReasons } from "../../../src/server/quorum-port/connection.ts"
 import { type Connections, type ConnectionsOptions, open } from "../../../src/server/quorum-port/connections.ts"
+import { nodeLayer } from "../../../src/server/system/services.ts"
 import { type Journal, journal } from "../election-port/journal.ts"
 
 const closers: (() => Promise<void>)[] = []
@@ -53,7 +54,7 @@ export const openConnections = async (
           events.add(event)
         },
         settings: { ...settings, ...given },
-      }),
+      }).pipe(Effect.provide(nodeLayer)),
       scope,
     ),
   )

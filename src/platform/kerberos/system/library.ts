@@ -1,5 +1,5 @@
 /** The interface `Gss` with MIT Kerberos. The calls that can wait for a KDC run in other threads, so they delay no other login. */
-import { readBytes } from "../../small-files.ts"
+import { nodeAccess, readBytes } from "../../small-files.ts"
 import type { Cause, Failure, Gss, KeyLabel, Message, Result } from "../gss.ts"
 import { inRealm, spellingIn } from "../names.ts"
 import type { Binding, Filled, Native, Pointer } from "./binding.ts"
@@ -69,7 +69,7 @@ const storeOf = (entries: Readonly<Record<string, string>>) => ({
 
 /** The keys in a keytab, or the reason why it cannot be read. */
 const keysIn = (keytab: string): readonly KeyLabel[] | string => {
-  const file = readBytes(keytab, undefined, 2 ** 26)
+  const file = readBytes(keytab, nodeAccess, 2 ** 26)
   return "wrong" in file ? file.wrong : (keytabLabels(file) ?? "is not a keytab")
 }
 

@@ -6,9 +6,11 @@ import * as Effect from "effect/Effect"
 import { expect, it, onTestFinished } from "vitest"
 import { boundNamed, boundNames, settingOf } from "../../../../properties/protocol/machine/bounds.ts"
 import { protocol, stageOf } from "../../../../properties/protocol/machine/world.ts"
+import { usualSizes } from "../../../../src/base/sizes.ts"
 import { loadServerConfig } from "../../../../src/server/config/load.ts"
 import { stateMachineSettings } from "../../../../src/server/part-settings.ts"
 import { membersAtStart } from "../../../../src/protocol/machine/membership.ts"
+import { nodeLayer } from "../../../../src/server/system/services.ts"
 
 it("has the role and the election of a process in every bound, and no short cuts", async () => {
   const folder = mkdtempSync(join(tmpdir(), "zoocheck-settings-"))
@@ -19,10 +21,10 @@ it("has the role and the election of a process in every bound, and no short cuts
     const { settings, ensemble, readOnly, hasShortCuts } = stageOf(settingOf(boundNamed(name)), protocol)
     const lines = [...limits, `readonlymode.enabled=${readOnly}`, `dataDir=${folder}`, "server.1=a:1:2", "server.2=b:1:2", "server.3=c:1:2"]
     writeFileSync(join(folder, "zoo.cfg"), lines.join("\n"))
-    const config = await Effect.runPromise(loadServerConfig(join(folder, "zoo.cfg"), {}))
+    const config = await Effect.runPromise(loadServerConfig(join(folder, "zoo.cfg"), {}).pipe(Effect.provide(nodeLayer)))
     if (config.own === null) return expect.fail("the server is standalone")
     const members = membersAtStart({ id: 1, role: "participant" }, { ensemble, text: "", version: 0n }, undefined)
-    const { role, election } = stateMachineSettings(config, members)
+    const { role, election } = stateMachineSettings(config, members, usualSizes.protocol)
     expect([name, settings[0]?.role, settings[0]?.election, hasShortCuts]).toEqual([name, role, election, false])
   }
 })
