@@ -1,13 +1,12 @@
 /** The election port of one server: exchanges notifications with other servers. (Apache: QuorumCnxManager. Spec: module Links.) */
-import type { AddressInfo, Server, Socket } from "node:net"
+import type { Socket } from "node:net"
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
-import * as Schedule from "effect/Schedule"
 import type * as Scope from "effect/Scope"
 import { assert } from "../../base/assert.ts"
 import type { ServerId } from "../../base/ensemble.ts"
 import type { Heartbeat, Notification, Origin } from "../../protocol/election/notification.ts"
-import { type Address, formatAddress, isWildcard } from "../../store/wire/address.ts"
+import { type Address, formatAddress } from "../../store/wire/address.ts"
 import { bindFailure } from "../../platform/bind-failure.ts"
 import type { PeerSecurity } from "../peer-security/peer-security.ts"
 import { type TimeSlices, timeSlicesOf } from "../../platform/time-slices.ts"
@@ -16,6 +15,7 @@ import type { System } from "../system/system.ts"
 import { callers } from "./callers.ts"
 import { type Connection, connectionOver } from "./connection.ts"
 import { type Counters, type ElectionPortEvent, newCounters, type Rejection } from "./events.ts"
+import { listenerOf } from "./listener.ts"
 import { peersOf } from "./peers.ts"
 
 export type Settings = {
@@ -105,67 +105,12 @@ export class ElectionPortError extends Data.TaggedError("ElectionPortError")<{
   }
 }
 
-type ListenerOptions = {
-  readonly self: ServerId
-  /** The election address of this server. Port 0 selects a free port. */
-  readonly own: Address
-  readonly settings: Settings
-  /** Called once, if the first attempt fails and another one follows. */
-  readonly retrying: (error: ElectionPortError) => void
-  /** Called with the number of the port when the server listens on it. */
-  readonly bound: (port: number) => void
-  readonly accepted: (socket: Socket) => void
-  /** Called if the operating system cannot accept a connection, for example because too many files are open. */
-  readonly acceptFailed: () => void
-}
-
-type Listener = {
-  /** Starts to listen. */
-  readonly listen: Effect.Effect<void, ElectionPortError>
-  /** Stops listening. Calls `closed` when all accepted connections have ended. */
-  readonly close: (closed: () => void) => void
-}
-
-/** Creates a listener. (Apache: QuorumCnxManager.Listener.) */
-const listenerOf = ({ self, own, settings, retrying, bound, accepted, acceptFailed }: ListenerOptions): Listener => {
-  let server: Server | null = null
-  let failedBefore = settings.bindAttempts === 1
-  const errorOf = (error: NodeJS.ErrnoException): ElectionPortError => {
-    const code = error.code ?? error.message
-    const [why, right] = bindFailure("election", code) ?? [error.message, "give an election address this server can listen on"]
-    const where = settings.listenOnAllAddresses ? `*:${own.port}` : formatAddress(own)
-    const wrong = `cannot listen on the election port ${where}: ${why} (${code})`
-    return new ElectionPortError({ serverId: self, key: `server.${self}`, ...own, code, wrong, right })
-  }
-  const attempt = Effect.callback<void, ElectionPortError>((resume) => {
-    const candidate = settings.system.network.createServer({ noDelay: true, keepAlive: settings.keepAlive })
-    server = candidate
-    const failed = (cause: NodeJS.ErrnoException): void => {
-      const error = errorOf(cause)
-      if (!failedBefore) retrying(error)
-      failedBefore = true
-      resume(Effect.fail(error))
-    }
-    candidate.once("error", failed)
-    candidate.on("connection", accepted)
-    candidate.listen(settings.listenOnAllAddresses || isWildcard(own.host) ? { port: own.port } : own, () => {
-      candidate.off("error", failed)
-      candidate.on("error", acceptFailed)
-      bound((candidate.address() as AddressInfo).port)
-      resume(Effect.void)
-    })
-  })
-  const pauses = Schedule.spaced(settings.bindPauseMs)
-  const schedule = settings.bindAttempts === 0 ? pauses : Schedule.upTo(pauses, { times: settings.bindAttempts - 1 })
-  return {
-    listen: Effect.retry(attempt, schedule),
-    close: (closed) => {
-      if (server === null) return closed()
-      // `server.close` calls its callback even if the server has never listened. It also cancels an attempt to listen while Node.js still
-      // looks up the host name.
-      server.close(() => closed())
-    },
-  }
+const errorOf = (self: ServerId, own: Address, { listenOnAllAddresses }: Settings, error: NodeJS.ErrnoException): ElectionPortError => {
+  const code = error.code ?? error.message
+  const [why, right] = bindFailure("election", code) ?? [error.message, "give an election address this server can listen on"]
+  const where = listenOnAllAddresses ? `*:${own.port}` : formatAddress(own)
+  const wrong = `cannot listen on the election port ${where}: ${why} (${code})`
+  return new ElectionPortError({ serverId: self, key: `server.${self}`, ...own, code, wrong, right })
 }
 
 /** A server with its election address. */
@@ -286,13 +231,11 @@ export const open = Effect.fnUntraced(function* ({
     },
   })
   const listener = listenerOf({
-    self,
     own,
     settings,
+    socketOptions: { noDelay: true, keepAlive: settings.keepAlive },
+    errorOf: (cause) => errorOf(self, own, settings, cause),
     retrying: ({ message }) => onEvent({ _tag: "Retrying", why: message }),
-    bound: (port) => {
-      address = { host: own.host, port }
-    },
     accepted: (socket) => {
       counters.accepted += 1
       sockets.add(socket)
@@ -315,7 +258,7 @@ export const open = Effect.fnUntraced(function* ({
       sockets.close(() => undefined)
     }),
   )
-  yield* listener.listen
+  address = { host: own.host, port: yield* listener.listen }
   const { send, sendHeartbeat, connected, call, lookingAgain, established } = peers
   return {
     address,

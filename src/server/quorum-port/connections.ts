@@ -2,15 +2,15 @@
  * The quorum port of one server: accepts learners while the server leads, and connects to the leader while it follows. (Apache:
  * Leader.lead, Learner.connectToLeader.)
  */
-import type { AddressInfo, Server, Socket } from "node:net"
+import type { Socket } from "node:net"
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
-import * as Schedule from "effect/Schedule"
 import type * as Scope from "effect/Scope"
 import { assert } from "../../base/assert.ts"
 import type { ServerId } from "../../base/ensemble.ts"
-import { type Address, formatAddress, isWildcard } from "../../store/wire/address.ts"
+import { type Address, formatAddress } from "../../store/wire/address.ts"
 import { bindFailure } from "../../platform/bind-failure.ts"
+import { listenerOf } from "../election-port/listener.ts"
 import { readSystem, type Services } from "../system/services.ts"
 import { type ChannelCounters, type Connection, type ConnectionEvent, newChannelCounters } from "./connection.ts"
 import { connectToLeader } from "./leader-connection.ts"
@@ -37,53 +37,6 @@ const errorOf = (self: ServerId, address: Address, error: NodeJS.ErrnoException)
   const [why, right] = bindFailure("quorum", code) ?? [error.message, "give a quorum address this server can listen on"]
   const wrong = `cannot listen on the quorum port ${formatAddress(address)}: ${why} (${code})`
   return new QuorumPortError({ key: `server.${self}`, address, code, wrong, right })
-}
-
-type ListenerOptions = {
-  readonly self: ServerId
-  /** The quorum address of this server. Port 0 selects a free port. */
-  readonly own: Address
-  readonly settings: Pick<Settings, "system" | "listenOnAllAddresses" | "bindAttempts" | "bindPauseMs" | "idleMs">
-  /** Called once, if the first attempt fails and another one follows. */
-  readonly retrying: (error: QuorumPortError) => void
-  /** Called for each new connection. The socket is paused, and no data has been read from it. */
-  readonly accepted: (socket: Socket) => void
-}
-
-/**
- * Listens until the returned server is closed. Also returns the number of the port. If the effect is interrupted, the port is closed.
- * (Apache: Leader.createServerSocket.)
- */
-const listen = ({
-  self,
-  own,
-  settings,
-  retrying,
-  accepted,
-}: ListenerOptions): Effect.Effect<{ readonly server: Server; readonly port: number }, QuorumPortError> => {
-  const address = settings.listenOnAllAddresses ? { host: "*", port: own.port } : own
-  let failedBefore = settings.bindAttempts === 1
-  const attempt = Effect.callback<{ readonly server: Server; readonly port: number }, QuorumPortError>((resume) => {
-    const server = settings.system.network.createServer({ pauseOnConnect: true, ...tcpOptions(settings) })
-    const failed = (cause: NodeJS.ErrnoException): void => {
-      const error = errorOf(self, address, cause)
-      if (!failedBefore) retrying(error)
-      failedBefore = true
-      resume(Effect.fail(error))
-    }
-    server.once("error", failed)
-    server.on("connection", accepted)
-    // Without a host, Node listens on all IPv4 addresses. If the system supports IPv6, Node also listens on all IPv6 addresses.
-    server.listen(settings.listenOnAllAddresses || isWildcard(own.host) ? { port: own.port } : own, () => {
-      server.off("error", failed)
-      // Ignores errors when the system cannot accept a connection, for example because too many files are open. The learner connects again.
-      server.on("error", () => undefined)
-      resume(Effect.succeed({ server, port: (server.address() as AddressInfo).port }))
-    })
-    return Effect.callback<void>((closed) => void server.close(() => closed(Effect.void)))
-  })
-  const pauses = Schedule.spaced(settings.bindPauseMs)
-  return Effect.retry(attempt, settings.bindAttempts === 0 ? pauses : Schedule.upTo(pauses, { times: settings.bindAttempts - 1 }))
 }
 
 /** A server with its quorum address. */
@@ -192,10 +145,12 @@ export const open = Effect.fnUntraced(function* ({
       report({ _tag: "Rejected", ending: { reason: "security", detail }, remote })
     },
   })
-  const acquire = listen({
-    self,
+  const listener = listenerOf({
     own,
     settings,
+    // No data is read from a new connection until its handler resumes it.
+    socketOptions: { pauseOnConnect: true, ...tcpOptions(settings) },
+    errorOf: (cause) => errorOf(self, settings.listenOnAllAddresses ? { host: "*", port: own.port } : own, cause),
     retrying: ({ message }) => report({ _tag: "Retrying", why: message }),
     accepted: (socket) => {
       sockets.add(socket)
@@ -203,16 +158,20 @@ export const open = Effect.fnUntraced(function* ({
       if (secured === undefined) learners.accept(socket)
       else secured.arrived(socket)
     },
+    // The learner connects again.
+    acceptFailed: () => undefined,
   })
-  const release = ({ server }: Effect.Success<typeof acquire>): Effect.Effect<void> =>
+
+  yield* Effect.addFinalizer(() =>
     Effect.callback<void>((resume) => {
       closing = true
       secured?.close()
-      server.close(() => resume(Effect.void))
+      listener.close(() => resume(Effect.void))
       look()
       for (const socket of sockets) socket.destroy()
-    })
-  const { port } = yield* Effect.acquireRelease(acquire, release, { interruptible: true })
+    }),
+  )
+  const port = yield* listener.listen
   return {
     address: { host: own.host, port },
     lead,
