@@ -1,7 +1,9 @@
 /** The clock of the heartbeats (src/protocol/machine/heartbeats.ts), and the estimate of the longest step of this process. */
-import type { Clock } from "../platform/clock.ts"
+import * as Effect from "effect/Effect"
+import type * as Scope from "effect/Scope"
 import { beatMs } from "../protocol/machine/heartbeats.ts"
 import type { Input } from "../protocol/machine/state.ts"
+import { SystemClock } from "./system/services.ts"
 
 /** The time for each node in a step that visits the whole tree, such as a list of a million children, in ms, with a margin. */
 const nodeMs = 0.002
@@ -13,10 +15,15 @@ const decay = 0.955
 const stepMaxMs = 2000
 
 /**
- * Feeds a beat now and at each interval, and returns the function that ends this. The time since `openedAtMs` counts as a step, because a
- * new process still loads and compiles code, which takes longest on a busy machine.
+ * Feeds a beat now, and at each interval until the scope closes. The time since `openedAtMs` counts as a step, because a new process still
+ * loads and compiles code, which takes longest on a busy machine.
  */
-export const startBeats = (feed: (input: Input) => void, nodeCount: () => number, openedAtMs: number, clock: Clock): (() => void) => {
+export const openBeats = Effect.fnUntraced(function* (
+  feed: (input: Input) => void,
+  nodeCount: () => number,
+  openedAtMs: number,
+): Effect.fn.Return<void, never, SystemClock | Scope.Scope> {
+  const clock = yield* SystemClock
   let lastMs = clock.now()
   let longestMs = Math.min(lastMs - openedAtMs, stepMaxMs)
   const beat = (): void => {
@@ -26,6 +33,8 @@ export const startBeats = (feed: (input: Input) => void, nodeCount: () => number
     feed({ _tag: "Beat", busyMs: Math.round(2 * longestMs + nodeMs * nodeCount()) })
   }
   beat()
-  const timer = clock.setInterval(beat, beatMs)
-  return () => clock.clearInterval(timer)
-}
+  yield* Effect.acquireRelease(
+    Effect.sync(() => clock.setInterval(beat, beatMs)),
+    (timer) => Effect.sync(() => clock.clearInterval(timer)),
+  )
+})

@@ -2,24 +2,16 @@
 import { join } from "node:path"
 import * as Effect from "effect/Effect"
 import { leads } from "../protocol/machine/roles.ts"
-import type { Input, State } from "../protocol/machine/state.ts"
 import { handOverFile, refusalFile } from "./config/data-folders.ts"
+import type { Inbox } from "./inbox.ts"
 import type { Log } from "./log/log.ts"
 import { Files, SystemClock } from "./system/services.ts"
 
 /** The pause between two looks for the file, in ms. */
 const lookEveryMs = 1000
 
-export type HandOverOptions = {
-  readonly dataDir: string
-  /** Undefined before the first step. */
-  readonly state: () => State | undefined
-  readonly feed: (input: Input) => void
-  readonly log: Log
-}
-
 /** Looks for requests while this server leads. Returns the function that carries out `HandOverRefused`. */
-export const openHandOver = Effect.fnUntraced(function* ({ dataDir, state, feed, log }: HandOverOptions) {
+export const openHandOver = Effect.fnUntraced(function* (dataDir: string, inbox: Inbox, log: Log) {
   const files = yield* Files
   const clock = yield* SystemClock
   const file = join(dataDir, handOverFile)
@@ -42,12 +34,11 @@ export const openHandOver = Effect.fnUntraced(function* ({ dataDir, state, feed,
     await files.promises.rm(file)
     if (!/^\d{0,15}$/.test(text)) return refuse(`${file} must contain the id of a server, or nothing`)
     log("INFO", `an operator asks this server to hand over${text === "" ? "" : ` to server ${text}`}`)
-    feed({ _tag: "HandOverRequested", to: text === "" ? undefined : Number(text) })
+    inbox.feed({ _tag: "HandOverRequested", to: text === "" ? undefined : Number(text) })
   }
 
   const look = (): void => {
-    const now = state()
-    if (isLooking || now === undefined || !leads(now)) return
+    if (isLooking || !inbox.hasStarted() || !leads(inbox.state())) return
     isLooking = true
     const done = (): void => {
       isLooking = false

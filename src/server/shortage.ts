@@ -4,9 +4,9 @@
  */
 import { join } from "node:path"
 import * as Effect from "effect/Effect"
-import type { Input, State } from "../protocol/machine/state.ts"
 import { shortageText } from "../protocol/machine/step-text.ts"
 import { continueFile } from "./config/data-folders.ts"
+import type { Inbox } from "./inbox.ts"
 import type { Log } from "./log/log.ts"
 import { Files, SystemClock } from "./system/services.ts"
 
@@ -17,13 +17,12 @@ export type ShortageOptions = {
   readonly dataDir: string
   /** False for an intact server, which never waits for its own repair. */
   readonly hasLoss: boolean
-  readonly state: () => State
-  readonly feed: (input: Input) => void
+  readonly inbox: Inbox
   readonly log: Log
 }
 
 /** Returns the function that carries out `AwaitIntact`. */
-export const openShortage = Effect.fnUntraced(function* ({ dataDir, hasLoss, state, feed, log }: ShortageOptions) {
+export const openShortage = Effect.fnUntraced(function* ({ dataDir, hasLoss, inbox, log }: ShortageOptions) {
   const files = yield* Files
   const clock = yield* SystemClock
   const file = join(dataDir, continueFile)
@@ -41,11 +40,11 @@ export const openShortage = Effect.fnUntraced(function* ({ dataDir, hasLoss, sta
     isLooking = false
     if (!isFound) return
     log("WARN", "continues without the missing data, as an operator has requested")
-    feed({ _tag: "ContinueRequested" })
+    inbox.feed({ _tag: "ContinueRequested" })
   }
 
   return (): void => {
-    const text = shortageText(state())
+    const text = shortageText(inbox.state())
     const atMs = clock.now()
     if (text !== undefined && (warned?.text !== text || atMs - warned.atMs >= warnEveryMs)) {
       warned = { text, atMs }

@@ -1,7 +1,10 @@
 /** The timers of the state machine. Its outputs contain their lengths. */
+import * as Effect from "effect/Effect"
+import type * as Scope from "effect/Scope"
 import type { Clock } from "../platform/clock.ts"
 import { type Host, type Timer as Name, timerEnd } from "../protocol/machine/executor.ts"
 import { type Input, timerNames } from "../protocol/machine/state.ts"
+import { Randomness, SystemClock } from "./system/services.ts"
 
 type Timer = {
   /** Starts or restarts the timer. */
@@ -32,20 +35,24 @@ export const timerOf = (ended: () => void, clock: Clock): Timer => {
   }
 }
 
-/** Creates all timers of a server. `random` returns a number from 0 to 1. `close` stops the timers. */
-export const timersOf = (
+export type Timers = Required<Pick<Host, "setTimer" | "stopTimer">>
+
+/** Creates all timers of a server. They stop when the scope closes. */
+export const openTimers = Effect.fnUntraced(function* (
   feed: (input: Input) => void,
-  random: () => number,
-  clock: Clock,
-): Required<Pick<Host, "setTimer" | "stopTimer">> & { readonly close: () => void } => {
+): Effect.fn.Return<Timers, never, SystemClock | Randomness | Scope.Scope> {
+  const clock = yield* SystemClock
+  const { fraction } = yield* Randomness
   const timers = new Map<Name, Timer>(
     [...timerNames, "election" as const].map((name) => [name, timerOf(() => feed(timerEnd(name)), clock)]),
   )
-  return {
-    setTimer: (name, afterMs, randomMs) => timers.get(name)?.set(afterMs + (randomMs > 0 ? random() * randomMs : 0)),
-    stopTimer: (name) => timers.get(name)?.stop(),
-    close: () => {
+  yield* Effect.addFinalizer(() =>
+    Effect.sync(() => {
       for (const timer of timers.values()) timer.stop()
-    },
+    }),
+  )
+  return {
+    setTimer: (name, afterMs, randomMs) => timers.get(name)?.set(afterMs + (randomMs > 0 ? fraction() * randomMs : 0)),
+    stopTimer: (name) => timers.get(name)?.stop(),
   }
-}
+})

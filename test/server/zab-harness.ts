@@ -4,17 +4,17 @@ import * as Exit from "effect/Exit"
 import * as Scope from "effect/Scope"
 import { afterEach } from "vitest"
 import { majority } from "../../src/base/ensemble.ts"
-import { nodeClock } from "../../src/platform/clock.ts"
 import { times } from "../../src/protocol/election/election.ts"
 import { type ConnectionEvent, type EndingReason, endingReasons } from "../../src/server/quorum-port/connection.ts"
 import type { Connections, ConnectionsOptions } from "../../src/server/quorum-port/connections.ts"
 import { type Driver, driverOf } from "../../src/protocol/machine/executor.ts"
-import { timersOf } from "../../src/server/timers.ts"
+import { openTimers } from "../../src/server/timers.ts"
 import { type ClientTraffic, openZabHost } from "../../src/server/zab-host.ts"
 import { server as protocolServer } from "../../src/protocol/machine/server.ts"
 import type { State } from "../../src/protocol/machine/state.ts"
 import type { Txn } from "../../src/protocol/zab/packet.ts"
-import { nodeLayer } from "../../src/server/system/services.ts"
+import { layerOf, nodeLayer } from "../../src/server/system/services.ts"
+import { nodeSystem } from "../../src/server/system/system.ts"
 import { says, voteFor } from "../protocol/election/conversation.ts"
 import { roleSettings } from "../protocol/machine/role-settings.ts"
 import { newFolder, openIn, type Opened } from "./disk/folder.ts"
@@ -98,7 +98,8 @@ export const zabServer = async (
     },
     onDefect: (defect) => happened.fail(defect),
   })
-  const timers = timersOf(driver.feed, () => 0, nodeClock)
+  const withoutChance = layerOf({ ...nodeSystem, randomness: { ...nodeSystem.randomness, fraction: () => 0 } })
+  const timers = Effect.runSync(openTimers(driver.feed).pipe(Scope.provide(scope), Effect.provide(withoutChance)))
   const zab = await Effect.runPromise(
     Scope.provide(
       openZabHost({
@@ -124,7 +125,6 @@ export const zabServer = async (
     if (closed) return
     closed = true
     driver.stop()
-    timers.close()
     zab.stop()
     await Effect.runPromise(Scope.close(scope, Exit.void))
     await database.close()

@@ -1,0 +1,71 @@
+/** Passes each output of the state machine to the parts of a member that carry it out. */
+import { standing } from "../protocol/election/election.ts"
+import type { Host } from "../protocol/machine/executor.ts"
+import type { Service } from "../store/service/service.ts"
+import type { ServerConfig } from "./config/load.ts"
+import type { Database } from "./disk/database.ts"
+import type { Inbox } from "./inbox.ts"
+import type { Log } from "./log/log.ts"
+import type { PeerPorts } from "./peer-ports.ts"
+import type { Reconfiguration } from "./reconfiguration.ts"
+import { clientAddress, standaloneMembers } from "./standalone-members.ts"
+import type { System } from "./system/system.ts"
+import type { Timers } from "./timers.ts"
+
+export type Parts = Required<Pick<Host, "awaitIntact" | "handOverRefused" | "startAnew" | "readyToStop">> & {
+  readonly inbox: Inbox
+  readonly database: Database
+  readonly reconfiguration: Reconfiguration
+  readonly service: Service
+  readonly peerPorts: PeerPorts
+  readonly timers: Timers
+}
+
+/** Creates the host of a member whose parts are open. */
+export const hostOf = (parts: Parts, { settings }: ServerConfig, log: Log, system: System): Host => {
+  const { inbox, database, reconfiguration, service, peerPorts, timers } = parts
+  const { zabHost, electionPort } = peerPorts
+  const standalone = standaloneMembers(
+    (id) => clientAddress(reconfiguration.members().servers, id, settings.service.clientPort.plain),
+    log,
+    system,
+  )
+  return {
+    ...zabHost.host,
+    setTimer: timers.setTimer,
+    stopTimer: timers.stopTimer,
+    notify: electionPort.send,
+    sendHeartbeat: electionPort.sendHeartbeat,
+    call: electionPort.call,
+    disconnect: (wasEstablished) => {
+      if (wasEstablished) electionPort.lookingAgain()
+      zabHost.host.disconnect(wasEstablished)
+    },
+    membersChanged: peerPorts.membersChanged,
+    askStandalone: (question) => void standalone.ask(question).then((zxids) => inbox.feed({ _tag: "StandaloneFound", zxids })),
+    awaitStandalone: standalone.warn,
+    awaitIntact: parts.awaitIntact,
+    startAnew: parts.startAnew,
+    serve: (mode, epoch) => {
+      reconfiguration.begins(BigInt(system.clock.wallMs()))
+      service.serve(mode, epoch)
+    },
+    established: (members) => {
+      electionPort.established(standing(inbox.state().election))
+      zabHost.connections.established()
+      database.established()
+      reconfiguration.established(members)
+    },
+    stopServing: service.suspend,
+    stopReading: service.stopReading,
+    cutOff: service.cutOff,
+    handOverRefused: parts.handOverRefused,
+    trySuccessor: (successor) =>
+      zabHost.connections.tryLeader(successor, (why) => {
+        if (why !== undefined) log("WARN", `could not follow server ${successor} after a hand-over: ${why}`)
+        inbox.feed({ _tag: "SuccessorTried", successor, why })
+      }),
+    leadConfirmed: service.leadConfirmed,
+    readyToStop: parts.readyToStop,
+  }
+}

@@ -1,0 +1,137 @@
+/** Opens the quorum port and the election port, with their TLS and logins, and turns their events into inputs of the state machine. */
+import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
+import * as Scope from "effect/Scope"
+import { isForeign, originOf } from "../protocol/machine/identity.ts"
+import { isNew } from "../protocol/machine/voting.ts"
+import type { Service } from "../store/service/service.ts"
+import { contentBytesOf } from "../store/tree/limits.ts"
+import { hasAlwaysBeenEmpty } from "../store/tree/reading.ts"
+import { type StopCheck, stopCheckOf } from "./administration/ok-to-stop.ts"
+import type { ServerStats } from "./administration/server-stats.ts"
+import type { ServerConfig } from "./config/load.ts"
+import type { Database } from "./disk/database.ts"
+import * as ElectionPort from "./election-port/election-port.ts"
+import type { EventLog } from "./event-log.ts"
+import type { Inbox } from "./inbox.ts"
+import { openKnownHosts } from "./known-hosts.ts"
+import type { Log } from "./log/log.ts"
+import { openPeerLogins } from "./logins.ts"
+import { electionPortSettings, quorumPortSettings } from "./part-settings.ts"
+import { openPeerSecurity } from "./peer-security/peer-security.ts"
+import type { Reconfiguration } from "./reconfiguration.ts"
+import type { ServerError } from "./server-error.ts"
+import { Network, type Services, SystemClock } from "./system/services.ts"
+import { emptyWrite, type OpenZabHost, openZabHost } from "./zab-host.ts"
+
+export type PeerPortsOptions = {
+  readonly config: ServerConfig
+  readonly hasHeartbeats: boolean
+  readonly inbox: Inbox
+  readonly database: Database
+  readonly reconfiguration: Reconfiguration
+  readonly service: Service
+  readonly stats: ServerStats
+  readonly log: Log
+  readonly eventLog: EventLog
+}
+
+export type PeerPorts = {
+  readonly zabHost: OpenZabHost
+  readonly electionPort: ElectionPort.ElectionPort
+  readonly okToStop: StopCheck["ask"]
+  /** Must be called when the members have changed. */
+  readonly membersChanged: () => void
+  /** Closes both ports before the scope closes, and logs the connections that they have rejected. */
+  readonly close: Effect.Effect<void>
+}
+
+/** Keeps both ports open until `close`, or until the scope closes. */
+export const openPeerPorts = Effect.fnUntraced(function* ({
+  config,
+  hasHeartbeats,
+  inbox,
+  database,
+  reconfiguration,
+  service,
+  stats,
+  log,
+  eventLog,
+}: PeerPortsOptions): Effect.fn.Return<PeerPorts, ServerError, Services | Scope.Scope> {
+  const { settings, own } = config
+  const { feed, state } = inbox
+  const tree = () => database.state().tree
+  const hosts = (): readonly string[] => reconfiguration.servers().map((line) => line.host)
+  const scope = yield* Scope.fork(yield* Effect.scope)
+
+  const knownHosts = yield* openKnownHosts(hosts, log).pipe(Scope.provide(scope))
+  const logins = yield* openPeerLogins(settings, hosts, log).pipe(Effect.provideService(Network, knownHosts.forLogins))
+  const security = yield* openPeerSecurity(settings.peerTls, logins, hosts, log)
+
+  // The check sends its questions over the quorum port, which passes the answers back. So it must name the port before that exists.
+  const stopCheck: StopCheck = stopCheckOf({
+    clock: yield* SystemClock,
+    state,
+    toLeader: (packet) => zabHost.connections.with(state().zab.leader)?.send(packet),
+    propose: () => service.forwarded(own.id, emptyWrite(own.id)),
+  })
+  const zabHost = yield* openZabHost({
+    self: own.id,
+    members: reconfiguration.servers(),
+    tickTimeMs: settings.tickTimeMs,
+    database,
+    state,
+    feed,
+    on: eventLog.quorumPort,
+    delivered: (txn, applied, isCommitted) => {
+      service.applied(applied)
+      stats.applied(tree(), applied)
+      reconfiguration.delivered(txn, isCommitted)
+    },
+    clients: service,
+    questions: stopCheck.received,
+    settings: { ...quorumPortSettings(config, isNew(database.recovered)), treeBytes: () => contentBytesOf(tree()), security },
+  }).pipe(Scope.provide(scope), Effect.provideService(Network, knownHosts.forConnections))
+
+  const electionPort = yield* ElectionPort.open({
+    self: own.id,
+    members: reconfiguration.servers(),
+    origins: {
+      own: () => originOf(state(), hasAlwaysBeenEmpty(tree())),
+      isForeign: (origin) => inbox.hasStarted() && isForeign(state(), origin?.id),
+    },
+    onNotification: (from, notification, origin) =>
+      feed(() => ({
+        _tag: "Notified",
+        notification: { _tag: "Received", from, notification },
+        origin,
+        isEmpty: hasAlwaysBeenEmpty(tree()),
+      })),
+    onHeartbeat: hasHeartbeats ? (from, heartbeat) => feed({ _tag: "HeartbeatReceived", from, heartbeat }) : undefined,
+    onEvent: (event) => {
+      if (event._tag === "Connected") feed({ _tag: "PeerConnected", peer: event.peer })
+      else if (event._tag === "Disconnected") feed({ _tag: "PeerDisconnected", peer: event.peer })
+      else if (event._tag === "DialFailed") feed({ _tag: "PeerUnreachable", peer: event.peer })
+      if (event._tag === "Connected") knownHosts.learn()
+      eventLog.electionPort(event)
+    },
+    settings: { ...electionPortSettings(config), security },
+  }).pipe(Scope.provide(scope), Effect.provideService(Network, knownHosts.forConnections))
+
+  return {
+    zabHost,
+    electionPort,
+    okToStop: stopCheck.ask,
+    membersChanged: () => {
+      const servers = reconfiguration.servers()
+      electionPort.configure(servers)
+      zabHost.connections.configure(servers)
+      knownHosts.learn()
+    },
+    close: Effect.suspend(() => {
+      zabHost.stop()
+      eventLog.rejections(electionPort, zabHost.connections)
+      return Scope.close(scope, Exit.void)
+    }),
+  }
+})
