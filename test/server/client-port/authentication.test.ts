@@ -23,7 +23,7 @@ describe("the scheme digest", () => {
     expect(digestOf("super:secret", "SHA1")).toBe("super:lK75jTNcA+U9vtVEw5vB51mj/w4=")
     // The name ends at the first colon. The password can be missing.
     expect(show("a:b:c")).toEqual([{ scheme: "digest", id: expect.stringMatching(/^a:[^:]+$/) }])
-    expect(show("nobody")).toEqual([{ scheme: "digest", id: expect.stringMatching(/^nobody:/) }])
+    expect(show("nobody")).toEqual([{ scheme: "digest", id: expect.stringMatching(/^nobody:/), isSecret: true }])
   })
 
   it("gives the super user an additional identity", () => {
