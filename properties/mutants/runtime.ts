@@ -295,8 +295,8 @@ protocol/machine/reach.ts
 +false`,
   NoAppointment: mutant("the centre of a star waits for the votes of servers that cannot lead", withFailOvers)`
 protocol/machine/reach.ts
--own.isElectable && hasSilentQuorum(state) ? self
-+false ? self`,
+-own.isElectable && hasSilentQuorum(state)
++false`,
   CutOffKeepsClients: mutant("a server that is cut off keeps its clients", withFailOvers)`
 store/service/leaving.ts
 -  if (!isCutOff) return

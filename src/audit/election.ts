@@ -1,5 +1,5 @@
 /** Predicts the next election: the leader, and the transactions that the servers would lose or commit because of it. */
-import { type Ensemble, isQuorum } from "../base/ensemble.ts"
+import { type Ensemble, isQuorum, isQuorumOf } from "../base/ensemble.ts"
 import * as Zxid from "../base/zxid.ts"
 import { outranks, mayLead } from "../protocol/election/vote.ts"
 import type { Shared } from "./common-state.ts"
@@ -128,8 +128,7 @@ const outcomeOf = (given: ElectionFacts, release: Release): Outcome => {
   const { ensemble, shared, repairs } = facts
   const votes = votesWith(facts, release)
   const starting = votes.map(({ position }) => position)
-  const suffice = (voters: typeof votes): boolean =>
-    isQuorum(ensemble, (member) => voters.some(({ leader }) => leader === ensemble.members[member]?.id))
+  const suffice = (voters: typeof votes): boolean => isQuorumOf(ensemble, (id) => voters.some(({ leader }) => leader === id))
   const candidates = votes.filter(({ leader }) => mayLead(ensemble, leader)).toSorted((a, b) => (outranks(a, b) ? -1 : 1))
   const [best, ...others] = candidates
   const byDefault = votes.filter(({ isDefault }) => isDefault)
@@ -171,8 +170,7 @@ export const withAllAcknowledged = (facts: Facts, damaged: ReadonlySet<number | 
   const lasts = servers.map((server) => historyOf(server).last)
   const mayHave = (position: number, zxid: Zxid.Zxid): boolean =>
     position < 0 || damaged.has(position) || Zxid.compare(lasts[position] ?? Zxid.zero, zxid) >= 0
-  const isOnQuorum = (zxid: Zxid.Zxid): boolean =>
-    isQuorum(ensemble, (member) => mayHave(ids.indexOf(ensemble.members[member]?.id ?? -1), zxid))
+  const isOnQuorum = (zxid: Zxid.Zxid): boolean => isQuorumOf(ensemble, (id) => mayHave(ids.indexOf(id), zxid))
   const acknowledged = lasts.toSorted((a, b) => Zxid.compare(b, a)).find(isOnQuorum) ?? Zxid.zero
   return ids.filter((_, position) => !damaged.has(position) && mayHave(position, acknowledged))
 }
@@ -180,7 +178,7 @@ export const withAllAcknowledged = (facts: Facts, damaged: ReadonlySet<number | 
 /** True if the other members can elect a leader while these servers do not run. */
 export const canElectWithout = (facts: Facts, ids: readonly number[]): boolean => {
   const ensemble = allMembers(facts)
-  return isQuorum(ensemble, (position) => !ids.includes(ensemble.members[position]?.id ?? -1))
+  return isQuorumOf(ensemble, (id) => !ids.includes(id))
 }
 
 /** The positions of the servers that would start with an empty tree, although others have transactions. */

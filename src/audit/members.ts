@@ -1,5 +1,5 @@
 /** Finds the members of an ensemble, including those whose files were not audited. */
-import { type Ensemble, isQuorum } from "../base/ensemble.ts"
+import { type Ensemble, isQuorumOf } from "../base/ensemble.ts"
 import { noId } from "../protocol/election/notification.ts"
 import { identityIn } from "../store/storage/identity-record.ts"
 import type { Facts } from "./facts.ts"
@@ -33,8 +33,7 @@ export const allMembers = (facts: Audited): Ensemble => {
 }
 
 /** True if these servers are a quorum. */
-export const areQuorum = (ensemble: Ensemble, voters: readonly number[]): boolean =>
-  isQuorum(ensemble, (position) => voters.includes(ensemble.members[position]?.id ?? -1))
+export const areQuorum = (ensemble: Ensemble, voters: readonly number[]): boolean => isQuorumOf(ensemble, (id) => voters.includes(id))
 
 /**
  * The ensemble of most servers with data, and the ids of the other ensembles by the positions of their servers. A server that has always been empty

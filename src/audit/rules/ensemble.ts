@@ -1,5 +1,5 @@
 /** Rules for several servers together. */
-import { isQuorum } from "../../base/ensemble.ts"
+import { isQuorumOf } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
 import { idText } from "../../protocol/machine/identity.ts"
 import { idRecordName } from "../../store/storage/identity-record.ts"
@@ -256,7 +256,7 @@ export const ensembleRules: readonly Rule[] = [
     remedy: "replace",
     check: (facts) => {
       const { ensemble, ids, outcomes } = facts
-      const isGiven = isQuorum(ensemble, (position) => ids.includes(ensemble.members[position]?.id ?? -1))
+      const isGiven = isQuorumOf(ensemble, (id) => ids.includes(id))
       const used = usedReleases(facts)
       if (facts.servers.some(({ facts: server, source }) => lacksLogFolder(server, source))) return []
       if (repairsItself(facts) && facts.repairs.shortage !== undefined) return waitingForIntact(facts)

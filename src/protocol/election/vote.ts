@@ -3,6 +3,7 @@
  * Apache: FastLeaderElection.totalOrderPredicate, Vote.equals.)
  */
 import { type Ensemble, isVoter, nobody, weightOf } from "../../base/ensemble.ts"
+import { compareHistories } from "../../base/history.ts"
 import * as Zxid from "../../base/zxid.ts"
 import type { Notification, ServerState, Vote } from "./notification.ts"
 
@@ -53,8 +54,7 @@ export const mayLead = (ensemble: Ensemble, id: number): boolean => isVoter(ense
  */
 export const outranks = (challenger: Vote, current: Vote): boolean => {
   if ((challenger.leader === nobody) !== (current.leader === nobody)) return current.leader === nobody
-  if (challenger.peerEpoch !== current.peerEpoch) return challenger.peerEpoch > current.peerEpoch
-  const order = Zxid.compare(challenger.zxid, current.zxid)
+  const order = compareHistories(challenger, current)
   return order === 0 ? challenger.leader > current.leader : order > 0
 }
 

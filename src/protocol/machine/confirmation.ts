@@ -3,7 +3,7 @@
  * version echo. If a quorum does, no later epoch was established when the leader sent it. The
  * leases of sessions rely on this; see src/store/service/gate.ts.
  */
-import { isQuorum, nobody, type ServerId } from "../../base/ensemble.ts"
+import { isQuorumOf, type ServerId } from "../../base/ensemble.ts"
 import type { Zxid } from "../../base/zxid.ts"
 import type { Change, Output, State } from "./state.ts"
 
@@ -43,9 +43,7 @@ export const pingsOf = ({ zab: { settings, learners }, confirmation }: State): r
 
 const withEchoes = (state: State, counter: number, echoed: readonly ServerId[]): Change => {
   const { ensemble, self } = state.zab.settings
-  const isConfirmed = isQuorum(ensemble, (position) =>
-    [self, ...echoed].includes(ensemble.members[position]?.id ?? nobody),
-  )
+  const isConfirmed = isQuorumOf(ensemble, (id) => id === self || echoed.includes(id))
   return {
     state: { ...state, confirmation: { counter, echoed: isConfirmed ? undefined : echoed } },
     outputs: isConfirmed ? [{ _tag: "LeadConfirmed" }] : [],

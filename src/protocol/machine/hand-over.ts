@@ -7,7 +7,7 @@
  * in to the successor, while the leader continues to lead. Heartbeats cannot show that this works,
  * because their connections are old. Tickets and certificates may have expired since.
  */
-import { isQuorum, nobody, type ServerId } from "../../base/ensemble.ts"
+import { isQuorumOf, nobody, type ServerId } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
 import { mayLead } from "../election/vote.ts"
 import { isFollowing } from "../zab/learner.ts"
@@ -41,7 +41,7 @@ const candidatesOf = (state: State, stays: boolean): readonly ServerId[] => {
   const { ensemble, self } = state.zab.settings
   const told = intactLearners(state)
   const follows = (id: ServerId): boolean => told.includes(id) || (stays && id === self)
-  if (!isQuorum(ensemble, (position) => follows(ensemble.members[position]?.id ?? nobody))) return []
+  if (!isQuorumOf(ensemble, follows)) return []
   return told.filter((id) => mayLead(ensemble, id) && id <= successorMax)
 }
 

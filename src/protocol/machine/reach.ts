@@ -14,7 +14,8 @@
  * - A server that sees no quorum of votes follows the best server that it reaches, when that one
  *   says that it leads. An electable server counts on that.
  */
-import { isQuorum, isVoter, nobody, type ServerId } from "../../base/ensemble.ts"
+import { isQuorumOf, isVoter, nobody, type ServerId } from "../../base/ensemble.ts"
+import { compareHistories, type History } from "../../base/history.ts"
 import * as Zxid from "../../base/zxid.ts"
 import type { Notification } from "../election/notification.ts"
 import { mayLead } from "../election/vote.ts"
@@ -23,8 +24,8 @@ import {
   ensembleIdOf,
   hasAnnounced,
   isBroken,
-  missedBeats,
   linkOf,
+  missedBeats,
   statusOf,
   toldStatus,
   usualBeats,
@@ -49,10 +50,7 @@ const cutOffBeats = 2
 
 /** True if this server and the other voters for which `has` is true are a quorum. */
 const isQuorumWith = ({ election: { settings } }: State, has: (id: ServerId) => boolean): boolean =>
-  isQuorum(settings.ensemble, (position) => {
-    const id = settings.ensemble.members[position]?.id ?? nobody
-    return id === settings.self || has(id)
-  })
+  isQuorumOf(settings.ensemble, (id) => id === settings.self || has(id))
 
 /** True if heartbeats show that the links to a quorum work now. */
 export const reachesQuorum = (state: State): boolean => isQuorumWith(state, (id) => statusOf(state, id) !== undefined)
@@ -74,11 +72,6 @@ const beatsInState = ({ heartbeats, election }: State): number =>
 const isElectionOverdue = (state: State): boolean =>
   state.election.state === "LOOKING" && beatsInState(state) >= lookingBeatsMax
 
-type History = Pick<PeerStatus, "peerEpoch" | "zxid">
-
-const compare = (one: History, other: History): number =>
-  one.peerEpoch - other.peerEpoch || Zxid.compare(one.zxid, other.zxid)
-
 /**
  * The history of a server that may become leader. That of the others changes with each write, and
  * is left out.
@@ -92,7 +85,7 @@ const historyOf = ({ zab }: State): History =>
 const isElectable = (state: State): boolean =>
   isQuorumWith(state, (id) => {
     const other = isElectionOverdue(state) ? statusOf(state, id) : undefined
-    return !isBroken(state, id) && !(other?.isIntact === true && compare(other, historyOf(state)) > 0)
+    return !isBroken(state, id) && !(other?.isIntact === true && compareHistories(other, historyOf(state)) > 0)
   })
 
 /** True if a server cannot lead this one. */
@@ -130,11 +123,9 @@ const isLeaderless = (state: State): boolean => {
       !isElectable(state) ||
       (isSuccessor && zab.epoch === 0 && beatsInState(state) > appointedBeatsMax)
     )
-  const { members } = zab.settings.ensemble
-  return !isQuorum(zab.settings.ensemble, (position) => {
-    const id = members[position]?.id ?? nobody
-    return id === zab.settings.self || (zab.learners[position] !== undefined && !isBroken(state, id))
-  })
+  const { ensemble, self } = zab.settings
+  const isConnected = (id: ServerId): boolean => zab.learners[ensemble.positions.get(id) ?? -1] !== undefined
+  return !isQuorumOf(ensemble, (id) => id === self || (isConnected(id) && !isBroken(state, id)))
 }
 
 /** True if this server has forgotten nothing, and is not about to end. */
@@ -226,7 +217,7 @@ export const isCutOff = (state: State, own: PeerStatus): boolean => {
   const mayRun = (id: ServerId): boolean => id !== self && peerOf(peers, id).connection !== "gone"
   return (
     haveAllHeartbeats(state) &&
-    isQuorum(ensemble, (position) => mayRun(ensemble.members[position]?.id ?? nobody)) &&
+    isQuorumOf(ensemble, mayRun) &&
     !isQuorumWith(state, (id) => statusOf(state, id)?.suspectsLeader === true)
   )
 }
@@ -270,7 +261,12 @@ const hasSilentQuorum = (state: State): boolean => {
     received[settings.ensemble.positions.get(id) ?? -1]?.leader === settings.self
   const wouldFollow = (id: ServerId): boolean => {
     const other = statusOf(state, id)
-    return other?.state === "LOOKING" && !other.isElectable && other.isIntact && compare(other, historyOf(state)) <= 0
+    return (
+      other?.state === "LOOKING" &&
+      !other.isElectable &&
+      other.isIntact &&
+      compareHistories(other, historyOf(state)) <= 0
+    )
   }
   return (
     otherVoters(state.election).some(wouldFollow) && isQuorumWith(state, (id) => wouldFollow(id) || votesForThis(id))
@@ -289,28 +285,62 @@ const choiceOf = (state: State): ServerId | undefined =>
       const other = statusOf(state, id)
       const isCandidate =
         other?.epoch === 0 && (leads(other) || (other.state === "LOOKING" && other.isElectable && other.isIntact))
-      return isCandidate && compare(other, historyOf(state)) >= 0 ? { ...other, id } : []
+      return isCandidate && compareHistories(other, historyOf(state)) >= 0 ? { ...other, id } : []
     })
-    .toSorted((one, other) => compare(one, other) || one.id - other.id)
+    .toSorted((one, other) => compareHistories(one, other) || one.id - other.id)
     .at(-1)?.id
 
-/** The leader that this server takes without a quorum of votes; undefined if there is none. */
+/**
+ * True for a voter that is not electable. It may never see a quorum of votes, so it does not wait
+ * for one.
+ */
+const isAlone = ({ election: { settings } }: State, own: PeerStatus): boolean =>
+  !own.isElectable && isVoter(settings.ensemble, settings.self)
+
+/** Rule 1: a server joins an established leader if it cannot count on votes that name this leader. */
+const joinsEstablished = (state: State, own: PeerStatus, leader: ServerId): boolean => {
+  const { ensemble, self } = state.election.settings
+  // The voters do not tell an observer when they change their votes, so it takes the word of the
+  // leader of a new epoch.
+  const isNews = !isVoter(ensemble, self) && (statusOf(state, leader)?.epoch ?? 0) > state.zab.currentEpoch
+  return isAlone(state, own) || isElectionOverdue(state) || isNews
+}
+
+/** Rule 2: a server that sees no quorum of votes follows its own choice, once that one leads. */
+const leadingChoice = (state: State, own: PeerStatus): ServerId | undefined => {
+  const choice = isAlone(state, own)
+    ? choiceOf(state)
+    : isElectionOverdue(state)
+      ? state.election.vote.leader
+      : undefined
+  return choice !== undefined && leads(statusOf(state, choice)) ? choice : undefined
+}
+
+/**
+ * Rule 3: a server that has missed the last PING of a hand-over follows the successor, unless its
+ * own history is newer.
+ */
+const missedSuccessor = (state: State, own: PeerStatus): ServerId | undefined =>
+  isAlone(state, own) || isElectionOverdue(state)
+    ? undefined
+    : voterWith(state, (other) => leads(other) && other.isAppointed && compareHistories(other, historyOf(state)) >= 0)
+
+/**
+ * Rule 4: an electable server leads if the voters that will follow it by rule 2 complete its
+ * quorum.
+ */
+const appointsItself = (state: State, own: PeerStatus): boolean =>
+  own.hasPreVoteQuorum && own.isElectable && hasSilentQuorum(state)
+
+/**
+ * The leader that this server takes without a quorum of votes; undefined if there is none.
+ * (Spec: MayFollow and Lead in module Partitions.)
+ */
 export const appointedLeader = (state: State, own: PeerStatus): ServerId | undefined => {
   const { election, repair } = state
   if (election.state !== "LOOKING" || repair !== undefined || !own.isIntact) return undefined
-  const { ensemble, self } = election.settings
-  const isAlone = !own.isElectable && isVoter(ensemble, self)
   const established = voterWith(state, (other) => leads(other) && other.epoch > 0)
-  if (established !== undefined) {
-    // The voters do not tell an observer when they change their votes.
-    const isNews = !isVoter(ensemble, self) && (statusOf(state, established)?.epoch ?? 0) > state.zab.currentEpoch
-    return isAlone || isElectionOverdue(state) || isNews ? established : undefined
-  }
-  const choice = isAlone ? choiceOf(state) : isElectionOverdue(state) ? election.vote.leader : undefined
-  if (choice !== undefined && leads(statusOf(state, choice))) return choice
-  // This server may have missed the last PING of its leader.
-  const succeeds = (other: PeerStatus): boolean =>
-    leads(other) && other.isAppointed && compare(other, historyOf(state)) >= 0
-  const successor = isAlone || isElectionOverdue(state) ? undefined : voterWith(state, succeeds)
-  return successor ?? (own.hasPreVoteQuorum && own.isElectable && hasSilentQuorum(state) ? self : undefined)
+  if (established !== undefined) return joinsEstablished(state, own, established) ? established : undefined
+  const other = leadingChoice(state, own) ?? missedSuccessor(state, own)
+  return other ?? (appointsItself(state, own) ? election.settings.self : undefined)
 }

@@ -10,10 +10,9 @@ import {
   commonDivisor,
   type Ensemble,
   ensembleOf,
-  isQuorum,
+  isQuorumOf,
   isVoter,
   type Member,
-  nobody,
   positionOf,
   quorumsMeet,
   type ServerId,
@@ -98,9 +97,7 @@ export const reconfigurationError = (
 ): ReconfigurationError | undefined => {
   if (after.voters.length < participantsMin || after.groups.length === 0) return "too few"
   if (!quorumsMeet(before, after)) return "disjoint quorums"
-  return isQuorum(after, (position) => acknowledges(leading, after.members[position]?.id ?? nobody))
-    ? undefined
-    : "no quorum"
+  return isQuorumOf(after, (id) => acknowledges(leading, id)) ? undefined : "no quorum"
 }
 
 /** The participants with a weight above 0, by id. */

@@ -28,6 +28,7 @@ import {
   nobody,
   type ServerId,
 } from "../../base/ensemble.ts"
+import { compareHistories, type History } from "../../base/history.ts"
 import * as Zxid from "../../base/zxid.ts"
 import type { Input as ElectionInput, State as Election } from "../election/election.ts"
 import { noId, type Notification, type Origin, type Vote } from "../election/notification.ts"
@@ -55,8 +56,6 @@ export type RepairTask =
   | { readonly _tag: "SaveTree"; readonly why: string }
 
 export type RepairResult = { readonly _tag: "IdentityStored"; readonly id: number } | { readonly _tag: "LossCleared" }
-
-type History = Pick<Vote, "peerEpoch" | "zxid">
 
 /**
  * A server that may be new. It votes, but only with servers of its kind, or for at least the
@@ -186,15 +185,12 @@ export const ignores = (
   return clearing === "operator" || (input.notification.state !== "LOOKING" && input.notification.leader === self)
 }
 
-const compare = (one: History, other: History): number =>
-  one.peerEpoch - other.peerEpoch || Zxid.compare(one.zxid, other.zxid)
-
 /** True if a quorum is about to elect a server that lacks a history which this server has heard of. */
 export const wouldLoseHistory = ({ repair, election }: State): boolean =>
   isPossiblyNew(repair) &&
   repair.atLeast !== undefined &&
   election.waiting &&
-  compare(election.vote, repair.atLeast) < 0
+  compareHistories(election.vote, repair.atLeast) < 0
 
 // The wait for a quorum of intact servers
 
@@ -310,7 +306,7 @@ export const shortageOf = (state: State): Shortage | undefined => {
   lost.sort((one, other) => one - other)
   const best = [...votes.values()]
     .filter(({ leader }) => leader !== nobody)
-    .toSorted(compare)
+    .toSorted(compareHistories)
     .at(-1)
   const restoredOf = (id: ServerId): History | undefined =>
     id === self ? restoredHistory(state) : originOfPeer(state, id)?.restored
@@ -326,7 +322,7 @@ export const shortageOf = (state: State): Shortage | undefined => {
     hasCertainLoss:
       ids.size > 1 || (!isRestore && (election.own.peerEpoch === certainEpoch || [...present].some(isCertain))),
     best,
-    newest: [...(best === undefined ? [] : [best]), ...backups].toSorted(compare).at(-1),
+    newest: [...(best === undefined ? [] : [best]), ...backups].toSorted(compareHistories).at(-1),
     fillers: ids.size > 1 ? [] : fillersFor(state, [...votes.keys()], lost),
   }
 }

@@ -18,11 +18,12 @@
  *
  * (Spec: HasAllVotes, MustWait and IsAbandoned in module CompositionPeers.)
  */
-import { type Ensemble, isQuorum, isVoter, nobody, type ServerId } from "../../base/ensemble.ts"
+import { type Ensemble, isQuorumOf, isVoter, nobody, type ServerId } from "../../base/ensemble.ts"
+import { compareHistories } from "../../base/history.ts"
 import * as Zxid from "../../base/zxid.ts"
 import type { State as Election } from "../election/election.ts"
 import type { Notification, Vote } from "../election/notification.ts"
-import { outranks, equal, mayLead } from "../election/vote.ts"
+import { equal, mayLead, outranks } from "../election/vote.ts"
 import type { Recovered, State as Zab } from "../zab/state.ts"
 import { type Change, electionTimer, type Output, setTimer, type State } from "./state.ts"
 
@@ -224,7 +225,7 @@ export const isAbandoned = (
       last.state !== "LOOKING" || last.electionEpoch < clock || (last.electionEpoch === clock && last.leader === self)
     )
   }
-  return state === "LEADING" && !isQuorum(ensemble, (position) => mayFollow(ensemble.members[position]?.id ?? nobody))
+  return state === "LEADING" && !isQuorumOf(ensemble, mayFollow)
 }
 
 /**
@@ -262,7 +263,7 @@ export const needsElection = (
   // A server with a newer history than the leader's must never win an election that this leader has
   // caused.
   const { history } = peerOf(peers, learner)
-  return history !== undefined && (history.peerEpoch - currentEpoch || Zxid.compare(history.zxid, processed)) <= 0
+  return history !== undefined && compareHistories(history, { peerEpoch: currentEpoch, zxid: processed }) <= 0
 }
 
 /**

@@ -3,6 +3,7 @@
  * the protocol. A mutant replaces one of them to reproduce a historic bug; the steps stay the same.
  */
 import { type Ensemble, isQuorum } from "../../base/ensemble.ts"
+import { compareHistories } from "../../base/history.ts"
 import * as Zxid from "../../base/zxid.ts"
 import type { LearnerPacket, Txn } from "./packet.ts"
 import { type LearnerProgress, type State, upTo } from "./state.ts"
@@ -74,7 +75,8 @@ export const rules: Rules = {
   epochAcked: (progress) => progress !== "CONNECTED" && progress !== "INFO" && progress !== "REJOINED",
   // An epoch of -1 says that the learner has already promised the leader's epoch.
   refuses: ({ currentEpoch, processed }, { epoch, lastZxid }) =>
-    epoch !== -1 && (epoch - currentEpoch || Zxid.compare(lastZxid, processed)) > 0,
+    epoch !== -1 &&
+    compareHistories({ peerEpoch: epoch, zxid: lastZxid }, { peerEpoch: currentEpoch, zxid: processed }) > 0,
   canCommit: isQuorum,
   forwarded: (progress) => progress === "SYNCING" || progress === "SYNCED" || progress === "SERVING",
   decide,
