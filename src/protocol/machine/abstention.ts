@@ -15,8 +15,8 @@ import { isQuorum } from "../../base/ensemble.ts"
 import type { State as Election } from "../election/election.ts"
 
 /**
- * The other voters return from their vain attempt after initLimit. The limit lets two servers find
- * each other that both abstain.
+ * The longest abstention. It exceeds initLimit, after which the other voters return from their vain
+ * attempt. Without a limit, two servers that both abstain could never find each other.
  */
 export const abstentionMs = (initLimitMs: number): number => 1.5 * initLimitMs
 

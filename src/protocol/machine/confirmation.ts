@@ -1,7 +1,8 @@
 /**
  * Lets a leader confirm that it still leads. It sends a numbered PING, which the learners of every
- * version echo. If a quorum does, no later epoch was established when the leader sent it. The
- * leases of sessions rely on this; see src/store/service/gate.ts.
+ * version echo. If a quorum does, no later epoch was established when the leader sent it. This
+ * resembles Raft's ReadIndex, but it protects the leases of sessions instead of reads; see
+ * src/store/service/gate.ts.
  */
 import { isQuorumOf, type ServerId } from "../../base/ensemble.ts"
 import type { Zxid } from "../../base/zxid.ts"
@@ -15,7 +16,7 @@ export type Confirmation = { readonly counter: number; readonly echoed: readonly
 
 /**
  * The epoch in the zxid of a numbered PING. No transaction has it, and learners give no meaning to
- * the zxid of a PING.
+ * the zxid of a PING, so they echo it like any other.
  */
 const numberedEpoch = -2
 

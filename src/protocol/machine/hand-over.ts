@@ -5,7 +5,8 @@
  *
  * At an operator's request, a *trial* comes first: the leader and its learners each connect and log
  * in to the successor, while the leader continues to lead. Heartbeats cannot show that this works,
- * because their connections are old. Tickets and certificates may have expired since.
+ * because their connections are old. Tickets and certificates may have expired since, and then a
+ * new connection would fail.
  */
 import { isQuorumOf, nobody, type ServerId } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"

@@ -20,7 +20,10 @@ import * as Voting from "./voting.ts"
  */
 const slowBeats = 10
 
-/** The members with which this server exchanges heartbeats. Two observers have no connection. */
+/**
+ * The members with which this server exchanges heartbeats. Two observers have no connection, so
+ * they exchange none.
+ */
 const partnersOf = ({ election: { settings } }: State): readonly ServerId[] =>
   settings.ensemble.members.flatMap(({ id }) =>
     id !== settings.self && (isVoter(settings.ensemble, id) || isVoter(settings.ensemble, settings.self)) ? id : [],
@@ -80,7 +83,7 @@ export const review = (step: Draft): boolean => {
   const told = Links.toldStatus(state)
   const own = Reach.ownStatus(state)
   const isCutOff = Reach.isCutOff(state, own)
-  // The service forgets this with the next role.
+  // `Serve` clears the service's flag, so send `false` only within a role.
   if (isCutOff !== heartbeats.isCutOff && (isCutOff || servesInRole(state)))
     step.outputs.push({ _tag: "CutOff", isCutOff })
   const isNew = !isSame(asSent(own), heartbeats.told)
@@ -111,7 +114,7 @@ export const beat = (step: Draft, busyMs: number): void => {
     for (const id of partners) send(step, id, own, asksAll(own))
   for (const id of partners) {
     const { connection } = Voting.peerOf(step.state.peers, id)
-    // Without a leader, the election calls the others.
+    // Without a leader, the election calls the others, so only a server with a role calls here.
     const isDue = step.state.zab.role !== "LOOKING" && (connection === "lost" || (connection === "gone" && isSlow))
     if (isDue && Links.hasAnnounced(step.state, id) === true) step.outputs.push({ _tag: "Call", peer: id })
   }
@@ -145,7 +148,7 @@ export const heartbeatReceived = (step: Draft, from: ServerId, heartbeat: Heartb
 
 /**
  * Counts a notification or a packet as a sign of life. After a lost packet, TCP delays only one of
- * the two connections between two servers.
+ * the two connections between two servers, so the other one can show that the link works.
  */
 export const messageReceived = (step: Draft, from: ServerId): void => {
   const { heartbeats } = step.state

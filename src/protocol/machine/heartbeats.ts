@@ -36,7 +36,7 @@ const delayFactor = 3
 
 /**
  * A link that has failed for this many beats had an outage. It would be no use to wait as long the
- * next time.
+ * next time, so an outage does not raise the limit.
  */
 const outageBeats = 20
 
@@ -155,7 +155,7 @@ export const afterBeat = (link: Link, isWatched: boolean): Link => {
 
 /**
  * A link after any message has arrived on it. A silence that ends on the same connection was a
- * delay.
+ * delay, so it raises the limit.
  */
 export const afterMessage = (link: Link, heartbeat?: Heartbeat): Link => {
   const heard: Link = { ...link, silentBeats: 0, ...(heartbeat && { last: heartbeat, isFresh: true }) }
@@ -164,5 +164,8 @@ export const afterMessage = (link: Link, heartbeat?: Heartbeat): Link => {
   return { ...heard, lateBeats: 0, addedMs: Math.max(link.addedMs, delayFactor * delayMs) }
 }
 
-/** A link after its connection has ended. The next one may lead to another process. */
+/**
+ * A link after its connection has ended. The next one may lead to another process, so only the
+ * length of the silence is kept.
+ */
 export const afterDisconnection = (link: Link): Link => ({ ...unused, silentBeats: link.silentBeats })

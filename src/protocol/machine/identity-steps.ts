@@ -40,7 +40,10 @@ const store = (step: Draft, changed: Partial<Identity.StoredIdentity>): void => 
   submit(step, { _tag: "StoreIdentity", id, voters })
 }
 
-/** Treats a server as absent. Its earlier messages may have come from the real member. */
+/**
+ * Treats a server as absent. Its earlier messages may have come from the real member, which is
+ * gone, so they are forgotten.
+ */
 const refuse = (step: Draft, from: ServerId, refusal: Identity.Refusal): void => {
   const { identity } = step.state
   if (identity === undefined || !isRemembered(step.state, from)) return
@@ -62,7 +65,7 @@ export const acceptsNotification = (step: Draft, input: Extract<Input, { _tag: "
   }
   change(step, { isEmpty, ...known })
   if (origin !== undefined && Identity.isCopy(step.state.zab.settings.self, Identity.filesOf(step.state), origin)) {
-    // A copy is a backup with epoch files.
+    // A copy is a backup with epoch files, so it is repaired like a restored one.
     change(step, { isUnrecorded: false, mayBeRestored: true })
     beginRepair(step)
   }
@@ -84,7 +87,10 @@ export const acceptsNotification = (step: Draft, input: Extract<Input, { _tag: "
   return !isIgnored && !Identity.isOutsider(step.state, notification.leader)
 }
 
-/** Returns true if a heartbeat counts. Its sender may have got an id after its last notification. */
+/**
+ * Returns true if a heartbeat counts. Its sender may have got an id after its last notification, so
+ * the id is checked again.
+ */
 export const acceptsHeartbeat = (step: Draft, from: ServerId, { ensembleId = noId }: Heartbeat): boolean => {
   if (Identity.isForeign(step.state, ensembleId)) refuse(step, from, { _tag: "OtherEnsemble", id: ensembleId })
   return step.state.identity?.refused[from] === undefined

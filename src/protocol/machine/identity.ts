@@ -155,7 +155,7 @@ export const refusalOf = (
 
 /**
  * True if a connected server must neither vote nor get a vote. Servers without an id pass the votes
- * for such a server on.
+ * for such a server on, so the candidate of a vote must be checked as well as its sender.
  */
 export const isOutsider = (state: State, id: ServerId): boolean =>
   peerOf(state.peers, id).connection === "open" &&
@@ -185,7 +185,7 @@ export const mustStartAnew = (state: State, from: ServerId, { configuration }: N
     const origin = originOfPeer(state, id)
     if (origin?.isEmpty !== false) return false
     // In this server's own ensemble, its later epoch would contain the nodes of a server with a
-    // role.
+    // role. Its tree is empty, so that server belongs to another ensemble.
     const { last } = peerOf(state.peers, id)
     const isOvertaken =
       !isOwn(state, origin.id) && last !== undefined && last.state !== "LOOKING" && last.peerEpoch < zab.currentEpoch

@@ -275,7 +275,7 @@ export const membersStep = (members: Members, input: MembersInput): Members => {
     }
     case "LogReplaced":
       // This event arrives after the truncation. Another configuration may have been appended in
-      // the meantime.
+      // the meantime, and is then the last one.
       return {
         ...members,
         inTree: input.configuration,
@@ -364,7 +364,8 @@ export const eventsOfZab = (
   const leaders = isAnnounced ? reader.inText(input.packet.config) : undefined
   if (leaders !== undefined) events.push({ _tag: "LeaderAnnounced", configuration: leaders })
   const version = versionGiven(members, state, leaders)
-  // Apache's servers also adopt the addresses in a configuration with a version.
+  // Apache's servers also adopt the addresses in a configuration with a version. So it gets one
+  // only if every server can use them.
   if (version !== undefined && reader.isForAll(members.inFiles))
     events.push({ _tag: "VersionGiven", configuration: reader.withVersion(members.inFiles, version) })
   for (const output of outputs) {

@@ -8,11 +8,13 @@
  *   leaderless leader, or leads without a quorum of links.
  * - It has a *pre-vote quorum* if it is a quorum with the leaderless servers that it reaches. A
  *   leaderless server leaves its role only if it has one, or reaches a server that has. So one bad
- *   link causes no election.
+ *   link causes no election. This resembles Raft's PreVote, but the heartbeats carry the answers,
+ *   and there is no extra round.
  * - It is *electable* if it reaches a quorum whose histories are not newer than its own. Only the
  *   votes for such servers count, so a server that is merely heard cannot win.
  * - A server that sees no quorum of votes follows the best server that it reaches, when that one
- *   says that it leads. An electable server counts on that.
+ *   says that it leads. So an electable server can lead without the votes of such servers; see
+ *   `appointedLeader`.
  */
 import { isQuorumOf, isVoter, nobody, type ServerId } from "../../base/ensemble.ts"
 import { compareHistories, type History } from "../../base/history.ts"
@@ -66,22 +68,25 @@ const beatsInState = ({ heartbeats, election }: State): number =>
   heartbeats?.told?.state === election.state ? heartbeats.beats - heartbeats.stateSince : 0
 
 /**
- * True if the votes have had their time. Until then an election takes its usual course, in which
- * histories need no attention here.
+ * True if the votes have had their time. Until then the election itself finds the newest history,
+ * so `isElectable` looks only at links.
  */
 const isElectionOverdue = (state: State): boolean =>
   state.election.state === "LOOKING" && beatsInState(state) >= lookingBeatsMax
 
 /**
- * The history of a server that may become leader. That of the others changes with each write, and
- * is left out.
+ * The history of a server that may become leader. Followers and established leaders report none, or
+ * each write would change their status, and cause heartbeats.
  */
 const historyOf = ({ zab }: State): History =>
   zab.role === "FOLLOWING" || isEstablished(zab)
     ? { peerEpoch: 0, zxid: Zxid.zero }
     : { peerEpoch: zab.currentEpoch, zxid: zab.processed }
 
-/** (Spec: Fit in module Partitions.) */
+/**
+ * True if this server reaches a quorum in which no intact server has a newer history. (Spec: Fit in
+ * module Partitions.)
+ */
 const isElectable = (state: State): boolean =>
   isQuorumWith(state, (id) => {
     const other = isElectionOverdue(state) ? statusOf(state, id) : undefined
@@ -95,7 +100,7 @@ const isUnelectable = (state: State, id: ServerId): boolean =>
 /**
  * A voter that serves clients in a later epoch than this server knows. A new learner knows the
  * epoch of its leader only from heartbeats. A voter without the id of this ensemble may serve in
- * another one.
+ * another one, so it does not count.
  */
 const laterVoter = (state: State): ServerId | undefined => {
   const leader = linkOf(state.heartbeats, state.zab.leader).last
@@ -103,17 +108,21 @@ const laterVoter = (state: State): ServerId | undefined => {
   return voterWith(state, ({ epoch }, id) => epoch > known && isOwn(state, ensembleIdOf(state, id)))
 }
 
-/** (Spec: Free in module Partitions.) */
+/**
+ * True if this server has no leader that works. (Spec: Free in module Partitions, which is false
+ * for every leader that still establishes its epoch.)
+ */
 const isLeaderless = (state: State): boolean => {
   const { zab, isSuccessor } = state
   if (zab.role === "LOOKING" || hasEnded(state) || (isEstablished(zab) && laterVoter(state) !== undefined)) return true
   if (zab.role === "FOLLOWING") {
     const leader = statusOf(state, zab.leader)
-    // A server can choose its leader by votes that are outdated a moment later.
+    // Votes can be outdated a moment later, so the chosen leader may follow another server by now.
     const followsAnother = leader?.state === "FOLLOWING" && leader.epoch > zab.currentEpoch
     return isUnelectable(state, zab.leader) || (leader?.state === "LEADING" && leader.isLeaderless) || followsAnother
   }
   // A server can also be elected by outdated votes, while the others establish an epoch without it.
+  // It would then wait for followers until initLimit.
   const isOvertaken = (): boolean =>
     voterWith(state, ({ epoch }, id) => epoch > zab.acceptedEpoch && isOwn(state, ensembleIdOf(state, id))) !==
     undefined
@@ -195,14 +204,16 @@ export const reasonToLeave = (state: State, own: PeerStatus): string | undefined
 
 /**
  * True if no voter is known to lack heartbeats. Such a voter would support any candidate, and could
- * not say that it has lost its leader.
+ * not say that it has lost its leader. So the rules that need every voter's status are off while
+ * there is one.
  */
 const haveAllHeartbeats = (state: State): boolean =>
   state.heartbeats !== undefined && otherVoters(state.election).every((id) => hasAnnounced(state, id) !== false)
 
 /**
  * True if the clients of this server do better elsewhere: it has no working leader, no election is
- * near, and the others may have a leader. Between two roles, a single link can bring a leader soon.
+ * near, and the others may have a leader. Between two roles, a single link can bring a leader soon,
+ * so the clients stay while any voter is in reach.
  */
 export const isCutOff = (state: State, own: PeerStatus): boolean => {
   const { heartbeats, election, peers, isReadOnly } = state
@@ -239,7 +250,7 @@ export const isForUnelectable = (
 
 /**
  * True if a voter that this server reaches supports an unelectable candidate. It may not know
- * better, and only a new round takes its vote back.
+ * better, and only a new round takes its vote back. So this server begins one.
  */
 export const isVoterMisled = (state: State): boolean =>
   !state.election.waiting &&
@@ -251,8 +262,8 @@ export const isVoterMisled = (state: State): boolean =>
   })
 
 /**
- * True if this server gets a quorum with the voters that are not electable. They have sent no vote
- * for it if their ids are greater.
+ * True if this server gets a quorum with the voters that are not electable. They count without
+ * their votes: with an equal history and a greater id, they keep voting for themselves.
  */
 const hasSilentQuorum = (state: State): boolean => {
   const { vote, received, waiting, settings } = state.election

@@ -181,7 +181,8 @@ export const ignores = (
   if (input._tag === "Appointed") return input.leader === self
   if (input._tag === "TimerEnded") return waiting && (fills !== true || vote.leader === self)
   if (input._tag !== "Received") return false
-  // The others may still follow the process that has lost the disk.
+  // The others may still follow the process that has lost the disk. Their votes must not make this
+  // one lead.
   return clearing === "operator" || (input.notification.state !== "LOOKING" && input.notification.leader === self)
 }
 
@@ -196,7 +197,7 @@ export const wouldLoseHistory = ({ repair, election }: State): boolean =>
 
 /**
  * The interval at which a server under repair asks the others for their leader, in ms. They answer,
- * but do not announce it.
+ * but do not announce it, so the server must poll.
  */
 export const pollMs = 500
 
@@ -228,7 +229,7 @@ const presentVoters = ({ repair, election, peers }: State): ReadonlyMap<ServerId
   for (const id of otherVoters(election)) {
     const { last, connection } = peerOf(peers, id)
     // A server under repair polls all the time. After its return, its last notification can stay
-    // one without a vote.
+    // one without a vote. So such a notification counts only while it is repeated.
     const isOutdated = isUnderRepair(repair) && (repair.silentPolls[id] ?? 0) > 1
     if (last !== undefined && connection === "open" && !(isWithoutVote(last) && isOutdated)) present.set(id, last)
   }
@@ -272,7 +273,7 @@ const fillersFor = (state: State, voting: readonly ServerId[], lost: readonly Se
       return origin?.files === "intact" || origin?.files === "unrecorded" ? [[id, origin] as const] : []
     }),
   )
-  // Empty servers start anew for a backup.
+  // Empty servers start anew for a backup, so its server must not fill their quorum.
   if (hasBackup(state) && [...intact.values()].every(({ isEmpty }) => isEmpty)) return []
   return fillersAmong(
     ensemble,
@@ -314,7 +315,8 @@ export const shortageOf = (state: State): Shortage | undefined => {
   const isRestore = areAllRestored([...votes.keys(), ...lost].map((id) => restoredOf(id)?.zxid))
   const isCertain = ([id, last]: readonly [ServerId, Notification]): boolean =>
     last.peerEpoch === certainEpoch || (lost.includes(id) && !isWithoutVote(last))
-  // A server without an id cannot tell which of two ensembles is its own.
+  // A server without an id cannot tell which of two ensembles is its own, so it then waits for an
+  // operator.
   const ids = new Set([...votes.keys()].map((id) => originOfPeer(state, id)?.id ?? noId).filter((id) => id !== noId))
   return {
     missing: otherVoters(election).filter((id) => !votes.has(id) && !lost.includes(id)),
@@ -418,12 +420,13 @@ export type KnownCommit = { readonly zxid: Zxid.Zxid; readonly epoch: number; re
  * undefined if there is none.
  */
 export const reasonToSave = ({ zab, knownCommit }: State, kept: Zxid.Zxid): string | undefined => {
-  // Apache's leader can take back its own last commits, and then sends them again.
+  // Apache's leader can take back its own last commits, and then sends them again. So only the
+  // history of another leader can lose them.
   const isOtherLeader = knownCommit?.epoch !== zab.epoch || knownCommit.leader !== zab.leader
   if (knownCommit !== undefined && isOtherLeader && Zxid.compare(kept, knownCommit.zxid) < 0)
     return `the history of server ${zab.leader} ends with ${Zxid.format(kept)}, but ${Zxid.format(knownCommit.zxid)} was committed`
   // This server may have used some of the skipped epochs, and the others may have had more
-  // elections since.
+  // elections since. So half of the distance is enough.
   const wasLeftOut =
     zab.currentEpoch > 0 && zab.epoch - zab.currentEpoch >= skippedEpochs / 2 && !Zxid.equal(zab.processed, Zxid.zero)
   return wasLeftOut

@@ -136,7 +136,8 @@ export const afterRemoval = (end: RoleEnd): { readonly end: RoleEnd; readonly pa
 
 /** The values after a step of Zab. */
 export const afterStep = (end: RoleEnd, before: ZabState, after: ZabState, action: ZabAction): RoleEnd => {
-  // A leader that requests a truncation again in the same epoch would request it without end.
+  // A leader that requests a truncation again in the same epoch would request it without end. So
+  // only the first refusal leads straight back to this leader.
   if (action === "RefuseTrunc" && before.barred !== after.epoch) return { ...end, successor: after.leader }
   return end.lackedQuorum && after.phase === "BROADCAST" ? { ...end, lackedQuorum: false } : end
 }
@@ -152,7 +153,8 @@ export const afterLoss = (
   const { leader, settings: member } = learner
   const { pauseMs, settings } = end
   const isVoting = isVoter(member.ensemble, member.self)
-  // The leader may need this voter for a quorum, and waits for it only for a short time.
+  // The leader may need this voter for a quorum, and waits for it only for a short time. So the
+  // voter returns without a pause.
   if (isVoting && end.successor === leader) return { end, pause: undefined }
   const randomMs = isVoting ? 0 : settings.observerDelayMs
   const pause = pauseMs === 0 && randomMs === 0 ? undefined : timer(pauseMs, randomMs)

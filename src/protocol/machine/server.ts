@@ -86,7 +86,7 @@ const timePassed = (step: Draft, timer: TimerName): void => {
         : undefined
     case "readOnly":
       if (election.state !== "LOOKING") return
-      // The tree may be empty, or lack changes that clients have seen.
+      // The tree may be empty, or lack changes that clients have seen, so it must not be read.
       if (Repair.isUnderRepair(step.state.repair)) return
       update(step, { isReadOnly: true })
       return void step.outputs.push({ _tag: "Serve", mode: "read-only", epoch: zab.currentEpoch })
@@ -143,7 +143,7 @@ export const take = (step: Draft, input: Input): void => {
       return state.zab.role === "LEADING" && !input.isReplaced && !leaving ? learnerLost(step, input.other) : undefined
     case "HalfTick":
       if (state.abstainsMs > 0) return continueAbstention(step)
-      // A reconfiguration can have changed the voters.
+      // A reconfiguration can have changed the voters, so a leader stores them again.
       Ids.spreadId(step)
       return leaving ? withdraw(step) : halfTick(step, input.unloggedBytes ?? 0)
     case "Notified":

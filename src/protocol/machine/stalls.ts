@@ -58,7 +58,7 @@ export const afterHalfTick = (state: State): Stalls => {
     const isServing = learner.progress === "SERVING"
     if (!isServing && !awaited.includes(id)) return []
     // A follower need not acknowledge the transactions that were committed during its
-    // synchronization.
+    // synchronization. So the wait begins with the next proposal.
     const before = stalls.followers[id] ?? { zxid: isServing ? last : Zxid.zero, ms: 0 }
     const waits = awaited.includes(id) || Zxid.compare(before.zxid, last) < 0
     return [[id, next(before, isServing ? learner.told : Zxid.zero, waits)]]
@@ -79,7 +79,7 @@ export const withoutFollower = (stalls: Stalls, id: ServerId): Stalls => {
 
 /**
  * The followers that have acknowledged nothing for longer than syncLimit. Their clients read from a
- * server that cannot vote.
+ * server that cannot vote, so the leader drops them.
  */
 export const stalledFollowers = ({ stalls, end }: State): readonly ServerId[] =>
   Object.entries(stalls.followers).flatMap(([id, { ms }]) =>
@@ -95,7 +95,7 @@ export const reasonToResign = ({ stalls, end }: State, unloggedBytes: number): s
   const { unloggedBytesMax = usualSizes.protocol.unloggedBytesMax } = end.settings
   if (stalls.quorumMs > tickMs) return "lost its quorum: too few followers are synchronized"
   // For example, its own disk hangs, and its followers are no quorum without it. They may be one
-  // with a server that it cannot reach.
+  // with a server that it cannot reach, so an election can help.
   if (stalls.commits.ms > syncLimitMs) return `lost its quorum: nothing was committed for ${syncLimitMs} ms`
   if (stalls.log.ms > syncLimitMs && unloggedBytes > unloggedBytesMax)
     return `resigned: ${unloggedBytes} bytes wait for its disk`

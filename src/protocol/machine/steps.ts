@@ -71,8 +71,8 @@ const name = (step: Draft, action: Action): void => {
 }
 
 /**
- * True for a server whose notifications and connections are remembered. Strangers can connect with
- * any number of ids.
+ * True for a server whose notifications and connections are remembered. Only members are, because
+ * strangers can connect with any number of ids, and would fill the memory.
  */
 export const isRemembered = (state: State, id: ServerId): boolean =>
   (state.next ?? state.zab.settings).ensemble.positions.has(id)
@@ -146,7 +146,7 @@ export const elect = (step: Draft, input: ElectionInput, renamed?: Action): void
       received: input._tag === "Received" ? input : undefined,
       outputs,
     })
-  // A better vote has ended the wait for it, and counts now.
+  // A better vote has ended the finalize wait, so the election gets it again, and counts it.
   if (isPutBack) elect(step, input)
   if (Voting.nextLeader(before) !== Voting.nextLeader(election)) releaseVotes(step)
 }
@@ -210,12 +210,13 @@ export const notified = (step: Draft, from: ServerId, notification: Notification
     }
   }
   if (isIgnoredBySender(state, from, notification)) return
-  // An answer would name a leader, and other servers would wait for it until initLimit.
+  // A withdrawn server stays silent: an answer would name a leader, and other servers would wait
+  // for it until initLimit.
   if (state.isWithdrawn) return
   elect(step, { _tag: "Received", from, notification })
   const { zab, isSuccessor, peers } = step.state
   // The followers of a successor still look for a leader, and follow it then without another
-  // notification.
+  // notification. So a successor does not resign for their votes.
   const awaitsVoters = zab.role === "LEADING" && zab.phase === "DISCOVERY" && !isSuccessor
   if (awaitsVoters && Voting.isAbandoned(peers, step.state.election, (id) => isBroken(step.state, id)))
     resign(step, "lost its quorum: other voters look for a leader again")
@@ -226,8 +227,8 @@ export const notified = (step: Draft, from: ServerId, notification: Notification
  * first.
  */
 export const electionTimerEnded = (step: Draft): void => {
-  // Polls repeat the vote of a server under repair. The intact servers make the checks before the
-  // first role.
+  // Polls repeat the vote of a server under repair, and the intact servers make the checks before
+  // the first role. So here the timer only ends the wait for a better vote.
   if (Repair.isUnderRepair(step.state.repair))
     return step.state.election.waiting ? elect(step, { _tag: "TimerEnded" }) : undefined
   if (Repair.wouldLoseHistory(step.state)) return beginRepair(step)
@@ -236,7 +237,8 @@ export const electionTimerEnded = (step: Draft): void => {
 
 /** Continues the first election with the zxids of the standalone members. */
 export const standaloneFound = (step: Draft, zxids: Voting.Bootstrap["newer"]): void => {
-  // A notification has arrived in the meantime, and the timer of the election runs again.
+  // A notification has arrived in the meantime, and the timer of the election runs again. Its end
+  // repeats the checks.
   if (!step.state.founding.isDue) return
   const waits = Voting.answered(step.state, zxids)
   return waits === undefined ? elect(step, { _tag: "TimerEnded" }) : add(step, waits)
@@ -269,7 +271,7 @@ const clearLoss = (step: Draft): void => submit(step, { _tag: "ClearLoss" })
  */
 export const beginRepair = (step: Draft): void => {
   if (step.state.isReadOnly) step.outputs.push({ _tag: "StopServing" })
-  // A server that abstains would hide its repair from the others.
+  // An abstention ends, because it would hide the repair from the others.
   update(step, { repair: Repair.underRepair("possible"), isReadOnly: false, abstainsMs: 0 })
   if (step.state.zab.role === "LOOKING") startRound(step, "LookForLeader")
   else resign(step, "resigned: another member has a history that this server lacks")
@@ -304,7 +306,8 @@ export const poll = (step: Draft): void => {
     update(step, { repair: { ...repair, fills } })
     return startRound(step, "LookForLeader")
   }
-  // A server whose own weight is a quorum cannot send its vote again within a round.
+  // A server whose own weight is a quorum cannot send its vote again within a round, so it begins a
+  // new one.
   if (election.waiting) return startRound(step, "LookForLeader")
   elect(step, { _tag: "TimerEnded" })
   step.outputs.push(setTimer("repair", Repair.pollMs))
@@ -370,8 +373,8 @@ const finishRepair = (step: Draft, { withheld }: Repair.UnderRepair): void => {
 }
 
 /**
- * True for a participant under repair. Tools take a server that serves clients as the sign that the
- * next one may be stopped.
+ * True for a participant under repair. It serves no clients, because tools take a server that does
+ * as the sign that the next one may be stopped.
  */
 const isKeptFromClients = ({ repair, zab: { settings } }: State): boolean =>
   Repair.isUnderRepair(repair) && isVoter(settings.ensemble, settings.self)
@@ -501,7 +504,8 @@ export const leaveLeader = (step: Draft, why: string): void => {
 /** Makes a leader resign if it has no quorum. The check is regular if no learner was lost. */
 const checkQuorum = (step: Draft, isRegular: boolean): void => {
   const { zab: leader, end, shutdown } = step.state
-  // The followers leave for the successor, and a stopped server must not send votes.
+  // The followers leave for the successor. The leader does not resign for that, because a stopped
+  // server must not send votes.
   if (shutdown === "handingOver") return
   if (Roles.mustResign(end, leader, isRegular))
     return resign(
@@ -679,7 +683,7 @@ export const learnerLost = (step: Draft, learner: ServerId): void => {
 const resignsFor = (step: Draft, learner: ServerId, acceptedEpoch: number): boolean => {
   const { zab, peers, next, members } = step.state
   // The vote of a restored server hides that its history is ahead, and so belongs to another
-  // ensemble.
+  // ensemble. Such a server must not cause an election.
   if (acceptedEpoch <= zab.epoch || (originOfPeer(step.state, learner)?.restored?.peerEpoch ?? 0) > zab.epoch)
     return false
   const { ensemble } = next ?? zab.settings
@@ -749,7 +753,8 @@ export const received = (step: Draft, from: ServerId, packet: Packet): void => {
   if (packet._tag === "PING" && Confirmation.isNumbered(packet.zxid)) {
     if (zab.role === "LEADING")
       return Roles.leads(step.state) ? add(step, Confirmation.echoed(step.state, from, packet.zxid)) : undefined
-    // This server may have helped to establish a later epoch before it lost its files.
+    // This server may have helped to establish a later epoch before it lost its files, so it must
+    // not confirm this leader.
     if (Repair.isUnderRepair(step.state.repair)) return
   }
   if (packet._tag === "PING" && packet.zxid.epoch === Roles.successorEpoch && zab.role === "FOLLOWING") {
@@ -759,7 +764,7 @@ export const received = (step: Draft, from: ServerId, packet: Packet): void => {
   const arrived = arrival(zab, held, packet)
   if ("wrong" in arrived) return addZabOutputs(step, [{ _tag: "Violation", from, violation: arrived.wrong }], false)
   if (arrived.held !== held) update(step, { held: arrived.held })
-  // After a refused packet, the connection ends.
+  // After a refused packet, the connection ends, so the later packets are dropped.
   for (const one of arrived.packets) if (hear(step, from, one) === "Ignore") break
   if (step.state.repair !== undefined) continueRepair(step, packet)
 }

@@ -250,7 +250,7 @@ export const needsElection = (
 ): boolean => {
   const { role, phase, epoch, currentEpoch, processed, settings } = leader
   // Each failed leader raises the promised epoch by one, so a large distance is unlikely within one
-  // ensemble. The files then probably belong to another one.
+  // ensemble. The files then probably belong to another one, and must not cause an election.
   const isPossible =
     role === "LEADING" &&
     phase === "BROADCAST" &&
@@ -258,7 +258,8 @@ export const needsElection = (
     acceptedEpoch - epoch <= configured.members.length
   // Any server can connect as a learner, but only members and former members may cause an election.
   if (!isPossible || !(configured.positions.has(learner) || former.positions.has(learner))) return false
-  // The leader's own state contains a removed server as a participant without weight.
+  // The leader's own state contains a removed server as a participant without weight. A server that
+  // cannot lead cannot win, so its history does not matter.
   if (!mayLead(configured, learner) && !mayLead(settings.ensemble, learner)) return true
   // A server with a newer history than the leader's must never win an election that this leader has
   // caused.
@@ -274,7 +275,7 @@ const callAgainMs = 2000
 
 /**
  * Handles the end of the connection to another server. This server's vote may have been lost with
- * it.
+ * it, so it connects again, once in each round.
  */
 export const peerDisconnected = (state: State, peer: ServerId): Change => {
   const { election } = state

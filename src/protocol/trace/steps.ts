@@ -51,7 +51,7 @@ export const eventsOf = (
   // first promise after it has taken a role.
   const returns = first?.repair !== undefined && last.repair === undefined
   if (returns && isUnderRepair(first.repair)) events.push({ action: "Return", server: self })
-  // In a role, a repair begins without a round.
+  // In a role, a repair begins without a round, so it needs an event of its own.
   if (first !== undefined && isPossiblyNew(first.repair) && first.zab.role !== "LOOKING" && isUnderRepair(last.repair))
     events.push({ action: "BeginRepair", server: self })
   for (const move of moves) {

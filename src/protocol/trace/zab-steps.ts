@@ -116,7 +116,8 @@ const causeOf = (
       const packet = tracedPacket(input.packet)
       return { from: input.from, ...(packet === undefined ? {} : { packet }) }
     }
-    // The specification refuses only truncations below a snapshot. No snapshot is below this zxid.
+    // The specification refuses only truncations below a snapshot. This zxid is below every
+    // snapshot, so the specification refuses it, too.
     case "TruncationImpossible":
       return { from: input.from, packet: { type: "TRUNC", zxid: format(uninitialized) } }
     case "Follow":

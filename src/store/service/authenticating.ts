@@ -51,7 +51,7 @@ export const authenticate = (
     request !== undefined && !Jute.isMalformed(request) && request._tag === "auth"
       ? context.dependencies.authentication.authenticate(request.scheme, request.auth)
       : undefined
-  // An error in the reply would end the client's session.
+  // Close without a reply, because an error in it would end the client's session.
   if (proven === "wrong ensemble") return rejectClient(context, connection, "the client expects another ensemble")
   const isAccepted = proven !== undefined && addIdentities(context, connection, proven)
   beginBareReply(context, xid, isAccepted ? errorCode.ok : errorCode.authFailed)
@@ -60,7 +60,7 @@ export const authenticate = (
 }
 
 const answerSasl = (context: ServiceContext, connection: Connection, xid: number, answer: SaslAnswer): void => {
-  // An error in the reply would end the client's session.
+  // Close without a reply, because an error in it would end the client's session.
   if (typeof answer !== "string" && "interrupted" in answer)
     return closeConnection(context, connection, "login_interrupted", answer.interrupted)
   const isAccepted = typeof answer !== "string" && addIdentities(context, connection, answer.identities)

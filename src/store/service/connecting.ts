@@ -45,7 +45,7 @@ export const openSession = (context: ServiceContext, connection: Connection): vo
   stats.lastOperation = "SESS"
   connection.greeting = undefined
   connection.heardAtMs = context.dependencies.elapsedMs()
-  // No other server can end a local session.
+  // No other server can end a local session, so its lease never ends.
   if (connection.isLocal) connection.leaseEndsAtMs = Number.POSITIVE_INFINITY
   respond(context, connection, session, stats.timeoutMs, passwordOf(session))
   continueReading(context, connection)
@@ -112,7 +112,8 @@ export const takeOverSession = (
   const isValid =
     !dependencies.tree().shared.has(sessionId) &&
     sessions.revalidate(sessionId, owner, timeoutMs, dependencies.elapsedMs())
-  // No proposal concerns an unknown session, such as a local one that has ended.
+  // No proposal concerns an unknown session, such as a local one that has ended. So its answer need
+  // not wait for a commit.
   if (!leases.recordsMoves || sessions.tracker().stateOf(sessionId) === "unknown")
     return answer(isValid, context.proposed)
   const answerAfter = (zxid: Zxid): void => afterCommit(context, leases.moves, zxid, () => answer(isValid, zxid))
@@ -194,8 +195,8 @@ export const beginSession = (context: ServiceContext, connection: Connection): v
   if (context.mode === "read-only" && request.readOnly !== true)
     return closeConnection(context, connection, "not_read_only_client")
   if (isClientAhead(context, request)) return closeConnection(context, connection, "client_zxid_ahead")
-  // The commit of a new session confirms the leader. A session that stays on its server needs no
-  // commit, and so a confirmation.
+  // The commit of a new session confirms the leader, so it begins with a lease. A resumed session
+  // may cause no commit, so it waits for a confirmation.
   if (context.dependencies.failOver !== undefined)
     connection.leaseEndsAtMs = request.sessionId === 0n ? context.dependencies.elapsedMs() + leaseMsOf(connection) : 0
   if (request.sessionId === 0n) startSession(context, connection)

@@ -31,8 +31,8 @@ export type GateOptions = {
 
 export type Gate = {
   /**
-   * Tells the gate the time. Reading the clock for each frame would take as long as a small
-   * request.
+   * Tells the gate the time. The gate does not read the clock for each frame, because that would
+   * take as long as a small request.
    */
   readonly setTime: (nowMs: number) => void
   /** Must be called when a request has renewed the session. */

@@ -61,11 +61,12 @@ export const beginHold = (context: ServiceContext): void => {
   context.hold = { epoch, closing: [], endsAtMs: dependencies.elapsedMs() + Math.max(settings.tickTimeMs, holdMinMs) }
   context.gate.shut()
   // A leader answers pings before earlier requests. From a learner, such an answer would keep a
-  // client whose write is stuck from moving.
+  // client whose write is stuck from moving. This server may become a learner, so it gives up the
+  // connections with withheld answers.
   if (ordersTransactions(context))
     for (const connection of context.connections)
       if (connection.withheld?.hasAnswer === true) closeConnection(context, connection, "server_stops_serving")
-  // A new connection may still send a four-letter word.
+  // New connections are still read, because they may send a four-letter word.
   for (const { phase, transport } of context.connections) if (phase !== "new") transport.pause()
 }
 
@@ -81,8 +82,8 @@ export const closeAll = (context: ServiceContext): void => {
 }
 
 /**
- * True if the held connections can continue in this role. Sessions can have moved in an epoch
- * between the two, under any leader.
+ * True if the held connections can continue in this role. They cannot if an epoch lies between the
+ * two roles, because sessions can have moved in it without a record.
  */
 export const canContinue = ({ hold, dependencies }: ServiceContext, mode: Mode, epoch: number): boolean =>
   hold !== undefined &&
@@ -118,6 +119,7 @@ const rejoin = (context: ServiceContext): void => {
     // Only the confirmed renewals are known to have reached the leader.
     connection.renewedAtMs = Math.min(connection.renewedAtMs, connection.leaseEndsAtMs - leaseMsOf(connection))
     // An answer needs a renewal. If each return renewed the session, a dead client would keep it.
+    // So only a client that was heard recently gets its answer.
     const needsRenewal =
       connection.phase === "connecting" || !isIdle(connection) || connection.withheld?.hasAnswer === true
     if (needsRenewal && !connection.isLocal && connection.heardAtMs < recentMs)
@@ -148,7 +150,7 @@ export const endHold = (context: ServiceContext): void => {
   if (isSameEpoch) rejoin(context)
   else {
     // A new leader begins all timeouts again, but the leases also rely on later renewals, which are
-    // lost with the former role.
+    // lost with the former role. So every open session is renewed now.
     const nowMs = dependencies.elapsedMs()
     for (const { phase, session, stats } of connections)
       if (phase === "open") sessions.renew(session, stats.timeoutMs, nowMs)

@@ -5,8 +5,8 @@
  *     learner: PING with the sessions, ──► leader: renews, confirms that it leads,
  *     REVALIDATE of `probeSession`         answers "valid"
  *
- * Other leaders answer "invalid" at once. A lease then only shows that the leader has renewed the
- * session.
+ * Apache's leaders, and others without leases, answer "invalid" at once. A lease then only shows
+ * that the leader has renewed the session.
  */
 import * as Zxid from "../../base/zxid.ts"
 import { lastZxid } from "../tree/apply.ts"

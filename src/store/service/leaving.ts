@@ -5,7 +5,7 @@
 import { isIdle } from "./connection.ts"
 import { closeConnection, type ServiceContext } from "./service-context.ts"
 
-/** Reads no more requests. A new connection may still send a four-letter word. */
+/** Reads no more requests. New connections are still read, because they may send a four-letter word. */
 export const stopReading = (context: ServiceContext): void => {
   context.isStopping = true
   for (const { phase, transport } of context.connections) if (phase !== "new") transport.pause()
@@ -20,7 +20,7 @@ export const owesAnswers = ({ mode, connections }: ServiceContext): boolean =>
 
 /**
  * Begins or ends the time without a working leader. A local session cannot move, and needs no
- * leader.
+ * leader, so its connection stays.
  */
 export const cutOff = (context: ServiceContext, isCutOff: boolean): void => {
   context.isCutOff = isCutOff

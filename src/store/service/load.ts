@@ -252,7 +252,8 @@ const samplerOf = ({ loadExactMax, loadLargeBytesMin }: Sizes["service"]) => {
     seen += 1
     left -= 1
     if (left > 0) return undefined
-    // A fixed stride could always hit the same request of a client's loop.
+    // The stride is random, because a fixed one could always hit the same request of a client's
+    // loop.
     random = (random * 16_807) % 0x7fff_ffff
     left = 1 + (random % Math.min(strideMax, Math.ceil(seen / loadExactMax)))
     const usage = { requests: keptRequests, bytes: keptBytes, ms }

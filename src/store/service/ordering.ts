@@ -83,15 +83,15 @@ const refused = (err: number): { readonly _tag: "refused"; readonly err: number 
 const checkedRequest = (context: ServiceContext, write: SubmittedWrite): WriteRequest | ReturnType<typeof refused> => {
   const { sessions } = context
   const { session, owner, request } = write
-  // The session's new server would take any other error for the result of a request with the same
-  // xid.
+  // A session that has moved gets `sessionMoved` even for a malformed request. Its new server would
+  // take any other error for the result of a request with the same xid.
   if (request === undefined || Jute.isMalformed(request))
     return refused(hasMoved(context, write) ? errorCode.sessionMoved : errorCode.marshallingError)
   if (owner === "server" || request._tag === "createSession") return request
   const err = sessions.refusal(session, owner)
   if (err !== errorCode.ok) return refused(err)
   // An unknown session can be a local one or one that has ended. In both cases nothing would delete
-  // its ephemeral nodes.
+  // its ephemeral nodes, so it may create none.
   return createsEphemeral(request) && sessions.tracker().stateOf(session) !== "open"
     ? refused(errorCode.sessionExpired)
     : request
@@ -174,7 +174,7 @@ export const continueMemberChange = (context: ServiceContext, zxid: Zxid): void 
   if (latest?.isStep === true) return changeMembers(context, change)
   context.memberChanges.delete(write.session)
   // The server that has forwarded the request waits for a transaction with the session and xid of
-  // the request.
+  // the request, so it gets one with an error.
   if (latest?.isUnanswered === true)
     context.dependencies.propose((next) => transactionOf(context, write, refused(errorCode.sessionMoved), next))
   for (const next of waiting) orderRequest(context, next)

@@ -47,7 +47,7 @@ export const orderOwn = (
   done: (outcome: OrderOutcome) => void,
 ): void => {
   if (context.mode === undefined || context.mode === "read-only") return done("ended")
-  // Session 0 with xid 0 marks an intermediate configuration.
+  // The xid is never 0, because session 0 with xid 0 marks an intermediate configuration.
   const cxid = 1 + (context.settings.serverId & 0xff_ffff)
   const ordered = { cxid, done }
   context.ordered = ordered
@@ -78,8 +78,8 @@ export const orderForLearner = (context: ServiceContext, learner: number, cxid: 
     request: readRestoring(reader),
   })
   // A leader whose role is about to end proposes nothing. If it answered the next sync, the learner
-  // would take it for a leader of Apache's. A request that only waits for a reconfig request of an
-  // earlier release's session 0 is proposed later.
+  // would take it for a leader of Apache's, so that sync gets no answer. A request that only waits
+  // for a reconfig request of an earlier release's session 0 is proposed later.
   if (equal(context.proposed, before) && !context.memberChanges.has(noSession))
     context.learnerSyncs.push({ learner, after: never })
 }

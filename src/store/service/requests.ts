@@ -274,7 +274,7 @@ export const receiveRequest = (
     )
   const isWrite = waitsFor === "commit"
   // The audit log needs the request of a write after its transaction is applied, and the next
-  // leader may need it again.
+  // leader may need it again. Without both, a write needs no copy.
   const { audit, failOver } = context.dependencies
   const copy = isWrite && audit === undefined && failOver === undefined ? undefined : context.copyRequest(reader)
   const parts = type === opCode.multi ? create2Parts(reader) : noParts

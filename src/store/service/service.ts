@@ -320,13 +320,13 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
     const { txn } = result
     const pending = firstPending(connection)
     // The answer to the sync is lost with the leader. The reads after it must not see this write,
-    // but the tree contains it already.
+    // but the tree contains it already. So the connection cannot be held.
     if (pending?.awaits === "sync" && context.hold !== undefined)
       return closeConnection(context, connection, "server_stops_serving")
     if (pending?.awaits !== "commit" || pending.xid !== txn.cxid) return
     if (connection.after !== Zxid.zero && Zxid.compare(zxidOf(txn), connection.after) <= 0) return
     const { body } = txn
-    // An expiry has the xid 0, which some clients use, too.
+    // An expiry has the xid 0, which some clients use, too. It must not answer their request.
     if (body.type === txnType.closeSession && pending.type !== opCode.closeSession) return
     dequeue(context, connection, pending)
     // The session has moved: the client continues on its other connection.
@@ -359,7 +359,8 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
    * module Sessions.)
    */
   const applied = (result: Applied): void => {
-    // A server that has ended its role applies the rest of its log.
+    // A server that has ended its role applies the rest of its log. Without a hold, no client is
+    // left to tell.
     if (context.mode === undefined && context.hold === undefined) return
     if (dependencies.failOver !== undefined) context.gate.setTime(dependencies.elapsedMs())
     const { bytes, txn } = result
@@ -403,7 +404,7 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
     for (const connection of context.pausedConnections) if (!isIdle(connection)) heard(context, connection)
     const nowMs = dependencies.elapsedMs()
     // A client that has moved may have left its connection open, and its session can last for any
-    // time.
+    // time. So the connection is closed after one timeout of silence.
     for (const connection of context.connections)
       if (connection.hasMoved && nowMs - connection.heardAtMs > connection.stats.timeoutMs)
         closeConnection(context, connection, "session_moved")
@@ -485,7 +486,8 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
           heard(context, connection)
           context.gate.heard(connection)
         },
-        // Clients that send four-letter words never ask for a session.
+        // Clients that send four-letter words never ask for a session, so they get a reason of
+        // their own.
         ended: () =>
           closeConnection(context, connection, connection.phase === "new" ? "left_without_session" : "client_left"),
       }
@@ -501,7 +503,7 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
       if (settings.ttlOf353Enabled) adoptTtlNodesOf353(dependencies.tree())
       sessions.begin(ordersTransactions(context), dependencies.tree().sessions, dependencies.elapsedMs(), continues)
       if (dependencies.failOver !== undefined && mode === "leader") context.leases.recordsMoves = true
-      // The answer shows if the leader records moves.
+      // A learner sends a probe at once, because the answer shows if the leader records moves.
       else if (dependencies.failOver !== undefined && mode !== "read-only") confirmRenewals(context, () => undefined)
       endHold(context)
     },
