@@ -1,6 +1,7 @@
 /** The mutants of the server process: faults in the handling of files and connections, and in the code that connects them to the protocol. */
 import type { Condition } from "../server/campaigns.ts"
 import { mutant, type SourceMutants } from "./edit.ts"
+import { noDirectorySync } from "./storage.ts"
 
 const withOperator = { conditions: ["amounts", "administration"] } as const
 const withFailOvers = { conditions: ["failover"] } as const
@@ -16,10 +17,7 @@ server/disk/file-steps.ts
 -        return datasync(files, handle)
 +        if (step.file.name.startsWith("log.")) return datasync(files, handle)
 +        return undefined`,
-  FoldersUnsynced: mutant("folders are not synced, so names of new files can be lost")`
-server/disk/file-steps.ts
--return syncFolder(folders[step.folder], files)
-+return undefined`,
+  FoldersUnsynced: noDirectorySync,
   LogUnsynced: mutant("a server does not wait until the sync of a file has completed")`
 server/disk/file-steps.ts
 -        return datasync(files, handle)

@@ -1,6 +1,12 @@
 /** The mutants of the storage. Each one changes passages of `src/store/storage` or `src/server/disk`. */
 import { mutant, type SourceMutants } from "./edit.ts"
 
+/** Runs of complete servers have this mutant, too, as `FoldersUnsynced`. */
+export const noDirectorySync = mutant("folders are not synced, so names of new files can be lost", { isInApache: true })`
+server/disk/file-steps.ts
+-return syncFolder(folders[step.folder], files)
++return undefined`
+
 export const storageMutants: SourceMutants = {
   // The first batch of a log is flushed, because the record of the newest log would reveal its loss.
   AckBeforeFlush: mutant("a transaction counts as durable before it is flushed", { issues: [4646] })`
@@ -9,10 +15,7 @@ store/storage/log-writer.ts
 -      datasync(file),
 +durableMark(open.end))] : []),
 +      ...(writer.open === undefined ? [datasync(file)] : []),`,
-  NoDirectorySync: mutant("folders are not synced, so names of new files can be lost", { isInApache: true })`
-server/disk/file-steps.ts
--return syncFolder(folders[step.folder], files)
-+return undefined`,
+  NoDirectorySync: noDirectorySync,
   EpochInPlace: mutant("an epoch file is overwritten in place")`
 store/storage/number-file.ts
 -replaceFile(inData(file), temporaryName(file), numberBytes(epoch))

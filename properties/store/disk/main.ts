@@ -42,6 +42,9 @@ const diskMutants: SourceMutants = {
 
 export const diskMutantNames: readonly string[] = Object.keys(diskMutants)
 
+/** One name for each mutant. `FoldersUnsynced` is another name of `NoDirectorySync`. */
+export const distinctMutantNames: readonly string[] = diskMutantNames.filter((name) => name !== "FoldersUnsynced")
+
 /** The mutant with this name. @throws RangeError if there is none */
 export const diskMutantNamed = (name: string): SourceMutant => {
   const mutant = diskMutants[name]
@@ -113,7 +116,7 @@ export const killOf = async (name: string, tests: readonly Test[]): Promise<Kill
 export const diskMutantTable = (kills: Readonly<Record<string, Kill>>): Listing => ({
   about: "The storage, with the campaign disk",
   titles: ["reported as", "violated property"],
-  rows: diskMutantNames.map((name) => {
+  rows: distinctMutantNames.map((name) => {
     const { issues = [], isInApache, description } = diskMutantNamed(name)
     const { property, kind, script } = kills[name] ?? {}
     const known = isInApache ? "a fault of version 3.8.0 without an issue" : issuesText(issues)
@@ -214,7 +217,7 @@ export const disk = (args: readonly string[]): Promise<number> =>
     exclude(values, "json", "record")
     const { seconds, seed, threads, mutant, record, json } = values
     if (!record && mutant === undefined) return campaign(seconds, seed ?? randomSeed(), threads, json)
-    const names = mutant === undefined ? diskMutantNames : [mutant]
+    const names = mutant === undefined ? distinctMutantNames : [mutant]
     const kills = await findMutants(names, seed ?? 1)
     if (!record) return Object.keys(kills).length
     const others = Object.entries(storedKills()).filter(([name]) => !names.includes(name))

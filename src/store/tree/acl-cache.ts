@@ -210,10 +210,6 @@ export const purge = (cache: AclCache): void => {
   cache.byId.clear()
 }
 
-/** The ids that nodes use although the snapshot does not define a list for them. None of them remain after the whole log is applied. */
-export const undefinedIds = (cache: AclCache): readonly number[] =>
-  cache.entries.flatMap((entry, index) => (index !== openIndex && entry?.block === none ? [entry.id] : []))
-
 /** The indexes of all lists with a definition, in the order of their ids. */
 export const indexesOf = ({ entries }: AclCache): readonly number[] => {
   const indexes: number[] = []

@@ -6,7 +6,7 @@
  *     0 type | 4 zxid | 12 length of the data, -1 for none | 16 data | number of credentials, -1 for none | credentials
  */
 import type { Zxid } from "../../base/zxid.ts"
-import { writeBytes, writeInt, type Writer, writerOf, writeText, writeVector, writeZxid, written } from "./jute-writer.ts"
+import { writeInt, type Writer, writeText, writeVector, writeZxid } from "./jute-writer.ts"
 
 /** The packet types and their numbers. */
 const packetNumbers = {
@@ -113,16 +113,6 @@ export const writePacket = (writer: Writer, { type, zxid, authinfo }: Omit<RawPa
   const dataAt = writer.at
   if (writeData()) writer.view.setInt32(lengthAt, writer.at - dataAt)
   writeVector(writer, authinfo, writeCredential)
-}
-
-/** Encodes a raw packet. */
-export const encodeRawPacket = ({ data, ...packet }: RawPacket): Uint8Array => {
-  const writer = writerOf()
-  writePacket(writer, packet, () => {
-    if (data !== null) writeBytes(writer, data)
-    return data !== null
-  })
-  return written(writer)
 }
 
 /**

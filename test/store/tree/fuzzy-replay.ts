@@ -1,12 +1,12 @@
 /** Simulates a server that writes a snapshot while it applies transactions, crashes, and recovers from the snapshot and the log. */
 import { compare } from "../../../src/base/zxid.ts"
 import { type Applied, digestOf, expectDigest, lastZxid } from "../../../src/store/tree/apply.ts"
-import { undefinedIds } from "../../../src/store/tree/acl-cache.ts"
 import { beginSnapshot, type Snapshot } from "../../../src/store/tree/snapshot.ts"
 import { emptyTree, type Tree } from "../../../src/store/tree/tree.ts"
 import { treeIn } from "./tree-in.ts"
 import type { TreeRules } from "../../../properties/mutants/tree.ts"
 import type { History } from "./histories.ts"
+import { undefinedIds } from "./undefined-ids.ts"
 
 /** The step at which the snapshot begins, and the number of nodes that are written after each further step. */
 export type Schedule = { readonly begin: number; readonly paces: readonly number[] }

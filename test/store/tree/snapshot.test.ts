@@ -2,7 +2,7 @@ import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { treeReplica } from "../../../src/store/storage/replica.ts"
 import { openAcl, readOnlyAcl, writeAcl } from "../../../src/store/tree/acl.ts"
-import { idAt, indexesOf, undefinedIds } from "../../../src/store/tree/acl-cache.ts"
+import { idAt, indexesOf } from "../../../src/store/tree/acl-cache.ts"
 import { applyBytes, digestOf, missesAwaitedDigest, expectDigest, lastZxid } from "../../../src/store/tree/apply.ts"
 import { childrenOf, znodeAt } from "../../../src/store/tree/content.ts"
 import { readTree } from "../../../src/store/tree/snapshot-reading.ts"
@@ -18,6 +18,7 @@ import { contentText } from "./content-text.ts"
 import { unpacked } from "./golden-data.ts"
 import { arbitraryChoices, historyOf } from "./histories.ts"
 import { treeIn } from "./tree-in.ts"
+import { undefinedIds } from "./undefined-ids.ts"
 
 const zxid = { epoch: 1, counter: 5 }
 

@@ -1,12 +1,13 @@
 /** Decodes recorded streams of Apache's leaders and learners. */
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { defaultLimits, encodeRawPacket, packetTypes, type RawPacket } from "../../../src/store/wire/quorum-packet.ts"
+import { defaultLimits, packetTypes, type RawPacket } from "../../../src/store/wire/quorum-packet.ts"
 import { encodePacket, type WirePacket } from "../../../src/store/wire/quorum-packet-contents.ts"
 import { takeRawPacket } from "../../../src/store/wire/quorum-packet-reading.ts"
 import { cut } from "./arbitrary-messages.ts"
 import { arrivals, contentsOf } from "./quorum-arrivals.ts"
 import { noteOf, quorumConnections, type QuorumMessage, quorumMessages, saidBy, saslSegments } from "./quorum-golden.ts"
+import { encodeRawPacket } from "./raw-packet.ts"
 
 const speakers = ["leader", "learner"] as const
 

@@ -2,11 +2,12 @@ import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { InvariantViolation } from "../../../src/base/assert.ts"
 import type { Packet } from "../../../src/protocol/zab/packet.ts"
-import { defaultLimits, encodeRawPacket, isSentBy, packetTypes, type RawPacket } from "../../../src/store/wire/quorum-packet.ts"
+import { defaultLimits, isSentBy, packetTypes, type RawPacket } from "../../../src/store/wire/quorum-packet.ts"
 import { encodePacket, readContents, type WirePacket } from "../../../src/store/wire/quorum-packet-contents.ts"
 import { takeRawPacket } from "../../../src/store/wire/quorum-packet-reading.ts"
 import { arbitraryPacket, arbitraryQuorumMutation } from "./quorum-arbitrary.ts"
 import { contentsOf } from "./quorum-arrivals.ts"
+import { encodeRawPacket } from "./raw-packet.ts"
 
 const zxid = { epoch: 1, counter: 2 }
 const raw = (type: RawPacket["type"], data: Uint8Array | null, authinfo: RawPacket["authinfo"] = null): RawPacket => ({

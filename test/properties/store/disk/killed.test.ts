@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
 import { properties } from "../../../../properties/store/disk/judging.ts"
-import { disk, diskMutantNamed, diskMutantNames, killOf, storedKills } from "../../../../properties/store/disk/main.ts"
+import { disk, diskMutantNamed, distinctMutantNames, killOf, storedKills } from "../../../../properties/store/disk/main.ts"
 import { edited } from "../../../../properties/mutants/edit.ts"
 import { sampled } from "../../../deep.ts"
 
@@ -9,10 +9,10 @@ describe("the mutants of the storage", () => {
   const kills = storedKills()
 
   it("are all in the stored results", () => {
-    expect(Object.keys(kills).toSorted()).toEqual(diskMutantNames.toSorted())
+    expect(Object.keys(kills).toSorted()).toEqual(distinctMutantNames.toSorted())
   })
 
-  it.each(diskMutantNames)("%s changes passages that exist", (name) => {
+  it.each(distinctMutantNames)("%s changes passages that exist", (name) => {
     for (const edit of diskMutantNamed(name).edits) {
       const source = readFileSync(new URL(`../../../../src/${edit.file}`, import.meta.url), "utf8")
       expect(edited(edit, source)).not.toBe(source)
