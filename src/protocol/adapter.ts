@@ -46,9 +46,15 @@ export type Input = ProcessInput | Conclusion
 
 /** The time limits of roles, in ms, and two switches that processes do not have. */
 export type RoleSettings = ProcessRoleSettings & {
-  /** False if the server does not remember notifications to shorten elections. (default: true) */
+  /**
+   * False if the server does not remember notifications to shorten elections. (default: true)
+   * @deprecated No process has this switch. Leave it out.
+   */
   readonly remembersVotes?: boolean
-  /** A leader of this election round does not resign, unless its epoch has no zxid left. */
+  /**
+   * A leader of this election round does not resign, unless its epoch has no zxid left.
+   * @deprecated No process has this switch. Leave it out.
+   */
   readonly lastRound?: number
 }
 

@@ -73,8 +73,8 @@ export type {
 } from "./subject.ts"
 
 /**
- * Returns the server, with this `reader` in its settings. `createServer` alone already creates a
- * complete server.
+ * Returns the server, with this `reader` in its settings.
+ * @deprecated `createServer` alone creates a complete server. Put `reader` into its settings.
  */
 export const createMember = (server: Server, reader?: ConfigurationReader): Server =>
   reader === undefined

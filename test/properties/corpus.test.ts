@@ -35,6 +35,12 @@ it("the corpus of complete servers has a run for each of their mutants", () => {
   expect(machine.readCorpus().map(({ finding }) => finding.mutant)).toEqual(expect.arrayContaining([...serverMutantNames]))
 })
 
+it("a run of complete servers in the form of earlier versions is repeated", async () => {
+  const { finding } = machine.readCorpus().find((one) => one.finding.mutant === "VotesBeforeFlush")!
+  const constants = { ...finding.constants, remembers: true, removesLeaders: true }
+  expect(await machine.violatesAgain({ ...finding, constants })).toBe(true)
+})
+
 it.each(repairMutantNames)("the corpus has a run in which the mutant %s loses a committed transaction", (name) => {
   expect(machine.readCorpus().map(({ finding }) => [finding.mutant, finding.property])).toContainEqual([name, "LeaderIsComplete"])
 })

@@ -1,9 +1,11 @@
-/** The inputs and settings that only `zoocheck/protocol` has. test/protocol/machine has the tests of `SuccessorNamed`, `Configured` and `Committed`. */
+/** The inputs and settings that only `zoocheck/protocol` has. */
 import { describe, expect, it } from "vitest"
 import {
+  createMember,
   createServer,
   createZab,
   ensembleOf,
+  majority,
   type RoleSettings,
   rules,
   type ServerInput,
@@ -12,7 +14,7 @@ import {
 import { server as ofProcess } from "../../src/protocol/machine/server.ts"
 import { says, voteFor } from "./election/conversation.ts"
 import { at, leading, looking, received, run, vote } from "./machine/leading.ts"
-import { lost } from "./machine/role-settings.ts"
+import { lost, readerOf, roleSettings } from "./machine/role-settings.ts"
 
 const { step } = createServer(rules)
 
@@ -43,6 +45,19 @@ describe("the short cuts", () => {
     expect([state.zab.role, ...outputs.slice(0, 2)]).toEqual(["LOOKING", { _tag: "RoleEnds", why: "told so" }, { _tag: "StopServing" }])
   })
 
+  it("SuccessorNamed and Committed let a removed leader follow its successor", () => {
+    const committed: ServerInput = { _tag: "Committed", configuration: { ensemble: majority([2, 3]), version: 5n } }
+    const removed = take(leading, { _tag: "SuccessorNamed", leader: 2 }, committed)
+    expect(removed.zab.role).toBe("LEADING")
+    expect(take(removed, { _tag: "TimePassed", timer: "role" }).zab).toMatchObject({ role: "FOLLOWING", leader: 2 })
+  })
+
+  it("Configured changes the members", () => {
+    const ensemble = majority([1, 2, 3, 4])
+    const { state, action } = step(looking, { _tag: "Configured", configuration: { ensemble, text: "version=5" } })
+    expect([action, state.election.settings.ensemble]).toEqual(["Configure", ensemble])
+  })
+
   it("Flushed reaches a Zab with this input", () => {
     const seen: string[] = []
     const zab = createZab(rules.zab)
@@ -53,6 +68,13 @@ describe("the short cuts", () => {
     other.step(leading, { _tag: "Flushed" } as never)
     expect(seen).toEqual(["Flushed"])
   })
+})
+
+it("createMember puts its reader into the settings", () => {
+  const reader = readerOf([])
+  const settings = { election: looking.election.settings, zab: looking.zab.settings, role: roleSettings }
+  const recovered = { currentEpoch: 0, acceptedEpoch: 0, lastZxid: at(0, 0), base: at(0, 0), window: [] }
+  expect(createMember(createServer(rules), reader).start(settings, recovered).state.reader).toBe(reader)
 })
 
 describe("a leader in its lastRound", () => {

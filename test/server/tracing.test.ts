@@ -4,12 +4,13 @@ import { expect, it } from "vitest"
 import { majority } from "../../src/base/ensemble.ts"
 import { zero } from "../../src/base/zxid.ts"
 import { times } from "../../src/protocol/election/election.ts"
-import { createServer, type Input } from "../../src/protocol/adapter.ts"
+import { membersAtStart } from "../../src/protocol/machine/membership.ts"
+import { server } from "../../src/protocol/machine/server.ts"
+import type { Input } from "../../src/protocol/machine/state.ts"
 import { tracingOf } from "../../src/server/tracing.ts"
-import { rules } from "../../src/protocol/machine/rules.ts"
 import { roleSettings } from "../protocol/machine/role-settings.ts"
 
-const { start, step } = createServer(rules)
+const { start, step } = server
 
 const common = { ensemble: majority([1, 2, 3]), self: 1, configuration: "" }
 const first = start(
@@ -17,6 +18,7 @@ const first = start(
     election: { ...common, ...times },
     zab: { ...common, windowSize: 5, lastCounter: 0xffff_ffff, lastEpoch: 0x7fff_ffff },
     role: roleSettings,
+    members: membersAtStart({ id: 1, role: "participant" }, { ensemble: common.ensemble, text: "", version: 0n }, undefined),
   },
   { acceptedEpoch: 0, currentEpoch: 0, lastZxid: zero, base: zero, window: [] },
 )
@@ -49,7 +51,7 @@ it("a trace continues if the same members are read again from the tree, and ends
 
 const interruptions: readonly Input[] = [
   { _tag: "Appointed", leader: 2 },
-  { _tag: "Configured", configuration: { ensemble: majority([1, 2, 3, 4]), text: "" } },
+  { _tag: "LogReplaced", configuration: { ensemble: majority([1, 2, 3, 4]), text: "", version: 5n } },
 ]
 it.each(interruptions)("a trace ends when the input $_tag interrupts an election", (input) => {
   const { record, result } = traced(() => [1, 2, 3])

@@ -5,12 +5,11 @@ import { majority, nobody } from "../../../src/base/ensemble.ts"
 import { type Zxid, zero } from "../../../src/base/zxid.ts"
 import type { Notification } from "../../../src/protocol/election/notification.ts"
 import { noVote } from "../../../src/protocol/election/vote.ts"
-import { createMember, createServer } from "../../../src/protocol/index.ts"
 import { effectiveConfiguration, membersAtStart, type VersionedConfiguration } from "../../../src/protocol/machine/membership.ts"
-import { rules } from "../../../src/protocol/machine/rules.ts"
+import { server } from "../../../src/protocol/machine/server.ts"
 import type { Input, Output, State } from "../../../src/protocol/machine/state.ts"
 import { says, settingsOf, voteFor } from "../election/conversation.ts"
-import { roleSettings } from "./role-settings.ts"
+import { readerOf, roleSettings } from "./role-settings.ts"
 
 const version = (number: bigint, participants: readonly number[], needsRestart = false): VersionedConfiguration => ({
   version: number,
@@ -34,13 +33,7 @@ const swapped = [
   { ...version(6n, []), ensemble: majority([1, 2, 3], [4]) },
 ] as const
 
-/** In this test, the payload of a reconfiguration is its configuration, and all other payloads are texts. */
-const { start, step } = createMember(createServer(rules), {
-  inTxn: ({ payload }) => (typeof payload === "string" ? undefined : (payload as VersionedConfiguration)),
-  inText: (text) => [...all, ...swapped].find((one) => one.text === text),
-  withVersion: (configuration, number) => ({ ...configuration, version: number, text: `version=${number}` }),
-  isForAll: ({ text }) => text !== "wildcard",
-})
+const { start, step } = server
 
 const begin = (self: number, inFiles = three): State => {
   const common = { ensemble: inFiles.ensemble, self, configuration: inFiles.text }
@@ -50,6 +43,7 @@ const begin = (self: number, inFiles = three): State => {
       zab: { ...common, windowSize: 5, lastCounter: 9, lastEpoch: 9 },
       role: roleSettings,
       members: membersAtStart({ id: self, role: "participant" }, inFiles, undefined),
+      reader: readerOf([...all, ...swapped]),
     },
     { currentEpoch: 0, acceptedEpoch: 0, lastZxid: zero, base: zero, window: [] },
   ).state

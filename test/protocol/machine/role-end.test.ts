@@ -2,15 +2,13 @@
 import { describe, expect, it } from "vitest"
 import { majority } from "../../../src/base/ensemble.ts"
 import { zero } from "../../../src/base/zxid.ts"
-import { createServer, type Input } from "../../../src/protocol/adapter.ts"
-import { rules } from "../../../src/protocol/machine/rules.ts"
-import type { RoleSettings } from "../../../src/protocol/machine/roles.ts"
-import type { Output, State } from "../../../src/protocol/machine/state.ts"
+import { type RoleSettings, successorEpoch } from "../../../src/protocol/machine/roles.ts"
+import { server as machine } from "../../../src/protocol/machine/server.ts"
+import type { Input, Output, State } from "../../../src/protocol/machine/state.ts"
 import { says, settingsOf, voteFor } from "../election/conversation.ts"
 import { lost, roleSettings } from "./role-settings.ts"
 
-// The short cuts of the adapter replace the transactions of reconfigurations.
-const { start, step } = createServer(rules)
+const { start, step } = machine
 
 /** Server 2 with a clock that the test advances. Servers 1 and 3 send it the votes that let it follow server 3. */
 const server = (given: Partial<RoleSettings> = {}, ensemble = majority([1, 2, 3])) => {
@@ -93,17 +91,23 @@ describe("a learner whose leader names a successor", () => {
   it("follows the successor without an election", () => {
     const { feed, follow, state } = server()
     follow()
-    feed({ _tag: "SuccessorNamed", leader: 1 })
-    feed(lost(3))
+    feed({ _tag: "Received", from: 3, packet: { _tag: "PING", zxid: { epoch: successorEpoch, counter: 1 } } })
     expect(state().zab).toMatchObject({ role: "FOLLOWING", leader: 1 })
   })
+})
 
+describe("a learner that cannot truncate its log", () => {
   it("returns to the same leader without a pause", () => {
     const { feed, follow, pauseAfter, state } = server()
     for (let times = 0; times < 3; times++) pauseAfter(3)
     follow()
-    feed({ _tag: "SuccessorNamed", leader: 3 })
+    feed({ _tag: "Received", from: 3, packet: { _tag: "LEADERINFO", epoch: 1, protocolVersion: 0x1_0000 } })
+    feed({ _tag: "AcceptedEpochWritten", epoch: 1 })
+    feed({ _tag: "TruncationImpossible", from: 3, zxid: zero, why: "a snapshot is newer" })
     feed(lost(3))
-    expect(state()).toMatchObject({ zab: { role: "FOLLOWING", leader: 3 }, end: { successor: undefined } })
+    expect(state()).toMatchObject({
+      zab: { role: "FOLLOWING", leader: 3, epoch: 0 },
+      end: { successor: undefined, isPausing: false },
+    })
   })
 })

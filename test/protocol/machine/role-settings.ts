@@ -1,3 +1,4 @@
+import type { ConfigurationReader, VersionedConfiguration } from "../../../src/protocol/machine/membership.ts"
 import { pauses, type RoleSettings } from "../../../src/protocol/machine/roles.ts"
 import type { Input } from "../../../src/protocol/machine/state.ts"
 
@@ -12,3 +13,11 @@ export const roleSettings: RoleSettings = {
   readOnlyAfterMs: null,
   asksStandalone: false,
 }
+
+/** Reads the configurations of tests: the payload of a reconfiguration is its configuration, and other payloads are no objects. */
+export const readerOf = (known: readonly VersionedConfiguration[]): ConfigurationReader => ({
+  inTxn: ({ payload }) => (typeof payload === "object" ? (payload as VersionedConfiguration) : undefined),
+  inText: (text) => known.find((one) => one.text === text),
+  withVersion: (configuration, version) => ({ ...configuration, version, text: `version=${version}` }),
+  isForAll: ({ text }) => text !== "wildcard",
+})

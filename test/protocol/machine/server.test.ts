@@ -6,23 +6,31 @@ import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { majority } from "../../../src/base/ensemble.ts"
 import type { Zxid } from "../../../src/base/zxid.ts"
-import { createServer, type Input } from "../../../src/protocol/adapter.ts"
-import { rules } from "../../../src/protocol/machine/rules.ts"
-import type { Output, Settings, State, StepResult } from "../../../src/protocol/machine/state.ts"
+import { membersAtStart, type VersionedConfiguration } from "../../../src/protocol/machine/membership.ts"
+import { server } from "../../../src/protocol/machine/server.ts"
+import type { Input, Output, Settings, State, StepResult } from "../../../src/protocol/machine/state.ts"
 import { peerStateOf } from "../../../src/protocol/trace/peer-state.ts"
 import type { Packet, Txn } from "../../../src/protocol/zab/packet.ts"
 import type { DiskResult, DiskTask } from "../../../src/protocol/zab/disk-task.ts"
 import { says, settingsOf, three, voteFor } from "../election/conversation.ts"
-import { lost, roleSettings } from "./role-settings.ts"
+import { lost, readerOf, roleSettings } from "./role-settings.ts"
 
-// The short cuts of the adapter replace the transactions of reconfigurations.
-const { start, step } = createServer(rules)
+const { start, step } = server
 
 const common = { ensemble: three, configuration: "version=0" }
 const settings = (self: number): Settings => ({
   election: settingsOf(self),
   zab: { ...common, self, windowSize: 5, lastCounter: 0xffff_ffff, lastEpoch: 0x7fff_ffff },
   role: roleSettings,
+})
+
+const versionOf = (version: bigint, ensemble = three): VersionedConfiguration => ({ version, ensemble, text: `version=${version}` })
+
+/** The settings with `reconfigEnabled`. */
+const reconfigurable = (self: number): Settings => ({
+  ...settings(self),
+  members: membersAtStart({ id: self, role: "participant" }, versionOf(1n), undefined),
+  reader: readerOf([]),
 })
 
 const at = (epoch: number, counter: number): Zxid => ({ epoch, counter })
@@ -55,10 +63,10 @@ const takeAll = (state: State, inputs: readonly Input[]): { readonly state: Stat
 const take = (state: State, ...inputs: readonly Input[]): State => takeAll(state, inputs).state
 
 /** Receives the votes of two other servers for this leader, so that the server takes its role. */
-const told = (self: number, leader: number): StepResult => {
+const told = (self: number, leader: number, settingsFor = settings): StepResult => {
   const [first = 0, second = 0] = [1, 2, 3].filter((id) => id !== self)
   const word = (id: number): Input => notified(id, says(id === leader ? "LEADING" : "FOLLOWING", voteFor(leader), leader === self ? 1 : 5))
-  const { state } = start(settings(self), recovered)
+  const { state } = start(settingsFor(self), recovered)
   return step(step(state, word(first)).state, word(second))
 }
 const following = (): State => told(2, 3).state
@@ -72,6 +80,7 @@ const tags = (outputs: readonly Output[]): readonly string[] =>
     return asked._tag === "Send" ? `${asked.packet._tag} to ${asked.to}` : asked._tag === "Do" ? asked.task._tag : asked._tag
   })
 
+const roleTimeOver: Input = { _tag: "TimePassed", timer: "role" }
 const leaderInfo = received(3, { _tag: "LEADERINFO", epoch: 5, protocolVersion: 0x10000 })
 
 describe("a server", () => {
@@ -125,7 +134,7 @@ describe("the end of a role", () => {
       lost(1),
       { _tag: "Propose", payload: "x" },
       lost(3),
-      { _tag: "QuorumLost" },
+      roleTimeOver,
     ]
     for (const input of deaf) expect(step(leaving, input)).toEqual({ state: leaving, outputs: [], action: "Ignore" })
     const asked = step(leaving, notified(1, says("LOOKING", voteFor(1), 1)))
@@ -135,7 +144,7 @@ describe("the end of a role", () => {
 
   it("is not caused by events of another role", () => {
     for (const [state, input] of [
-      [following(), { _tag: "QuorumLost" }],
+      [following(), roleTimeOver],
       [leading(), lost(3)],
       [start(settings(1), recovered).state, lost(3)],
     ] as const)
@@ -173,11 +182,15 @@ describe("a leader that loses its only follower", () => {
 
 describe("a leader that a reconfiguration removes", () => {
   it("leads until its timer ends, and then follows its successor without an election", () => {
-    const committed: Input = { _tag: "Committed", configuration: { ensemble: majority([2, 3]), version: 5n } }
-    const removed = takeAll(leading(), [...conversation, { _tag: "SuccessorNamed", leader: 2 }, committed])
+    const removed = takeAll(told(1, 1, reconfigurable).state, [
+      ...conversation,
+      { _tag: "Propose", payload: versionOf(5n, majority([2])) },
+      { _tag: "Logged", zxids: [at(3, 1)] },
+      received(2, { _tag: "ACK", zxid: at(3, 1) }),
+    ])
     expect(removed.state.zab.role).toBe("LEADING")
     expect(tags(removed.outputs).at(-1)).toBe("SetTimer")
-    const resigning = step(removed.state, { _tag: "TimePassed", timer: "role" })
+    const resigning = step(removed.state, roleTimeOver)
     expect(resigning.outputs[0]).toEqual({ _tag: "RoleEnds", why: "lost its quorum: no longer a participant" })
     expect(resigning.moves?.map(({ action }) => action)).toEqual(["LeaveOffice", "Appoint"])
     expect(resigning.state.zab).toMatchObject({ role: "FOLLOWING", leader: 2 })
@@ -248,7 +261,7 @@ const doneOf = (task: DiskTask): DiskResult => {
 
 describe("a leader with any sequence of events", () => {
   it("counts its outstanding disk tasks, and stops leading only when there are none", () => {
-    const events = fc.array(fc.constantFrom("disk", "next", "propose", "ack", "lost", "gone"), { maxLength: 40 })
+    const events = fc.array(fc.constantFrom("disk", "next", "propose", "ack", "lost", "timeout"), { maxLength: 40 })
     fc.assert(
       fc.property(events, (schedule) => {
         let { state } = told(1, 1)
@@ -275,7 +288,7 @@ describe("a leader with any sequence of events", () => {
           } else if (event === "propose") feed({ _tag: "Propose", payload: "x" })
           else if (event === "ack") feed(received(2, { _tag: "ACK", zxid: state.zab.pending.at(-1)?.zxid ?? at(3, 0) }))
           else if (event === "lost") feed(lost(2))
-          else if (event === "gone") feed({ _tag: "QuorumLost" })
+          else if (event === "timeout") feed(roleTimeOver)
         }
       }),
       { numRuns: 300, endOnFailure: true },
@@ -284,20 +297,21 @@ describe("a leader with any sequence of events", () => {
 })
 
 describe("a changed configuration", () => {
-  const four = { ensemble: majority([1, 2, 3, 4]), text: "version=5" }
-  const configured: Input = { _tag: "Configured", configuration: four }
+  const four = versionOf(5n, majority([1, 2, 3, 4]))
+  const installed: Input = { _tag: "LogReplaced", configuration: four }
+  const proposed: Input = { _tag: "Propose", payload: four }
   const electors = (outputs: readonly Output[]): readonly number[] =>
     outputs.flatMap((output) => (output._tag === "Election" && output.output._tag === "Send" ? [output.output.to] : []))
 
   it("makes a server that looks for a leader begin its round again", () => {
-    const { state, outputs, action } = step(start(settings(1), recovered).state, configured)
+    const { state, outputs, action } = step(start(reconfigurable(1), recovered).state, installed)
     expect(action).toBe("Configure")
     expect(electors(outputs)).toEqual([2, 3, 4])
     expect(state.zab.settings).toMatchObject({ ensemble: four.ensemble, configuration: four.text })
   })
 
   it("is sent by a follower immediately, and used by it from the next round on", () => {
-    const follower = take(following(), configured)
+    const follower = take(told(2, 3, reconfigurable).state, installed)
     expect(follower.zab.settings.ensemble).toBe(three)
     const asked = step(follower, notified(1, says("LOOKING", voteFor(1), 1)))
     expect(asked.outputs).toMatchObject([{ output: { to: 1, notification: { configuration: four.text } } }])
@@ -307,7 +321,7 @@ describe("a changed configuration", () => {
   })
 
   /** A leader in an established epoch, with one follower. */
-  const established = (): State => take(leading(), ...conversation)
+  const established = (): State => take(told(1, 1, reconfigurable).state, ...conversation)
 
   it("is used by a leader immediately, which then needs three of four acknowledgements instead of two of three", () => {
     const txn = (counter: number): Txn => ({ zxid: at(3, counter), payload: counter })
@@ -316,7 +330,7 @@ describe("a changed configuration", () => {
     const ack = (from: number, counter: number): Input => received(from, { _tag: "ACK", zxid: at(3, counter) })
     const before = takeAll(established(), [propose(1), logged(1), ack(2, 1)])
     expect(tags(before.outputs)).toContain("Deliver")
-    const after = takeAll(before.state, [propose(2), configured, logged(2), ack(2, 2)])
+    const after = takeAll(before.state, [propose(2), proposed, logged(2), ack(2, 2)])
     expect(tags(after.outputs)).not.toContain("Deliver")
     const third = conversation
       .map((input): Input => ("from" in input ? { ...input, from: 4 } : "learner" in input ? { ...input, learner: 4 } : input))
@@ -326,9 +340,9 @@ describe("a changed configuration", () => {
   })
 
   it("ends a confirmation whose echoes are a quorum of the new members", () => {
-    const alone: Input = { _tag: "Configured", configuration: { ensemble: majority([1]), text: "version=5" } }
+    const alone: Input = { _tag: "Propose", payload: versionOf(5n, majority([1])) }
     const waiting = take(established(), { _tag: "ConfirmationRequested" })
-    expect([alone, configured].map((input) => tags(step(waiting, input).outputs).includes("LeadConfirmed"))).toEqual([true, false])
+    expect([alone, proposed].map((input) => tags(step(waiting, input).outputs).includes("LeadConfirmed"))).toEqual([true, false])
   })
 
   it("lets a server that is not a member follow without a vote", () => {
@@ -336,7 +350,7 @@ describe("a changed configuration", () => {
     const { ensemble } = take(leader, { _tag: "LearnerConnected", learner: 9, role: "observer" }).zab.settings
     expect(ensemble.members.find(({ id }) => id === 9)).toEqual({ id: 9, role: "observer", weight: 0, group: 0 })
     expect(ensemble.groups).toEqual(three.groups)
-    const left = take(leader, { _tag: "LearnerConnected", learner: 9, role: "observer" }, { _tag: "QuorumLost" })
+    const left = take(leader, { _tag: "LearnerConnected", learner: 9, role: "observer" }, lost(2))
     expect(left.zab.settings.ensemble).toBe(three)
   })
 })
