@@ -48,6 +48,8 @@ const mib = (help: string, usual: number) => integer(`${help} in MiB`, 1, usual)
 
 const write = flag("replaces the measured figures in docs/performance.md or docs/benchmarks.md")
 
+const noTable = "has no effect, because the manual has no table of this benchmark"
+
 type Benchmark = {
   readonly about: string
   /** The word after the name. */
@@ -128,9 +130,12 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
       part: someOf("parts", releaseParts, "all"),
       rounds: roundsOf("alternating measurements of both versions", 5),
       requests: integer("requests of each kind in each measurement of servers", 1, 30_000),
-      write: flag("has no effect, because the manual has no table of this benchmark"),
+      write: flag(noTable),
     },
-    ({ part = releaseParts, ...values }) => benchRelease({ ...values, parts: part }),
+    ({ part = releaseParts, ...values }) => {
+      if (values.write) process.stderr.write(`--write ${noTable}\n`)
+      return benchRelease({ ...values, parts: part })
+    },
   ),
   "client-port": benchmark("small requests on the client port, without the service", { rounds }, benchClientPort),
   service: benchmark(
