@@ -18,7 +18,7 @@ import {
 } from "../../store/storage/directory.ts"
 import { type FileName, inData, inLog } from "../../store/storage/file-step.ts"
 import { scanEntries } from "../../store/storage/log-scan.ts"
-import { recoveryRules } from "../../store/storage/recovery-rules.ts"
+import { type RecoveryRules, recoveryRulesOf } from "../../store/storage/recovery-rules.ts"
 import { replay } from "../../store/storage/replay.ts"
 import { checksumDefect } from "../../store/storage/snapshot-file.ts"
 import { RecentTxns } from "../../store/storage/window.ts"
@@ -86,7 +86,7 @@ type View = {
 }
 
 /** Checks the newest snapshot and the logs after it by the rules of recovery, but builds no tree. Returns the first defect. */
-function* damageIn({ names, flushed, snapshot = Zxid.zero }: View): FileReading<Damage | undefined> {
+function* damageIn({ names, flushed, snapshot = Zxid.zero }: View, rules: RecoveryRules): FileReading<Damage | undefined> {
   const [newest] = snapshotsIn(names.data.names)
   if (newest === undefined || Zxid.compare(newest.zxid, snapshot) < 0)
     return { file: inData(snapshotName(snapshot)), what: "the file is missing" }
@@ -94,7 +94,7 @@ function* damageIn({ names, flushed, snapshot = Zxid.zero }: View): FileReading<
   if (defect !== undefined) return { file: inData(newest.name), what: defect }
   const logs = logsIn(names.log.names)
   const replica = { apply: () => undefined }
-  const read = yield* replay({ logs, until: flushed, replica, rules: recoveryRules, recent: new RecentTxns(0) }, undefined, newest.zxid)
+  const read = yield* replay({ logs, until: flushed, replica, rules, recent: new RecentTxns(0) }, undefined, newest.zxid)
   if (read._tag === "Refused") return read
   if (Zxid.compare(read.last, flushed) >= 0) return undefined
   return { file: undefined, what: `the transactions after ${Zxid.format(read.last)} are missing in the logs` }
@@ -123,6 +123,7 @@ class Interrupted extends Error {}
 /** Creates the function for one pass. `sleep` waits for a time in ms. The pass rejects if it must be repeated. */
 const passOf = ({ files, isActive, metrics, log }: ScrubbingOptions, sleep: (ms: number) => Promise<void>): (() => Promise<void>) => {
   const { system, folders, waits } = files
+  const rules = recoveryRulesOf({ firstCounter: system.sizes.store.protocol.firstCounter })
   const pathOf = ({ folder, name }: FileName): string => join(folders[folder], name)
   /** The last damage, until it is repaired. A repeated pass does not report it or keep its file again. */
   let known: { readonly text: string; isKept: boolean } | undefined
@@ -216,7 +217,7 @@ const passOf = ({ files, isActive, metrics, log }: ScrubbingOptions, sleep: (ms:
   /** Reads the files again. The first reading may have met a purge, or the end of the log while it was written. */
   const confirm = async (): Promise<void> => {
     const view = await viewNow({ endsLog: true })
-    const damage = await readSlowly(view, damageIn(view))
+    const damage = await readSlowly(view, damageIn(view, rules))
     if (damage === undefined) return
     const later = await viewNow()
     requireUnchanged(view)
@@ -229,7 +230,7 @@ const passOf = ({ files, isActive, metrics, log }: ScrubbingOptions, sleep: (ms:
   return async () => {
     if (!isActive()) throw new Interrupted()
     const view = await viewNow()
-    if ((await readSlowly(view, damageIn(view))) !== undefined) await confirm()
+    if ((await readSlowly(view, damageIn(view, rules))) !== undefined) await confirm()
     metrics.counter("scrub_pass_count").value += 1
   }
 }
