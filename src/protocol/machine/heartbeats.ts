@@ -56,6 +56,8 @@ export type Link = {
    * the link, although the other end reports one.
    */
   readonly lateBeats: number
+  /** The beats since then in which this server has not watched the link. They can make a silence an outage. */
+  readonly unwatchedBeats: number
   /** The time that former delays add to the limit, in ms. */
   readonly addedMs: number
 }
@@ -88,7 +90,7 @@ export const noHeartbeats: Heartbeats = {
   isCutOff: false,
 }
 
-const unused: Link = { silentBeats: 0, last: undefined, isFresh: false, lateBeats: 0, addedMs: 0 }
+const unused: Link = { silentBeats: 0, last: undefined, isFresh: false, lateBeats: 0, unwatchedBeats: 0, addedMs: 0 }
 
 /** The link to a server. */
 export const linkOf = (heartbeats: Heartbeats | undefined, id: ServerId): Link => heartbeats?.links[id] ?? unused
@@ -149,6 +151,7 @@ export const afterBeat = (link: Link, isWatched: boolean): Link => {
   return {
     ...next,
     lateBeats: link.lateBeats + Number(isWatched && missedBeats(next) > usualBeats),
+    unwatchedBeats: link.unwatchedBeats + Number(!isWatched && link.lateBeats > 0),
     addedMs: link.addedMs * decay,
   }
 }
@@ -160,8 +163,9 @@ export const afterBeat = (link: Link, isWatched: boolean): Link => {
 export const afterMessage = (link: Link, heartbeat?: Heartbeat): Link => {
   const heard: Link = { ...link, silentBeats: 0, ...(heartbeat && { last: heartbeat, isFresh: true }) }
   if (missedBeats(heard) > usualBeats) return heard
-  const delayMs = link.last === undefined || missedBeats(link) >= outageBeats ? 0 : link.lateBeats * beatMs
-  return { ...heard, lateBeats: 0, addedMs: Math.max(link.addedMs, delayFactor * delayMs) }
+  const isOutage = missedBeats(link) + link.unwatchedBeats >= outageBeats
+  const delayMs = link.last === undefined || isOutage ? 0 : link.lateBeats * beatMs
+  return { ...heard, lateBeats: 0, unwatchedBeats: 0, addedMs: Math.max(link.addedMs, delayFactor * delayMs) }
 }
 
 /**

@@ -1,5 +1,6 @@
 /** The time after which a follower gives up a silent leader. Server 1 of three follows server 3. */
 import { expect, it } from "vitest"
+import { afterBeat, afterMessage, linkOf } from "../../../src/protocol/machine/heartbeats.ts"
 import { type Heartbeat, heartbeatVersion } from "../../../src/protocol/election/notification.ts"
 import type { Input, State } from "../../../src/protocol/machine/state.ts"
 import { says, voteFor } from "../election/conversation.ts"
@@ -64,6 +65,15 @@ it("it waits longer after a delay of the link, but not after an outage or its ow
   expect(beatsUntilEnd(run(healthy, ...beats(5), ofLeader()).state, agrees)).toBe(12)
   expect(beatsUntilEnd(run(healthy, ...beats(25), ofLeader()).state, agrees)).toBe(4)
   expect(beatsUntilEnd(run(healthy, ofLeader({ silentBeats: 10 }), ofLeader()).state, agrees)).toBe(4)
+})
+
+it("an outage does not raise the limit of a link that was watched only at its beginning", () => {
+  const addedMsAfter = (unwatched: number): number => {
+    const watching = Array.from({ length: 4 + unwatched }, (_, index) => index < 4)
+    return afterMessage(watching.reduce(afterBeat, linkOf(healthy.heartbeats, healthy.zab.leader))).addedMs
+  }
+  expect(addedMsAfter(5)).toBeGreaterThan(0)
+  expect(addedMsAfter(40)).toBe(0)
 })
 
 it("a server that is elected by outdated votes resigns when another one serves an epoch that it has not promised", () => {
