@@ -55,6 +55,9 @@ const conditionRounds = 4
 /** The conditions that get further runs of their own, because they would replace the others. */
 const replacingConditions: readonly string[] = ["sessions", "names", "successors", "changes"]
 
+/** The conditions that `service` has only for its model of replies. They enter the same code as in `server`. */
+const repeatedConditions: readonly string[] = ["outages", "scrubbing", "losses", "shortages", "failover", "names", "successors"]
+
 /** The progress of a measurement. `seconds` is processor time. */
 export type Measured = { readonly coverage: readonly ModuleCoverage[]; readonly runs: number; readonly seconds: number }
 
@@ -78,11 +81,12 @@ export const measure = async (seed: number, isEnough: (measured: Measured) => bo
       const campaign = campaigns[runs % campaigns.length] ?? "server"
       const number = played.get(campaign) ?? 0
       played.set(campaign, number + 1)
-      // A run with an operator has no other condition.
-      const alone = conditionsOf(campaign).filter((one) => replacingConditions.includes(one))
+      // A run with an operator has no other condition. Aimed faults are the usual ones, at other times.
+      const all = conditionsOf(campaign).filter((one) => campaign !== "service" || !repeatedConditions.includes(one))
+      const alone = all.filter((one) => replacingConditions.includes(one))
       const round = number % (conditionRounds + alone.length)
-      const shared = conditionsOf(campaign)
-        .filter((one) => one !== "operator" && !alone.includes(one))
+      const shared = all
+        .filter((one) => one !== "operator" && one !== "aimed" && !alone.includes(one))
         .filter((_, index) => index % conditionRounds === round)
       const conditions = round < conditionRounds ? shared : [alone[round - conditionRounds]!]
       const plan = { seed: runSeed, seconds: 0, leftOut: [], skipsSyncs: false, subject: campaign, conditions }

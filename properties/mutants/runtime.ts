@@ -88,7 +88,7 @@ server/client-port/secure-arrivals.ts
 server/quorum-port/channel.ts
 -if (signs === before && silence !== undefined) end("silent", why())
 +if (signs === before && silence !== undefined) startSilenceTimer()`,
-  LearnerNotLost: mutant("a leader counts acknowledgements of learners whose connection has ended")`
+  LearnerNotLost: mutant("a leader counts acknowledgements of learners whose connection has ended", withoutHeartbeats())`
 protocol/machine/server.ts
 -!input.isReplaced && !leaving ? learnerLost(step, input.other)
 +!input.isReplaced && !leaving ? undefined`,
@@ -99,7 +99,7 @@ server/quorum-port/learner-connections.ts
 server/quorum-port/learner-connections.ts
 -if (learners.get(learner.connection.peer) === learner) leave(learner, ending)
 +leave(learner, ending)`,
-  TruncationStopsReading: mutant("after a truncation, a learner reads no further packets of its leader")`
+  TruncationStopsReading: mutant("after a truncation, a learner reads no further packets of its leader", { conditions: ["aimed"] })`
 server/incoming.ts
 -      connection.resume()
 -    })
@@ -213,7 +213,9 @@ store/tree/apply.ts
 -    bytes += length
 +    moveBlock(tree, row, rows[row + Row.pathLength])
 +    bytes += length`,
-  BackupBeginsLate: mutant("a backup begins when its first nodes are sent, after its zxid is read", withOperator)`
+  BackupBeginsLate: mutant("a backup begins when its first nodes are sent, after its zxid is read", {
+    conditions: [...withOperator.conditions, "aimed"],
+  })`
 server/administration/backups.ts
 -backupParts(snapshot, digest)
 +backupParts({ [Symbol.iterator]: () => database.snapshot() }, digest)`,

@@ -33,6 +33,7 @@ const conditions = {
   scrubbing: "servers check their files every few ticks, and bytes of these files flip",
   losses: "a minority of the servers lose files, or bytes in them change, also during a repair",
   shortages: "at the end, too few servers are intact: first all are present, and then an operator continues without the leader",
+  aimed: "a second fault begins at an event to which the first one leads, such as a promise, a truncation or a hand-over",
   three: "three servers vote",
   four: "four servers vote",
   five: "five servers vote",
@@ -78,6 +79,13 @@ const available: Readonly<Record<CampaignName, readonly Condition[]>> = {
     "administration",
     "kerberos",
     "sessions",
+    "outages",
+    "scrubbing",
+    "losses",
+    "shortages",
+    "failover",
+    "names",
+    "successors",
   ],
   soak: [
     "counters",
@@ -104,45 +112,83 @@ export const conditionsOf = (campaign: CampaignName): readonly Condition[] => [
   "hangs",
   ...(campaign === "server" ? (["operator"] as const) : []),
   ...(campaign === "members" ? [] : sizeConditions),
+  "aimed",
 ]
 
-/** The probability of each condition in a run that has another one. */
-const furtherShare = 0.3
-
-/** Lower probabilities, for conditions that take long, or leave out what other conditions need. */
-const furtherShares: { readonly [condition in Condition]?: number } = {
-  standalone: 0.1,
-  credentials: 0.1,
+/**
+ * The probability with which a run draws each condition. Of two conditions that exclude each other, it keeps the earlier one, so those that
+ * exclude many others come first, and are rare.
+ */
+const shares: Readonly<Record<Exclude<Condition, (typeof sizeConditions)[number]>, number>> = {
+  operator: 0.06,
+  sessions: 0.05,
+  changes: 0.12,
+  failover: 0.07,
+  names: 0.02,
+  successors: 0.02,
+  pauses: 0.03,
+  outages: 0.03,
   minority: 0.05,
-  administration: 0.15,
-  pauses: 0,
-  outages: 0,
-  failover: 0,
-  sessions: 0,
-  names: 0,
-  successors: 0,
-  changes: 0,
-  scrubbing: 0,
-  losses: 0.15,
-  shortages: 0,
-  kerberos: 0.1,
+  standalone: 0.08,
+  credentials: 0.08,
+  kerberos: 0.08,
+  shortages: 0.12,
+  administration: 0.12,
+  scrubbing: 0.15,
+  losses: 0.2,
+  counters: 0.2,
+  acknowledgements: 0.2,
+  acl: 0.25,
+  settings: 0.25,
+  tls: 0.2,
+  recipes: 0.15,
+  races: 0.15,
+  amounts: 0.2,
+  hangs: 0.35,
+  aimed: 0.4,
 }
 
-/** The share of all runs with the condition `hangs`. */
-const hangsShare = 0.4
+const drawnConditions = Object.keys(shares) as readonly (keyof typeof shares)[]
 
-/** One of this number of runs of the campaign `server` has an operator. Such a run takes the time of several others. */
-const operatorInterval = 16
+const allExcept = (...kept: readonly Condition[]): readonly Condition[] => drawnConditions.filter((one) => !kept.includes(one))
 
-/** The conditions of a run in a campaign. Every other run has each condition in turn, and possibly further ones. Any run can have hangs. */
-export const conditionsIn = (campaign: CampaignName, seed: number, number: number): readonly Condition[] => {
-  if (campaign === "server" && number % operatorInterval === operatorInterval - 2) return ["operator"]
-  const hangs: readonly Condition[] = new Random(seed * 10_000 + 9300).chance(hangsShare) ? ["hangs"] : []
-  if (number % 2 === 0) return hangs
+/** The conditions whose runs have single failures, with limits for the pauses of clients. */
+export const failOverConditions: readonly Condition[] = ["failover", "names", "successors"]
+
+/** Each condition on the left excludes all others on the right. The number of voters combines with everything. */
+const exclusions: readonly (readonly [readonly Condition[], readonly Condition[]])[] = [
+  // These have their own clients or faults, and know the right answers only without others.
+  [["operator", "sessions", "changes"], allExcept()],
+  // The limits of a fail-over hold for one failure at a time, ordinary settings and sizes, and fast links.
+  [failOverConditions, allExcept("acl", "tls", "scrubbing", "losses", "shortages")],
+  // No server fails or restarts, and no epoch ends.
+  [["pauses"], ["outages", "minority", "standalone", "credentials", "kerberos", "scrubbing", "losses", "counters", "hangs", "aimed"]],
+  // These allow only their own kinds of faults.
+  [
+    ["outages", "minority"],
+    ["kerberos", "losses", "aimed"],
+  ],
+  // A standalone server begins with the counter 1.
+  [["standalone"], ["counters"]],
+  // Both write the logins of the servers.
+  [["credentials"], ["kerberos"]],
+  // Both are the end of a run.
+  [["shortages"], ["administration"]],
+]
+
+/** True if a run cannot have both conditions. */
+export const excludeEachOther = (one: Condition, other: Condition): boolean =>
+  one !== other &&
+  exclusions.some(([left, right]) => (left.includes(one) && right.includes(other)) || (left.includes(other) && right.includes(one)))
+
+/** Draws the conditions of a run in a campaign, each independently of the others, unless they exclude each other. */
+export const conditionsIn = (campaign: CampaignName, seed: number): readonly Condition[] => {
   const random = new Random(seed * 10_000 + 3)
-  const possible = available[campaign]
-  const first = ((number - 1) / 2) % possible.length
-  return [...possible.filter((name, index) => index === first || random.chance(furtherShares[name] ?? furtherShare)), ...hangs]
+  const drawn: Condition[] = []
+  for (const one of drawnConditions)
+    if (conditionsOf(campaign).includes(one) && random.chance(shares[one]) && !drawn.some((other) => excludeEachOther(one, other)))
+      drawn.push(one)
+  return drawn
 }
 
 /** Reads a list such as `counters,acl`; `none` is the empty list. @throws UsageError if the campaign does not have a condition */

@@ -58,7 +58,7 @@ ${about[campaign]}`,
     "lying-disks": flag("disks report a sync without doing it; the campaign must find the lost data"),
     with: option(
       "NAMES",
-      `gives all runs these conditions, separated by commas: ${conditionsOf(campaign).join(", ")}, or none (default: two of five runs have hangs, and every other run has others)`,
+      `gives all runs these conditions, separated by commas: ${conditionsOf(campaign).join(", ")}, or none (default: each run draws its own)`,
       (names) => (names === undefined ? undefined : readConditions(campaign, names)),
     ),
     replay: text("RUN", "repeats one run; the report of a violation contains the complete command"),
@@ -151,7 +151,7 @@ const runCampaign = async (options: Options): Promise<number> => {
   const search = async (player: Player, index: number): Promise<void> => {
     for (let number = index; !isOver && number < runs && elapsed() < seconds; number += threads) {
       const runSeed = runSeedOf(seed, number)
-      const plan: Plan = { ...planFor(options), seed: runSeed, conditions: options.with ?? conditionsIn(campaign, runSeed, number) }
+      const plan: Plan = { ...planFor(options), seed: runSeed, conditions: options.with ?? conditionsIn(campaign, runSeed) }
       const outcome = await player.play(plan)
       counters.add(tally, { runs: 1, ...outcome })
       if (outcome.wrong.length > 0 && !isOver) {

@@ -8,6 +8,7 @@ import { populate, type Population } from "../../src/audit/live/clients/populati
 import { Random } from "../../src/base/random.ts"
 import { apacheAcknowledgements } from "./faults/acknowledgements.ts"
 import { administrationLines, operatorOf } from "./faults/administration.ts"
+import { aimsOf } from "./faults/aims.ts"
 import { isTroubled } from "./troubles.ts"
 import { claimsOf } from "./checks/claims.ts"
 import { clientSizesOf, serverSizesOf, setSocketBytes } from "./system/constants.ts"
@@ -24,7 +25,7 @@ import {
   type SimulatedEnsemble,
 } from "./ensemble.ts"
 import { failOverFaults, handOverFault } from "./faults/fail-over.ts"
-import { advanceClocks, drawFaults, lateData, longFaults, type SimulatedFault, simulatedFaults } from "./faults/faults.ts"
+import { advanceClocks, alone, drawFaults, lateData, longFaults, type SimulatedFault, simulatedFaults } from "./faults/faults.ts"
 import { phases } from "./system/event-queue.ts"
 import { fileTree } from "./system/file-tree.ts"
 import { growthOf } from "./faults/growth.ts"
@@ -49,7 +50,7 @@ import { stalledFollowers, stopProblems, writeProbe } from "./checks/progress.ts
 import { quorumTraffic } from "./checks/quorum-traffic.ts"
 import { falseAlarms, flippedByte } from "./faults/scrubbing.ts"
 import { type Repairs, repairsOf } from "./checks/repairs.ts"
-import { stabilityProblems } from "./checks/stability.ts"
+import { stabilityProblems, synchronizationProblems } from "./checks/stability.ts"
 import { tlsChange } from "./faults/tls-change.ts"
 import { visitorHost } from "./faults/visits.ts"
 import { wireChecks } from "./checks/wire-checks.ts"
@@ -76,6 +77,9 @@ const roleEffectTicks = afterEffectTicks + 5
 
 /** With slow links, each link between two servers has a random minimum latency up to this limit, in ms. */
 const latencyMaxMs = 60
+
+/** The confirmation of a learner's lease takes four packets, one after the other. This is their longest time with a margin, in ms. */
+const slowConfirmationMs = 5 * latencyMaxMs
 
 const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: (hasFaults: boolean) => void): Promise<Outcome> => {
   const { seed, seconds, leftOut, skipsSyncs } = plan
@@ -108,6 +112,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     hasOperator = false,
     hasLosses = false,
     hasShortages = false,
+    hasAims = false,
     hasLogDir = false,
     ...shape
   } = shapeOf(plan)
@@ -124,8 +129,8 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     folderOf,
     // The participants at the time of a write are known only if they never change.
     participants: (): readonly string[] | undefined => {
-      const alone = growth?.alone()
-      if (alone !== undefined) return [alone.folder]
+      const single = growth?.alone()
+      if (single !== undefined) return [single.folder]
       return shape.reconfigures ? undefined : ensemble?.members.slice(0, shape.participants).map(({ folder }) => folder)
     },
     repairs: () => repairs,
@@ -166,10 +171,12 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
   const claims = claimsOf(world, { ...timeLimits, participants, hasLocalSessions, hasLeases, isCalmSince, ensemble: () => ensemble })
   const probe = hasHangs && participants !== undefined ? writeProbe(world, timeLimits, participants) : undefined
   const followers = stalledFollowers(world, timeLimits)
+  const aims = hasAims ? aimsOf(world, { tickTimeMs, isUnderRepair: (id) => repairs?.isUnderRepair(id) === true }) : undefined
   const network = networkOf(world, routeIn(world.machineAt), {
     sent: (endpoint, bytes, sendLater) => {
       if (endpoint.local.address === visitorHost || endpoint.remote.address === visitorHost) return bytes
       claims.sent(endpoint, bytes)
+      operator?.sent(endpoint, bytes)
       if (isElectionPort(endpoint)) {
         notifications.sent(world.now())
         packets.notified(endpoint, bytes)
@@ -180,6 +187,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
         traffic.sent(endpoint, packet)
         followers.sent(endpoint, packet)
         claims.packetSent(packet)
+        aims?.sent(endpoint, packet)
         recorded?.sent(endpoint, packet, end)
       })
       return passed
@@ -214,7 +222,8 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
   const system = names?.within(withoutNames) ?? withoutNames
   const checkServers = async (): Promise<readonly string[]> => {
     if (ensemble === undefined) return []
-    const problems = checkedLimits === undefined ? [] : await checkLimits(world, ensemble.members, checkedLimits)
+    const problems =
+      checkedLimits === undefined ? [] : await checkLimits(world, ensemble.members, checkedLimits, slowLinks ? slowConfirmationMs : 0)
     await (credentials ?? kerberos)?.check(ensemble)
     return problems
   }
@@ -240,6 +249,21 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     isCalmSince: (atMs) => firstCounter === undefined && isCalmSince(atMs),
   })
   const operator = hasOperator ? operatorOf(new Random(seed * 10_000 + 9200), answers.ask) : undefined
+  const unaimed = [
+    ...((failOvers ?? sessions ?? changes)?.faults ?? drawn),
+    ...(moves?.faults ?? []),
+    // Files are lost, or bytes flip, between two fail-overs.
+    ...(hasFailOvers
+      ? [...losses, ...faults].filter(({ name }) => name === "lose files" || name === flipName).flatMap((one) => [alone(one), alone(one)])
+      : losses),
+    // With many other kinds of faults, losses would be rare.
+    ...(drawn.length > 10 && !hasFailOvers ? [...losses, ...losses] : []),
+    ...(tls === "switched on" ? [tlsChange()] : []),
+    ...(hasFailOvers ? [] : ((credentials ?? kerberos)?.faults ?? [])),
+  ]
+  // Each kind of aimed fault is as frequent as all other faults together.
+  const aimed = aims === undefined ? [] : [aims.fault(faults, losses), ...(operator === undefined ? [] : [operator.pausedBackup])]
+  const undamaged = () => ensemble?.members.filter(({ id }) => repairs?.wasDamaged(id) !== true) ?? []
   const clientMachine = world.machineAt("clients")
   const processes: ClientProcesses = {
     start: (run) => {
@@ -284,21 +308,15 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
         if (probe !== undefined) world.spawn(world.machineAt("probe"), () => void probe.run(opened))
         return ensemble
       },
-      opening: growth?.opening,
-      closing: shortages ?? operator?.closing(drawn),
+      opening: growth?.opening ?? (serviceClients && shortages?.opening),
+      closing: shortages?.closing ?? operator?.closing(drawn),
       startClients: (options) => populate({ ...options, transport }),
       ...(hasRecipes && { startClients: (options) => recipePopulation({ ...options, transport, processes, conditions: plan.conditions }) }),
-      ...(serviceClients && { startClients: (options) => servicePopulation({ ...options, ...serviceClients, sizes: clientSizes }) }),
+      ...(serviceClients && {
+        startClients: (options) => servicePopulation({ ...options, ...serviceClients, sizes: clientSizes, undamaged }),
+      }),
       ...((checkedLimits ?? credentials ?? kerberos) && { checkServers }),
-      // With many other kinds of faults, losses would be rare.
-      faults: [
-        ...((failOvers ?? sessions ?? changes)?.faults ?? drawn),
-        ...(moves?.faults ?? []),
-        ...losses,
-        ...(drawn.length > 10 ? [...losses, ...losses] : []),
-        ...(tls === "switched on" ? [tlsChange()] : []),
-        ...(hasFailOvers ? [] : ((credentials ?? kerberos)?.faults ?? [])),
-      ],
+      faults: [...unaimed, ...unaimed.flatMap(() => aimed)],
       acknowledged: (zxid) => {
         traffic.acknowledged(zxid)
         answers.acknowledged(zxid)
@@ -338,6 +356,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     ...stopProblems(log, ensemble?.troubles.all ?? [], timeLimits),
     ...leaderProblems(log),
     ...silenceProblems(log),
+    ...synchronizationProblems(log, ensemble?.troubles.all ?? []),
     ...refusalProblems(log),
     ...falseAlarms(log),
     ...((credentials ?? kerberos)?.wrong ?? []),

@@ -8,7 +8,7 @@ import { ttlMaxMs } from "./service/clients/workload.ts"
 import { type Constants, lowConstantsIn } from "./system/constants.ts"
 import type { Plan } from "./plan.ts"
 import { type Drawn, drawSettings, furtherChoices, linesOf, loginLine, usualChoices } from "./settings.ts"
-import { type Condition, sizeConditions, type CampaignName } from "./campaigns.ts"
+import { type Condition, excludeEachOther, failOverConditions, sizeConditions, type CampaignName } from "./campaigns.ts"
 
 /** The servers, clients and faults of a run. */
 export type Shape = Required<
@@ -73,6 +73,8 @@ export type Shape = Required<
   readonly hasLosses?: boolean
   /** True if too few servers are intact at the end. */
   readonly hasShortages?: boolean
+  /** True if some faults begin at events of the protocol. */
+  readonly hasAims?: boolean
   /** True if dataLogDir is another folder than dataDir. */
   readonly hasLogDir?: boolean
 }
@@ -284,8 +286,12 @@ const replacing: readonly (readonly [Condition, (random: Random, shape: Shape) =
   ["shortages", () => ({ hasShortages: true, hasOperator: false, reconfigures: false })],
 ]
 
-/** The conditions whose runs have single failures, with limits for the pauses of clients. */
-const failOverConditions: readonly Condition[] = ["failover", "names", "successors"]
+const withReplacements = (first: Shape, seed: number, conditions: readonly Condition[]): Shape => {
+  let shape = first
+  for (const [index, [condition, change]] of replacing.entries())
+    if (conditions.includes(condition)) shape = { ...shape, ...change(new Random(seed * 10_000 + 9000 + index), shape) }
+  return shape
+}
 
 /** The servers of a run whose conditions select them. Losses and partitions have other effects with each number of voters, so these are equally frequent. */
 const sizeIn = (random: Random, conditions: readonly Condition[]): Partial<Shape> => {
@@ -309,6 +315,7 @@ const firstShapeOf = ({ seed, subject: campaign = "server", tickTimeMs, conditio
   return {
     ...shape,
     hasHangs: conditions.includes("hangs"),
+    hasAims: conditions.includes("aimed") && !conditions.some((one) => excludeEachOther(one, "aimed")),
     ...(conditions.includes("counters") ? { firstCounter } : {}),
     ...(conditions.includes("tls") ? { tls: !shape.reconfigures && isSwitchedOn ? "switched on" : "always" } : {}),
     ...(conditions.includes("acl") && {
@@ -325,23 +332,29 @@ const withKerberos = (shape: Shape): Shape =>
     ? shape
     : { ...shape, hasKerberos: true, reconfigures: false, settings: [...shape.settings, loginLine] }
 
-/** The targets of a fail-over hold for an ordinary zoo.cfg, and without other faults. So only the size and TLS remain of the other conditions. */
+/** The targets of a fail-over hold for an ordinary zoo.cfg, and without other faults. So few other conditions remain. */
 const failOverShape = ({ conditions = [], ...plan }: Drawing): Shape => {
-  const shape = firstShapeOf({ ...plan, conditions: [] })
+  const shape = firstShapeOf({ tickTimeMs: defaultTickMs, ...plan, conditions: [] })
   // Simulated principals contain addresses.
   const hasKerberos = conditions.includes("successors") && !conditions.includes("names")
-  return {
+  const restricts = conditions.includes("acl")
+  const ordinary: Shape = {
     ...shape,
     ...sizeIn(new Random(plan.seed * 10_000 + 9400), conditions),
     ...(conditions.includes("tls") && { tls: "always" }),
     hasFailOvers: true,
     // The disks are in memory.
-    settings: ["preAllocSize=16", ...(hasKerberos ? [loginLine] : [])],
+    settings: ["preAllocSize=16", ...(hasKerberos ? [loginLine] : []), ...(restricts ? settingsOfUsers : [])],
     hasKerberos,
     hasNames: conditions.includes("names"),
     reconfigures: false,
+    slowLinks: false,
     faultMaxMs: shape.tickTimeMs,
+    // Each failure takes many seconds, so busier clients would make the runs slow.
+    ...(shape.serviceClients && { pauseMs: 200, serviceClients: { ...shape.serviceClients, hasLocalSessions: false, restricts } }),
   }
+  const remaining = conditions.filter((one) => !excludeEachOther(one, "failover"))
+  return withReplacements(ordinary, plan.seed, remaining)
 }
 
 /** The clients of the condition `sessions` know their answers only without other faults. */
@@ -378,9 +391,7 @@ export const shapeOf = (plan: Drawing): Shape => {
   if (plan.conditions?.some((one) => failOverConditions.includes(one)) === true) return failOverShape(plan)
   if (plan.conditions?.includes("changes") === true) return changesShape(plan)
   if (plan.conditions?.includes("sessions") === true) return sessionsShape(plan)
-  let shape = firstShapeOf(plan)
-  for (const [index, [condition, change]] of replacing.entries())
-    if (plan.conditions?.includes(condition) === true) shape = { ...shape, ...change(new Random(plan.seed * 10_000 + 9000 + index), shape) }
+  const shape = withReplacements(firstShapeOf(plan), plan.seed, plan.conditions ?? [])
   return plan.conditions?.includes("kerberos") === true ? withKerberos(shape) : shape
 }
 

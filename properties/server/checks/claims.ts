@@ -32,6 +32,11 @@ type Server = {
   readonly heardAt: Map<number, number>
   /** The time at which its leader had last heard from a quorum when this server last heard from that leader. */
   backedAt: number
+  /** The participants with which it has a quorum connection. */
+  readonly connected: Set<number>
+  /** The time since which it leads with too few of these connections; undefined if it has enough, or has named its successor. */
+  desertedAt: number | undefined
+  isHandingOver: boolean
 }
 
 type Request = { readonly xid: number; readonly type: number; readonly sentAt: number }
@@ -77,9 +82,35 @@ export const claimsOf = (
   const wrong: string[] = []
   const servers = new Map<number, Server>()
   const serverOf = (id: number): Server => {
-    const known = servers.get(id) ?? { leader: 0, endedAt: 0, isStandalone: false, heardAt: new Map<number, number>(), backedAt: 0 }
+    const known = servers.get(id) ?? {
+      leader: 0,
+      endedAt: 0,
+      isStandalone: false,
+      heardAt: new Map<number, number>(),
+      backedAt: 0,
+      connected: new Set<number>(),
+      desertedAt: undefined,
+      isHandingOver: false,
+    }
     servers.set(id, known)
     return known
+  }
+
+  /** The number of followers that a leader needs. */
+  const needed = Math.floor((participants ?? 0) / 2)
+
+  /** Follows the quorum connections in the log of a server. */
+  const readConnections = (server: Server, atMs: number, text: string): void => {
+    const [, opened, closed] = / - (?:connected to server (\d+)$|the connection with server (\d+) has ended)/.exec(text) ?? []
+    if (text.includes(" - LOOKING leader=")) {
+      server.connected.clear()
+      server.isHandingOver = false
+    }
+    if (text.includes(" - hands over to server ")) server.isHandingOver = true
+    if (Number(opened) <= (participants ?? 0)) server.connected.add(Number(opened))
+    server.connected.delete(Number(closed))
+    if (server.connected.size >= needed || server.isHandingOver) server.desertedAt = undefined
+    else server.desertedAt ??= atMs
   }
 
   let linesRead = 0
@@ -89,6 +120,7 @@ export const claimsOf = (
       const { atMs, server: id, text } = entries[linesRead]!
       if (id === undefined) continue
       const server = serverOf(id)
+      readConnections(server, atMs, text)
       const [, role, leader] = / - (LEADING|LOOKING|FOLLOWING|OBSERVING) leader=(\w+)/.exec(text) ?? []
       if (role !== undefined) Object.assign(server, { leader: Number(leader), isStandalone: false })
       if (role === "LOOKING" || text.includes("neither serves nor votes")) server.endedAt ??= atMs
@@ -102,7 +134,6 @@ export const claimsOf = (
 
   /** The last time at which a leader had heard from a quorum. */
   const quorumAt = (id: number): number => {
-    const needed = Math.floor((participants ?? 0) / 2)
     if (needed === 0) return world.now()
     const times = [...serverOf(id).heardAt].flatMap(([other, atMs]) => (other <= (participants ?? 0) ? atMs : []))
     return Math.max(times.toSorted((one, other) => other - one)[needed - 1] ?? 0, wokeAt(id))
@@ -110,10 +141,12 @@ export const claimsOf = (
 
   /** Describes why a server must not answer a request that was sent at this time. */
   const problemOf = (id: number, { timeoutMs = 0 }: Conversation, sentAt: number): string | undefined => {
-    const { leader, endedAt, heardAt, backedAt } = serverOf(id)
+    const { leader, endedAt, heardAt, backedAt, desertedAt } = serverOf(id)
     const answers = `server ${id} answers a request of ${seconds(sentAt)}`
     if (endedAt !== undefined)
       return sentAt > endedAt ? `ServesOnlyInRole: ${answers}, although its role has ended at ${seconds(endedAt)}` : undefined
+    if (id === leader && desertedAt !== undefined && sentAt > desertedAt)
+      return `ServesOnlyWithQuorum: ${answers}, although it has logged at ${seconds(desertedAt)} that too few followers are connected`
     const leaderLimitMs = syncLimitMs + 2 * tickMs
     const lastAt = Math.max(id === leader ? quorumAt(id) : backedAt, wokeAt(id))
     if (sentAt - lastAt > leaderLimitMs + (id === leader ? 0 : syncLimitMs))

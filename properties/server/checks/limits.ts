@@ -97,20 +97,24 @@ const countAccepted = async (port: number, attempts: number): Promise<number> =>
 const noLimit = (limit: number): number => (limit === 0 ? Number.POSITIVE_INFINITY : limit)
 
 /** Returns a description of each limit that the server with this client port does not apply. */
-const problemsAt = async (port: number, limits: Limits): Promise<readonly string[]> => {
+const problemsAt = async (port: number, limits: Limits, confirmationMs: number): Promise<readonly string[]> => {
   const { minSessionTimeoutMs, maxSessionTimeoutMs, requestBytes, connectionsPerAddress, connections, otherConnections } = limits
   const wrong: string[] = []
   const status = await statusOf(port)
   const isServing = limits.leaderServes || status?.mode !== "leader"
 
-  const shortest = await sessionWith(port, 1, requestBytes)
+  const first = await sessionWith(port, 1, requestBytes)
+  // A lease lasts a third of the timeout. If it ends before its confirmation arrives, the server must not answer.
+  const isTooShort = first === undefined && isServing && minSessionTimeoutMs < 3 * confirmationMs
+  const shortest = isTooShort ? await sessionWith(port, 3 * confirmationMs, requestBytes) : first
   const longest = await sessionWith(port, 2 ** 31 - 1)
   if (!isServing) {
     if (shortest !== undefined || longest !== undefined) wrong.push("leaderServes: the leader accepts clients")
   } else if (shortest === undefined) wrong.push(`jute.maxbuffer: a request of ${requestBytes} bytes is not answered`)
   else if (longest === undefined) wrong.push("a request for a session is not answered")
   else {
-    if (shortest.timeOut !== minSessionTimeoutMs) wrong.push(`minSessionTimeout: a session has a timeout of ${shortest.timeOut} ms`)
+    if (!isTooShort && shortest.timeOut !== minSessionTimeoutMs)
+      wrong.push(`minSessionTimeout: a session has a timeout of ${shortest.timeOut} ms`)
     if (longest.timeOut !== maxSessionTimeoutMs) wrong.push(`maxSessionTimeout: a session has a timeout of ${longest.timeOut} ms`)
     if (longest.readOnly === true) wrong.push("readonlymode.enabled: the server is read-only, although it has a leader")
     if ((await sessionWith(port, 1, requestBytes + 1)) !== undefined)
@@ -129,11 +133,16 @@ const problemsAt = async (port: number, limits: Limits): Promise<readonly string
   return wrong
 }
 
-/** Checks all servers from a machine of its own. Must be called while nothing is faulty. */
-export const checkLimits = (world: World, members: readonly SimulatedMember[], limits: Limits): Promise<readonly string[]> =>
+/** Checks all servers from a machine of its own. Must be called while nothing is faulty. `confirmationMs` is the longest time in which a learner gets a lease. */
+export const checkLimits = (
+  world: World,
+  members: readonly SimulatedMember[],
+  limits: Limits,
+  confirmationMs: number,
+): Promise<readonly string[]> =>
   world.callOn("limits", async () => {
     const checks = members.map(async ({ id, clientPort }) =>
-      (await problemsAt(clientPort, limits)).map((problem) => `LimitsHold: server ${id} ignores ${problem}`),
+      (await problemsAt(clientPort, limits, confirmationMs)).map((problem) => `LimitsHold: server ${id} ignores ${problem}`),
     )
     return (await Promise.all(checks)).flat()
   })

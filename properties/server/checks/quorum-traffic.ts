@@ -29,7 +29,7 @@ export type QuorumTrafficOptions = {
 type Configuration = { readonly version: number; readonly participants: readonly string[] }
 
 /** The offset of the last byte of the transaction type in a payload. */
-const typeAt = 31
+export const typeAt = 31
 const hostPattern = /^server\.\d+=([^:]+):\d+:\d+:participant/gm
 const counters = 2 ** 32
 

@@ -50,6 +50,8 @@ export const repairsOf = (tree: FileTree, ensemble: SimulatedEnsemble, { keepsQu
   const intact = new Set<number>()
   /** The servers that have stopped waiting for a quorum of intact ones, and have not followed an established epoch since. */
   const possiblyNew = new Set<number>()
+  /** The servers that have lost files, or have replaced damaged ones. */
+  const damaged = new Set<number>()
   const epochs = new Set<number>()
   const counts = new Map<string, number>()
   /** The files that each server has promised to keep, with their content. */
@@ -80,6 +82,7 @@ export const repairsOf = (tree: FileTree, ensemble: SimulatedEnsemble, { keepsQu
     },
     logged: (member, line) => {
       const { id } = member
+      if (line.includes("; replacing the damaged data ")) damaged.add(id)
       const [event] = Object.entries(repairLines).find(([, pattern]) => pattern.test(line)) ?? []
       if (event !== undefined) counts.set(event, (counts.get(event) ?? 0) + 1)
       if (event === "repairs begun") {
@@ -109,12 +112,14 @@ export const repairsOf = (tree: FileTree, ensemble: SimulatedEnsemble, { keepsQu
   return {
     isUnderRepair: (id: number): boolean => underRepair.has(id),
     isPossiblyNew: (id: number): boolean => possiblyNew.has(id),
+    wasDamaged: (id: number): boolean => damaged.has(id),
     isIntact: (id: number): boolean => intact.has(id),
     /** True if a server that is not under repair has reported this epoch as established. */
     isEstablished: (epoch: number): boolean => epochs.has(epoch),
     /** Must be called before a fault removes or changes these files of a stopped server. */
     loses: (member: SimulatedMember, files: readonly OwnFile[]): void => {
       intact.delete(member.id)
+      damaged.add(member.id)
       checkKept(member)
       for (const { file } of files) kept.get(member.id)!.delete(file)
     },

@@ -115,3 +115,31 @@ export const stabilityProblems = (
   }
   return wrong.slice(0, 1)
 }
+
+/**
+ * Finds a synchronization that the leader ends by a timeout, although both servers and their link were healthy all the time. Most
+ * synchronizations begin right after a fault, so `silenceProblems` excuses them.
+ */
+export const synchronizationProblems = (log: readonly LogEntry[], troubles: readonly Trouble[]): readonly string[] => {
+  const joining = new Map<number, { readonly leader: number; readonly fromMs: number; isSynchronizing: boolean }>()
+  const established = new Set<number>()
+  for (const { atMs, server, text } of log) {
+    if (server === undefined) continue
+    const [, role, leader] = / - (LEADING|LOOKING|FOLLOWING|OBSERVING) leader=(\w+)/.exec(text) ?? []
+    if (role !== undefined) {
+      established.delete(server)
+      joining.set(server, { leader: Number(leader), fromMs: atMs, isSynchronizing: false })
+    }
+    if (/ epoch \d+ is established$/.test(text)) established.add(server)
+    if (text.includes(" synchronizes this server by ")) Object.assign(joining.get(server) ?? {}, { isSynchronizing: true })
+    const learner = Number(/the connection with server (\d+) has ended: received nothing for /.exec(text)?.[1])
+    const join = joining.get(learner)
+    // A leader without a quorum lets its learners wait.
+    if (join?.isSynchronizing !== true || join.leader !== server || established.has(learner) || !established.has(server)) continue
+    if (!isTroubled(troubles, [server, learner], join.fromMs, atMs))
+      return [
+        `LinksStay: server ${learner} follows server ${server} from ${seconds(join.fromMs)} on, and falls silent during its synchronization`,
+      ]
+  }
+  return []
+}

@@ -17,7 +17,8 @@ import { readWith } from "../../../src/store/wire/input.ts"
 import { pick } from "../../campaign/ensembles.ts"
 import type { Stage } from "../../rounds/round.ts"
 import type { SimulatedEnsemble, SimulatedMember } from "../ensemble.ts"
-import type { SimulatedFault } from "./faults.ts"
+import type { Endpoint } from "../system/network.ts"
+import { ofServer, type SimulatedFault } from "./faults.ts"
 
 const [adminPort, metricsPort] = [8080, 7000]
 const configPath = "/zookeeper/config"
@@ -165,6 +166,26 @@ export const operatorOf = (random: Random, question: (ensemble: SimulatedEnsembl
     return result.error === undefined ? "no answer" : result.error
   }
 
+  /** The functions that wait for the beginning of a backup, by the address of their server. */
+  const awaited = new Map<string, () => void>()
+  const sent = ({ local }: Endpoint, bytes: Uint8Array): void => {
+    if (local.port === adminPort && Buffer.from(bytes).includes("last_zxid")) awaited.get(local.address)?.()
+  }
+  /** If the header of a backup fills the server's buffer, the nodes wait. After a pause at this moment, new transactions come first. */
+  const pausedBackup = ofServer("backup with a pause", (victim, { count }) => {
+    const { machine, process } = victim
+    awaited.set(machine.host, () => {
+      awaited.delete(machine.host)
+      count("faults aimed at a backup")
+      process.pause()
+    })
+    void readBackup(victim)
+    return () => {
+      awaited.delete(machine.host)
+      process.resume()
+    }
+  })
+
   const closing =
     (faults: readonly SimulatedFault[]): Stage<SimulatedEnsemble> =>
     async ({ ensemble: { members, note }, disturb, count, untilConverged }) => {
@@ -214,5 +235,5 @@ export const operatorOf = (random: Random, question: (ensemble: SimulatedEnsembl
       void question(ensemble, pick(random, members))
     }
   }
-  return { begin, closing, wrong }
+  return { begin, sent, pausedBackup, closing, wrong }
 }

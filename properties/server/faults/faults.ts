@@ -64,6 +64,16 @@ export const faultsAmong = (
       start({ ...options, ensemble: { ...options.ensemble, members: await victimsIn(options) }, leader: async () => undefined }),
   }))
 
+/** Lets a fault end before the next one begins. */
+export const alone = ({ name, start }: SimulatedFault): SimulatedFault => ({
+  name,
+  start: async (options) => {
+    const end = await start(options)
+    await end?.()
+    return end && noEnd
+  },
+})
+
 /** The longest delay of a call on a slow disk. */
 const slowWriteTicks = 2.5
 

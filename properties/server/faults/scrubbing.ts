@@ -4,6 +4,7 @@ import { pick } from "../../campaign/ensembles.ts"
 import { bytesOf } from "../system/disk.ts"
 import type { Simulation } from "../ensemble.ts"
 import { ofServer, type SimulatedFault } from "./faults.ts"
+import { hasLogged } from "./growth.ts"
 import type { LogEntry } from "../checks/judging.ts"
 import { flipName } from "../shape.ts"
 
@@ -19,7 +20,8 @@ export const flippedByte = ({ tree }: Simulation): SimulatedFault =>
     const needed = [...snapshotsIn(names).slice(0, 1), ...logsIn(names).slice(-2)]
     const path = `${victim.folder}/${needed.length === 0 ? "" : pick(random, needed).name}`
     const [file, process] = [tree.find(path), victim.process.running()]
-    if (file?._tag === "File" && process !== undefined) {
+    // A server that reads the wrong byte at its start rightly takes its files for damaged, which the condition `losses` tests.
+    if (file?._tag === "File" && process !== undefined && hasLogged(ensemble, victim, / clients are served at /)) {
       file.flipped = { reader: process, at: random.skewed(0, bytesOf(file).length) }
       ensemble.note(`a byte of ${path} flips`)
     }

@@ -1,6 +1,7 @@
 /**
  * The end of a run with the condition `shortages`: the intact servers are no quorum, twice. First, all servers are present, and must continue with
- * the newest data. Then the leader is missing, and the others must wait until an operator continues without it.
+ * the newest data. Then the leader is missing, and the others must wait until an operator continues without it. The first case keeps all
+ * guarantees, so it can also be the beginning of a run, while clients work.
  */
 import { setTimeout as sleep } from "node:timers/promises"
 import { statusOf } from "../../../src/audit/live/clients/status.ts"
@@ -10,6 +11,7 @@ import { pick } from "../../campaign/ensembles.ts"
 import type { Stage, StageSteps } from "../../rounds/round.ts"
 import { bytesOf } from "../system/disk.ts"
 import type { SimulatedEnsemble, SimulatedMember, Simulation } from "../ensemble.ts"
+import { serveAll } from "./fail-over.ts"
 import { hasLogged, until } from "./growth.ts"
 import type { Lose, LossKind } from "./losses.ts"
 import { filesOf, repairLines } from "../checks/repairs.ts"
@@ -51,8 +53,8 @@ export type ShortageOptions = {
   readonly continues: () => void
 }
 
-/** Creates the end of a run. */
-export const shortagesOf = ({ world, tree }: Simulation, { lose, participants, continues }: ShortageOptions): Stage<SimulatedEnsemble> => {
+/** Creates the beginning and the end of a run. */
+export const shortagesOf = ({ world, tree }: Simulation, { lose, participants, continues }: ShortageOptions) => {
   const quorum = Math.floor(participants / 2) + 1
 
   /** Creates a node while as many followers as possible are down. Returns the leader, and the followers with the lagging ones last. */
@@ -72,17 +74,23 @@ export const shortagesOf = ({ world, tree }: Simulation, { lose, participants, c
     }
   }
 
-  const nobodyIsMissing = async (steps: Steps): Promise<string | undefined> => {
-    const { random, ensemble, count, untilConverged } = steps
-    const path = "/before-the-loss-of-a-majority"
-    const written = await writeWithoutSome(steps, path)
-    if (written === undefined) return `EverybodyIsServed: a quorum does not create ${path}`
-    const { first, followers } = written
+  /** Lets so many followers lose files that the intact servers are no quorum, and starts all followers again. */
+  const loseMajority = async (steps: Steps, followers: readonly SimulatedMember[]): Promise<void> => {
+    const { random } = steps
     await loseAll(steps, followers.slice(0, random.between(participants - quorum + 1, participants - 1)), ["all files", "both epoch files"])
     for (const { process } of someOf(random, followers, participants)) {
       await sleep(random.skewed(0, 10_000))
       process.start()
     }
+  }
+
+  const nobodyIsMissing = async (steps: Steps): Promise<string | undefined> => {
+    const { ensemble, count, untilConverged } = steps
+    const path = "/before-the-loss-of-a-majority"
+    const written = await writeWithoutSome(steps, path)
+    if (written === undefined) return `EverybodyIsServed: a quorum does not create ${path}`
+    const { first, followers } = written
+    await loseMajority(steps, followers)
     const differing = await untilConverged()
     if (differing !== undefined) return differing
     count("losses of a majority that need no operator")
@@ -133,9 +141,25 @@ export const shortagesOf = ({ world, tree }: Simulation, { lose, participants, c
       : `DiscardedIsSaved: server ${missing.id} has discarded ${path} without saving and reporting it`
   }
 
-  return async (steps) => {
+  const opening: Stage<SimulatedEnsemble> = async (steps) => {
+    const { random, ensemble, leader, work, count } = steps
+    const voters = ensemble.members.slice(0, participants)
+    for (const { process } of ensemble.members) process.start()
+    await until(() => serveAll(voters))
+    await work()
+    const leading = await leader()
+    if (leading === undefined) return []
+    const followers = voters.filter(({ id }) => id !== leading)
+    await loseMajority(steps, someOf(random, followers, participants))
+    count("losses of a majority while clients work")
+    return (await until(() => serveAll(voters))) ? [] : ["Converges: after the loss of a majority, not all servers serve again"]
+  }
+
+  const closing: Stage<SimulatedEnsemble> = async (steps) => {
     for (const { process } of steps.ensemble.members) process.start()
     const problem = (await steps.untilConverged()) ?? (await nobodyIsMissing(steps)) ?? (await leaderIsMissing(steps))
     return problem === undefined ? [] : [problem]
   }
+
+  return { opening, closing }
 }

@@ -54,6 +54,13 @@ export type ServiceHabits = {
   readonly hasRemovableNodes: boolean
 }
 
+type ServiceOptions = PopulationOptions &
+  ServiceHabits & {
+    readonly sizes: ClientSizes
+    /** Returns the servers whose files have had no damage. Only their logs can show the whole history. */
+    readonly undamaged: () => Parameters<typeof checkRun>[1]
+  }
+
 export const servicePopulation = ({
   count,
   seed,
@@ -66,7 +73,8 @@ export const servicePopulation = ({
   restricts,
   hasReadOnlyMode,
   hasRemovableNodes,
-}: PopulationOptions & ServiceHabits & { readonly sizes: ClientSizes }): Population => {
+  undamaged,
+}: ServiceOptions): Population => {
   // The seed itself determines the servers and faults. Other numbers for the clients make all combinations possible.
   const random = new Random(seed * 10_000 + 1)
   const scenario = { ...scenarioIn(random), restricts, hasRemovableNodes }
@@ -195,8 +203,8 @@ export const servicePopulation = ({
       for (const client of clients) client.lose()
       await Promise.all(loops)
     },
-    verdict: (members, last) => {
-      const { wrong, seen } = checkRun(histories, members, last, hasLocalSessions)
+    verdict: (_, last) => {
+      const { wrong, seen } = checkRun(histories, undamaged(), last, hasLocalSessions)
       return { wrong: [...endedSafe, ...wrong], seen }
     },
   }

@@ -44,12 +44,12 @@ export type ServiceVerdict = { readonly wrong: readonly string[]; readonly seen:
  */
 export const checkRun = (
   histories: readonly History[],
-  members: readonly { readonly folder: string }[],
+  members: readonly { readonly folder: string; readonly logFolder?: string }[],
   last: LastTree,
   hasLocalSessions: boolean,
 ): ServiceVerdict => {
   const complete = members.find(hasAll)
-  const records = complete && transactionsIn(complete.folder)
+  const records = complete && transactionsIn(complete.logFolder ?? complete.folder)
   const { violations } = judge(histories, last, { transactions: records ?? "incomplete", silenceMs, hasLocalSessions })
   return {
     wrong: firstOfEach(violations).map(({ guarantee, what }) => `${guarantee}: ${what}`),

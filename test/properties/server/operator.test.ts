@@ -1,6 +1,5 @@
 /** A simulated operator restores backups, confuses volumes and addresses, removes old files, and changes the members. */
 import { afterAll, expect, it, onTestFinished } from "vitest"
-import { conditionsIn } from "../../../properties/server/campaigns.ts"
 import { procedures } from "../../../properties/server/operator/procedures.ts"
 import type { Plan } from "../../../properties/server/plan.ts"
 import { playerOf } from "../../../properties/server/player.ts"
@@ -25,10 +24,6 @@ it("a run repeats itself, and can leave out a procedure", async () => {
   expect(both.faults).toBe(2)
   expect(await player.play({ ...planOf(1, 10), leftOut: [2] })).toEqual(await player.play(planOf(1)))
   expect(await player.play(planOf(1, 10))).toEqual(both)
-})
-
-it("the campaign server has such runs without an option", () => {
-  expect(Array.from({ length: 16 }, (_, number) => conditionsIn("server", 1, number))).toContainEqual(["operator"])
 })
 
 it.each([

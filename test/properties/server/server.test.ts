@@ -5,6 +5,8 @@ import { edited } from "../../../properties/mutants/edit.ts"
 import { recipesMutants } from "../../../properties/mutants/recipes.ts"
 import { runtimeMutants } from "../../../properties/mutants/runtime.ts"
 import { serviceMutants } from "../../../properties/mutants/service.ts"
+import { type Condition, conditionsIn, conditionsOf, excludeEachOther, sizeConditions } from "../../../properties/server/campaigns.ts"
+import { shapeOf } from "../../../properties/server/shape.ts"
 import { planOf, replayOf } from "../../../properties/server/finding.ts"
 import { families, type FamilyName, readKills } from "../../../properties/server/mutants.ts"
 import type { Plan } from "../../../properties/server/plan.ts"
@@ -82,6 +84,12 @@ describe("a simulated run", () => {
     expect((await one.play({ ...plan, seed })).fingerprint).toBe(usual.fingerprint)
   })
 
+  it("with the condition aimed begins faults at events, and finds nothing wrong", async () => {
+    const { wrong, counts } = await players[0].play({ ...plan, seed: 8, conditions: ["aimed"] })
+    expect(wrong).toEqual([])
+    expect(Object.keys(counts)).toContainEqual(expect.stringMatching(/^faults aimed at /))
+  })
+
   it("finds writes that are acknowledged before they are durable", async () => {
     const { wrong } = await players[0].play({ ...plan, skipsSyncs: true })
     expect(wrong[0]).toMatch(
@@ -117,11 +125,24 @@ describe("the seeded faults of the server", () => {
   it.each(familyNames)("of the campaign %s have stored results", (family) => {
     const kills = readKills(family)
     const names = Object.keys(families[family].mutants)
-    expect(names).toEqual(expect.arrayContaining(Object.keys(kills)))
     // An outdated mutant fails before it has shown its fault.
     expect(Object.values(kills).filter((kill) => /^(?:ReferenceError|SyntaxError|Error: src)/.test(kill?.what ?? ""))).toEqual([])
-    // Some mutants of the server process are not found. All others are.
-    if (family !== "server") expect(Object.keys(kills).toSorted()).toEqual(names.toSorted())
+    expect(Object.keys(kills).toSorted()).toEqual(names.toSorted())
+  })
+})
+
+describe("the conditions of a campaign", () => {
+  it.each(["server", "service", "soak", "members"] as const)("%s occur in all pairs that do not exclude each other", (campaign) => {
+    const pairsOf = (some: readonly Condition[]) => some.flatMap((one) => some.map((other) => [one, other] as const))
+    const drawn = new Set(Array.from({ length: 20_000 }, (_, seed) => pairsOf(conditionsIn(campaign, seed)).map(String)).flat())
+    const possible = pairsOf(conditionsOf(campaign).filter((one) => !sizeConditions.some((size) => size === one)))
+    expect(drawn).toEqual(new Set(possible.filter((pair) => !excludeEachOther(...pair)).map(String)))
+  })
+
+  it("service combine a fail-over with losses, shortages and scrubbing", () => {
+    const shape = shapeOf({ seed: 1, subject: "service", conditions: ["failover", "losses", "shortages", "scrubbing"] })
+    expect(shape).toMatchObject({ serviceClients: {}, hasFailOvers: true, hasLosses: true, hasShortages: true })
+    expect(shape.settings).toContainEqual(expect.stringMatching(/^scrub\./))
   })
 })
 

@@ -1,7 +1,7 @@
 /** The properties LeaderStays and LinksStay, on logs that were written by hand. */
 import { describe, expect, it } from "vitest"
 import { type LogEntry, silenceProblems } from "../../../properties/server/checks/judging.ts"
-import { stabilityProblems } from "../../../properties/server/checks/stability.ts"
+import { stabilityProblems, synchronizationProblems } from "../../../properties/server/checks/stability.ts"
 import type { Trouble } from "../../../properties/server/troubles.ts"
 
 const line = (atMs: number, server: number, text: string): LogEntry => ({ atMs, server, text: `INFO [main] - ${text}` })
@@ -73,4 +73,15 @@ describe("an observer that receives nothing", () => {
 
   it("is reported if it waits for the leader", () => expect(waitsFor(3)).toEqual([expect.stringContaining("nothing from server 3")]))
   it("is not reported if it has taken a follower for the leader", () => expect(waitsFor(2)).toEqual([]))
+})
+
+it("a synchronization may end by a timeout only after a trouble that has lasted into it", () => {
+  const log = [
+    ...start,
+    line(5000, 1, "FOLLOWING leader=3 round=2"),
+    line(5010, 1, "the leader synchronizes this server by TRUNC"),
+    line(9010, 3, "the connection with server 1 has ended: received nothing for 4000 ms"),
+  ]
+  expect(synchronizationProblems(log, [at(6000, 1, 3)])).toEqual([])
+  expect(synchronizationProblems(log, [at(4999, 1), at(6000, 2)])).toEqual([expect.stringMatching(/^LinksStay: server 1 follows server 3/)])
 })
