@@ -5,14 +5,45 @@ import { type FamilyName, readKills } from "../../../properties/server/mutants.t
 import { runSecondsOf } from "../../../properties/server/campaigns.ts"
 import { playerOf } from "../../../properties/server/player.ts"
 import { runSeedOf } from "../../../properties/campaign/run-seed.ts"
-import { sampled } from "../../deep.ts"
+import { isDeep } from "../../deep.ts"
 
 /** The maximum number of further runs with a mutant. */
 const runsMax = 15
 
 const storedOf = (family: FamilyName) => Object.entries(readKills(family)).map(([name, kill]) => ({ name, kill }))
 
-it.each([...sampled([...storedOf("server"), ...storedOf("service"), ...storedOf("recipes")], 6), ...storedOf("members")])(
+/** The mutants of these families in all suites but the deep one. A list keeps the sample, and its time, when a mutant is added. */
+const sample: readonly string[] = [
+  "EpochsUnsynced",
+  "WriterKeptAfterSnapshot",
+  "LastAnswerLost",
+  "EpochNeverEnds",
+  "LoginStaysOnConnection",
+  "StandaloneForgotten",
+  "RestoreOutlivesRole",
+  "StaysWithoutCommits",
+  "CutOffKeepsClients",
+  "OkToStopIsStale",
+  "LoadForgetsSessions",
+  "ReadAnsweredFirst",
+  "VersionIgnored",
+  "VersionSkipped",
+  "SignedWatchZxid",
+  "ReadOnlySyncs",
+  "LateLoginLosesEvents",
+  "RepeatsWithLaterIdentities",
+  "AnswerRenewsForEver",
+  "WatchesForgotten",
+  "AbortEndsAll",
+  "LostOnlyByTimer",
+]
+const stored = [...storedOf("server"), ...storedOf("service"), ...storedOf("recipes")]
+
+it("the sample has only mutants with a stored run", () => {
+  expect(stored.map(({ name }) => name)).toEqual(expect.arrayContaining([...sample]))
+})
+
+it.each([...stored.filter(({ name }) => isDeep || sample.includes(name)), ...storedOf("members")])(
   "$name is found by its stored run, or soon after",
   async ({ name, kill }) => {
     const run = kill && planOf(kill.replay, { seed: 0, seconds: 0, leftOut: [], skipsSyncs: false, subject: kill.campaign })
