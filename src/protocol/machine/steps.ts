@@ -300,7 +300,9 @@ export const poll = (step: Draft): void => {
   update(step, { repair })
   if (repair.shortPolls > Repair.settledPolls) step.outputs.push({ _tag: "AwaitIntact" })
   const { self } = election.settings
-  if (Voting.nextLeader(election) !== undefined) return void step.outputs.push(setTimer("repair", Repair.pollMs))
+  // Only a filler follows when its timer ends. Any other server must go on asking for the leader.
+  if (repair.fills === true && Voting.nextLeader(election) !== undefined)
+    return void step.outputs.push(setTimer("repair", Repair.pollMs))
   const fills = shortage?.fillers.includes(self) ?? false
   if (fills !== (repair.fills ?? false)) {
     update(step, { repair: { ...repair, fills } })
