@@ -178,7 +178,12 @@ export const needsSnapshot = (state: State): boolean =>
  * them is intact with other data.
  */
 export const mustStartAnew = (state: State, from: ServerId, { configuration }: Notification): boolean => {
-  const { identity, zab, election, reader } = state
+  const { identity, zab, election, reader, repair } = state
+  // A tree is also empty if its files are damaged, or its volume is not mounted. Only an operator
+  // may give these up.
+  if (repair?._tag === "UnderRepair" && repair.loss === "certain") return false
+  const isKnownAsEmpty = (id: ServerId): boolean =>
+    originOfPeer(state, id)?.isEmpty === true && (peerOf(state.peers, id).last?.peerEpoch ?? 0) >= 0
   const hasPast = identity?.id !== noId || zab.currentEpoch > 0 || !Zxid.equal(zab.processed, Zxid.zero)
   if (identity?.isEmpty !== true || !hasPast) return false
   const hasOtherData = (id: ServerId): boolean => {
@@ -202,7 +207,7 @@ export const mustStartAnew = (state: State, from: ServerId, { configuration }: N
     return false
   const isIntactElsewhere = (id: ServerId): boolean => originOfPeer(state, id)?.files === "intact" && hasOtherData(id)
   return (
-    voters.every((id) => hasOtherData(id) || originOfPeer(state, id)?.isEmpty === true) ||
+    voters.every((id) => hasOtherData(id) || isKnownAsEmpty(id)) ||
     isQuorumOf(election.settings.ensemble, isIntactElsewhere)
   )
 }
