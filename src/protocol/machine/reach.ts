@@ -141,6 +141,12 @@ const isLeaderless = (state: State): boolean => {
 const isIntact = ({ repair, shutdown, transfer }: State): boolean =>
   repair === undefined && (shutdown === "none" || transfer !== undefined)
 
+/** True if a learner has missed heartbeats of its leader. Apache's leaders send none. */
+const missesLeader = (state: State): boolean =>
+  state.zab.role === "FOLLOWING" &&
+  missedBeats(linkOf(state.heartbeats, state.zab.leader)) > usualBeats &&
+  hasAnnounced(state, state.zab.leader) !== false
+
 /** The situation of this server, for its heartbeats. */
 export const ownStatus = (state: State): PeerStatus => {
   const { election, zab } = state
@@ -150,13 +156,14 @@ export const ownStatus = (state: State): PeerStatus => {
     return status?.isLeaderless === true && status.isIntact
   }
   const isCandidate = mayLead(election.settings.ensemble, election.settings.self) && isIntact(state)
+  const { peerEpoch, zxid } = historyOf(state)
   return {
     state: election.state,
     epoch: servesInRole(state) ? zab.epoch : 0,
-    ...historyOf(state),
+    peerEpoch,
+    zxid,
     isIntact: isIntact(state),
-    suspectsLeader:
-      leaderless || (zab.role === "FOLLOWING" && missedBeats(linkOf(state.heartbeats, zab.leader)) > usualBeats),
+    suspectsLeader: leaderless || missesLeader(state),
     isLeaderless: leaderless,
     hasPreVoteQuorum: leaderless && isCandidate && isQuorumWith(state, isUsable),
     isElectable: isElectable(state),
@@ -228,7 +235,8 @@ export const isCutOff = (state: State, own: PeerStatus): boolean => {
   const mayRun = (id: ServerId): boolean => id !== self && peerOf(peers, id).connection !== "gone"
   return (
     haveAllHeartbeats(state) &&
-    isQuorumOf(ensemble, mayRun) &&
+    // Attempts to connect also fail across a cut, so they do not bring the clients back.
+    (heartbeats.isCutOff || isQuorumOf(ensemble, mayRun)) &&
     !isQuorumWith(state, (id) => statusOf(state, id)?.suspectsLeader === true)
   )
 }

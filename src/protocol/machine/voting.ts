@@ -84,7 +84,7 @@ export const answerWithinMs = 20
 
 /** The voters except this server. */
 export const otherVoters = ({ settings: { ensemble, self } }: Election): readonly ServerId[] =>
-  ensemble.voters.flatMap((position) => ensemble.members[position]?.id ?? []).filter((id) => id !== self)
+  ensemble.members.filter(({ id, role }) => role === "participant" && id !== self).map(({ id }) => id)
 
 /** The voters from which no notification has arrived since this server started. */
 const unheard = (peers: Peers, election: Election): readonly ServerId[] =>
