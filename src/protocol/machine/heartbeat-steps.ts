@@ -5,7 +5,13 @@
 import { isVoter, type ServerId } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
 import { standing } from "../election/election.ts"
-import { type Heartbeat, type SentStatus, statusFlags } from "../election/notification.ts"
+import {
+  type Heartbeat,
+  heartbeatVersion,
+  type Notification,
+  type SentStatus,
+  statusFlags,
+} from "../election/notification.ts"
 import * as Links from "./heartbeats.ts"
 import { asSent, type PeerStatus } from "./peer-status.ts"
 import * as Reach from "./reach.ts"
@@ -132,6 +138,17 @@ export const greetNewPartners = (step: Draft, before: State): void => {
   for (const { id: to } of next.ensemble.members)
     if (to !== self && !isRemembered(before, to) && (isVoter(next.ensemble, to) || isVoter(next.ensemble, self)))
       step.outputs.push({ _tag: "Election", output: { _tag: "Send", to, notification: standing(election) } })
+}
+
+/**
+ * Answers the first notification of an observer that already has a leader. The election does not,
+ * and so the observer would never learn that this process reads heartbeats.
+ */
+export const greetObserver = (step: Draft, from: ServerId, { state, version }: Notification): void => {
+  const { peers, election, heartbeats } = step.state
+  const isFirst = Voting.peerOf(peers, from).last === undefined && isRemembered(step.state, from)
+  if (state === "OBSERVING" && version === heartbeatVersion && isFirst && heartbeats !== undefined)
+    step.outputs.push({ _tag: "Election", output: { _tag: "Send", to: from, notification: standing(election) } })
 }
 
 /** Handles the heartbeat of another server. */

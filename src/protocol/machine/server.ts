@@ -149,6 +149,7 @@ export const take = (step: Draft, input: Input): void => {
     case "Notified":
       if (!Ids.acceptsNotification(step, input)) return
       Heartbeats.messageReceived(step, input.notification.from)
+      Heartbeats.greetObserver(step, input.notification.from, input.notification.notification)
       return notified(step, input.notification.from, input.notification.notification)
     case "Beat":
       return Heartbeats.beat(step, input.busyMs)
