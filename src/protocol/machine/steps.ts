@@ -94,7 +94,14 @@ const startElectionTimer = (step: Draft, usualMs: number, isPoll = false): void 
     isBroken(step.state, id),
   )
   if (isPoll && afterMs === usualMs) return
-  if (peers !== step.state.peers) update(step, { peers })
+  const { election } = step.state
+  // Each repetition of the vote doubles its interval. Early ones would raise it to a minute within
+  // seconds, so they begin again with the shortest one.
+  if (peers !== step.state.peers)
+    update(step, {
+      peers,
+      election: { ...election, notificationIntervalMs: election.settings.minNotificationIntervalMs },
+    })
   step.outputs.push(electionTimer(afterMs))
   add(step, Voting.electionTimerSet(step.state))
 }
@@ -298,7 +305,11 @@ export const poll = (step: Draft): void => {
   const repair = Repair.polled(before, shortage)
   if (repair.hopelessPolls >= Repair.settledPolls) return stopWaiting(step)
   update(step, { repair })
-  if (repair.shortPolls > Repair.settledPolls) step.outputs.push({ _tag: "AwaitIntact" })
+  // The leader may be among the members of a later reconfiguration, so an operator must not give
+  // up data before this server has asked them.
+  const postponed = step.state.members?.postponed
+  const knowsLaterMembers = postponed !== undefined && !Membership.isInitial(postponed)
+  if (repair.shortPolls > Repair.settledPolls && !knowsLaterMembers) step.outputs.push({ _tag: "AwaitIntact" })
   const { self } = election.settings
   // Only a filler follows when its timer ends. Any other server must go on asking for the leader.
   if (repair.fills === true && Voting.nextLeader(election) !== undefined)
