@@ -22,6 +22,7 @@ const slow = [
   "test/{apache,audit,bench,cli,client,clients,container,kerberos,page,platform,reconfiguration,server,testing,traces}/**",
   "test/properties/{explorer,gallery,host,server}/**",
   "test/properties/simulated-code.test.ts",
+  "test/properties/mutation-testing/generated.test.ts",
   "test/properties/campaign/{command,mutants}.test.ts",
   "test/properties/protocol/{elections,machine}/conformance.test.ts",
   "test/properties/protocol/elections/explorer/{bounds,mutants,transitions}.test.ts",

@@ -9,7 +9,8 @@ const options = { write: flag("also stores the results, which npm run campaign -
 
 const help = helpOf({
   usage: `npm run mutants -- [election] [NAME ...] [--write]    all mutants of the election, or those with these names
-npm run mutants -- zab [NAME ...] [--write]           the same for Zab`,
+npm run mutants -- zab [NAME ...] [--write]           the same for Zab
+npm run mutants -- generated [--help]                 the share of generated mutants that fast-check finds`,
   about: "Explores the code with each mutant until a run violates a property. The specification must reject the trace of that run.",
   options,
   notes: "Exit codes: 0 every mutant is found, except the controls, which must not violate a property; 1 otherwise; 2 invalid usage.",
@@ -60,9 +61,12 @@ const run = async <Name extends string>(protocol: MutatedProtocol<Name>, names: 
 
 const args = process.argv.slice(2)
 
-void runWithHelp(args, help, () => {
-  const { values, words } = readWords(args, options)
-  const [first, ...others] = words
-  if (first === "zab") return run(zab, others, values.write)
-  return run(election, first === "election" ? others : words, values.write)
-}).then((code) => (process.exitCode = code))
+const named = (): Promise<number> =>
+  runWithHelp(args, help, () => {
+    const { values, words } = readWords(args, options)
+    const [first, ...others] = words
+    if (first === "zab") return run(zab, others, values.write)
+    return run(election, first === "election" ? others : words, values.write)
+  })
+
+process.exitCode = await (args[0] === "generated" ? (await import("./generated.ts")).generatedCommand(args.slice(1)) : named())
