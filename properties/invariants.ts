@@ -1,23 +1,25 @@
 /**
- * The three promises of zoocheck, as properties for fast-check. Each one runs an ensemble of the state machines of src/protocol/machine,
- * which real processes also run. fast-check draws the ensemble (one to seven servers, observers, weights) and the schedule (writes, packets,
- * timeouts, flushes, crashes, power losses, partitions). The judge is the formula with the same name in spec/SyncProperties.tla or
- * spec/RecoveryProperties.tla, which packages/tla evaluates.
+ * The four promises of zoocheck, as properties for fast-check. Each one runs an ensemble of the state machines of src/protocol/machine, which
+ * real processes also run. fast-check draws the ensemble (one to seven servers, observers, weights, servers that behave as Apache's) and the
+ * schedule (writes, crashes, power losses, pauses, one-way cuts, stops, hand-overs, lost files, restores, changes of members).
  *
- * `npm test` runs them briefly, also with mutants (test/properties/invariants.test.ts). `npm run campaign -- invariants --seconds 600` runs them for longer.
+ * A wrong decision rarely gets as far as two leaders. So `ensemble.run` also judges each step by the specification's supporting invariants, and
+ * by the conditions of its actions. These fail at the cause.
+ *
+ * `npm test` runs the properties briefly, also with mutants. `npm run campaign -- invariants --seconds 600` runs them for longer.
  */
 import * as fc from "fast-check"
 import { Violated } from "./campaign/falsify.ts"
-import { type Ensemble, formulaIn, scenarios } from "./protocol/invariants/ensemble.ts"
+import { type Ensemble, formulaIn, scenarios, violatedAt } from "./protocol/invariants/ensemble.ts"
 import { diskPlans, operationsOf, type Storage } from "./protocol/invariants/storage.ts"
 
-/** A formula of spec/SyncProperties.tla holds after every step of every run. */
+/** A formula of spec/SyncProperties.tla holds after every step of every run. packages/tla evaluates it. */
 const always = (name: string) => (ensemble: Ensemble) =>
-  fc.asyncProperty(scenarios, async (scenario) => {
+  fc.asyncProperty(scenarios.any, async (scenario) => {
     const run = await ensemble.run(scenario)
     const holds = await formulaIn(run.first, name)
-    const last = run.steps.findIndex(({ after }) => !holds(after))
-    if (last >= 0) throw new Violated(name, { ...run, events: run.events.slice(0, last + 1) }, last + 1)
+    const broken = run.steps.find(({ after }) => !holds(after))
+    if (broken !== undefined) throw violatedAt(name, run, broken)
   })
 
 /** One leader: no epoch is established twice, neither by two leaders nor by the same one. */
@@ -34,13 +36,25 @@ const prefixAgreement = always("PrefixAgreement")
  * recovers from the rest. A server could keep the promise by recovering nothing, so `Restartable` and `AckedIsDurable` must hold as well.
  */
 const recoveryIsPrefix = (ensemble: Ensemble, storage: Storage) =>
-  fc.asyncProperty(scenarios, diskPlans, async (scenario, plan) => {
+  fc.asyncProperty(scenarios.intact, diskPlans, async (scenario, plan) => {
     const run = await ensemble.run(scenario)
     const operations = operationsOf(run, plan)
     const failure = await storage.crashEverywhere(operations, plan.seed)
     if (failure !== undefined) throw new Violated(failure.property, { ...run, plan }, run.events.length)
   })
 
-export const invariants = { OneLeaderPerEpoch: oneLeaderPerEpoch, PrefixAgreement: prefixAgreement, RecoveryIsPrefix: recoveryIsPrefix }
+/**
+ * Progress: when the faults stop changing and a quorum can communicate, a leader is established and commits. When they end, all servers serve.
+ *
+ * These runs have a clock, so *eventually* is a time limit. `Progress` in protocol/timed/checks/fail-over.ts judges each moment at which the clock advances.
+ */
+const progress = (ensemble: Ensemble) => fc.asyncProperty(scenarios.timed, async (scenario) => void (await ensemble.run(scenario)))
+
+export const invariants = {
+  OneLeaderPerEpoch: oneLeaderPerEpoch,
+  PrefixAgreement: prefixAgreement,
+  Progress: progress,
+  RecoveryIsPrefix: recoveryIsPrefix,
+}
 
 export type InvariantName = keyof typeof invariants

@@ -96,11 +96,13 @@ describe("docs/troubleshooting.md", () => {
 })
 
 describe("README.md", () => {
-  it("quotes the formulas of the three promises as the specification has them, and names files that exist", () => {
-    const rows = Array.from(read("README.md").matchAll(/^\| \*\*`(\w+)`.*? \| \[`(.*)`\]\((.*?)\) \| (.*?) \|/gm))
-    expect(rows).toHaveLength(3)
+  it("quotes the formulas of the four promises as the specification has them, and names files that exist", () => {
+    const rows = Array.from(read("README.md").matchAll(/^\| \*\*`(\w+)`.*? \| \[`(.*)`\]\((.*?)\).*? \| (.*?) \|/gm))
+    expect(rows).toHaveLength(4)
     for (const [, name, formula, module = "", code = ""] of rows) {
-      expect(read(module).replaceAll(/\s+/g, " ")).toContain(`${name} == ${formula} `)
+      expect(read(module).replaceAll(/\s+/g, " ")).toContain(
+        name === "Progress" ? `LeaderIfPossible == <>[](${formula}) ` : `${name} == ${formula} `,
+      )
       for (const file of code.replaceAll("`", "").split(", ")) expect(read(file)).not.toBe("")
     }
   })

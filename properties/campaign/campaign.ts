@@ -10,7 +10,7 @@ import type { CampaignResult } from "./all.ts"
 import { causeText, withCause } from "./cause.ts"
 import { type ViolatingRun, writeTrace } from "./corpus.ts"
 import type { Counters } from "./counters.ts"
-import { type Judgement, judgementOf } from "./judgement.ts"
+import { type Judgement, judgementOf, rareSentence } from "./judgement.ts"
 import {
   duration,
   exclude,
@@ -287,7 +287,10 @@ const runCampaign = async <Options extends CampaignOptions, Tally extends Basics
       ].join("  "),
   })
   const judgement = judgementOf(campaign.missingIn(found.tally, options), found.tally, found.findings.length, mutant, options.subject)
-  await report(campaign, options, { ...found, judgement })
+  const { tables } = campaign.summaryOf(found.tally, found.seconds, options)
+  const hasZeros = Object.values(tables).some((rows) => [...rows].some(([, times]) => times === 0))
+  const isComplete = judgement.exitCode === 0 && mutant === undefined && options.subject === undefined
+  await report(campaign, options, { ...found, judgement: isComplete && hasZeros ? { ...judgement, sentence: rareSentence } : judgement })
   return judgement.exitCode
 }
 

@@ -6,6 +6,9 @@ export const minCpuSeconds = 20
 /** The result of a campaign. `missing` has the expected situations that never occurred. */
 export type Judgement<Missing> = { readonly exitCode: 0 | 1 | 2; readonly sentence: string; readonly missing: readonly Missing[] }
 
+/** The sentence if nothing is missing, although the report has counts of 0. */
+export const rareSentence = "no property is violated; the situations with the count 0 are rare, or not expected with these options"
+
 /** The result of a campaign. In a campaign with a mutant or another implementation, missing situations are ignored. */
 export const judgementOf = <Missing>(
   expected: readonly Missing[],

@@ -37,6 +37,9 @@ type Message<Tally, Finding> =
   | { readonly _tag: "Violated"; readonly property: string; readonly seed: number }
   | { readonly _tag: "Done"; readonly tally: Tally; readonly finding: Finding | undefined }
 
+/** A run keeps its states until its end. With a young generation of this size, the garbage collector need not copy them. */
+export const resourceLimits = { maxYoungGenerationSizeMb: 192 }
+
 /** Runs until the time is over, a thread has found a violation, or the user presses Ctrl+C. */
 export const search = async <Options extends SearchOptions, Tally, Finding>(
   campaign: Search<Options, Tally>,
@@ -54,7 +57,7 @@ export const search = async <Options extends SearchOptions, Tally, Finding>(
   process.once("SIGINT", stopAll)
   const run = (index: number): Promise<void> =>
     new Promise((resolve, reject) => {
-      const worker = new Worker(program, { workerData: { options, index, stop } satisfies Work<Options> })
+      const worker = new Worker(program, { workerData: { options, index, stop } satisfies Work<Options>, resourceLimits })
       worker.on("message", (message: Message<Tally, Finding>) => {
         if (message._tag === "Violated") {
           stopAll()

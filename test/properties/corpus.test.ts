@@ -1,8 +1,10 @@
 /** Repeats the runs in properties/corpus. A run of a mutant still violates its property, and the correct code passes all runs. */
 import { afterAll, describe, expect, it } from "vitest"
 import type { Kept, ViolatingRun } from "../../properties/campaign/corpus.ts"
+import { findingsOf } from "../../properties/campaign/walk/finding.ts"
 import { repairMutantNames } from "../../properties/mutants/machine.ts"
 import { serverMutantNames } from "../../properties/mutants/server.ts"
+import { timedWalk } from "../../properties/protocol/timed/walk.ts"
 import { readCorpus } from "../../properties/server/finding.ts"
 import { playerOf } from "../../properties/server/player.ts"
 import { findings as elections } from "./protocol/elections/runs.ts"
@@ -30,6 +32,7 @@ const describeCorpus = <Finding extends ViolatingRun>(
 describeCorpus("elections", 25, elections)
 describeCorpus("Zab", 25, zab)
 describeCorpus("complete servers", 10, machine)
+describeCorpus("complete servers with a clock", 4, findingsOf(timedWalk))
 
 it("the corpus of complete servers has a run for each of their mutants", () => {
   expect(machine.readCorpus().map(({ finding }) => finding.mutant)).toEqual(expect.arrayContaining([...serverMutantNames]))

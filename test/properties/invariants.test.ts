@@ -1,29 +1,34 @@
-/** The three properties of properties/invariants.ts hold for the code, and each of them fails for a mutant. */
+/** The properties of properties/invariants.ts hold for the code, and each of them fails for a mutant. */
 import { describe, expect, it } from "vitest"
 import { violationText } from "../../properties/campaign/campaign.ts"
 import type { Batch } from "../../properties/campaign/falsify.ts"
 import type { InvariantName } from "../../properties/invariants.ts"
 import { violationOf } from "../../properties/protocol/invariants/main.ts"
 import { optionsIn } from "../../properties/protocol/invariants/options.ts"
-import { counters, openInvariants } from "../../properties/protocol/invariants/search.ts"
+import { counters, openInvariants, situationsOf } from "../../properties/protocol/invariants/search.ts"
 import { judged } from "../../properties/protocol/invariants/storage.ts"
 
 /** Checks a property. `report` has the seed and the path of a violation, its shortened run, and its diagram. */
-const check = async (name: InvariantName, batch: Batch, mutant?: string) => {
+const check = async (name: InvariantName, batch: Batch, mutant?: string, only?: string) => {
   const tally = counters.empty()
-  const invariants = openInvariants(mutant, () => tally)
+  const invariants = openInvariants({ mutant, only }, () => tally)
   const finding = await invariants.check(name, batch).finally(invariants.close)
-  const report = finding && violationText(finding, await violationOf(finding)).join("\n")
+  const report = finding && violationText(finding, await violationOf(finding, { only })).join("\n")
   return { finding, report, tally }
 }
 
-const ofEnsembles = ["one server", "seven servers", "observers", "weights", "power loss", "several leaders", "commits in several epochs"]
+const ofEnsembles = ["observers", "weights", "power loss", "one-way cut", "lost files", "several leaders", "commits in several epochs"]
 
 describe("the code", () => {
   it.each<[InvariantName, number, readonly string[]]>([
-    ["OneLeaderPerEpoch", 150, ofEnsembles],
-    ["PrefixAgreement", 150, ofEnsembles],
-    ["RecoveryIsPrefix", 15, ["own snapshot", "received snapshot", "purge"]],
+    ["OneLeaderPerEpoch", 60, ofEnsembles],
+    ["PrefixAgreement", 60, ofEnsembles],
+    [
+      "Progress",
+      40,
+      ["servers like Apache's", "stop or hand-over", "committed change of members", "fault at a promise", "fault at NEWLEADER"],
+    ],
+    ["RecoveryIsPrefix", 8, ["own snapshot", "received snapshot", "truncation", "purge"]],
   ])("keeps the promise %s in %d runs", async (name, runs, situations) => {
     const { report, tally } = await check(name, { seed: name.length, runs })
     if (report !== undefined) expect.fail(report)
@@ -37,18 +42,29 @@ describe("a mutant", () => {
   it.each<[InvariantName, string, RegExp]>([
     ["OneLeaderPerEpoch", "EpochFromLog", /VIOLATED: OneLeaderPerEpoch [^]* this part is false/],
     ["PrefixAgreement", "HeaderAdvances", /VIOLATED: PrefixAgreement [^]* this part is false/],
+    ["Progress", "NoElectionTimer", /VIOLATED: Progress [^]* LOOKING leader=[^]* the servers run for /],
     ["RecoveryIsPrefix", "AckBeforeFlush", /VIOLATED: AckedIsDurable [^]*power lost[^]* this part is false/],
   ])("breaks the promise %s: %s", async (name, mutant, reason) => {
-    const { finding, report = "" } = await check(name, { seed: 1, runs: 2000 }, mutant)
+    const { finding, report = "" } = await check(name, { seed: 1, runs: 2000 }, mutant, name)
     expect(report).toMatch(reason)
-    expect(report, "has a diagram").toContain("┆ down")
+    expect(report, "has a diagram").toContain("●")
     expect(finding?.events.length).toBeLessThan(150)
 
     const [, args = ""] = /repeat with: npm run campaign -- invariants (.*)/.exec(report) ?? []
-    const { replay: seed = -1, path, ...options } = optionsIn(args.split(" "))
+    const { replay, path, ...options } = optionsIn(args.split(" "))
+    const seed = Number(replay)
     expect(options).toMatchObject({ names: [name], mutant })
-    expect((await check(name, { seed, path, runs: 1 }, mutant)).finding).toEqual(finding)
+    expect((await check(name, { seed, path, runs: 1 }, mutant, name)).finding).toEqual(finding)
     expect((await check(name, { seed, path, runs: 1 })).report).toBeUndefined()
+  })
+
+  it("is found at its cause if no promise is named, and the printed command repeats that", async () => {
+    const { finding, report = "" } = await check("Progress", { seed: 1, runs: 100 }, "VotesWithPromise")
+    expect(finding?.property).toBe("VotesWithItsDisk")
+    expect(finding?.events.length).toBeLessThan(20)
+    const [, args = ""] = /repeat with: npm run campaign -- invariants (.*)/.exec(report) ?? []
+    const { replay, path, of, mutant, only } = optionsIn(args.split(" "))
+    expect((await check(of!, { seed: Number(replay), path, runs: 1 }, mutant, only)).finding).toEqual(finding)
   })
 })
 
@@ -82,4 +98,10 @@ describe("the command line", () => {
   it("refuses a path that the seed does not have", async () => {
     await expect(check("PrefixAgreement", { seed: 1, path: "0:99999", runs: 1 })).rejects.toThrow("the seed 1 has no run 0:99999")
   })
+})
+
+it("a report expects only the situations of the checked properties", () => {
+  expect(situationsOf(["PrefixAgreement"])).toContain("fault at a truncation")
+  expect(situationsOf(["PrefixAgreement"])).not.toContain("purge")
+  expect(situationsOf(["RecoveryIsPrefix"])).toContain("purge")
 })

@@ -38,7 +38,7 @@ export const findingsOf = <World, Event, Constants, Options extends RunOptions, 
   type Found = Finding<Event, Constants>
   const { take, placesOf, compare, liveness, folder } = walk
 
-  const extent = { serversOf: placesOf, attemptsMax: 40_000, pairsLengthMax: 90 }
+  const extent = { serversOf: placesOf, attemptsMax: walk.attemptsMax ?? 40_000, pairsLengthMax: 90 }
 
   const beginningOf = ({ constants, ...tested }: Pick<Found, "constants"> & Tested): World => walk.beginning(constants, tested)
 

@@ -14,10 +14,27 @@ export type Stretch<World, Event, Constants> = {
   readonly choices: readonly number[]
 }
 
+/** A part of a schedule that names its events itself. `present` returns the state after the last one. */
+export type Script<World, Event> = (present: () => World) => Iterable<Event>
+
+/** The events of a part of a schedule. */
+export function* eventsOf<World, Event, Constants>(
+  part: Stretch<World, Event, Constants> | Script<World, Event>,
+  present: () => World,
+  constants: Constants,
+): Generator<Event> {
+  if (typeof part === "function") return yield* part(present)
+  const draw = part.drawIn(present(), constants)
+  for (const choice of part.choices) {
+    const event = draw(choice / choiceLimit, present())
+    if (event !== undefined) yield event
+  }
+}
+
 export type Scenario<World, Event, Constants> = {
   readonly constants: Constants
   /** The phases with faults. A phase without faults follows each of them. */
-  readonly phases: readonly (readonly Stretch<World, Event, Constants>[])[]
+  readonly phases: readonly (readonly (Stretch<World, Event, Constants> | Script<World, Event>)[])[]
   /** Determines the phases without faults, whose length is not known in advance. */
   readonly seed: number
 }

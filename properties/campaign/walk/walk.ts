@@ -12,7 +12,7 @@ import { anySafety, type Rejection } from "../conformance.ts"
 import { type Counters, countersOf } from "../counters.ts"
 import type { Tested } from "../replay.ts"
 import type { View } from "./explanation.ts"
-import { choiceLimit, type Draw, type Scenario } from "./scenarios.ts"
+import { type Draw, eventsOf, type Scenario } from "./scenarios.ts"
 
 export type Step<World, Event> = { readonly before: World; readonly event: Event; readonly action: string; readonly after: World }
 
@@ -91,6 +91,8 @@ export type Walk<World, Event, Constants, Options extends RunOptions, Tally exte
   readonly take: (world: World, event: Event) => World | undefined
   /** The servers that an event concerns. */
   readonly placesOf: (event: Event) => readonly number[]
+  /** Limit of the changed runs that are tried to shorten a run, if it is not the usual one. */
+  readonly attemptsMax?: number
 
   /** Compares a run with the specification's Next: the number of allowed steps, and the first forbidden one. With `server`, only the steps of this server. */
   readonly compare: (
@@ -188,12 +190,8 @@ export const runScenario = async <World, Event, Constants, Options extends RunOp
   }
   latest.explaining(() => {
     for (const stretches of phases) {
-      for (const { drawIn, choices } of stretches) {
-        const draw = drawIn(world, constants)
-        for (const choice of choices) {
-          const event = draw(choice / choiceLimit, world)
-          if (event !== undefined && take(world, event) === undefined) break
-        }
+      for (const stretch of stretches) {
+        for (const event of eventsOf(stretch, () => world, constants)) if (take(world, event) === undefined) break
         if (violated !== undefined) break
       }
       faulty = events.length

@@ -1,36 +1,103 @@
 /** Runs the state machines of an ensemble for properties/invariants.ts, and evaluates formulas of the specification in their states. */
+import * as fc from "fast-check"
+import type { Cause } from "../../../packages/tla/src/index.ts"
+import { causeIn } from "../../campaign/cause.ts"
+import { isChosen, notNext } from "../../campaign/conformance.ts"
+import { Violated } from "../../campaign/falsify.ts"
 import { stateOf } from "../../campaign/formulas.ts"
 import type { Scenario } from "../../campaign/walk/scenarios.ts"
-import { type Run, runScenario, type Step } from "../../campaign/walk/walk.ts"
+import { type Run, type RunOptions, runScenario, type Step, type Walk, type WalkTally } from "../../campaign/walk/walk.ts"
 import type { Bound } from "../machine/bounds.ts"
-import { machineWalk } from "../machine/campaign/walk.ts"
-import type { Event } from "../machine/events.ts"
+import { machineWalk, untimedScenarios } from "../machine/campaign/walk.ts"
 import type { World } from "../machine/world.ts"
 import { asZabWorld, zabWorldAfter } from "../machine/zab-checks.ts"
+import { leavesProofs } from "../timed/course.ts"
+import { allScenarios, briefScenarios, timedScenarios } from "../timed/scenarios.ts"
+import { timedWalk } from "../timed/walk.ts"
+import type { Moment, World as TimedWorld } from "../timed/world.ts"
 import { specificationFor } from "../zab/checks/specification.ts"
-import { variables } from "../zab/world/abstraction.ts"
+import { abstraction, variables } from "../zab/world/abstraction.ts"
 
-/** The options of a run in which the checks of the campaign `machine` are off. */
-const unchecked = { mutant: undefined, only: "none", validate: 0 }
+/** An event of a run with or without a clock. */
+export type Event = { readonly _tag: string }
 
-/** An ensemble, and a schedule with writes and faults. The formulas do not hold if a server loses files, and with the seed 1 none does. */
-export const scenarios = machineWalk.scenarios(unchecked, 1)
+export type AnyScenario = Scenario<World, Event, Bound>
 
-export type EnsembleRun = Run<Event, Bound> & { readonly first: World; readonly steps: readonly Step<World, Event>[] }
+export const hasClock = (constants: Bound): boolean => "tickMs" in constants
 
-export type Ensemble = {
-  /** Plays the schedule, and continues without faults until all servers serve. */
-  readonly run: (scenario: Scenario<World, Event, Bound>) => Promise<EnsembleRun>
+/** The walk that plays runs with these constants. */
+export const walkOf = (constants: Bound) =>
+  (hasClock(constants) ? timedWalk : machineWalk) as unknown as Walk<World, Event, Bound, RunOptions, WalkTally>
+
+const { usual, losses, identities, adapted } = untimedScenarios
+
+/** Draws from each of these with its weight. */
+const mixed = (...parts: readonly (readonly [weight: number, arbitrary: fc.Arbitrary<unknown>])[]) =>
+  fc.oneof(...parts.map(([weight, arbitrary]) => ({ weight, arbitrary }))) as fc.Arbitrary<AnyScenario>
+
+/**
+ * Ensembles with schedules. Those without a clock let any timer end at any time, and so reach orders of events that are rare in time. They are
+ * ten times shorter, so there are more of them.
+ */
+export const scenarios = {
+  any: mixed([3, timedScenarios], [4, usual], [2, losses], [2, identities], [1, adapted]),
+  timed: mixed([1, allScenarios]),
+  /** Short runs in which no server loses files. */
+  intact: mixed([3, briefScenarios], [1, usual]),
 }
 
-/** Servers with the correct state machine, or with a mutant of it. `onRun` gets each run. */
-export const ensembleWith = (mutant: string | undefined, onRun: (run: EnsembleRun) => void): Ensemble => ({
+export type EnsembleRun = Run<Event, Bound> & {
+  readonly first: World
+  /** The steps of the servers, as long as the proofs cover the run. Each has the number of the events until then. */
+  readonly steps: readonly (Pick<Step<World, Event>, "before" | "after"> & { readonly events: number })[]
+  /** All steps of a run with a clock, for each of its events. */
+  readonly moments: readonly (readonly Moment[])[]
+}
+
+export type Ensemble = {
+  /**
+   * Plays the schedule, and continues without faults until all servers serve. The supporting invariants, the rules of the proofs and the
+   * properties in time judge each step, and the specification's Next those of some runs.
+   * @throws Violated for the first one that fails
+   */
+  readonly run: (scenario: AnyScenario) => Promise<EnsembleRun>
+}
+
+/** One of this number of runs is compared with Next. The specification is compiled for each number of servers, so three are cheapest. */
+const validateShare = ({ stage }: World, constants: Bound): number => (stage.count !== 3 ? 100 : hasClock(constants) ? 3 : 20)
+
+/** The error for a property that is false after a step. */
+export const violatedAt = (property: string, run: EnsembleRun, { events }: EnsembleRun["steps"][number]): Violated<EnsembleRun> =>
+  new Violated(property, { ...run, events: run.events.slice(0, events) }, events)
+
+/**
+ * Servers with the correct state machine, or with a mutant of it. With `only`, no other property judges the runs. `onRun` gets each run, and the
+ * number of its steps that were compared with Next.
+ */
+export const ensembleWith = (
+  { mutant, only }: Pick<RunOptions, "mutant" | "only">,
+  onRun: (run: EnsembleRun, validated: number) => void,
+): Ensemble => ({
   run: async (scenario) => {
-    const options = { ...unchecked, mutant }
-    const steps: Step<World, Event>[] = []
-    const played = await runScenario(machineWalk, options, scenario, (step) => steps.push(step))
-    const run = { ...played, steps, first: steps[0]?.before ?? machineWalk.beginning(played.constants, options) }
-    onRun(run)
+    const walk = walkOf(scenario.constants)
+    const options = { mutant, only, validate: 0 }
+    const taken: Step<World, Event>[] = []
+    const played = await runScenario(walk, options, scenario, (step) => taken.push(step))
+    const first = taken[0]?.before ?? walk.beginning(played.constants, options)
+    const moments = taken.map(({ after }) => (after as TimedWorld).through ?? [])
+    const all = taken.flatMap((step, at) => ((step.after as TimedWorld).through ?? [step]).map((one) => ({ one, events: at + 1 })))
+    const beyond = hasClock(played.constants) ? all.findIndex(({ one }) => leavesProofs(one as Moment)) : -1
+    const steps = (beyond < 0 ? all : all.slice(0, beyond)).map(({ one: { before, after }, events }) => ({ before, after, events }))
+    const run = { ...played, first, steps, moments }
+    const isCompared =
+      played.violated === undefined &&
+      only === undefined &&
+      mutant === undefined &&
+      isChosen(scenario.seed, validateShare(first, played.constants))
+    const { steps: validated, rejected } = isCompared ? await walk.compare(first, played.events) : { steps: 0, rejected: undefined }
+    onRun(run, validated)
+    const violated = played.violated ?? (rejected && notNext)
+    if (violated !== undefined) throw new Violated(violated, run, walk.liveness.includes(violated) ? run.faulty : run.events.length)
     return run
   },
 })
@@ -49,3 +116,7 @@ export const formulaIn = async (first: World, name: string): Promise<(world: Wor
     return (holds = inspector.inspections.every((part) => inspector.inspect(part, value).holds))
   }
 }
+
+/** The part of such an invariant that is false after a step. */
+export const causeOfFormula = async (name: string, _before: World, after: World): Promise<Cause | null> =>
+  causeIn(await specificationFor(after.stage.zab, name), name, [abstraction(asZabWorld(after))])

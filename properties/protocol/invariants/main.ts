@@ -1,35 +1,51 @@
-/** `npm run campaign -- invariants`: checks the three properties of properties/invariants.ts for a given time. */
+/** `npm run campaign -- invariants`: checks the properties of properties/invariants.ts for a given time. */
 import { campaignCommand, type Violation } from "../../campaign/campaign.ts"
 import { replayCommandOf } from "../../campaign/replay.ts"
 import { violationIn } from "../../campaign/walk/command.ts"
 import { findingsOf } from "../../campaign/walk/finding.ts"
 import { helpOf } from "../../options.ts"
 import { count } from "../../report/table.ts"
-import { machineWalk } from "../machine/campaign/walk.ts"
+import { propertyNames } from "../timed/judge.ts"
+import { causeOfFormula, walkOf } from "./ensemble.ts"
 import { type Options, options, optionsIn } from "./options.ts"
-import { counters, type Finding, openInvariants, type Tally } from "./search.ts"
+import { counters, type Finding, openInvariants, situationsOf, type Tally } from "./search.ts"
 
 /** Describes a violation, with the command that repeats it. */
-export const violationOf = async (finding: Finding): Promise<Violation> => {
-  const { seed, path = "0", invariant, disk } = finding
-  const again = replayCommandOf("invariants", { seed, path }, finding, invariant)
-  if (disk === undefined) return violationIn(machineWalk, finding, again)
+export const violationOf = async (finding: Finding, { only, replay }: Pick<Options, "only"> & Partial<Options>): Promise<Violation> => {
+  const { seed, path = "0", invariant, disk, constants } = finding
+  const walk = walkOf(constants)
+  const again =
+    typeof replay === "object"
+      ? replayCommandOf("invariants", replay.file, { mutant: undefined }, undefined)
+      : `${replayCommandOf("invariants", { seed, path }, finding, only)}${only === undefined ? ` --of ${invariant}` : ""}`
+  if (disk === undefined) {
+    const isOwn = finding.property === invariant && !propertyNames.includes(invariant)
+    return violationIn(isOwn ? { ...walk, report: { ...walk.report, causeOf: causeOfFormula } } : walk, finding, again)
+  }
   // The ensemble is correct, and only shows the way to the operations of the storage.
-  const ofEnsemble = { ...machineWalk, report: { ...machineWalk.report, causeOf: async () => null } }
+  const ofEnsemble = { ...walk, report: { ...walk.report, causeOf: async () => null } }
   const violation = await violationIn(ofEnsemble, { ...finding, mutant: undefined }, again)
   return { ...violation, about: [...violation.about, ...disk], json: { ...violation.json, mutant: finding.mutant } }
 }
 
-const repeat = async ({ mutant, names, path = "0" }: Options, seed: number, tally: Tally) => {
-  const { check, close } = openInvariants(mutant, () => tally)
-  return { run: String(seed), finding: await check(names[0]!, { seed, path, runs: 1 }).finally(close) }
+const repeat = async (given: Options, replay: NonNullable<Options["replay"]>, tally: Tally) => {
+  if (typeof replay === "object") {
+    const { file, stored } = replay
+    tally.steps += stored.events.length
+    const finding = await findingsOf(walkOf(stored.constants)).repeated(stored)
+    return { run: file, finding: finding && { ...stored, ...finding } }
+  }
+  const { names, of = names[0]!, path = "0" } = given
+  const { check, close } = openInvariants(given, () => tally)
+  return { run: String(replay), finding: await check(of, { seed: replay, path, runs: 1 }).finally(close) }
 }
 
 export const invariantsCampaign = campaignCommand<Options, Tally, Finding>({
   help: helpOf({
     usage: "npm run campaign -- invariants [options]",
-    about: `Lets fast-check test the three main promises with ensembles of complete servers: one leader for each epoch, agreement on the committed
-prefix of the log, and recovery from snapshot and log. The formulas of the specification judge each run.`,
+    about: `Lets fast-check test the four promises with ensembles of complete servers: one leader for each epoch, agreement on the committed prefix of
+the log, recovery from snapshot and log, and progress. The supporting invariants and the steps of the specification judge each run, too, unless
+--property names one promise.`,
     options,
     notes:
       "Exit codes: 0 no violation; 1 a violation, or an expected situation never occurred; 2 too few runs to decide, or invalid usage.",
@@ -39,18 +55,22 @@ prefix of the log, and recovery from snapshot and log. The formulas of the speci
   program: new URL("worker.ts", import.meta.url),
   counters,
   progressOf: () => [],
-  missingIn: ({ sometimes }, { only }) => (only === undefined ? Object.keys(sometimes).filter((name) => sometimes[name] === 0) : []),
+  missingIn: ({ sometimes }, { names }) => situationsOf(names).filter((name) => sometimes[name] === 0),
   replay: (given, tally) => (given.replay === undefined ? undefined : repeat(given, given.replay, tally)),
   // The corpus has runs of state machines. The seed repeats a run of the storage.
-  keep: (finding) => (finding.disk === undefined ? findingsOf(machineWalk).keep(finding) : undefined),
+  keep: (finding) => (finding.disk === undefined ? findingsOf(walkOf(finding.constants)).keep(finding) : undefined),
   traceOf: () => "",
   violationOf,
-  summaryOf: (tally, seconds, { threads }) => ({
+  summaryOf: (tally, seconds, { threads, names }) => ({
     lines: [
       `${count(tally.runs)} runs, ${count(tally.steps)} steps, ${count(tally.images)} recoveries`,
       `${count(tally.cpuMs / 1000)} s of processor time in ${count(seconds)} s, ${threads} threads`,
+      `${count(tally.validatedSteps)} steps were validated against the specification`,
     ],
-    tables: { "runs of each property": Object.entries(tally.properties), sometimes: Object.entries(tally.sometimes) },
+    tables: {
+      "runs of each property": names.map((name) => [name, tally.properties[name]]),
+      sometimes: situationsOf(names).map((name) => [name, tally.sometimes[name]!]),
+    },
     json: tally,
   }),
 })

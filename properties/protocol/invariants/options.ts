@@ -1,16 +1,20 @@
 /** The options of `npm run campaign -- invariants`. */
 import { type CampaignOptions, campaignOptionsIn, commonOptions } from "../../campaign/campaign.ts"
+import { storedRunOf } from "../../campaign/replay.ts"
 import { pathOption } from "../../campaign/walk/command.ts"
 import type { InvariantName } from "../../invariants.ts"
 import { machineMutantNames } from "../../mutants/machine.ts"
-import { integer, oneOf, readOptions, UsageError } from "../../options.ts"
+import { oneOf, option, readOptions, seedOption, UsageError } from "../../options.ts"
 import { diskMutantNames } from "../../store/disk/main.ts"
-import { invariantNames } from "./search.ts"
+import { type Finding, invariantNames } from "./search.ts"
 
 export type Options = CampaignOptions & {
   /** The checked properties. */
   readonly names: readonly InvariantName[]
-  readonly replay: number | undefined
+  /** The seed of a run, or a stored run. */
+  readonly replay: number | { readonly file: string; readonly stored: Finding } | undefined
+  /** The property from whose runs the seed of `replay` comes. */
+  readonly of: InvariantName | undefined
   readonly path: string | undefined
 }
 
@@ -19,8 +23,16 @@ export const options = {
   mutant: oneOf("adds a seeded fault of the state machine, or for recovery one of the storage; npm run campaign -- faults describes them", [
     ...new Set([...machineMutantNames, ...diskMutantNames]),
   ]),
-  replay: integer("repeats a run with this seed; the report of a violation contains the complete command", 0, undefined),
+  replay: option(
+    "SEED",
+    "repeats the run with this seed, or in this file; the report of a violation contains the complete command",
+    (given, name) =>
+      given?.endsWith(".json") === true
+        ? { file: given, stored: storedRunOf<Finding>("complete servers", ({ constants }) => constants?.voters !== undefined)(given) }
+        : seedOption.read(given === undefined ? [] : [given], name),
+  ),
   path: pathOption,
+  of: oneOf("the property that has drawn the run of --replay, if the supporting invariants judge it, too", invariantNames),
 }
 
 const mutantsOf = (name: InvariantName): readonly string[] => (name === "RecoveryIsPrefix" ? diskMutantNames : machineMutantNames)
@@ -30,10 +42,11 @@ export const optionsIn = (args: readonly string[]): Options => {
   const { mutant, replay, path, ...values } = readOptions(args, options)
   const { property } = values
   if (path !== undefined && replay === undefined) throw new UsageError("--path needs the seed of the run: add --replay SEED")
-  if (replay !== undefined && property === undefined) throw new UsageError("--replay needs the property of the run: add --property NAME")
+  if (typeof replay === "number" && (property ?? values.of) === undefined)
+    throw new UsageError("--replay needs the property of the run: add --property NAME")
   const affected = invariantNames.filter((name) => mutant === undefined || mutantsOf(name).includes(mutant))
   const names = affected.filter((name) => property === undefined || name === property)
   if (names.length === 0)
     throw new UsageError(`the mutant ${mutant} changes no code that ${property} tests; use --property ${affected.join(" or ")}`)
-  return { ...campaignOptionsIn(values), mutant, replay, path, names }
+  return { ...campaignOptionsIn(values), mutant, replay, path, names, of: values.of }
 }

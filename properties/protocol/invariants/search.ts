@@ -1,53 +1,43 @@
 /** Checks the properties of properties/invariants.ts, counts their runs, and shortens their violations. */
+import type * as fc from "fast-check"
+import { notNext } from "../../campaign/conformance.ts"
 import { countersOf } from "../../campaign/counters.ts"
 import { type Batch, type Counterexample, falsify } from "../../campaign/falsify.ts"
+import { runSeedOf } from "../../campaign/run-seed.ts"
+import type { Share } from "../../campaign/search.ts"
 import { played, shorten } from "../../campaign/shrinking.ts"
 import { type Finding as WalkFinding, findingsOf } from "../../campaign/walk/finding.ts"
-import { stepsFrom } from "../../campaign/walk/walk.ts"
+import { type Judge, stepsFrom } from "../../campaign/walk/walk.ts"
 import { type InvariantName, invariants } from "../../invariants.ts"
-import { type Operation, operationText } from "../../store/disk/script.ts"
+import { operationText } from "../../store/disk/script.ts"
 import type { Bound } from "../machine/bounds.ts"
-import { machineWalk } from "../machine/campaign/walk.ts"
-import type { Event } from "../machine/events.ts"
-import { partOf } from "../machine/world.ts"
-import { type EnsembleRun, ensembleWith, formulaIn } from "./ensemble.ts"
+import type { World } from "../machine/world.ts"
+import { momentJudge, propertyNames } from "../timed/judge.ts"
+import { endingAtViolation, type MomentJudge, throughEvents } from "../timed/walk.ts"
+import type { World as TimedWorld } from "../timed/world.ts"
+import { type AnyScenario, type EnsembleRun, ensembleWith, type Event, formulaIn, hasClock, walkOf } from "./ensemble.ts"
+import { ofEnsembles, ofLongRuns, ofStorage } from "./situations.ts"
 import { type DiskPlan, operationsOf, storageWith } from "./storage.ts"
 
 export const invariantNames = Object.keys(invariants) as readonly InvariantName[]
 
-const ghostsOf = ({ first, steps }: EnsembleRun) => partOf(steps.at(-1)?.after ?? first, first.stage.layout.ghosts)
+const recovery = "RecoveryIsPrefix"
 
-const has = (tag: Event["_tag"]) => (run: EnsembleRun) => run.events.some(({ _tag }) => _tag === tag)
+/** The situations that the runs of these properties must reach. */
+export const situationsOf = (names: readonly InvariantName[]): readonly string[] =>
+  Object.keys({ ...ofEnsembles, ...(names.some((name) => name !== recovery) && ofLongRuns), ...(names.includes(recovery) && ofStorage) })
 
-/** Situations without which the properties would show little, by the runs of ensembles that have them. */
-const ofEnsembles: Readonly<Record<string, (run: EnsembleRun) => boolean>> = {
-  "one server": ({ first }) => first.stage.count === 1,
-  "seven servers": ({ first }) => first.stage.count === 7,
-  observers: ({ constants }) => constants.observers > 0,
-  weights: ({ constants }) => constants.weighting !== "even",
-  crash: has("Crash"),
-  "power loss": has("PowerLoss"),
-  partition: has("Cut"),
-  "several leaders": (run) => new Set(ghostsOf(run).initial.map(({ leader }) => leader)).size > 1,
-  "commits in several epochs": (run) => new Set(ghostsOf(run).committed.map(({ zxid }) => zxid.epoch)).size > 2,
-}
-
-/** The same for the operations of the storage. */
-const ofStorage: Readonly<Record<string, Operation["_tag"]>> = {
-  "own snapshot": "Begin",
-  "received snapshot": "Install",
-  truncation: "Truncate",
-  purge: "Purge",
-}
-
-export const counters = countersOf(["runs", "steps", "images", "cpuMs"], [], {
+export const counters = countersOf(["runs", "steps", "validatedSteps", "images", "cpuMs"], [], {
   properties: invariantNames,
-  sometimes: [...Object.keys(ofEnsembles), ...Object.keys(ofStorage)],
+  sometimes: situationsOf(invariantNames),
 })
 
 export type Tally = ReturnType<typeof counters.empty>
 
-/** A violation of `invariant`. For recovery, `property` can be a formula that belongs to it, and `disk` describes the operations and the crash. */
+/**
+ * A violation in a run of `invariant`. `property` can be a supporting one. For recovery, it can be a formula that belongs
+ * to it, and `disk` describes the operations and the crash.
+ */
 export type Finding = WalkFinding<Event, Bound> & {
   readonly invariant: InvariantName
   readonly disk?: readonly string[]
@@ -55,21 +45,46 @@ export type Finding = WalkFinding<Event, Bound> & {
 
 /** The storage needs about a hundred times as long as the ensemble, so its runs get fewer attempts to shorten them. */
 const storageEffort = { others: 3, attempts: 8 }
+const ensembleEffort = { others: 30, attempts: 60 }
 
 /** Limit of the different lists of operations that the last pass tries. Most omitted events do not change the list. */
 const storageTrialsMax = 30
 
-/** Prepares the properties for the correct code, or for a mutant: one of the storage for recovery, and otherwise one of the state machine. */
-export const openInvariants = (mutant: string | undefined, tallyOf: () => Tally) => {
+/** Omits events as long as the property is violated. A formula without a twin in TypeScript is evaluated itself. */
+const shortenedByEnsemble = async (found: Counterexample<EnsembleRun>, mutant: string | undefined): Promise<WalkFinding<Event, Bound>> => {
+  const { property, run } = found
+  const walk = walkOf(run.constants)
+  if (property === notNext || walk.liveness.includes(property)) return findingsOf(walk).findingOf(found, { mutant })
+  const holds = propertyNames.includes(property) ? undefined : await formulaIn(run.first, property)
+  const ofState: Judge<World> = (world) => (holds!(world) ? undefined : property)
+  if (!hasClock(run.constants)) return findingsOf(holds ? { ...walk, judges: () => () => ofState } : walk).findingOf(found, { mutant })
+  const judgeOf = (): MomentJudge => (holds ? ({ after }) => ofState(after) : momentJudge(run.first as TimedWorld, property).judge)
+  const judges = () => () => throughEvents(judgeOf()) as Judge<World>
+  const finding = await findingsOf({ ...walk, judges }).findingOf(found, { mutant })
+  const { judge, course } = momentJudge(run.first as TimedWorld, property)
+  const ended = endingAtViolation(finding as Parameters<typeof endingAtViolation>[0], holds ? judgeOf() : judge)
+  return course.remark === undefined ? ended : { ...ended, difference: [course.remark] }
+}
+
+/** The steps of the servers in these events. */
+const stepsIn = ({ constants, first }: EnsembleRun, events: readonly Event[]) =>
+  stepsFrom(walkOf(constants).step, first, events).flatMap((step) => (step.after as TimedWorld).through ?? step)
+
+/** The tested code: the correct one, or a mutant. With `only`, the supporting invariants are not judged, so that a run gets as far as this promise. */
+export type Tested = { readonly mutant: string | undefined; readonly only: string | undefined }
+
+/** Prepares the properties. The mutant is one of the storage for recovery, and otherwise one of the state machine. */
+export const openInvariants = ({ mutant, only }: Tested, tallyOf: () => Tally) => {
   /** The property whose runs count; undefined while a run is shortened. */
   let counted: InvariantName | undefined
-  const countRun = (run: EnsembleRun): void => {
+  const countRun = (run: EnsembleRun, validated: number): void => {
     if (counted === undefined) return
     const tally = tallyOf()
     tally.runs += 1
     tally.properties[counted] += 1
-    tally.steps += run.events.length
-    for (const [name, isIn] of Object.entries(ofEnsembles)) if (isIn(run)) tally.sometimes[name]! += 1
+    tally.steps += run.steps.length
+    tally.validatedSteps += validated
+    for (const [name, isIn] of Object.entries({ ...ofEnsembles, ...ofLongRuns })) if (isIn(run)) tally.sometimes[name]! += 1
   }
   let storageMs = 0
   const storage = storageWith(mutant, (operations, images) => {
@@ -81,22 +96,14 @@ export const openInvariants = (mutant: string | undefined, tallyOf: () => Tally)
     for (const [name, tag] of Object.entries(ofStorage)) if (operations.some(({ _tag }) => _tag === tag)) tally.sometimes[name]! += 1
   })
 
-  /** Omits events as long as the formula is violated. */
-  const shortenedByFormula = (found: Counterexample<EnsembleRun>) => {
-    const judges = async () => {
-      const holds = await formulaIn(found.run.first, found.property)
-      return () => (world: Parameters<typeof holds>[0]) => (holds(world) ? undefined : found.property)
-    }
-    return findingsOf({ ...machineWalk, judges }).findingOf(found, { mutant })
-  }
-
   /** Omits snapshots and events as long as a recovery violates the property. */
-  const shortenedByStorage = async ({ run, ...found }: Counterexample<EnsembleRun & { readonly plan: DiskPlan }>) => {
-    const { first, plan } = run
+  const shortenedByStorage = async ({ run, ...found }: Counterexample<EnsembleRun>, plan: DiskPlan) => {
+    const { first } = run
+    const walk = walkOf(run.constants)
     const lists = new Set<string>()
     const tried = async (some: readonly Event[], maintenance: DiskPlan["maintenance"]) => {
-      const { events } = played(machineWalk.take, first, some)
-      const operations = operationsOf({ first, steps: stepsFrom(machineWalk.step, first, events) }, { ...plan, maintenance })
+      const { events } = played(walk.take, first, some)
+      const operations = operationsOf({ first, steps: stepsIn(run, events) }, { ...plan, maintenance })
       const list = JSON.stringify(operations)
       if (lists.size === storageTrialsMax && !lists.has(list)) return undefined
       lists.add(list)
@@ -104,7 +111,7 @@ export const openInvariants = (mutant: string | undefined, tallyOf: () => Tally)
       return failure?.property === found.property ? { events, operations, failure } : undefined
     }
     const maintenance = (await tried(run.events, [])) === undefined ? plan.maintenance : []
-    const extent = { serversOf: machineWalk.placesOf, attemptsMax: 300 }
+    const extent = { serversOf: walk.placesOf, attemptsMax: 300 }
     const events = await shorten(run.events, async (some) => (await tried(some, maintenance))?.events, extent)
     const { operations, failure } = (await tried(events, maintenance))!
     const lines = [`operations of the storage: ${operations.map(operationText).join(", ")}`, ...failure.lines]
@@ -119,20 +126,47 @@ export const openInvariants = (mutant: string | undefined, tallyOf: () => Tally)
         counted = undefined
         given.onViolation?.(property, seed)
       }
-      const batch = { ...given, onViolation }
-      if (invariant === "RecoveryIsPrefix") {
-        const property = invariants[invariant](ensembleWith(undefined, countRun), storage)
-        const found = await falsify<Parameters<typeof property.run>[0], Parameters<typeof shortenedByStorage>[0]["run"]>(
-          () => property,
-          batch,
-          () => storageEffort,
-        )
-        return found && { ...(await shortenedByStorage(found)), invariant }
-      }
-      const property = invariants[invariant](ensembleWith(mutant, countRun))
-      const found = await falsify<Parameters<typeof property.run>[0], EnsembleRun>(() => property, batch)
-      return found && { ...(await shortenedByFormula(found)), invariant }
+      const isRecovery = invariant === recovery
+      // A promise with a formula is judged by the formula alone.
+      const judged = isRecovery || (only !== undefined && invariant !== "Progress") ? "none" : only
+      const ensemble = ensembleWith({ mutant: isRecovery ? undefined : mutant, only: judged }, countRun)
+      const property = invariants[invariant](ensemble, storage) as fc.IAsyncProperty<[AnyScenario]>
+      const effortFor = (name: string) => (isRecovery ? storageEffort : name === notNext ? { others: 0, attempts: 0 } : ensembleEffort)
+      const found = await falsify<[AnyScenario], EnsembleRun & { readonly plan?: DiskPlan }>(
+        () => property,
+        { ...given, onViolation },
+        effortFor,
+      )
+      if (found === undefined) return undefined
+      const { plan } = found.run
+      return { ...(await (plan === undefined ? shortenedByEnsemble(found, mutant) : shortenedByStorage(found, plan))), invariant }
     },
     close: storage.close,
+  }
+}
+
+/** The runs that a property takes from a seed. Those of recovery take longest. A formula that a user adds gets the usual number. */
+const runsOfSeed: Readonly<Partial<Record<InvariantName, number>>> = { RecoveryIsPrefix: 3, Progress: 20 }
+const usualRuns = 16
+
+/** Checks the properties `names` in turns, until the time is over or one is violated. */
+export const searchInvariants = async ({
+  options,
+  numbers,
+  tally,
+  isOver,
+  violated,
+}: Share<Tested & { readonly seed: number; readonly names: readonly InvariantName[] }, Tally>): Promise<Finding | undefined> => {
+  const { check, close } = openInvariants(options, tally)
+  try {
+    for (const number of numbers)
+      for (const [at, name] of options.names.entries()) {
+        const seed = runSeedOf(options.seed, number * options.names.length + at)
+        const finding = await check(name, { seed, runs: runsOfSeed[name] ?? usualRuns, isOver, onViolation: violated })
+        if (finding !== undefined) return finding
+      }
+    return undefined
+  } finally {
+    await close()
   }
 }

@@ -11,7 +11,6 @@ import type { Operation } from "../../store/disk/script.ts"
 import { loadWith, setOf, type Template } from "../elections/checks/specification.ts"
 import { partOf, type Server, type World } from "../machine/world.ts"
 import { historyOf, sameTxn } from "../zab/world/world.ts"
-import type { EnsembleRun } from "./ensemble.ts"
 
 /** The choices that a run of the ensemble leaves open. */
 export type DiskPlan = {
@@ -55,7 +54,7 @@ const removesHistory = (operation: Operation): boolean => "back" in operation &&
 
 /** The disk operations of one server in a run. Servers that have removed transactions are preferred, because they are rare. */
 export const operationsOf = (
-  { first, steps }: Pick<EnsembleRun, "first" | "steps">,
+  { first, steps }: { readonly first: World; readonly steps: readonly { readonly before: World; readonly after: World }[] },
   { server, maintenance }: DiskPlan,
 ): readonly Operation[] => {
   const { count, layout } = first.stage

@@ -22,7 +22,7 @@ export const eventText = (world: World, { _tag, server, other }: Event): string 
   switch (_tag) {
     case "Deliver": {
       const [packet] = partOf(world, layout.channel(other, server))
-      return `${id(other)} → ${id(server)}: ${packet === undefined ? "nothing" : JSON.stringify(plainPacket(packet))}`
+      return `${id(other)} → ${id(server)}: ${packet === undefined ? "nothing" : packet._tag === "PING" ? packet._tag : JSON.stringify(plainPacket(packet))}`
     }
     case "Notify": {
       const note = partOf(world, layout.wire(other, server))
@@ -55,7 +55,7 @@ export const eventText = (world: World, { _tag, server, other }: Event): string 
 }
 
 /** The role, the disk and the tree of a server in one line. */
-export const serverText = ({ peer, disk, tree, serving, isLost }: Server): string => {
+export const serverText = ({ peer, disk, tree, serving, isLost, failed }: Server): string => {
   const { election, zab } = peer ?? {}
   const role =
     election === undefined || zab === undefined
@@ -64,7 +64,7 @@ export const serverText = ({ peer, disk, tree, serving, isLost }: Server): strin
         ? `looks in round ${election.clock}`
         : `${election.state} ${zab.phase} ${zab.epoch}${peer?.leaving === true ? ", leaving" : ""}`
   const snap = disk.snap.length === 0 ? "" : `snapshot ${historyText(disk.snap)}, `
-  return `${role}${isLost === true ? ", has lost files" : ""}${serving === undefined ? "" : `, serves as ${serving}`}; accepted ${disk.accepted}, current ${disk.current}; ${snap}log ${historyText(disk.log) || "empty"}; tree ${historyText(tree) || "empty"}`
+  return `${role}${isLost === true ? ", has lost files" : ""}${serving === undefined ? "" : `, serves as ${serving}`}; accepted ${disk.accepted}, current ${disk.current}; ${snap}log ${historyText(disk.log) || "empty"}; tree ${historyText(tree) || "empty"}${failed === undefined ? "" : `; has failed: ${failed}`}`
 }
 
 const stateLines = (world: World): readonly string[] =>

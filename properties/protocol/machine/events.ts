@@ -82,29 +82,29 @@ export const eventOf = (code: number): Event => {
   return { _tag: tag, server: (code >> 5) & 7, other: code >> 8 }
 }
 
-const positionIn = ({ peer }: Server, id: number): Position => peer?.zab.settings.ensemble.positions.get(id) ?? -1
+/** The position of a server; -1 for the id 0, which names none. The members that a server knows can have other positions. */
+const positionOf = (id = 0): Position => id - 1
 
 /** The learners that a leader serves, as bits. */
-const servedBy = ({ peer }: Server): number =>
-  peer?.zab.role === "LEADING" && !peer.isWithdrawn
-    ? peer.zab.learners.reduce((bits, learner, at) => (learner === undefined ? bits : bits | (1 << at)), 0)
-    : 0
+const servedBy = ({ peer }: Server): number => {
+  if (peer?.zab.role !== "LEADING" || peer.isWithdrawn) return 0
+  const { learners, settings } = peer.zab
+  return settings.ensemble.members.reduce((bits, { id }, at) => (learners[at] === undefined ? bits : bits | (1 << positionOf(id))), 0)
+}
 
 /** The leader to which a learner is connected, or -1. */
 export const connectedTo = (server: Server): Position =>
-  server.peer?.zab.role === "FOLLOWING" && server.unsent === undefined && !server.peer.isWithdrawn
-    ? positionIn(server, server.peer.zab.leader)
-    : -1
+  server.peer?.zab.role === "FOLLOWING" && server.unsent === undefined && !server.peer.isWithdrawn ? positionOf(server.peer.zab.leader) : -1
 
 /** The leader to which a learner wants to connect, or -1. */
-const connectingTo = (server: Server): Position => (server.unsent === undefined ? -1 : positionIn(server, server.peer?.zab.leader ?? 0))
+export const connectingTo = (server: Server): Position => (server.unsent === undefined ? -1 : positionOf(server.peer?.zab.leader))
 
 export const isUp = ({ peer }: Server): boolean => peer !== undefined
 export const isLooking = ({ peer }: Server): boolean => peer?.zab.role === "LOOKING"
 const roleOf = ({ peer }: Server): string => peer?.zab.role ?? ""
 const isHandingOver = ({ peer }: Server): boolean => peer?.end.isHandingOver === true
 const isLeaving = ({ peer }: Server): boolean => peer?.leaving === true
-const accepts = ({ peer }: Server): boolean => peer?.zab.role === "LEADING" && !peer.leaving
+export const accepts = ({ peer }: Server): boolean => peer?.zab.role === "LEADING" && !peer.leaving
 const isEmpty = (queue: readonly unknown[]): boolean => queue.length === 0
 const isSet = (value: unknown): boolean => value !== undefined
 const cutOf = ({ cut }: Rest): number => cut
@@ -117,7 +117,7 @@ const waits = ({ peer }: Server): boolean =>
   peer?.election.waiting === true && !(isUnderRepair(peer.repair) && ignores(peer.repair, peer.election, { _tag: "TimerEnded" }))
 
 /** The leader that a LOOKING server is about to elect, or -1. */
-const electing = (server: Server): Position => (waits(server) ? positionIn(server, server.peer?.election.vote.leader ?? 0) : -1)
+const electing = (server: Server): Position => (waits(server) ? positionOf(server.peer?.election.vote.leader) : -1)
 
 /** The learners that get the PINGs of a leader, as bits. */
 const pingedBy = ({ peer }: Server): number =>
@@ -161,7 +161,7 @@ const none: readonly Event[] = []
 
 const positions = Array.from({ length: 9 }, (_, count) => Array.from({ length: count }, (__, position) => position))
 
-const positionsOf = ({ count }: Stage): readonly Position[] => positions[count] as readonly Position[]
+export const positionsOf = ({ count }: Stage): readonly Position[] => positions[count] as readonly Position[]
 
 const othersOf = (stage: Stage, server: Position): readonly Position[] => positionsOf(stage).filter((other) => other !== server)
 
@@ -281,7 +281,7 @@ const notifications = (reader: Reader, stage: Stage, server: Position, other: Po
 /** The servers to whose election ports a server is connected, as bits. */
 const openPeers = (server: Server): number =>
   Object.entries(server.peer?.peers ?? {}).reduce(
-    (bits, [id, { connection }]) => (connection === "open" ? bits | (1 << positionIn(server, Number(id))) : bits),
+    (bits, [id, { connection }]) => (connection === "open" ? bits | (1 << positionOf(Number(id))) : bits),
     0,
   )
 

@@ -3,6 +3,7 @@
  */
 import * as Zxid from "../../../src/base/zxid.ts"
 import { isVoter } from "../../../src/base/ensemble.ts"
+import { isUnderRepair } from "../../../src/protocol/machine/repair.ts"
 import { lastZxidOf } from "../../../src/protocol/zab/state.ts"
 import { Cached, type Reader } from "../../explorer/cached.ts"
 import type { RowChecks } from "../../explorer/state-space.ts"
@@ -15,7 +16,7 @@ import type { Position, Server, Stage } from "./world.ts"
  * An intact server that looks for a leader votes with exactly the history and the epoch that remain on its disk after a power loss. (I11)
  */
 const votesWithItsDisk = ({ peer, disk, loss }: Server): boolean => {
-  if (loss !== undefined) return true
+  if (loss !== undefined || isUnderRepair(peer?.repair)) return true
   if (peer?.election.state !== "LOOKING" || !isVoter(peer.election.settings.ensemble, peer.election.settings.self)) return true
   const { zxid, peerEpoch } = peer.election.own
   return Zxid.equal(zxid, lastZxidOf(durableOf(disk))) && peerEpoch === disk.current

@@ -9,7 +9,7 @@ import { silent, type Stage, type World } from "./world.ts"
 export const readerOf = (parts: readonly unknown[]): Reader => ({ read: (place, lens) => lens(parts[place] as never) })
 
 /** The next state of a run. */
-class RunDraft implements Draft {
+export class RunDraft implements Draft {
   readonly #before: readonly unknown[]
   readonly parts: unknown[]
 

@@ -1,7 +1,7 @@
 /** The effects of events on complete servers. The executor of src/protocol/machine carries out their outputs. */
 import { InvariantViolation } from "../../../src/base/assert.ts"
 import type * as Zxid from "../../../src/base/zxid.ts"
-import { isQuorum, withRoles } from "../../../src/base/ensemble.ts"
+import { isQuorum, isVoter, withRoles } from "../../../src/base/ensemble.ts"
 import { noId, type Notification } from "../../../src/protocol/election/notification.ts"
 import type { Input as SubjectInput } from "../../../src/protocol/adapter.ts"
 import type { ServerOutput } from "../../../src/protocol/subject.ts"
@@ -9,7 +9,7 @@ import { execute, type Host, type Timer, timerEnd } from "../../../src/protocol/
 import { type FoundIdentity, idEpoch, originOf } from "../../../src/protocol/machine/identity.ts"
 import { isUnderRepair, type RepairTask } from "../../../src/protocol/machine/repair.ts"
 import type { ServingMode } from "../../../src/protocol/machine/roles.ts"
-import type { Input, Output, State, StepResult } from "../../../src/protocol/machine/state.ts"
+import type { Input, Output, Settings, State, StepResult } from "../../../src/protocol/machine/state.ts"
 import type { DiskTask } from "../../../src/protocol/zab/disk-task.ts"
 import { successorAmong } from "../../../src/protocol/zab/leader.ts"
 import type { Packet, Txn } from "../../../src/protocol/zab/packet.ts"
@@ -45,61 +45,79 @@ const withOrigin = (notification: Notification, sender: State | undefined): Sent
   sender?.identity === undefined ? notification : { ...notification, origin: originOf(sender, false) }
 
 /** One event of a server: the inputs that it causes, and all their outputs. There are no clients. */
-class Turn implements Host {
-  readonly #stage: Stage
-  readonly #draft: Draft
-  readonly #at: Position
-  readonly #inputs: Input[] = []
+export class Turn implements Host {
+  readonly stage: Stage
+  readonly draft: Draft
+  readonly at: Position
+  protected readonly inputs: Input[] = []
   #ghosts: Ghosts | undefined
   /** The state before the present step. */
-  #before: State | undefined
+  protected before: State | undefined
   server: Server
   /** The first action of the state machine that is not `Ignore`. */
   action: string | undefined
 
   constructor(stage: Stage, draft: Draft, at: Position) {
-    this.#stage = stage
-    this.#draft = draft
-    this.#at = at
+    this.stage = stage
+    this.draft = draft
+    this.at = at
     this.server = draft.read(stage.layout.server(at), whole)
   }
 
-  get #id(): number {
-    return this.#stage.ensemble.members[this.#at]?.id ?? 0
+  protected get id(): number {
+    return this.stage.ensemble.members[this.at]?.id ?? 0
   }
 
-  #positionOf(id: number): Position {
-    return this.#stage.ensemble.positions.get(id) ?? -1
+  protected positionOf(id: number): Position {
+    return this.stage.ensemble.positions.get(id) ?? -1
   }
 
   /** Starts the server from its disk. */
   start(): void {
-    const { zab, machine, settings, flushesAtStart } = this.#stage
+    const { zab, machine, flushesAtStart } = this.stage
     const { disk: was, loss } = this.server
     const disk = flushesAtStart ? { ...was, flushed: was.log.length } : was
     this.server = { ...this.server, disk, tree: historyOf(disk) }
-    const own = settings[this.#at]
+    const own = this.settings()
     const refuses = !zab.rules.disk.startsAheadOfEpoch && lastZxidOf(historyOf(disk)).epoch > disk.current
     const recovered = {
       ...recoveredFrom(zab, disk),
       ...(loss && { loss: loss.verdict }),
-      ...(this.#stage.identities && { identity: this.#identity() }),
+      ...(this.knowsIds() && { identity: this.#identity() }),
     }
-    if (own !== undefined && !refuses) this.#done(undefined, machine.start(own, recovered))
+    if (own !== undefined && !refuses) this.done(undefined, undefined, machine.start(own, recovered))
     this.#run()
+  }
+
+  protected settings(): Settings | undefined {
+    return this.stage.settings[this.at]
+  }
+
+  protected knowsIds(): boolean {
+    return this.stage.identities
+  }
+
+  /** True if this leader synchronizes its learners as Apache's do. */
+  isApache(_leader: Position): boolean {
+    return this.stage.apacheLeaders
+  }
+
+  /** True for an error of the state machine that the run reports as a violation. Others, such as those of a subject, end the campaign. */
+  protected isDefect(error: Error): boolean {
+    return error instanceof InvariantViolation
   }
 
   /** The identity at a start. The new id differs from that of each other server, and from those that this one has stored. */
   #identity(): FoundIdentity {
     const { identity = { id: noId, voters: [] }, loss, disk } = this.server
-    return { ...identity, newId: this.#id + 8 * disk.accepted, mayBeRestored: loss?.verdict === "possible" }
+    return { ...identity, newId: this.id + 8 * disk.accepted, mayBeRestored: loss?.verdict === "possible" }
   }
 
   /** Passes an input to the server, and then the further inputs that the server's outputs cause. */
   feed(input: Input): void {
-    this.#inputs.push(input)
+    this.inputs.push(input)
     this.#run()
-    if (!this.#stage.pauses) this.#endPause()
+    if (!this.stage.pauses) this.#endPause()
   }
 
   /** Passes an input that only the servers of `hasShortCuts` accept. */
@@ -114,12 +132,12 @@ class Turn implements Host {
   }
 
   #run(): void {
-    for (let input = this.#inputs.shift(); input !== undefined; input = this.#inputs.shift()) {
+    for (let input = this.inputs.shift(); input !== undefined; input = this.inputs.shift()) {
       const { peer } = this.server
       try {
-        if (peer !== undefined) this.#done(peer, this.#stage.machine.step(peer, input))
+        if (peer !== undefined) this.done(peer, input, this.stage.machine.step(peer, input))
       } catch (error) {
-        if (!(error instanceof InvariantViolation)) throw error
+        if (!(error instanceof Error) || !this.isDefect(error)) throw error
         this.server = { ...this.server, failed: error.message }
         this.action ??= `the assertion "${error.message}" fails`
       }
@@ -128,15 +146,15 @@ class Turn implements Host {
 
   /** Writes the server, and the values that only properties need, to the draft of the next state. */
   end(): void {
-    const { layout } = this.#stage
-    this.#draft.write(layout.server(this.#at), this.server)
-    if (this.#ghosts !== undefined) this.#draft.write(layout.ghosts, this.#ghosts)
+    const { layout } = this.stage
+    this.draft.write(layout.server(this.at), this.server)
+    if (this.#ghosts !== undefined) this.draft.write(layout.ghosts, this.#ghosts)
   }
 
-  #done(before: State | undefined, { state, outputs, action }: StepResult): void {
+  protected done(before: State | undefined, _input: Input | undefined, { state, outputs, action }: StepResult): void {
     if (action !== "Ignore") this.action ??= action
     this.server = { ...this.server, peer: state }
-    this.#before = before
+    this.before = before
     for (const output of outputs) if (!this.#isForeign(output)) execute(this, output)
     this.#witness(before, state.zab)
   }
@@ -144,14 +162,14 @@ class Turn implements Host {
   #witness(before: State | undefined, zab: State["zab"]): void {
     // Most steps do not need these values, so they are read from the draft only when a step changes them.
     if (!changesGhosts(before?.zab, zab)) return
-    const ghosts = this.#ghosts ?? this.#draft.read(this.#stage.layout.ghosts, whole)
-    this.#ghosts = ghostsAfter(ghosts, this.#id, before?.zab, { peer: zab, tree: this.server.tree })
+    const ghosts = this.#ghosts ?? this.draft.read(this.stage.layout.ghosts, whole)
+    this.#ghosts = ghostsAfter(ghosts, this.id, before?.zab, { peer: zab, tree: this.server.tree })
   }
 
   /** Carries out an output that only other implementations and mutants have. Returns false for all others. */
   #isForeign(output: ServerOutput): boolean {
     if (output._tag === "Continue") {
-      this.#inputs.unshift(output.input as Input)
+      this.inputs.unshift(output.input as Input)
       return true
     }
     const asked = output._tag === "Zab" ? (output.output as ZabOutput) : undefined
@@ -160,7 +178,7 @@ class Turn implements Host {
   }
 
   notify(to: number, notification: Notification): void {
-    this.#draft.write(this.#stage.layout.wire(this.#at, this.#positionOf(to)), withOrigin(notification, this.server.peer))
+    this.draft.write(this.stage.layout.wire(this.at, this.positionOf(to)), withOrigin(notification, this.server.peer))
   }
 
   connect(): void {
@@ -168,25 +186,28 @@ class Turn implements Host {
   }
 
   disconnect(): void {
-    const { layout, count } = this.#stage
-    const before = this.#before
+    const { layout, count } = this.stage
+    const before = this.before
     // The last disk task of a leader can commit transactions and end the role in the same step. The new state no longer contains these
     // transactions, so they are recorded here.
     if (before !== undefined) this.#witness(before, { ...before.zab, pending: [] })
     this.server = { ...this.server, unsent: undefined, arrived: 0, ...(this.server.isRequesting && { isRequesting: false }) }
-    for (let other = 0; other < count; other++) if (other !== this.#at) this.#draft.write(layout.channel(other, this.#at), silent)
+    for (let other = 0; other < count; other++) if (other !== this.at) this.draft.write(layout.channel(other, this.at), silent)
   }
 
   /** Sends a packet if the connection is open. A learner that is not connected yet keeps the packet until its leader accepts the connection. */
   send(id: number, packet: Packet): void {
     // Other PINGs only show that the connection is alive.
-    if (packet._tag === "PING" && packet.zxid.epoch !== idEpoch) return
+    if (packet._tag !== "PING" || packet.zxid.epoch === idEpoch) this.transmit(id, packet)
+  }
+
+  protected transmit(id: number, packet: Packet): void {
     const { unsent } = this.server
-    const to = this.#positionOf(id)
-    const [leader, learner] = this.#before?.zab.role === "LEADING" ? [this.#at, to] : [to, this.#at]
+    const to = this.positionOf(id)
+    const [leader, learner] = this.before?.zab.role === "LEADING" ? [this.at, to] : [to, this.at]
     if (unsent !== undefined) this.server = { ...this.server, unsent: [...unsent, packet] }
-    else if (isOpen(this.#draft, this.#stage, leader, learner))
-      this.#draft.append(this.#stage.layout.channel(this.#at, to), [asSpecified(packet)])
+    else if (isOpen(this.draft, this.stage, leader, learner))
+      this.draft.append(this.stage.layout.channel(this.at, to), [asSpecified(packet)])
   }
 
   sendSnapshot(to: number, zxid: Zxid.Zxid): void {
@@ -195,14 +216,14 @@ class Turn implements Host {
 
   /** Closes a connection. The server notices that at once. */
   close(id: number): void {
-    const { layout } = this.#stage
+    const { layout } = this.stage
     const { peer } = this.server
     if (peer?.zab.role === "LEADING") {
-      this.#draft.write(layout.channel(this.#positionOf(id), this.#at), silent)
-      this.#inputs.push(connectionLost(id))
+      this.draft.write(layout.channel(this.positionOf(id), this.at), silent)
+      this.inputs.push(connectionLost(id))
     } else {
       // A learner's connection lasts as long as its role here. So the pause of a learner that already wants to leave ends now.
-      this.#inputs.push(peer?.end.isPausing === true ? timerEnd("role") : connectionLost(id))
+      this.inputs.push(peer?.end.isPausing === true ? timerEnd("role") : connectionLost(id))
     }
   }
 
@@ -219,7 +240,7 @@ class Turn implements Host {
   }
 
   askStandalone(): void {
-    this.#inputs.unshift({ _tag: "StandaloneFound", zxids: {} })
+    this.inputs.unshift({ _tag: "StandaloneFound", zxids: {} })
   }
 
   submit(task: DiskTask): void {
@@ -241,12 +262,12 @@ class Turn implements Host {
 
   /** The learner gets a snapshot, because the log has no older transactions here. */
   readLog({ learner, packet }: Extract<Output, { _tag: "ReadLog" }>): void {
-    this.#inputs.unshift({ _tag: "LogRead", learner, packet, txns: undefined })
+    this.inputs.unshift({ _tag: "LogRead", learner, packet, txns: undefined })
   }
 
   /** There is no clock, so a timer that is set can end at any time. */
   setTimer(timer: Timer, afterMs: number): void {
-    const isAtOnce = timer === "election" && afterMs === 0 && this.#stage.endsEarly
+    const isAtOnce = timer === "election" && afterMs === 0 && this.stage.endsEarly
     this.#setTimers(this.#timersWithout(timer) | (timerBits[timer] ?? 0) | (isAtOnce ? atOnceBit : 0))
   }
 
@@ -391,7 +412,7 @@ const deliver = (turn: Turn, stage: Stage, draft: Draft, at: Position, from: Pos
   const id = stage.ensemble.members[from]?.id ?? 0
   const { peer, arrived } = turn.server
   const replaced =
-    stage.apacheLeaders && peer?.zab.role === "FOLLOWING" ? apachePackets(draft.read(channel, whole), id, peer.zab) : undefined
+    turn.isApache(from) && peer?.zab.role === "FOLLOWING" ? apachePackets(draft.read(channel, whole), id, peer.zab) : undefined
   if (replaced === undefined) {
     const packet = draft.read(channel, firstOf)
     draft.removeFirst(channel)
@@ -406,9 +427,9 @@ const deliver = (turn: Turn, stage: Stage, draft: Draft, at: Position, from: Pos
 const restOf = (queue: readonly Packet[], count: number): readonly Packet[] => (count === queue.length ? silent : queue.slice(count))
 
 /** Applies an event that is possible, and returns the name of its action. */
-export const applyEvent = (stage: Stage, { _tag, server: at, other }: Event, draft: Draft): string => {
-  const { layout, ensemble } = stage
-  const id = ensemble.members[other]?.id ?? 0
+export const applyEvent = (stage: Stage, event: Event, draft: Draft): string => {
+  const { _tag, server: at, other } = event
+  const { layout } = stage
   switch (_tag) {
     case "Cut":
     case "Heal": {
@@ -441,6 +462,16 @@ export const applyEvent = (stage: Stage, { _tag, server: at, other }: Event, dra
     default:
   }
   const turn = new Turn(stage, draft, at)
+  takeTurn(turn, event)
+  turn.end()
+  return turn.action ?? _tag
+}
+
+/** Passes an event to its running or starting server. */
+export const takeTurn = (turn: Turn, { _tag, other }: Event): void => {
+  const { stage, draft, at } = turn
+  const { layout, ensemble } = stage
+  const id = ensemble.members[other]?.id ?? 0
   switch (_tag) {
     case "Start":
       turn.start()
@@ -472,7 +503,8 @@ export const applyEvent = (stage: Stage, { _tag, server: at, other }: Event, dra
       break
     case "Connect": {
       const learner = draft.read(layout.server(other), whole)
-      turn.feed({ _tag: "LearnerConnected", learner: id, role: ensemble.members[other]?.role ?? "participant" })
+      const its = learner.peer?.zab.settings.ensemble ?? ensemble
+      turn.feed({ _tag: "LearnerConnected", learner: id, role: isVoter(its, id) ? "participant" : "observer" })
       draft.write(layout.server(other), { ...learner, unsent: undefined })
       draft.write(layout.channel(other, at), learner.unsent ?? silent)
       draft.write(layout.channel(at, other), silent)
@@ -514,9 +546,8 @@ export const applyEvent = (stage: Stage, { _tag, server: at, other }: Event, dra
       draft.write(layout.server(other), { ...draft.read(layout.server(other), whole), isRequesting: false })
       turn.feed({ _tag: "Propose", payload: ensemble.members[at]?.id ?? 0 })
       break
+    default:
   }
-  turn.end()
-  return turn.action ?? _tag
 }
 
 const firstOf = (queue: readonly Packet[]): Packet | undefined => queue[0]

@@ -1,5 +1,6 @@
 /** Checks states of complete servers with the properties of Zab: each state corresponds to a state of the simulation of Zab. */
 import type { Inspector } from "../../../packages/tla/src/index.ts"
+import type { Packet } from "../../../src/protocol/zab/packet.ts"
 import { withoutRole } from "../../../src/protocol/zab/state.ts"
 import type { RowChecks } from "../../explorer/state-space.ts"
 import { Memo } from "../../explorer/memo.ts"
@@ -28,6 +29,15 @@ export const asZabServer = ({ zab }: Stage, position: Position, server: Server):
   return { disk, peer: inZab, tree, todo: tasksOfZab(todo), ...losses }
 }
 
+/** The packets of a connection that the specification has. */
+const specified = (packets: readonly Packet[]): readonly Packet[] =>
+  packets.some(isPing) ? packets.filter((one) => !isPing(one)) : packets
+
+const isPing = ({ _tag }: Packet): boolean => _tag === "PING"
+
+const areSame = (some: readonly Packet[], others: readonly Packet[]): boolean =>
+  some.length === others.length && some.every((packet, at) => packet === others[at])
+
 /** Converts a state to the corresponding state of the simulation of Zab. */
 export const asZabWorld = (world: World): Zab.World => {
   const { stage } = world
@@ -36,7 +46,7 @@ export const asZabWorld = (world: World): Zab.World => {
   return {
     stage: stage.zab,
     servers: positions.map((at) => asZabServer(stage, at, partOf(world, layout.server(at)))),
-    channels: positions.flatMap((from) => positions.map((to) => (from === to ? [] : partOf(world, layout.channel(from, to))))),
+    channels: positions.flatMap((from) => positions.map((to) => (from === to ? [] : specified(partOf(world, layout.channel(from, to)))))),
     ...partOf(world, layout.rest),
     ...partOf(world, layout.ghosts),
   }
@@ -65,7 +75,9 @@ export const zabWorldAfter = (before: World, zab: Zab.World, world: World): Zab.
     for (let to = 0; to < count; to++) {
       if (to === at) continue
       const channel = layout.channel(at, to)
-      if (parts[channel] !== before.parts[channel]) channels = channels.with(at * count + to, partOf(world, channel))
+      if (parts[channel] === before.parts[channel]) continue
+      const packets = specified(partOf(world, channel))
+      if (!areSame(packets, channels[at * count + to] ?? [])) channels = channels.with(at * count + to, packets)
     }
   }
   const { cut, faults } = partOf(world, layout.rest)

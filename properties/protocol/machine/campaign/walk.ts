@@ -8,9 +8,9 @@ import { among, type Draw, frequenciesOf, type Scenario, scenariosOf, shapesOf, 
 import { type RunOptions, type Step, type Walk, walkCounters } from "../../../campaign/walk/walk.ts"
 import { isRepairMutant } from "../../../mutants/machine.ts"
 import { membersText } from "../../../report/members.ts"
-import { firstViolated, invariantNames, type InvariantName, twins } from "../../zab/checks/invariants.ts"
+import { invariantNames, twins } from "../../zab/checks/invariants.ts"
 import { changeOf } from "../../zab/checks/change.ts"
-import { coreRules, coreRunFor, repairRules } from "../../zab/checks/core.ts"
+import { coreRules, CoreRun, isRule, repairRules } from "../../zab/checks/core.ts"
 import { causeOf } from "../../zab/checks/specification.ts"
 import { lateLogging } from "../../zab/report/words.ts"
 import type { World as ZabWorld } from "../../zab/world/world.ts"
@@ -172,25 +172,35 @@ const phasesWithLosses = fc.array(
   { minLength: 1, maxLength: 5 },
 )
 
+export const untimedScenarios = {
+  usual: scenariosOf(ensemblesWith(special), phases),
+  losses: scenariosOf(ensemblesWith(withLosses), phasesWithLosses),
+  identities: scenariosOf(ensemblesWith(withIdentities), phasesWithLosses),
+  /** The state machine with the further inputs of `zoocheck/protocol`. */
+  adapted: scenariosOf(
+    ensemblesWith(fc.record({ remembers: fc.constant(true), removesLeaders: fc.boolean(), handOverAt: fc.constant(undefined) })),
+    phases,
+  ),
+}
+
 /** The scenarios for the protocol, a mutant or another implementation. Half of the seeds have lost files, which other implementations do not know. */
 const scenariosFor = ({ mutant, subject }: RunOptions, seed: number): fc.Arbitrary<Scenario<World, Event, Bound>> => {
-  const ensembles = ensemblesWith(special)
-  if (subject !== undefined) return scenariosOf(ensembles.map(serverIn(subject).supported), phases)
-  if (mutant === undefined && seed % 4 === 2) return scenariosOf(ensemblesWith(withIdentities), phasesWithLosses)
+  if (subject !== undefined) return scenariosOf(ensemblesWith(special).map(serverIn(subject).supported), phases)
+  if (mutant === undefined && seed % 4 === 2) return untimedScenarios.identities
   const hasLosses = mutant === undefined ? seed % 4 === 0 : isRepairMutant(mutant)
-  return hasLosses ? scenariosOf(ensemblesWith(withLosses), phasesWithLosses) : scenariosOf(ensembles, phases)
+  return hasLosses ? untimedScenarios.losses : untimedScenarios.usual
 }
 
 const serverNames = Object.keys(ofServers) as readonly (keyof typeof ofServers)[]
 
-/** Checks all properties of states and steps, or only `only`. Each state must follow the one before. */
-const judgeFrom = (first: World, only: string | undefined): ((world: World) => string | undefined) => {
+/** Checks these properties of states and steps. Each state must follow the one before. */
+export const judgeFrom = (first: World, chosen: readonly string[]): ((world: World) => string | undefined) => {
   const { layout, count } = first.stage
   let before = first
   let zab: ZabWorld = asZabWorld(first)
-  const names = serverNames.filter((name) => only === undefined || name === only)
-  const twin = only !== undefined && Object.hasOwn(twins, only) ? twins[only as InvariantName] : undefined
-  const core = coreRunFor(zab, only)
+  const names = serverNames.filter((name) => chosen.includes(name))
+  const invariants = invariantNames.filter((name) => chosen.includes(name))
+  const core = chosen.some(isRule) ? new CoreRun(zab) : undefined
   return (world) => {
     const zabBefore = zab
     zab = zabWorldAfter(before, zab, world)
@@ -204,9 +214,8 @@ const judgeFrom = (first: World, only: string | undefined): ((world: World) => s
     }
     if (zab === zabBefore) return undefined
     const broken = core?.broken(zab)
-    if (only === undefined) return firstViolated(zabBefore, zab) ?? broken
-    if (broken === only) return only
-    return twin === undefined || twin(changeOf(zabBefore, zab)) ? undefined : only
+    const change = changeOf(zabBefore, zab)
+    return invariants.find((name) => !twins[name](change)) ?? (broken !== undefined && chosen.includes(broken) ? broken : undefined)
   }
 }
 
@@ -279,7 +288,7 @@ export const machineWalk: Walk<World, Event, Bound, RunOptions, ReturnType<typeo
     return (choice, world) => events.draw(choice, world)
   },
   step: after,
-  judges: (first, only) => () => judgeFrom(first, only),
+  judges: (first, only) => () => judgeFrom(first, only === undefined ? propertyNames : [only]),
   settle: (phase) => {
     const hasWaited = (world: World): boolean => phase.steps >= waitingMax && mayWait(world)
     const isSettled =

@@ -78,6 +78,12 @@ export const specificationOf = (initial: World, mutants: readonly string[] = [])
   return loadWith(template, constantsOf(initial.stage))
 }
 
+/** The module without its steps, whose compilation would take longer than most runs. */
+const withoutSteps = {
+  root: { file: "Stage.tla", text: "---- MODULE Stage ----\nEXTENDS SyncProperties\nStopped == FALSE\n====\n" },
+  config: "INIT Stopped\nNEXT Stopped",
+}
+
 const ofOneInvariant = new Map<string, Template>()
 
 /**
@@ -85,7 +91,7 @@ const ofOneInvariant = new Map<string, Template>()
  * constants is compiled anew. So the invariant must not depend on them.
  */
 export const specificationFor = ({ ensemble }: Stage, invariant: string): Promise<Spec> => {
-  const template = ofOneInvariant.get(invariant) ?? { ...plain, checks: { invariants: [invariant], properties: [] } }
+  const template = ofOneInvariant.get(invariant) ?? { ...withoutSteps, checks: { invariants: [invariant], properties: [] } }
   ofOneInvariant.set(invariant, template)
   const others = {
     initialHistory: [],

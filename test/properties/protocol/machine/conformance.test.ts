@@ -11,7 +11,7 @@ import { emptyTally, findings, playServers, rareSteps, seedWith } from "./runs.t
 /** True for a run with followers and a long schedule, whose steps can be compared. */
 const isComparable = (seed: number): boolean => {
   const { constants, phases } = scenarioOf(machineWalk, { mutant: undefined, only: undefined, validate: 0 }, seed)
-  const isLong = phases.flat().some(({ choices }) => choices.length > 300)
+  const isLong = phases.flat().some((part) => "choices" in part && part.choices.length > 300)
   return constants.voters === 3 && constants.apacheLeaders !== true && isLong
 }
 

@@ -1,0 +1,32 @@
+/** The steps at which a fault can begin. A fail-over takes a few milliseconds, so a fault at a random time would rarely fall into it. */
+import { isUnderRepair } from "../../../src/protocol/machine/repair.ts"
+import type { Action, Output, Step } from "../../../src/protocol/machine/state.ts"
+
+const named =
+  (...actions: readonly Action[]) =>
+  ({ action }: Step): boolean =>
+    actions.includes(action)
+
+const putsOut =
+  (...tags: readonly Output["_tag"][]) =>
+  ({ outputs }: Step): boolean =>
+    outputs.some(({ _tag }) => tags.includes(_tag))
+
+export const aims = {
+  "a new role": putsOut("AcceptLearners", "Connect"),
+  "a promise": named("HearLeaderInfo", "WriteAcceptedEpoch"),
+  NEWLEADER: named("HearNewLeader", "WriteCurrentEpoch"),
+  "a truncation": named("HearTrunc", "Truncate"),
+  "a snapshot": named("HearSnap", "InstallSnapshot"),
+  "an established epoch": putsOut("Established"),
+  "a proposal": named("HearProposal", "AppendTxn"),
+  "the end of a role": putsOut("RoleEnds"),
+  "a hand-over": ({ before, state }: Step) => before?.shutdown !== state.shutdown || before.end.successor !== state.end.successor,
+  "a repair": ({ before, state }: Step) =>
+    isUnderRepair(state.repair) && (!isUnderRepair(before?.repair) || before.repair.clearing !== state.repair.clearing),
+  "a change of members": putsOut("MembersChanged"),
+} as const satisfies Readonly<Record<string, (step: Step) => boolean>>
+
+export type Aim = keyof typeof aims
+
+export const aimNames = Object.keys(aims) as readonly Aim[]

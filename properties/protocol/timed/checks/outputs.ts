@@ -1,0 +1,216 @@
+/** The duties of the state machine towards its process: answers to its requests, and outputs in their order. */
+import { isVoter } from "../../../../src/base/ensemble.ts"
+import * as Zxid from "../../../../src/base/zxid.ts"
+import { isUnderRepair } from "../../../../src/protocol/machine/repair.ts"
+import type { Output, Step } from "../../../../src/protocol/machine/state.ts"
+import { stepText } from "../../../../src/protocol/machine/step-text.ts"
+import { sameTxn } from "../../zab/world/world.ts"
+import type { Conduct } from "../course.ts"
+import * as Is from "../situation.ts"
+import { connectMs } from "../turn.ts"
+import { ghostsOf, has, type Position, positionsOf, serverAt, surroundingsOf } from "../world.ts"
+import type { Properties, Property } from "./property.ts"
+
+// Requests of the process
+
+const requestsAreAnswered: Property = {
+  whenQuiet: ({ world, untilMs, calmMs, leader }, { stops, handOvers, confirmations, failure, joinedMs }) => {
+    const { shutdownMs, tickMs } = world.stage.role
+    const runs = (at: Position): boolean => !has(surroundingsOf(world).paused, at)
+    const stopMs = failure?.event._tag === "Stop" ? 60 : 2 * shutdownMs + 100
+    const handOverMs = failure?.event._tag === "HandOver" ? 60 : connectMs + 2000 + tickMs + 100
+    return (
+      (calmMs <= stopMs || ![...stops].some(runs)) &&
+      (calmMs <= handOverMs || ![...handOvers].some(runs)) &&
+      (leader === undefined || Math.min(calmMs, untilMs - joinedMs) <= tickMs / 2 || !confirmations.has(leader))
+    )
+  },
+}
+
+const stopLosesNothing: Property = {
+  ofOutput: {
+    ReadyToStop: ({ at, step }, { after }, { failure }) => {
+      if (failure?.event._tag !== "Stop" || at !== failure.leader || step.state.zab.role !== "LEADING") return true
+      const { pending, processed } = step.state.zab
+      const hasAll = (one: Position): boolean => Zxid.compare(serverAt(after, one).peer!.zab.lastLogged, processed) >= 0
+      return (
+        pending.length === 0 && Is.membersOf(after).members.every(({ id, role }) => role === "observer" || id - 1 === at || hasAll(id - 1))
+      )
+    },
+    Zab: ({ output, step: { before } }) =>
+      output.output._tag !== "Proposed" || before?.shutdown === "none" || before?.shutdown === "synchronizing",
+  },
+}
+
+const confirmsOnlyLatest: Property = {
+  ofOutput: {
+    LeadConfirmed: ({ at, step: { state } }, _, { confirmations, isProved }) =>
+      confirmations.has(at) && (!isProved || confirmations.get(at)! <= state.zab.epoch),
+  },
+}
+
+// Outputs
+
+const modeOf = ({ state: { zab } }: Step): string =>
+  zab.role === "LOOKING"
+    ? "read-only"
+    : zab.role === "LEADING"
+      ? "leader"
+      : isVoter(zab.settings.ensemble, zab.settings.self)
+        ? "follower"
+        : "observer"
+
+const servesInItsMode: Property = {
+  ofOutput: {
+    Serve: ({ output, step, at }, { after }) => {
+      if (output.mode === "read-only")
+        return after.stage.role.readOnlyAfterMs !== null && serverAt(after, at).peer?.repair?._tag !== "UnderRepair"
+      const { zab, repair } = step.state
+      if (zab.phase !== "BROADCAST") return true
+      return output.mode === modeOf(step) && output.epoch === zab.epoch && (repair === undefined || output.mode === "observer")
+    },
+  },
+  whenQuiet: ({ world, calmMs }, { lookingSinceMs }) => {
+    const { readOnlyAfterMs } = world.stage.role
+    if (readOnlyAfterMs === null || calmMs === 0) return true
+    const { nowMs, paused } = surroundingsOf(world)
+    return positionsOf(world.stage).every((at) => {
+      const { peer, serving, loss } = serverAt(world, at)
+      if (peer?.zab.role !== "LOOKING" || peer.repair !== undefined || loss !== undefined || has(paused, at)) return true
+      return (serving === "read-only") === nowMs - lookingSinceMs[at]! >= readOnlyAfterMs
+    })
+  },
+}
+
+/** The reasons for which a correct server closes the connection to another correct one. */
+const expectedViolations = /is already promised|cannot truncate the log|has the data of ensemble/
+
+const peersKeepProtocol: Property = {
+  ofOutput: { Zab: ({ output: { output } }) => output._tag !== "Violation" || expectedViolations.test(output.violation) },
+}
+
+const deliversCommitted: Property = {
+  ofOutput: {
+    Zab: ({ output: { output, isCommitted }, step: { before, state } }, { after }, { isProved }) => {
+      if (output._tag !== "Deliver") return true
+      if (isCommitted !== true) return before?.zab.phase !== "BROADCAST" || state.zab.phase !== "BROADCAST"
+      return !isProved || ghostsOf(after).committed.some((txn) => sameTxn(txn, output.txn))
+    },
+  },
+}
+
+/** The stages of a stop. */
+const [requested, readsNothing, ready] = [1, 2, 3]
+
+/** Returns false if an output is out of order. Otherwise it changes the conduct. */
+const follows = (own: Conduct, output: Output, { before, state, input }: Step): boolean => {
+  const { self } = state.zab.settings
+  const then = (isAllowed: boolean, changed: Partial<Conduct>): boolean => isAllowed && Boolean(Object.assign(own, changed))
+  switch (output._tag) {
+    case "AcceptLearners":
+    case "Connect":
+      return then(own.role === "none" && !own.serves, { role: "active" })
+    case "Established":
+      return then(own.role !== "none" && !own.isEstablished, { isEstablished: true, wasEstablished: true })
+    case "Serve":
+      return then(!own.serves && own.role === (output.mode === "read-only" ? "none" : "active"), { serves: true })
+    case "StopServing":
+      return then(own.serves || own.isEstablished, { serves: false })
+    case "RoleEnds":
+      return then(own.role === "active", { role: "ended" })
+    case "Disconnect":
+      if (own.role !== "ended" || own.serves) return false
+      if (state.isWithdrawn && before?.isWithdrawn === false) return !output.wasEstablished
+      // The disk can complete the epoch of a role that has ended. The process then only learns it here.
+      if (input?._tag === "CurrentEpochWritten") own.isEstablished ||= output.wasEstablished
+      return then(output.wasEstablished === own.isEstablished, { role: "none", isEstablished: false })
+    case "StopReading":
+      return then(own.stop === requested, { stop: readsNothing })
+    case "ReadyToStop":
+      return then(own.stop === (state.heartbeats === undefined ? requested : readsNothing), { stop: ready })
+    case "AskStandalone":
+    case "AwaitStandalone":
+      return !own.wasEstablished && own.role === "none"
+    case "RequestTransaction":
+    case "AwaitIntact":
+      return state.repair?._tag === "UnderRepair" || before?.repair?._tag === "UnderRepair"
+    case "Repair":
+      return output.task._tag !== "ClearLoss" || before?.repair !== undefined
+    case "SetTimer":
+      return output.afterMs >= 0 && output.afterMs <= 64_000
+    case "Election":
+      return output.output._tag !== "Send" || output.output.to !== self
+    case "Heartbeat":
+      return output.to !== self && output.heartbeat.silentBeats >= 0
+    case "Call":
+      return output.peer !== self
+    case "Zab":
+      return output.output._tag !== "Send" || own.role !== "none"
+    default:
+      return true
+  }
+}
+
+const outputsAreInOrder: Property = {
+  ofStep: (step, _, { conducts }) => {
+    const { self } = step.state.zab.settings
+    if (step.before === undefined) conducts.set(self, { role: "none", isEstablished: false, serves: false, wasEstablished: false, stop: 0 })
+    const own = conducts.get(self)!
+    if (step.input?._tag === "StopRequested") own.stop = requested
+    return step.outputs.every((output) => follows(own, output, step))
+  },
+}
+
+/** True for the outputs of an ensemble at rest. Only the links of the leader have a heartbeat at each beat. */
+const isRoutine = (output: Output, { state, input }: Step, leader: number): boolean => {
+  if (output._tag === "Zab")
+    return output.output._tag === "Send" && output.output.packet._tag === "PING" && output.output.packet.zxid.epoch >= 0
+  if (output._tag !== "Heartbeat") return false
+  const leads = state.zab.role === "LEADING"
+  if (input?._tag === "HeartbeatReceived") return !leads && input.from === leader && output.to === leader && !output.heartbeat.asks
+  return input?._tag === "Beat" && output.heartbeat.asks === leads && (leads || (state.heartbeats?.beats ?? 0) % 10 === 0)
+}
+
+const restIsQuiet: Property = {
+  ofStep: (step, { after }, { rests, leader, requestedMs }) =>
+    !rests ||
+    after.stage.constants.spares !== undefined ||
+    requestedMs === surroundingsOf(after).nowMs ||
+    step.outputs.every((output) => isRoutine(output, step, leader! + 1)),
+}
+
+/** The lines of the log that an operator relies on, each with the steps that must have it. */
+const logged: readonly (readonly [line: RegExp, isDue: (step: Step, has: (tag: Output["_tag"]) => boolean) => boolean | undefined])[] = [
+  [/^LEADING leader=\d round=\d/, (_, puts) => puts("AcceptLearners")],
+  [/^(?:FOLLOWING|OBSERVING) leader=\d round=\d/, (_, puts) => puts("Connect")],
+  [/^LOOKING leader=/, ({ before, state }, puts) => before === undefined || (puts("Disconnect") && !state.isWithdrawn)],
+  [/^epoch \d+ is established/, ({ state }, puts) => puts("Established") && (!state.end.isPausing || undefined)],
+  [/synchronizes this server by (?:DIFF|TRUNC|SNAP)$/, ({ action }) => ["HearDiff", "HearTrunc", "HearSnap"].includes(action)],
+  [/lets its clients move/, ({ outputs }) => outputs.some((output) => output._tag === "CutOff" && output.isCutOff)],
+  [/neither serves nor votes/, ({ state }, puts) => puts("Disconnect") && state.isWithdrawn],
+  [/counts for no quorum/, ({ before, state }) => isUnderRepair(state.repair) && !isUnderRepair(before?.repair)],
+  [/counts for quorums|votes, although/, ({ before, state }) => !isUnderRepair(state.repair) && isUnderRepair(before?.repair)],
+]
+
+const logTellsChanges: Property = {
+  ofStep: (step) => {
+    if (step.input?._tag === "HeartbeatReceived" && step.outputs.length <= 1 && step.moves === undefined) return true
+    const { lines } = stepText(step, "a reason")
+    const puts = (tag: Output["_tag"]): boolean => step.outputs.some(({ _tag }) => _tag === tag)
+    if (lines.length === 0 && step.action === "Ignore" && !puts("CutOff") && !puts("Disconnect")) return true
+    const tells = (line: RegExp): boolean => lines.some((one) => line.test(one))
+    return !tells(/undefined/) && logged.every(([line, isDue]) => (isDue(step, puts) ?? tells(line)) === tells(line))
+  },
+}
+
+export const ofOutputs: Properties = {
+  RequestsAreAnswered: requestsAreAnswered,
+  StopLosesNothing: stopLosesNothing,
+  ConfirmsOnlyLatest: confirmsOnlyLatest,
+  ServesInItsMode: servesInItsMode,
+  PeersKeepProtocol: peersKeepProtocol,
+  DeliversCommitted: deliversCommitted,
+  OutputsAreInOrder: outputsAreInOrder,
+  RestIsQuiet: restIsQuiet,
+  LogTellsChanges: logTellsChanges,
+}

@@ -1,0 +1,96 @@
+/** Judges each step of a run with a clock: by the invariants of the specification, by the rules of its proofs, and by the properties in `checks`. */
+import { judgeFrom as untimedJudge, propertyNames as untimedNames } from "../machine/campaign/walk.ts"
+import { ofServers } from "../machine/invariants.ts"
+import type { InvariantName } from "../zab/checks/invariants.ts"
+import { ofFailOver } from "./checks/fail-over.ts"
+import { ofOperations } from "./checks/operations.ts"
+import { ofOutputs } from "./checks/outputs.ts"
+import { ofProbes } from "./checks/probes.ts"
+import { Course } from "./course.ts"
+import { workingLeader } from "./situation.ts"
+import { stepsAtOnceMax } from "./step.ts"
+import { type Moment, type World } from "./world.ts"
+
+const timedProperties = { ...ofFailOver, ...ofOutputs, ...ofOperations, ...ofProbes }
+
+/** The property that servers violate if they answer each other without end. */
+const fallsSilent = "FallsSilent"
+
+export const propertyNames: readonly string[] = [...untimedNames, ...Object.keys(timedProperties), fallsSilent]
+
+/** The invariants that speak of no quorums and of no proposers, and so also hold while members change. */
+const withAnyMembers: readonly InvariantName[] = [
+  "OneLeaderPerEpoch",
+  "PrefixAgreement",
+  "GlobalPrimaryOrder",
+  "PrimaryIntegrity",
+  "InitialHistoriesAgree",
+  "LeaderIsComplete",
+  "HistoriesAgree",
+  "RecoveryIsPrefixInMemory",
+  "NoGaps",
+  "EqualZxidEqualTree",
+  "EpochsNeverRegress",
+]
+
+const ofEachServer = Object.keys(ofServers)
+
+/** True for the steps that concern only the clock and the heartbeats, which are most of them. */
+const isRoutine = ({ event: { _tag }, taken }: Moment): boolean =>
+  _tag === "Tick" ||
+  ((_tag === "Heartbeat" || _tag === "Alarm") &&
+    taken.length === 1 &&
+    taken[0]!.action === "Ignore" &&
+    taken[0]!.outputs.every((output) => output._tag === "Heartbeat"))
+
+type OutputCheck = (emitted: object, moment: Moment, course: Course) => boolean
+
+/** Returns a function that gets all steps of a run, and returns the first violated property. With `only`, it ignores all others. */
+export const momentJudge = (first: World, only: string | undefined) => {
+  const { stage } = first
+  const chosen = (names: readonly string[]): readonly string[] => names.filter((name) => (only ?? name) === name)
+  // A leader extends its window with transactions from its log.
+  const judged = { ...first, stage: { ...stage, zab: { ...stage.zab, windowSize: Number.POSITIVE_INFINITY } } }
+  const proved = untimedJudge(
+    judged,
+    stage.constants.spares === undefined ? chosen(untimedNames) : chosen([...ofEachServer, ...withAnyMembers]),
+  )
+  let unproved: typeof proved | undefined
+  const properties = Object.entries(timedProperties).filter(([name]) => (only ?? name) === name)
+  const course = new Course()
+  let atOnce = 0
+
+  const ofQuiet = properties.flatMap(([name, { whenQuiet: holds }]) => (holds === undefined ? [] : [{ name, holds }]))
+  const ofSteps = properties.flatMap(([name, { ofStep: holds }]) => (holds === undefined ? [] : [{ name, holds }]))
+  const ofOutputTags = new Map<string, readonly { readonly name: string; readonly holds: OutputCheck }[]>()
+  for (const [name, { ofOutput = {} }] of properties)
+    for (const [tag, holds] of Object.entries(ofOutput))
+      ofOutputTags.set(tag, [...(ofOutputTags.get(tag) ?? []), { name, holds: holds as OutputCheck }])
+
+  const inTime = (moment: Moment): string | undefined => {
+    const { event, before: world, taken } = moment
+    atOnce = event._tag === "Tick" || event._tag === "Start" ? 0 : atOnce + 1
+    if (atOnce > stepsAtOnceMax && (only ?? fallsSilent) === fallsSilent) return fallsSilent
+    if (event._tag === "Tick" && !event.isLate) {
+      const quiet = { world, untilMs: event.toMs, calmMs: event.toMs - course.calmSinceMs, leader: workingLeader(world) }
+      return ofQuiet.find(({ holds }) => !holds(quiet, course))?.name
+    }
+    for (const step of taken) {
+      const at = step.state.zab.settings.self - 1
+      let violated = ofSteps.find(({ holds }) => !holds(step, moment, course))?.name
+      for (const output of step.outputs)
+        violated ??= ofOutputTags.get(output._tag)?.find(({ holds }) => !holds({ output, step, at }, moment, course))?.name
+      if (violated !== undefined) return violated
+    }
+    return undefined
+  }
+
+  const judge = (moment: Moment): string | undefined => {
+    course.begin(moment)
+    const ofStates = course.isProved ? proved : (unproved ??= untimedJudge(moment.before, chosen(ofEachServer)))
+    const violated = (isRoutine(moment) ? undefined : ofStates(moment.after)) ?? inTime(moment)
+    course.end(moment)
+    return violated
+  }
+  return { judge, course }
+}

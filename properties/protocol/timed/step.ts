@@ -1,0 +1,313 @@
+/** The effects of events in runs with a clock. */
+import { isVoter } from "../../../src/base/ensemble.ts"
+import { Random } from "../../../src/base/random.ts"
+import { noId } from "../../../src/protocol/election/notification.ts"
+import type { Step as MachineStep } from "../../../src/protocol/machine/state.ts"
+import type { Txn } from "../../../src/protocol/zab/packet.ts"
+import { lastZxidOf } from "../../../src/protocol/zab/state.ts"
+import { pick } from "../../campaign/ensembles.ts"
+import { weighted } from "../../campaign/walk/scenarios.ts"
+import { connectedTo } from "../machine/events.ts"
+import { type Files, withoutEpochs } from "../machine/loss.ts"
+import { RunDraft } from "../machine/running.ts"
+import { applyEvent, takeTurn } from "../machine/step.ts"
+import { down, type Server, silent } from "../machine/world.ts"
+import { historyOf } from "../zab/world/world.ts"
+import { aims } from "./aims.ts"
+import { Agenda, isConnected } from "./due.ts"
+import type { Due, Event, Goal, Run } from "./events.ts"
+import { awaitsOperator, foreignId, isAvailable, isComplete, isSettled } from "./situation.ts"
+import { TimedTurn } from "./turn.ts"
+import {
+  alarms,
+  arrives,
+  has,
+  isLinked,
+  type Moment,
+  noProcess,
+  type Position,
+  positionsOf,
+  type Process,
+  processAt,
+  processPlace,
+  serverAt,
+  type Surroundings,
+  surroundingsOf,
+  surroundingsPlace,
+  type World,
+} from "./world.ts"
+
+/** The payload of the transactions of other ensembles. */
+export const foreignPayload = 0
+
+const foreignHistory = (epoch: number): readonly Txn[] => [1, 2].map((counter) => ({ zxid: { epoch, counter }, payload: foreignPayload }))
+
+const diskWith = (log: readonly Txn[]): Server["disk"] => {
+  const { epoch } = lastZxidOf(log)
+  return { accepted: epoch, current: epoch, snap: [], log, flushed: log.length }
+}
+
+/** The files that an operator can give to a server. */
+export const replacements: readonly { readonly text: string; readonly of: (server: Server) => Files }[] = [
+  {
+    text: "the volume of another ensemble",
+    of: ({ disk, identity }) => ({
+      disk: diskWith(foreignHistory(disk.accepted + 1)),
+      identity: { voters: [], ...identity, id: foreignId },
+    }),
+  },
+  { text: "a copy of another ensemble's files", of: ({ disk }) => ({ disk: diskWith(foreignHistory(disk.accepted + 1)) }) },
+  {
+    text: "the backup of another ensemble with the same zxids",
+    of: ({ disk }) => ({ disk: diskWith(historyOf(disk).map(({ zxid }) => ({ zxid, payload: foreignPayload }))), loss: withoutEpochs }),
+  },
+  { text: "a backup that the ensemble must serve", of: () => ({ disk: diskWith(foreignHistory(5)), loss: withoutEpochs }) },
+  { text: "the files of a standalone server, which runs on", of: () => ({ disk: diskWith(foreignHistory(0)), loss: withoutEpochs }) },
+]
+
+export const [foreignVolume, copy, foreignBackup, backup, standalone] = [0, 1, 2, 3, 4]
+
+/** The next state while it is computed. */
+class Change {
+  readonly #world: World
+  readonly draft: RunDraft
+  readonly taken: MachineStep[] = []
+  action: string | undefined
+
+  constructor(world: World) {
+    this.#world = world
+    this.draft = new RunDraft(world.parts)
+  }
+
+  turn(at: Position, act: (turn: TimedTurn) => void): void {
+    const turn = new TimedTurn(this.#world.stage, this.draft, at, this.taken)
+    act(turn)
+    turn.end()
+    this.action ??= turn.action
+  }
+
+  surround(changed: Partial<Surroundings>): void {
+    this.draft.write(surroundingsPlace(this.#world.stage), { ...surroundingsOf(this.#world), ...changed })
+  }
+
+  process(at: Position, changed: (process: Process) => Partial<Process>): void {
+    const place = processPlace(this.#world.stage, at)
+    const process = this.draft.parts[place] as Process
+    this.draft.write(place, { ...process, ...changed(process) })
+  }
+
+  /** Ends the connection of the election port at one end. */
+  reset(at: Position, other: Position): void {
+    this.process(at, ({ links }) =>
+      links[other]!.state === "open" ? { links: links.with(other, { ...links[other]!, state: "reset" }) } : {},
+    )
+  }
+
+  /** Ends a process. `files` replace its own. */
+  stop(
+    event: { readonly _tag: "Crash" | "PowerLoss" | "LoseDisk"; readonly server: Position; readonly other: number },
+    files?: Files,
+  ): void {
+    const { stage } = this.#world
+    const { server: at } = event
+    applyEvent(stage, event, this.draft)
+    if (files !== undefined) this.draft.write(stage.layout.server(at), down(files))
+    this.draft.write(processPlace(stage, at), noProcess(stage, processAt(this.#world, at).inFiles))
+    for (const other of positionsOf(stage)) {
+      this.reset(other, at)
+      // After the end of a process, its system still repeats the packets that were lost.
+      const isLost = event._tag === "PowerLoss" && other !== at && !arrives(surroundingsOf(this.#world), at, other)
+      if (isLost) this.draft.write(stage.layout.channel(at, other), silent)
+    }
+    const { paused, hung } = surroundingsOf(this.#world)
+    this.surround({ paused: paused & ~(1 << at), hung: hung & ~(1 << at) })
+  }
+}
+
+const takeDue = (change: Change, world: World, event: Due): void => {
+  const { server: at, other } = event
+  switch (event._tag) {
+    case "Alarm":
+      return change.turn(at, (turn) => turn.ring(alarms[other]!))
+    case "Notify":
+      return change.turn(at, (turn) => turn.readNotification(other))
+    case "Heartbeat":
+      return change.turn(at, (turn) => turn.readHeartbeat(other))
+    case "HangUp":
+      return change.turn(at, (turn) => turn.feed(turn.hangUp(other)))
+    case "Dial": {
+      const surroundings = surroundingsOf(world)
+      if (serverAt(world, other).peer === undefined || !isLinked(surroundings, at, other) || has(surroundings.paused, other))
+        return change.turn(at, (turn) => turn.dialFailed(other))
+      change.turn(at, (turn) => turn.linked(other))
+      return change.turn(other, (turn) => turn.linked(at))
+    }
+    case "Exit": {
+      const startsAnew = processAt(world, at).end === "anew"
+      const isCleared = startsAnew && historyOf(serverAt(world, at).disk).length === 0
+      change.stop({ _tag: "Crash", server: at, other: 0 }, isCleared ? { disk: diskWith([]), loss: withoutEpochs } : undefined)
+      return startsAnew ? change.process(at, () => ({ restarts: true })) : undefined
+    }
+    case "Restart":
+      return change.turn(at, (turn) => turn.start())
+    default:
+  }
+  const { _tag } = event
+  if (_tag === "Connect") change.process(other, ({ heardMs }) => ({ heardMs: heardMs.with(at, surroundingsOf(world).nowMs) }))
+  change.turn(at, (turn) => {
+    if (_tag === "Deliver" || _tag === "Connect") turn.heard(other)
+    if (_tag === "LeaderLost") turn.change({ hasClosed: true })
+    takeTurn(turn, { _tag, server: at, other })
+  })
+}
+
+/** Takes one step. Returns false if the event is impossible. */
+const take = (change: Change, world: World, event: Exclude<Event, Run>): boolean | void => {
+  const surroundings = surroundingsOf(world)
+  switch (event._tag) {
+    case "Tick":
+      return change.surround({ nowMs: event.toMs })
+    case "Block":
+      return change.surround({
+        unheard: surroundings.unheard.map((bits, at) =>
+          event.links.reduce((all, [from, to]) => (to === at ? all | (1 << from) : all), bits),
+        ),
+      })
+    case "Heal":
+      for (const at of positionsOf(world.stage)) if (has(surroundings.paused, at)) change.turn(at, (turn) => turn.forgetSilence())
+      return change.surround({ unheard: surroundings.unheard.map(() => 0), paused: 0, hung: 0, untrusted: 0 })
+    default:
+  }
+  const { server: at, other } = event
+  const server = serverAt(world, at)
+  const { peer, disk } = server
+  switch (event._tag) {
+    case "Start":
+      return peer === undefined && change.turn(at, (turn) => turn.start())
+    case "LoseDisk":
+      return change.stop(event)
+    case "Replace":
+      // Servers recognize foreign files only by the id of their ensemble.
+      if (other < backup && positionsOf(world.stage).some((one) => (serverAt(world, one).identity?.id ?? noId) === noId)) return false
+      change.stop({ ...event, _tag: "Crash" }, replacements[other]!.of(server))
+      return change.process(at, () => ({ isStandalone: other === standalone }))
+    case "Restart":
+      return takeDue(change, world, event)
+    default:
+  }
+  if (peer === undefined) return false
+  switch (event._tag) {
+    case "Crash":
+      return change.stop(event)
+    case "PowerLoss":
+      return change.stop({ _tag: "PowerLoss", server: at, other: Math.min(other, disk.log.length - disk.flushed) })
+    case "Pause":
+      return change.surround({ paused: surroundings.paused | (1 << at) })
+    case "Hang":
+      return change.surround({ hung: surroundings.hung | (1 << at) })
+    default:
+  }
+  if (has(surroundings.paused, at)) return false
+  switch (event._tag) {
+    case "Write":
+      return change.turn(at, (turn) => turn.write())
+    case "Confirm":
+      return server.serving === "leader" && change.turn(at, (turn) => turn.feed({ _tag: "ConfirmationRequested" }))
+    case "Reconfigure":
+      return change.turn(at, (turn) => turn.reconfigure(event))
+    case "Continue":
+      return change.turn(at, (turn) => {
+        turn.change({ awaitsOperator: false })
+        turn.feed({ _tag: "ContinueRequested" })
+      })
+    case "Stop":
+      if (processAt(world, at).end !== undefined) return false
+      return change.turn(at, (turn) => {
+        turn.change({ end: "requested" })
+        turn.feed({ _tag: "StopRequested" })
+      })
+    case "HandOver":
+      change.surround({ untrusted: event.untrusted })
+      return change.turn(at, (turn) => turn.feed({ _tag: "HandOverRequested", to: other < 0 ? undefined : other + 1 }))
+    case "Appoint":
+      if (peer.zab.role !== "LOOKING" || isVoter(peer.zab.settings.ensemble, at + 1)) return false
+      return change.turn(at, (turn) => turn.feed({ _tag: "Appointed", leader: other + 1 }))
+    case "Reset":
+      change.reset(at, other)
+      change.reset(other, at)
+      if (connectedTo(server) === other && isConnected(world, other, at) && !peer.leaving)
+        takeDue(change, world, { ...event, _tag: "LeaderLost", other: 0 })
+      return true
+    default:
+      return takeDue(change, world, event)
+  }
+}
+
+const momentOf = (before: World, event: Exclude<Event, Run>): Moment | undefined => {
+  const change = new Change(before)
+  if (take(change, before, event) === false) return undefined
+  return {
+    before,
+    event,
+    action: change.action ?? event._tag,
+    after: { stage: before.stage, parts: change.draft.parts },
+    taken: change.taken,
+  }
+}
+
+/** Limit of the steps at one time. Servers that exceed it answer each other without end. */
+export const stepsAtOnceMax = 3000
+
+/** The relative frequencies of the steps in a slow run, and of the clock. Each disk and each link has its own. */
+const slowWeights = (random: Random, count: number) => {
+  const factors = Array.from({ length: 2 * count * count }, () => pick(random, [1, 1, 1, 1, 0.2, 0.02]))
+  const ofStep = ({ _tag, server, other }: Due): number => {
+    if (_tag === "Disk" || _tag === "Flush") return factors[server * count + server]!
+    if (_tag === "Notify" || _tag === "Heartbeat") return factors[server * count + other]!
+    return _tag === "Deliver" || _tag === "Connect" ? factors[(count + server) * count + other]! : 1
+  }
+  return { ofStep, ofClock: pick(random, [0.01, 0.05, 0.3]) }
+}
+
+const goals: Readonly<Record<Goal, (world: World) => boolean>> = {
+  available: isAvailable,
+  settled: (world) => isSettled(world) || awaitsOperator(world),
+  complete: isComplete,
+}
+
+export const isGoal = (until: string): until is Goal => until in goals
+
+const run = (first: World, { ms, seed, isSlow, until, skipped = 0, stepsMax }: Run): readonly Moment[] => {
+  const random = new Random(seed)
+  const weights = isSlow === true ? slowWeights(random, first.stage.count) : undefined
+  const endMs = surroundingsOf(first).nowMs + ms
+  const [isOver, isAimedAt] = until === undefined ? [] : isGoal(until) ? [goals[until]] : [undefined, aims[until]]
+  const moments: Moment[] = []
+  let [world, atOnce, left] = [first, 0, skipped]
+  while (atOnce <= stepsAtOnceMax && moments.length !== stepsMax) {
+    const { steps, hasTimer, nextMs } = new Agenda(world)
+    const isAtEnd = surroundingsOf(world).nowMs === endMs
+    if (steps.length === 0 ? isAtEnd || isOver?.(world) === true : isAtEnd && weights !== undefined) break
+    const tick = { _tag: "Tick", toMs: Math.min(nextMs, endMs), isLate: steps.length > 0 } as const
+    const event =
+      weights === undefined
+        ? (steps[Math.floor(random.fraction() * steps.length)] ?? tick)
+        : weighted<Due | typeof tick>(random.fraction(), hasTimer ? steps : [...steps, tick], (one) =>
+            one._tag === "Tick" ? weights.ofClock : weights.ofStep(one),
+          )!
+    const moment = momentOf(world, event)!
+    moments.push(moment)
+    world = moment.after
+    atOnce = event._tag === "Tick" ? 0 : atOnce + 1
+    if (isAimedAt !== undefined && moment.taken.some(isAimedAt) && left-- === 0) break
+  }
+  return moments
+}
+
+/** Applies an event. An impossible one returns the same state. */
+export const after = (world: World, event: Event): { readonly world: World; readonly action: string } => {
+  const first = { stage: world.stage, parts: world.parts }
+  const through = event._tag === "Run" ? run(first, event) : [momentOf(first, event) ?? []].flat()
+  const last = through.at(-1)
+  return { world: last === undefined ? world : { ...last.after, through }, action: event._tag }
+}

@@ -1,0 +1,106 @@
+/** Validates runs with a clock by the traces that a process writes with `--trace-zab` and `--trace`. */
+import * as Effect from "effect/Effect"
+import { rules } from "../../../src/protocol/machine/rules.ts"
+import { createServer } from "../../../src/protocol/machine/server.ts"
+import type { Server as StateMachine, Step } from "../../../src/protocol/machine/state.ts"
+import { traceLine } from "../../../src/protocol/trace/writing.ts"
+import { createZab } from "../../../src/protocol/zab/zab.ts"
+import type { TraceFile } from "../../../src/server/trace-file.ts"
+import { tracingOf, zabTracingOf } from "../../../src/server/tracing.ts"
+import type { Rejection } from "../../campaign/conformance.ts"
+import { validateTrace } from "../../traces/embedded.ts"
+import { openTrace } from "../../traces/trace-file.ts"
+import { openServerTrace } from "../../traces/zab/server-trace.ts"
+import type { Event } from "./events.ts"
+import { after } from "./step.ts"
+import { isApache, type World } from "./world.ts"
+
+/** A trace in memory. `at` has the position in the run for each of its events. */
+class Recording implements TraceFile {
+  readonly lines: string[] = []
+  readonly at: number[] = []
+  position = 0
+
+  readonly begin: TraceFile["begin"] = (header, { first, again }) => {
+    const isNew = this.lines.length === 0
+    if (isNew) this.lines.push(traceLine(header))
+    for (const event of isNew ? first : again) this.write(event)
+    return Effect.void
+  }
+
+  readonly write: TraceFile["write"] = (event) => {
+    this.lines.push(traceLine(event))
+    this.at.push(this.position)
+  }
+}
+
+/** The state machine of all servers. That of `self` also records its steps; those of its elections only if `election` is given. */
+const recorded = (others: StateMachine, self: number, zab: Recording, election: Recording | undefined): StateMachine => {
+  let own = others
+  let record: ((step: Step) => void) | undefined
+  return {
+    start: (settings, recovered) => {
+      if (settings.zab.self !== self) return others.start(settings, recovered)
+      const { ensemble } = settings.zab
+      const [ofZab, ofElection] = [
+        zabTracingOf(zab, self),
+        election &&
+          tracingOf(
+            election,
+            self,
+            () => ensemble,
+            () => undefined,
+          ),
+      ]
+      Effect.runSync(Effect.andThen(ofZab.begin(recovered, ensemble), ofElection?.begin(recovered) ?? Effect.void))
+      own = createServer(rules, ofZab.around(createZab(rules.zab)))
+      record = (step) => {
+        ofElection?.record(step)
+        ofZab.record(step)
+      }
+      const result = own.start(settings, recovered)
+      record({ ...result, before: undefined, input: undefined })
+      return result
+    },
+    step: (before, input) => {
+      if (before.zab.settings.self !== self) return others.step(before, input)
+      const result = own.step(before, input)
+      record?.({ ...result, before, input })
+      return result
+    },
+  }
+}
+
+/** Traces have no event for files that an operator replaces, and their epochs end before a second `continue`. */
+const isTraceable = (events: readonly Event[]): boolean =>
+  !events.some(({ _tag }) => _tag === "Replace") && events.filter(({ _tag }) => _tag === "Continue").length < 2
+
+/** Compares the steps of one server in a run with the specification. Heartbeats have no steps in module Election, so they exclude its trace. */
+export const compare = async (
+  { stage, parts }: World,
+  events: readonly Event[],
+  server = stage.constants.apache[events.length % 4] ?? (events.length % stage.count) + 1,
+): Promise<{ readonly steps: number; readonly rejected?: Rejection<Event> & { readonly server: number } }> => {
+  if (!isTraceable(events)) return { steps: 0 }
+  const zab = new Recording()
+  const election = isApache(stage, server - 1) && stage.constants.spares === undefined ? new Recording() : undefined
+  let world: World = { stage: { ...stage, machine: recorded(stage.machine, server, zab, election) }, parts }
+  for (const [position, event] of events.entries()) {
+    for (const one of [zab, election]) if (one !== undefined) one.position = position
+    ;({ world } = after(world, event))
+  }
+  let allowed = 0
+  for (const [recording, open] of [
+    [zab, openServerTrace],
+    [election, openTrace],
+  ] as const) {
+    if (recording === undefined || recording.lines.length === 0) continue
+    const trace = open(`server-${server}.ndjson`, new TextEncoder().encode(recording.lines.join("")))
+    const { steps, rejected } = await validateTrace(trace)
+    allowed += steps
+    if (rejected === undefined) continue
+    const { action } = JSON.parse(rejected) as { readonly action: string }
+    return { steps: allowed, rejected: { events: events.slice(0, (recording.at[steps] ?? 0) + 1), action, trace, server } }
+  }
+  return { steps: allowed }
+}
