@@ -132,13 +132,15 @@ export const withGuest = (ensemble: Ensemble, id: ServerId, role: Member["role"]
   const { members, groups, ...joined } = withRoles(ensemble, new Map([[id, role]]))
   const position = joined.positions.get(id) ?? -1
   const guestWeight = members[position]?.weight ?? 0
+  // The guest alone can be the majority of a group, but never a quorum.
+  const weightMin = groups.length > 1 ? -1 : 0
   return {
     ...joined,
     guest: id,
     members: members.map((member) => (member.id === id ? { ...member, weight: 0 } : member)),
     groups: groups.map((group) =>
       // With the guest's vote, the others are a quorum if 2 * (others + guest) > total, that is, 2 * others > total - 2 * guest.
-      group.positions.includes(position) ? { ...group, weight: Math.max(group.weight - 2 * guestWeight, 0) } : group,
+      group.positions.includes(position) ? { ...group, weight: Math.max(group.weight - 2 * guestWeight, weightMin) } : group,
     ),
   }
 }

@@ -1,7 +1,17 @@
 // Tests changes of the members: the configurations that may follow each other, and the quorums during a change.
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { type Ensemble, isQuorum, isVoter, majority, quorumsMeet, weightOf, withGuest, withRoles } from "../../src/base/ensemble.ts"
+import {
+  type Ensemble,
+  ensembleOf,
+  isQuorum,
+  isVoter,
+  majority,
+  quorumsMeet,
+  weightOf,
+  withGuest,
+  withRoles,
+} from "../../src/base/ensemble.ts"
 import { ensembles } from "./arbitrary-ensembles.ts"
 
 const ids = [1, 2, 3, 4, 5, 6, 7]
@@ -90,5 +100,11 @@ describe("an ensemble with changed roles", () => {
     expect([decides(stranger, [9, 2]), decides(stranger, [2, 3])]).toEqual([false, true])
     expect([decides(member, [1]), decides(member, [2])]).toEqual([false, true])
     expect(decides(withGuest(majority([1]), 1, "participant"), [])).toBe(false)
+  })
+
+  it("counts the group of a guest that is its only member", () => {
+    const groups = ensembleOf([1, 2, 3].map((id) => ({ id, role: "participant", weight: 1, group: id })))
+    const visited = withGuest(groups, 1, "participant")
+    expect([decides(visited, [1]), decides(visited, [2])]).toEqual([false, true])
   })
 })
