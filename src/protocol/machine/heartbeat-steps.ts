@@ -141,13 +141,15 @@ export const greetNewPartners = (step: Draft, before: State): void => {
 }
 
 /**
- * Answers the first notification of an observer that already has a leader. The election does not,
- * and so the observer would never learn that this process reads heartbeats.
+ * Answers the first notification of an observer that has a leader, or is in a later round. The
+ * election does not, and so the observer might never learn that this process reads heartbeats.
  */
-export const greetObserver = (step: Draft, from: ServerId, { state, version }: Notification): void => {
+export const greetObserver = (step: Draft, from: ServerId, { state, version, electionEpoch }: Notification): void => {
   const { peers, election, heartbeats } = step.state
   const isFirst = Voting.peerOf(peers, from).last === undefined && isRemembered(step.state, from)
-  if (state === "OBSERVING" && version === heartbeatVersion && isFirst && heartbeats !== undefined)
+  const isAhead = election.state === "LOOKING" && electionEpoch > election.clock
+  const getsNoAnswer = state === "OBSERVING" || (isAhead && !isVoter(election.settings.ensemble, from))
+  if (getsNoAnswer && version === heartbeatVersion && isFirst && heartbeats !== undefined)
     step.outputs.push({ _tag: "Election", output: { _tag: "Send", to: from, notification: standing(election) } })
 }
 
