@@ -152,6 +152,8 @@ StepOfServer(s) ==
     \/ /\ \/ Event.action = "Resend" /\ Resend(s)
           \/ Event.action = "LeaveLeader" /\ LeaveLeader(s)
           \/ Event.action = "LeaveOffice" /\ LeaveOffice(s)
+          \* Zab can also end a leader that is a quorum alone, for example when its zxids run out.
+          \/ Event.action = "LeaveOffice" /\ Open /\ state[s] = "LEADING" /\ LookForLeader(s)
           \/ Event.action = "Start" /\ Start(s)
           \/ Event.action \in {"BeginRepair", "StopWaiting"} /\ state[s] = Looking /\ LookForLeader(s)
        /\ SentFits(s, Everybody(s))

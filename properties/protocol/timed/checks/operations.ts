@@ -75,7 +75,9 @@ const refusalsAreLogged: Property = {
   whenQuiet: ({ world, calmMs }, { replacement }) => {
     const running = positionsOf(world.stage).filter((at) => serverAt(world, at).peer !== undefined)
     const refusing = running.filter((at) => refusalTexts(serverAt(world, at).peer!).length > 0)
-    if (replacement === undefined) return refusing.length === 0 || world.stage.losses === "any"
+    // A new server takes the first, uncommitted writes of an ensemble for a backup, until its leader has a node.
+    const isRight = (at: Position): boolean => world.stage.constants.isNew && !Is.isIntact(world, at) && serverAt(world, at).tree.length > 0
+    if (replacement === undefined) return refusing.every(isRight) || world.stage.losses === "any"
     return calmMs <= meetingMs || !running.some((at) => Is.isForeign(world, at)) || refusing.length === running.length
   },
 }
