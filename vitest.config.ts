@@ -13,25 +13,29 @@ import { isDeep } from "./test/deep.ts"
 // Many tests start commands and servers. Without a cache, half of their start-up time is compilation of the same sources.
 process.env["NODE_COMPILE_CACHE"] ??= join(tmpdir(), "zoocheck-compile-cache")
 
-/** Long searches, and repetitions of other tests with a second solver or through another interface. */
-const nightly = ["packages/tla/test/prove/{random-modules,second-solver}.test.ts", "test/properties/protocol/*/hosted-mutants.test.ts"]
+/** Long searches, long tests of the checks themselves, and repetitions of other tests with a second solver or through another interface. */
+const nightly = [
+  "packages/tla/test/prove/{random-modules,second-solver}.test.ts",
+  "test/properties/protocol/*/hosted-mutants.test.ts",
+  "test/properties/{simulated-code,server/stored-runs}.test.ts",
+  "test/spec/{proof-extensions,vacuity}.test.ts",
+]
 
 /** The files that `npm test` leaves out, so that it ends in a few minutes. */
 const slow = [
   "packages/tla/test/**",
   "test/{apache,audit,bench,cli,client,clients,container,kerberos,page,platform,reconfiguration,server,testing,traces}/**",
   "test/properties/{explorer,gallery,host,server}/**",
-  "test/properties/simulated-code.test.ts",
   "test/properties/mutation-testing/generated.test.ts",
   "test/properties/campaign/{command,mutants}.test.ts",
   "test/properties/protocol/{elections,machine}/conformance.test.ts",
   "test/properties/protocol/elections/explorer/{bounds,mutants,transitions}.test.ts",
-  "test/properties/protocol/machine/{campaign/run,exploration/exploration}.test.ts",
+  "test/properties/protocol/machine/{campaign/run,exploration/exploration,observed-steps}.test.ts",
   "test/properties/protocol/zab/{go-follower,hosting}.test.ts",
   "test/properties/protocol/zab/campaign/{command,mutants,twins}.test.ts",
   "test/properties/protocol/zab/explorer/{bounds,command,mutants,search}.test.ts",
   "test/properties/store/disk/{crashes,damage,killed}.test.ts",
-  "test/spec/{proof-extensions,proof-mutants,vacuity}.test.ts",
+  "test/spec/proof-mutants.test.ts",
   "test/store/storage/backups.test.ts",
   "test/store/wire/**",
 ]
@@ -41,6 +45,9 @@ const proof = "packages/tla/test/cli/prove.test.ts"
 
 /** These files have quick rows and slow rows, and so belong to two projects. */
 const graphs = ["test/properties/protocol/**/graph-equality.test.ts"]
+
+/** The short runs of this file are slow tests, and the long ones nightly. */
+const serverCorpus = "test/properties/server/corpus.test.ts"
 
 /**
  * These tests change no global state, so many files can share one process with its compiled modules. Most of them take
@@ -56,7 +63,7 @@ const isolated = ["**/{log-resume,lifecycle}.test.ts", "**/differential/**", "te
  * run, but without an earlier run it only knows their sizes.
  */
 const long =
-  /\/(?:properties\/(?:invariants|corpus|simulated-code)|graph-equality|properties\/server\/(?:server|members|stored-runs)|live\/lies|kazoo-suite|learners)\.test\.ts$/
+  /\/(?:properties\/(?:invariants|corpus|simulated-code)|graph-equality|properties\/server\/(?:server|members|stored-runs|corpus)|apache\/secured|testing\/package|machine\/conformance|live\/lies|kazoo-suite|learners)\.test\.ts$/
 
 /**
  * Vitest only keeps a process with its compiled modules if the next file belongs to the same project and is not isolated. So these files follow one
@@ -88,6 +95,7 @@ const isIn = (patterns: readonly string[], file: string): boolean => patterns.so
 
 const speedsOf = (file: string): readonly string[] => {
   if (isIn(nightly, file)) return ["nightly"]
+  if (file === serverCorpus) return ["slow", "nightly"]
   if (isIn(graphs, file)) return ["quick", "slow"]
   return isIn(slow, file) && file !== proof ? ["slow"] : ["quick"]
 }

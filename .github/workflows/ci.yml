@@ -57,7 +57,7 @@ jobs:
   searches:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 180
     env:
       ZOOCHECK_CVC5: required
     steps:
@@ -71,6 +71,7 @@ jobs:
       - run: "python3 -m pip install --only-binary :all: cvc5==1.4.2"
       - run: npm ci
       - run: npm run test:nightly
+      - run: npm run check:model -- --engine embedded
       - run: npm run explore -- elections
       - run: npm run explore -- zab --bound sync-crash
       - run: npm run setup:tlc

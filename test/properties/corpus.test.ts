@@ -1,12 +1,10 @@
-/** Repeats the runs in properties/corpus. A run of a mutant still violates its property, and the correct code passes all runs. */
-import { afterAll, describe, expect, it } from "vitest"
+/** Repeats the runs of state machines in properties/corpus. A run of a mutant still violates its property, and the correct code passes all runs. */
+import { describe, expect, it } from "vitest"
 import type { Kept, ViolatingRun } from "../../properties/campaign/corpus.ts"
 import { findingsOf } from "../../properties/campaign/walk/finding.ts"
 import { repairMutantNames } from "../../properties/mutants/machine.ts"
 import { serverMutantNames } from "../../properties/mutants/server.ts"
 import { timedWalk } from "../../properties/protocol/timed/walk.ts"
-import { readCorpus } from "../../properties/server/finding.ts"
-import { playerOf } from "../../properties/server/player.ts"
 import { findings as elections } from "./protocol/elections/runs.ts"
 import { findings as machine } from "./protocol/machine/runs.ts"
 import { findings as zab } from "./protocol/zab/runs.ts"
@@ -46,13 +44,4 @@ it("a run of complete servers in the form of earlier versions is repeated", asyn
 
 it.each(repairMutantNames)("the corpus has a run in which the mutant %s loses a committed transaction", (name) => {
   expect(machine.readCorpus().map(({ finding }) => [finding.mutant, finding.property])).toContainEqual([name, "LeaderIsComplete"])
-})
-
-describe("the corpus of simulated server processes", () => {
-  const player = playerOf(undefined)
-  afterAll(() => player.close())
-
-  it.each(readCorpus().filter(({ mutant }) => mutant === undefined))("passes now: $what", async (finding) => {
-    expect((await player.play(finding.plan)).wrong).toEqual([])
-  })
 })
