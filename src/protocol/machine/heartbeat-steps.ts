@@ -66,7 +66,12 @@ const reviewElection = (step: Draft): void => {
   if (Reach.isForUnelectable(step.state, { state: step.state.election.state, leader: step.state.election.vote.leader }))
     startRound(step, "LookForLeader")
   const leader = Reach.appointedLeader(step.state, Reach.ownStatus(step.state))
-  if (leader !== undefined) elect(step, { _tag: "Appointed", leader })
+  if (leader !== undefined) {
+    elect(step, { _tag: "Appointed", leader })
+    // The last role can have ended in this step. With its beats, a leader would resign at once.
+    const { heartbeats = Links.noHeartbeats } = step.state
+    update(step, { heartbeats: { ...heartbeats, stateSince: heartbeats.beats } })
+  }
   for (const [from, vote] of Voting.waitingVotes(step.state.peers)) {
     const { peers, election } = step.state
     const stillWaits = Voting.peerOf(peers, from).isWaiting
