@@ -136,7 +136,7 @@ export const termsOf = ({ ensemble: given, isObserved, accepts, onLeader, onLoss
   const leaders = new Map<number, ServerId>()
   /** A transaction that the leader of each epoch had before, as did every server that has adopted the epoch. */
   const inherited = new Map<number, number>()
-  /** The last committed transaction of each epoch. */
+  /** The last transaction that the leader of each epoch has committed. A late leader of an earlier epoch need not have it. */
   const committed = new Map<number, number>()
 
   const diskOf = (server: ServerId): Disk => {
@@ -312,8 +312,7 @@ export const termsOf = ({ ensemble: given, isObserved, accepts, onLeader, onLoss
       if (found !== undefined || term.isEstablished) return found
       term.isEstablished = true
       const { initial } = term
-      if (Number.isFinite(initial) && !isMarker(initial))
-        committed.set(epochOf(initial), Math.max(initial, committed.get(epochOf(initial)) ?? 0))
+      if (Number.isFinite(initial) && !isMarker(initial)) committed.set(term.epoch, Math.max(initial, committed.get(term.epoch) ?? 0))
       const disk = diskOf(term.leader)
       disk.current = Math.max(disk.current, term.epoch)
       onLeader?.(term.leader, term.epoch)
