@@ -76,7 +76,8 @@ const refusalsAreLogged: Property = {
     const running = positionsOf(world.stage).filter((at) => serverAt(world, at).peer !== undefined)
     const refusing = running.filter((at) => refusalTexts(serverAt(world, at).peer!).length > 0)
     // A new server takes the first, uncommitted writes of an ensemble for a backup, until its leader has a node.
-    const isRight = (at: Position): boolean => world.stage.constants.isNew && !Is.isIntact(world, at) && serverAt(world, at).tree.length > 0
+    const isRight = (at: Position): boolean =>
+      world.stage.constants.isNew === true && !Is.isIntact(world, at) && serverAt(world, at).tree.length > 0
     if (replacement === undefined) return refusing.every(isRight) || world.stage.losses === "any"
     return calmMs <= meetingMs || !running.some((at) => Is.isForeign(world, at)) || refusing.length === running.length
   },
