@@ -56,6 +56,17 @@ Decision(l, peer) ==
         ELSE OutsideWindow(l, peer)
 
 (***************************************************************************)
+(* An extension of zoocheck. A learner that holds the connections of its   *)
+(* clients needs each transaction for their answers and events. It asks    *)
+(* the leader to truncate across epochs instead of sending a snapshot.     *)
+(***************************************************************************)
+WantsTxns(s) == FALSE
+
+DecisionFor(l, s, peer) ==
+    IF WantsTxns(s) /\ Decision(l, peer)[1].type = "SNAP" /\ ~IsMarker(peer) /\ UpTo(window[l], peer) # <<>>
+    THEN TruncTo(l, LastZxid(UpTo(window[l], peer))) ELSE Decision(l, peer)
+
+(***************************************************************************)
 (* All packets queued for a learner: those up to the committed history,    *)
 (* the outstanding proposals (for voters only), and NEWLEADER.             *)
 (***************************************************************************)
@@ -78,7 +89,7 @@ Repeated(l, s, peer) ==
 
 SyncPackets(l, s, peer) ==
     LET repeated == Repeated(l, s, peer)
-    IN  (IF repeated = <<>> THEN Decision(l, peer) ELSE <<Snap(processed[l], tree[l])>> \o Proposals(repeated, FALSE))
+    IN  (IF repeated = <<>> THEN DecisionFor(l, s, peer) ELSE <<Snap(processed[l], tree[l])>> \o Proposals(repeated, FALSE))
         \o (IF s \in Voter THEN Proposals(Outstanding(l), FALSE) ELSE <<>>)
         \o <<NewLeader(epoch[l])>>
 =============================================================================

@@ -179,6 +179,8 @@ CountsEarlyAck(s) ==
 (***************************************************************************)
 LateLearner(s) == Given("late") /\ \E i \in 1..Len(Event.late) : Event.late[i] = s
 
+LearnerWantsTxns(s) == Given("wantTxns") /\ \E i \in 1..Len(Event.wantTxns) : Event.wantTxns[i] = s
+
 IsSync(packets) == packets # <<>> /\ packets[1].type \in {"DIFF", "TRUNC", "SNAP"}
 
 RepeatedIn(s, packets) ==

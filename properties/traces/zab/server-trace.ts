@@ -82,7 +82,8 @@ const fieldsOf: ReadonlyMap<string, ReadonlySet<string>> = new Map<string, Reado
   ["Return", new Set([...base, "sent"])],
   ["Configure", new Set([...base, "members"])],
   ...[...causes].map(
-    ([action, keys]) => [action, new Set([...base, ...keys, ...(forCore[action] ?? []), "window", "late", "sent", "after"])] as const,
+    ([action, keys]) =>
+      [action, new Set([...base, ...keys, ...(forCore[action] ?? []), "window", "late", "wantTxns", "sent", "after"])] as const,
   ),
 ])
 
@@ -104,6 +105,7 @@ const eventReader = (servers: readonly number[], self: number): EventReader => {
     packet: receivedIn,
     window: Read.listOf((key, value) => ({ zxid: zxid(key, value) })),
     late: Read.listOf(server),
+    wantTxns: Read.listOf(server),
     sent: Read.tableOf(servers, Read.listOf(packetIn)),
     after,
   }

@@ -418,6 +418,7 @@ const takeRole = (step: Draft, isAppointed: boolean): void => {
   const info = identity && {
     ensembleId: identity.id,
     ...(Repair.isUnderRepair(repair) && repair.fills === true && { fills: repair.fills }),
+    ...(repair === undefined && step.state.knownCommit !== undefined && { wantsTxns: true as const }),
   }
   runZab(step, leads ? { _tag: "Lead" } : { _tag: "Follow", leader, ...(info && { info }) })
   changeMembers(step, { _tag: "LeaderFound" })

@@ -244,6 +244,8 @@ export type ZabEvent =
       readonly window?: readonly string[]
       /** The synchronized learners that may apply the transactions of a DIFF late. */
       readonly late?: readonly number[]
+      /** Those that have asked for transactions instead of a snapshot. */
+      readonly wantTxns?: readonly number[]
       /**
        * For a LEADERINFO to a server under repair: the epoch in the leader's last notification, if
        * that has the state LEADING.

@@ -153,16 +153,21 @@ export const zabEvent = (before: State, input: Input, result: StepResult): ZabEv
   if (action === undefined) return undefined
   const sent = tracedSends(result.outputs)
   const synchronizes = Object.values(sent).some((packets) => packets.some(({ type }) => type === "NEWLEADER"))
-  const late = before.settings.ensemble.members.flatMap(({ id }, position) =>
-    before.learners[position]?.appliesLate ? [id] : [],
-  )
+  const learnersThat = (flag: "appliesLate" | "wantsTxns"): readonly number[] =>
+    before.settings.ensemble.members.flatMap(({ id }, position) => (before.learners[position]?.[flag] ? [id] : []))
+  const late = learnersThat("appliesLate")
+  const wantTxns = learnersThat("wantsTxns")
   return {
     action,
     server: before.settings.self,
     ...causeOf(input),
     ...changeIn(result.outputs),
     ...(synchronizes
-      ? { window: Array.from(before.window, ({ zxid }) => format(zxid)), ...(late.length > 0 ? { late } : {}) }
+      ? {
+          window: Array.from(before.window, ({ zxid }) => format(zxid)),
+          ...(late.length > 0 ? { late } : {}),
+          ...(wantTxns.length > 0 ? { wantTxns } : {}),
+        }
       : {}),
     sent,
     after: tracedServer(result.state),

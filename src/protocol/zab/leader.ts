@@ -43,7 +43,7 @@ import {
   type State,
   type StepResult,
 } from "./state.ts"
-import { lastCommitted } from "./sync-decision.ts"
+import { lastCommitted, withoutSnapshot } from "./sync-decision.ts"
 import { appended, arrayOf, lastAfter, withoutFirst } from "./txn-list.ts"
 
 /** The zxid that represents an epoch itself. Its counter is 0, which no transaction has. */
@@ -245,11 +245,12 @@ export const createLeader = (rules: Rules) => {
   const synchronize = (
     state: State,
     id: ServerId,
-    { appliesLate }: LearnerState,
+    { appliesLate, wantsTxns }: LearnerState,
     peer: Zxid.Zxid,
   ): { readonly learner: LearnerState; readonly outputs: readonly Output[] } => {
     assert(state.phase !== "DISCOVERY", "a leader synchronizes learners only after it has adopted its epoch")
-    const { header, zxid, txns } = rules.decide(state, peer)
+    const usual = rules.decide(state, peer)
+    const { header, zxid, txns } = wantsTxns === true ? withoutSnapshot(usual, state, peer) : usual
     const repeats = appliesLate === true && state.phase !== "BROADCAST" && header === "DIFF" && txns.length > 0
     return {
       learner: { progress: "SYNCING", told: Zxid.zero, ...(repeats ? { repeated: txns } : {}) },
@@ -413,6 +414,7 @@ export const createLeader = (rules: Rules) => {
           progress: "INFO",
           told: markerOf(packet.acceptedEpoch),
           ...(fills && { fills }),
+          ...(packet.wantsTxns && { wantsTxns: true }),
         }
         const appliesLate = !observes && packet.protocolVersion < learnerVersion
         const heard = withLearner(state, position, appliesLate ? { ...introduced, appliesLate } : introduced)

@@ -49,6 +49,11 @@ export type LearnerPacket =
        * meet every quorum; see leader.ts.
        */
       readonly fills?: true
+      /**
+       * True if the learner may still have the clients of its last role. Their answers and events
+       * need each transaction, so a snapshot would cost them their connections.
+       */
+      readonly wantsTxns?: true
     }
   /**
    * Promises the epoch of LEADERINFO. The field `epoch` does not contain this epoch, but the

@@ -56,6 +56,8 @@ export type LearnerState = {
   readonly appliesLate?: true
   /** True for a filler, until the leader synchronizes it. */
   readonly fills?: true
+  /** True if the learner has asked for transactions instead of a snapshot. */
+  readonly wantsTxns?: true
   /**
    * The transactions that the learner has received twice: in the tree, and as proposals. They are
    * committed when the epoch is established.
@@ -138,7 +140,7 @@ export type Input =
   | {
       readonly _tag: "Follow"
       readonly leader: ServerId
-      readonly info?: { readonly ensembleId: number; readonly fills?: true } | undefined
+      readonly info?: { readonly ensembleId: number; readonly fills?: true; readonly wantsTxns?: true } | undefined
     }
   /**
    * A leader's connection to a learner opened, or closed. A new connection replaces the learner's

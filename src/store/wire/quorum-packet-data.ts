@@ -143,13 +143,14 @@ export type LearnerIdentity = {
   readonly protocolVersion: number
   /** The version of the learner's ensemble configuration, which is a zxid; zero if it was never reconfigured. */
   readonly configVersion: Zxid
-  /** The id of the learner's ensemble, and its offer to fill a quorum. They take the place of `configVersion`. */
+  /** The id of the learner's ensemble, and its offer to fill a quorum or its wish for transactions. They take the place of `configVersion`. */
   readonly ensembleId?: number
   readonly fills?: true
+  readonly wantsTxns?: true
 }
 
 /** The epochs in `configVersion` whose counter is the id of the ensemble. Apache's leaders refuse only versions above their own. */
-const extensionEpochs = { usual: -16, fills: -17 }
+const extensionEpochs = { usual: -16, fills: -17, wantsTxns: -18 }
 
 const infoBytes = 20
 
@@ -172,18 +173,17 @@ export const readLearnerIdentity = (reader: Reader): LearnerIdentity => {
   }
   reader.at = reader.end
   const learner = { serverId: Number(sid), protocolVersion: version, configVersion }
-  if (configVersion.epoch !== extensionEpochs.usual && configVersion.epoch !== extensionEpochs.fills) return learner
+  if (!Object.values(extensionEpochs).includes(configVersion.epoch)) return learner
   const fills = configVersion.epoch === extensionEpochs.fills
-  return { ...learner, configVersion: zero, ensembleId: configVersion.counter, ...(fills && { fills }) }
+  const wantsTxns = configVersion.epoch === extensionEpochs.wantsTxns
+  return { ...learner, configVersion: zero, ensembleId: configVersion.counter, ...(fills && { fills }), ...(wantsTxns && { wantsTxns }) }
 }
 
 /** Writes all fields of a learner's identity. */
 export const writeLearnerIdentity = (writer: Writer, learner: LearnerIdentity): void => {
   writeLong(writer, BigInt(learner.serverId))
   writeInt(writer, learner.protocolVersion)
-  const { ensembleId: counter, fills } = learner
-  writeZxid(
-    writer,
-    counter === undefined ? learner.configVersion : { epoch: extensionEpochs[(fills ?? false) ? "fills" : "usual"], counter },
-  )
+  const { ensembleId: counter, fills, wantsTxns } = learner
+  const kind = fills === true ? "fills" : wantsTxns === true ? "wantsTxns" : "usual"
+  writeZxid(writer, counter === undefined ? learner.configVersion : { epoch: extensionEpochs[kind], counter })
 }
