@@ -98,6 +98,8 @@ const service = {
   keptFrameBytes: 4 * mebibyte,
   /** The server stops reading a connection while this many bytes of its output are withheld. */
   withheldBytesPaused: 64 * kibibyte,
+  /** The same for all connections together. */
+  allWithheldBytesPaused: 32 * mebibyte,
   /** The maximum number of nodes that one tick checks for unused containers and expired TTL nodes, because a tree can have millions. */
   searchedRowsMax: 50_000,
   /** The number of response times that are kept for percentiles. */

@@ -5,9 +5,6 @@ import { beatMs } from "../protocol/machine/heartbeats.ts"
 import type { Input } from "../protocol/machine/state.ts"
 import { SystemClock } from "./system/services.ts"
 
-/** The time for each node in a step that visits the whole tree, such as a list of a million children, in ms, with a margin. */
-const nodeMs = 0.002
-
 /** The share of a measured step that counts after each beat. Half of it is gone after three seconds. */
 const decay = 0.955
 
@@ -20,7 +17,6 @@ const stepMaxMs = 2000
  */
 export const openBeats = Effect.fnUntraced(function* (
   feed: (input: Input) => void,
-  nodeCount: () => number,
   openedAtMs: number,
 ): Effect.fn.Return<void, never, SystemClock | Scope.Scope> {
   const clock = yield* SystemClock
@@ -30,7 +26,7 @@ export const openBeats = Effect.fnUntraced(function* (
     const nowMs = clock.now()
     longestMs = Math.max(longestMs * decay, Math.min(nowMs - lastMs - beatMs, stepMaxMs))
     lastMs = nowMs
-    feed({ _tag: "Beat", busyMs: Math.round(2 * longestMs + nodeMs * nodeCount()) })
+    feed({ _tag: "Beat", busyMs: Math.round(2 * longestMs) })
   }
   beat()
   yield* Effect.acquireRelease(

@@ -5,6 +5,7 @@ import type { AccessSettings } from "../store/prepare/access.ts"
 import { errorCode } from "../store/request/error-code.ts"
 import { type Audit, auditLine } from "../store/service/auditing.ts"
 import type { ServiceDependencies, Settings } from "../store/service/dependencies.ts"
+import { probesPerTimeout } from "../store/service/leases.ts"
 import { type Service, serviceOf } from "../store/service/service.ts"
 import { findText } from "../store/tree/reading.ts"
 import * as Row from "../store/tree/row.ts"
@@ -151,6 +152,12 @@ export const startTicks = (tick: () => void, tickTimeMs: number, clock: Clock): 
   return () => clock.clearTimeout(timer)
 }
 
+/** The shortest interval between two probes, in ms. */
+const reviewMinMs = 10
+
+const reviewMsOf = ({ minSessionTimeoutMs, tickTimeMs }: Settings): number =>
+  Math.max(Math.min(minSessionTimeoutMs / probesPerTimeout, tickTimeMs / 2), reviewMinMs)
+
 /** Creates the service, and calls its `tick` regularly until the scope closes. */
 export const openService = Effect.fnUntraced(function* ({
   settings,
@@ -164,13 +171,13 @@ export const openService = Effect.fnUntraced(function* ({
   yield* Effect.acquireRelease(
     Effect.sync(() => ({
       endTicks: startTicks(service.tick, settings.tickTimeMs, clock),
-      // After a pause of this process, the leader's PING may still be unread. So the event loop reads the sockets first.
-      releasing: clock.setInterval(() => clock.setImmediate(service.releaseUnreported), settings.tickTimeMs / 4),
+      // After a pause of this process, the leader's answers may still be unread. So the event loop reads the sockets first.
+      reviewing: clock.setInterval(() => clock.setImmediate(service.review), reviewMsOf(settings)),
     })),
-    ({ endTicks, releasing }) =>
+    ({ endTicks, reviewing }) =>
       Effect.sync(() => {
         endTicks()
-        clock.clearInterval(releasing)
+        clock.clearInterval(reviewing)
         service.stop()
       }),
   )

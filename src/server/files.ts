@@ -22,7 +22,7 @@ import type { System } from "./system/system.ts"
 export class DiskError extends Data.TaggedError("DiskError")<{ readonly message: string }> {}
 
 /** Callbacks for completed and failed disk operations. `alone` is true for a standalone server. */
-export type DiskEvents = Pick<DatabaseOptions, "done" | "repaired" | "alone"> & {
+export type DiskEvents = Pick<DatabaseOptions, "done" | "repaired" | "alone" | "dropTail" | "replacing"> & {
   /** True if the ensemble has another voter, from which this server can get lost data. */
   readonly hasOtherVoters?: boolean
   readonly failed: (error: DiskError) => void
@@ -85,7 +85,7 @@ const openLocked = (
   { opened, flushed, snapshotTaken, clocks }: ServerStats,
   log: Log,
   waits: FileWaits,
-  { alone = false, hasOtherVoters = false, done, repaired = () => undefined, failed }: DiskEvents,
+  { alone = false, hasOtherVoters = false, failed, ...events }: DiskEvents,
 ): Effect.Effect<Database, DiskError, Scope.Scope> =>
   Effect.acquireRelease(
     Effect.tryPromise({
@@ -121,8 +121,7 @@ const openLocked = (
             for (const [level, text] of linesFor(kept)) log(level, text, "Database")
           },
           waits,
-          done,
-          repaired,
+          ...events,
           failed: (why) => failed(new DiskError({ message: `disk operation failed: ${why}` })),
         })
         opened(clocks.elapsedMs() - beganMs)

@@ -47,10 +47,12 @@ export const hostOf = (parts: Parts, { settings }: ServerConfig, log: Log, syste
     awaitIntact: parts.awaitIntact,
     startAnew: parts.startAnew,
     serve: (mode, epoch) => {
+      zabHost.applyAll()
       reconfiguration.begins(BigInt(system.clock.wallMs()))
       service.serve(mode, epoch)
     },
     established: (members) => {
+      zabHost.applyAll()
       electionPort.established(standing(inbox.state().election))
       zabHost.connections.established()
       database.established()

@@ -13,10 +13,12 @@ import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import type * as Scope from "effect/Scope"
+import { haveAllHeartbeats } from "../protocol/machine/reach.ts"
 import { idMax } from "../protocol/machine/identity.ts"
 import { rules } from "../protocol/machine/rules.ts"
 import { createServer, proposalOf } from "../protocol/machine/server.ts"
 import type { State, Step } from "../protocol/machine/state.ts"
+import type { Txn } from "../protocol/zab/packet.ts"
 import { createZab } from "../protocol/zab/zab.ts"
 import { protocolMetrics } from "./administration/protocol-metrics.ts"
 import { serverStats } from "./administration/server-stats.ts"
@@ -73,7 +75,7 @@ export type Server = {
  * is in use, tries again a few times, as ZooKeeper does.
  *
  * The parts close in the reverse order. Only two of them name a later part, in callbacks that run after the first step: the database
- * reports a replaced tree, and the service for clients sends packets over the quorum port.
+ * announces changes of the history, and the service for clients sends packets over the quorum port.
  */
 export const open = Effect.fnUntraced(function* ({
   config,
@@ -110,9 +112,13 @@ export const open = Effect.fnUntraced(function* ({
     hasOtherVoters: settings.servers.some(({ id, role }) => id !== own.id && role === "participant"),
     done: (done) => {
       const isReplaced = done._tag === "Truncated" || done._tag === "SnapshotInstalled"
-      if (isReplaced) service.treeReplaced()
       inbox.feed(done)
       if (isReplaced) inbox.feed({ _tag: "LogReplaced", configuration: reconfiguration.inTree() })
+    },
+    dropTail: (zxid): readonly Txn[] | undefined => zabHost.dropTail(zxid),
+    replacing: () => {
+      service.treeReplaced()
+      zabHost.applyAll()
     },
     repaired: inbox.feed,
     failed: (error) => Deferred.doneUnsafe(defect, Effect.fail(error)),
@@ -148,6 +154,8 @@ export const open = Effect.fnUntraced(function* ({
             leaderServes,
             confirmLead: () => inbox.feed({ _tag: "ConfirmationRequested" }),
             report: (sessions) => zabHost.report(sessions),
+            poll: (learner) => zabHost.poll(learner),
+            allRecordMoves: () => haveAllHeartbeats(inbox.state()),
           }
         : undefined,
       propose: (make) => inbox.feed((state) => proposalOf(state, make)),
@@ -236,7 +244,7 @@ export const open = Effect.fnUntraced(function* ({
       Deferred.doneUnsafe(readyToStop, Effect.void)
     },
   })
-  if (hasHeartbeats) yield* openBeats(inbox.feed, () => tree().table.count, openedAtMs)
+  if (hasHeartbeats) yield* openBeats(inbox.feed, openedAtMs)
 
   // A shutdown begins here, while all parts still run. After an error, the server ends at once.
   yield* Effect.addFinalizer((exit) =>

@@ -14,20 +14,25 @@ import { senderOfClientTraffic } from "../protocol/machine/roles.ts"
 import type { Input, Output, State } from "../protocol/machine/state.ts"
 import type { Service } from "../store/service/service.ts"
 import type { FailOver, ServiceDependencies } from "../store/service/dependencies.ts"
-import type { Applied } from "../store/tree/apply.ts"
+import { type Applied, lastZxid } from "../store/tree/apply.ts"
 import { withoutDigest } from "../store/tree/txn-layout.ts"
 import type { WirePacket } from "../store/wire/quorum-packet-contents.ts"
 import type { ForwardedRequest } from "../store/wire/quorum-packet-data.ts"
 import { isFollowing } from "../protocol/zab/learner.ts"
 import type { Packet, Txn } from "../protocol/zab/packet.ts"
-import type { Database } from "./disk/database.ts"
+import { upTo } from "../protocol/zab/state.ts"
+import { deliveriesOf } from "./deliveries.ts"
+import type { Database, DatabaseOptions } from "./disk/database.ts"
 import { type Connections, type ConnectionsOptions, open as openConnections, type QuorumPortError } from "./quorum-port/connections.ts"
 import type { Connection, ConnectionEvent, Ending } from "./quorum-port/connection.ts"
 import { incomingOf, signature, withCompleteSnapshot } from "./incoming.ts"
 import { type Services, Sizes, SystemClock } from "./system/services.ts"
 
 /** The functions of the service that handle messages about clients. Leader and learners exchange these messages without Zab. */
-export type ClientTraffic = Pick<Service, "forwarded" | "learnerLeft" | "touched" | "revalidate" | "takeTouched" | "revalidated" | "synced">
+export type ClientTraffic = Pick<
+  Service,
+  "forwarded" | "learnerLeft" | "touched" | "polled" | "revalidate" | "takeTouched" | "revalidated" | "synced" | "isHolding" | "applying"
+>
 
 export type ZabHostOptions = {
   readonly self: ServerId
@@ -48,6 +53,10 @@ export type ZabHostOptions = {
 
 export type OpenZabHost = Pick<ServiceDependencies, "forward" | "revalidate" | "answerSync"> & {
   readonly report: FailOver["report"]
+  readonly poll: FailOver["poll"]
+  readonly dropTail: NonNullable<DatabaseOptions["dropTail"]>
+  /** Must be called before the tree is served or replaced; see deliveries.ts. */
+  readonly applyAll: () => void
   readonly connections: Connections
   readonly host: ZabHost &
     Required<Pick<Host, "acceptLearners" | "connect" | "disconnect" | "dropFollower" | "readLog" | "repair" | "requestTransaction">>
@@ -76,6 +85,9 @@ export const emptyWrite = (self: ServerId): ForwardedRequest => ({
 const lastBeforeMove = (told: Zxid.Zxid, { pending }: State["zab"]): Zxid.Zxid =>
   Zxid.equal(told, Zxid.uninitialized) ? (pending.at(-1)?.zxid ?? Zxid.zero) : told
 
+/** The zxid of the PING with which a leader polls a learner for its sessions. */
+const pollZxid: Zxid.Zxid = { epoch: -6, counter: 0 }
+
 /** Opens the quorum port until the scope closes. */
 export const openZabHost = Effect.fnUntraced(function* (
   options: ZabHostOptions,
@@ -101,6 +113,16 @@ export const openZabHost = Effect.fnUntraced(function* (
     feed({ _tag: "ConnectionLost", other: peer, why: ending.detail, isReplaced: ending.reason === "replaced" })
   }
   const incoming = incomingOf({ database, state, feed, refuse: end, sizes: sizes.store })
+  const deliveries = deliveriesOf({
+    isHolding: clients.isHolding,
+    apply: (txn, isCommitted) => {
+      const bytes = txn.payload as Uint8Array
+      clients.applying(bytes)
+      const applied = database.deliver(txn, isCommitted)
+      incoming.applied(bytes.length)
+      options.delivered(txn, applied, isCommitted)
+    },
+  })
 
   /** Stops reading from a leader that sends faster than the disk writes. Further packets wait in the leader's send queue. */
   const throttle = (connection: Connection): void => {
@@ -130,7 +152,8 @@ export const openZabHost = Effect.fnUntraced(function* (
       case "learner":
         if (packet._tag === "REQUEST") clients.forwarded(peer, packet.body)
         else if (packet._tag === "PING" && "body" in packet) {
-          clients.touched(packet.body)
+          clients.touched(peer, packet.body)
+          if (Zxid.equal(packet.zxid, pollZxid)) clients.polled(peer)
           return !isNumbered(packet.zxid) && !isOfTrial(packet.zxid)
         } else if (packet._tag === "REVALIDATE" && !("valid" in packet.body)) {
           const { sessionId } = packet.body
@@ -172,7 +195,8 @@ export const openZabHost = Effect.fnUntraced(function* (
     const connection = connections.with(learner)
     if (connection === undefined) return
     connection.pause()
-    const txns = await database.missingTxns(packet.lastZxid)
+    const { learners, settings } = state().zab
+    const txns = await database.missingTxns(packet.lastZxid, learners[settings.ensemble.positions.get(learner) ?? -1]?.wantsTxns)
     if (stopped || connections.with(learner) !== connection) return
     feed({ _tag: "LogRead", learner, packet, txns })
     connection.resume()
@@ -202,7 +226,10 @@ export const openZabHost = Effect.fnUntraced(function* (
   }
 
   const connections = yield* openConnections({ self: options.self, members: options.members, on, settings: options.settings })
-  const ticking = clock.setInterval(() => feed({ _tag: "HalfTick", unloggedBytes: database.waitingBytes() }), options.tickTimeMs / 2)
+  const ticking = clock.setInterval(() => {
+    if (!clients.isHolding()) deliveries.applyAll()
+    feed({ _tag: "HalfTick", unloggedBytes: database.waitingBytes() })
+  }, options.tickTimeMs / 2)
   yield* Effect.addFinalizer(() => Effect.sync(() => clock.clearInterval(ticking)))
 
   /** Adds or removes the parts of a packet that Zab does not know. */
@@ -228,10 +255,14 @@ export const openZabHost = Effect.fnUntraced(function* (
     forward: (body) => toLeader({ _tag: "REQUEST", body }),
     revalidate: (body) => toLeader({ _tag: "REVALIDATE", zxid: Zxid.uninitialized, body }),
     report: (body) => toLeader({ _tag: "PING", zxid: Zxid.uninitialized, body }),
+    poll: (learner) => send(learner, { _tag: "PING", zxid: pollZxid }),
+    dropTail: (zxid) => (deliveries.dropAfter(zxid, lastZxid(database.state().tree)) ? upTo(state().zab.window, zxid) : undefined),
+    applyAll: deliveries.applyAll,
     answerSync: (learner) => connections.with(learner)?.send({ _tag: "SYNC", zxid: Zxid.zero }),
     host: {
       send,
       sendSnapshot: (to, zxid) => {
+        deliveries.applyAll()
         const connection = connections.with(to)
         connection?.send({ _tag: "SNAP", zxid })
         connection?.sendSnapshot(database.snapshot(signature))
@@ -239,11 +270,7 @@ export const openZabHost = Effect.fnUntraced(function* (
       close: (peer, why) => end(connections.with(peer), why),
       dropFollower: (follower, why) => end(connections.with(follower), why, "slow"),
       submit: (task) => database.submit(withCompleteSnapshot(task)),
-      deliver: (txn, isCommitted) => {
-        const applied = database.deliver(txn, isCommitted)
-        incoming.applied((txn.payload as Uint8Array).length)
-        options.delivered(txn, applied, isCommitted)
-      },
+      deliver: deliveries.deliver,
       acceptLearners: connections.lead,
       connect: connections.follow,
       disconnect: () => {

@@ -84,6 +84,7 @@ export const lowValues: Readonly<Record<string, readonly number[]>> = {
   "tree/smallBlocksInitial": [1],
   "tree/sparsePercentMin": [1, 10],
   "service/withheldBytesPaused": [1, 200],
+  "service/allWithheldBytesPaused": [2000, 20_000],
   // Servers remember ended sessions for at least the longest session timeout, which has more ticks than `syncLimit` in all runs.
   "service/endedSessionsMsMin": [0, 5000],
   "service/loadLinesMax": [2, 8],

@@ -214,7 +214,7 @@ export const reasonToLeave = (state: State, own: PeerStatus): string | undefined
  * not say that it has lost its leader. So the rules that need every voter's status are off while
  * there is one.
  */
-const haveAllHeartbeats = (state: State): boolean =>
+export const haveAllHeartbeats = (state: State): boolean =>
   state.heartbeats !== undefined && otherVoters(state.election).every((id) => hasAnnounced(state, id) !== false)
 
 /**

@@ -83,6 +83,13 @@ export type DatabaseOptions = {
   readonly setAside?: (kept: SetAside) => void
   /** Records all file operations while they run. */
   readonly waits?: FileWaits
+  /**
+   * Asks the server to drop the transactions after `zxid` that it has not applied yet. If the tree then ends with `zxid`, returns the last
+   * transactions up to it. The truncation then keeps the tree.
+   */
+  readonly dropTail?: (zxid: Zxid.Zxid) => readonly Txn[] | undefined
+  /** Called before the tree is rebuilt or replaced. The server must apply all logged transactions now. */
+  readonly replacing?: () => void
   /** Called when a task is complete. */
   readonly done: (done: DiskResult) => void
   /** Called when a task of a repair is complete. */
@@ -135,9 +142,10 @@ export type Database = {
   readonly truncationProblem: (zxid: Zxid.Zxid) => Promise<string | undefined>
   /**
    * Reads from the log the transactions that a learner lacks. Meanwhile, the server continues to write to the log. Returns undefined if the
-   * log does not contain all of them, if sending a snapshot is faster, or if the disk stalls: a snapshot comes from memory.
+   * log does not contain all of them, if sending a snapshot is faster, or if the disk stalls: a snapshot comes from memory. For a learner
+   * that `wantsTxns`, a small tree is no reason for a snapshot.
    */
-  readonly missingTxns: (learner: Zxid.Zxid) => Promise<readonly Txn[] | undefined>
+  readonly missingTxns: (learner: Zxid.Zxid, wantsTxns?: boolean) => Promise<readonly Txn[] | undefined>
   /** Waits for the tasks in the queue. Then makes the files those of a new server, unless they have ever had a node. No task may follow. */
   readonly clearIfEmpty: () => Promise<void>
   /** Completes the tasks in the queue, abandons a snapshot in progress, and closes the files. Accepts no more tasks. */
@@ -162,6 +170,9 @@ const asTxn = ({ zxid, bytes }: LoggedTxn): Txn => ({ zxid, payload: bytes })
  * for zookeeper.snapshotSizeFactor.)
  */
 const snapshotSizeFactor = 0.33
+
+/** The share of `missingBytesMax` that is sent to keep a learner's clients connected. It covers some seconds of a busy ensemble. */
+const wantedShare = 1 / 8
 
 const windowOf = ({ recent }: Found<ReplayedTree>): readonly Txn[] => recent.map(asTxn)
 
@@ -343,8 +354,21 @@ export const openDatabase = async ({
     if (plan._tag === "Refused") throw refusedFor(plan)
     if (plan._tag === "Unreachable")
       throw new FilesRefused(`cannot remove the transactions after ${Zxid.format(zxid)}, which the leader does not have: ${plan.what}`)
+    const removesSnapshot = plan.steps.some((step) => step._tag === "Unlink" && snapshotsIn([step.file.name]).length > 0)
+    const window = removesSnapshot || keeper.isDemanded(epochs.accepted) ? undefined : options.dropTail?.(zxid)
+    if (window === undefined) options.replacing?.()
+    // Without a recovery, nothing else would mark the last transactions of the log as durable.
+    else await rollLog()
     await keepFiles(zxid)
     await disk.run(plan.steps)
+    const left = window === undefined ? await rebuild() : { lastZxid: zxid, window }
+    writer = logWriter(left.lastZxid, logSettings, sizes)
+    snapshots.logsChanged((logs) => logs.filter((one) => Zxid.compare(one, zxid) <= 0))
+    return { _tag: "Truncated", ...left }
+  }
+
+  /** Reads the tree from the files again. */
+  const rebuild = async (): Promise<{ readonly lastZxid: Zxid.Zxid; readonly window: readonly Txn[] }> => {
     // The server serves no clients now. So the old tree can be released before the new one is read, and memory contains only one of them.
     state = replica.empty()
     const left = await read()
@@ -354,14 +378,13 @@ export const openDatabase = async ({
       throw new FilesRefused(`${folders.data}: the files acceptedEpoch and currentEpoch do not contain the last written epochs`)
     await disk.run(left.steps)
     state = left.state
-    writer = logWriter(left.last, logSettings, sizes)
     lastSnapshot = left.snapshot
-    snapshots.logsChanged((logs) => logs.filter((one) => Zxid.compare(one, zxid) <= 0))
-    return { _tag: "Truncated", lastZxid: left.last, window: windowOf(left) }
+    return { lastZxid: left.last, window: windowOf(left) }
   }
 
   const installSnapshot = async (zxid: Zxid.Zxid, content: unknown): Promise<DiskResult> => {
     const received = content === emptySnapshot ? replica.empty() : (content as ReplayedTree)
+    options.replacing?.()
     await repair.begin()
     await snapshots.abandon()
     await keepFiles(zxid, received)
@@ -537,8 +560,10 @@ export const openDatabase = async ({
         const planned = (plan: Truncation): void => resolve(plan._tag === "Unreachable" ? plan.what : undefined)
         if (!closed && !hasFailed) push({ _tag: "PlanTruncation", zxid, planned })
       }),
-    missingTxns: async (learner) => {
-      const bytesMax = Math.min(nodeBytesOf(state.tree) * snapshotSizeFactor, system.sizes.missingBytesMax)
+    missingTxns: async (learner, wantsTxns = false) => {
+      const { missingBytesMax } = system.sizes
+      const worthwhile = Math.max(nodeBytesOf(state.tree) * snapshotSizeFactor, wantsTxns ? missingBytesMax * wantedShare : 0)
+      const bytesMax = Math.min(worthwhile, missingBytesMax)
       if (waits.stall() !== undefined || repair.hasDamagedFiles()) return undefined
       const reading = readFiles((files) => missingTxns(files, learner, bytesMax, sizes.protocol.firstCounter))
       return (await waits.unlessStalled(reading).catch(ignoreUnreadable))?.map(asTxn)

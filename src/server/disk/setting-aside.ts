@@ -56,7 +56,7 @@ export type KeeperOptions = {
   readonly setAside?: (kept: SetAside) => void
 }
 
-/** The data that a server is about to lose. The tree contains all logged transactions. */
+/** The data that a server is about to lose. The tree contains all logged transactions, except perhaps an uncommitted tail. */
 type Present = {
   readonly tree: Tree
   readonly last: Zxid.Zxid
@@ -71,6 +71,8 @@ export type Keeper = {
   readonly committed: (zxid: Zxid.Zxid) => void
   /** Makes the next call of `keep` treat the history as lost, if the leader still has this epoch then. */
   readonly demand: (why: string, epoch: number) => void
+  /** True if `demand` was called for this epoch. */
+  readonly isDemanded: (epoch: number) => boolean
   /** Sets the files aside, if necessary, before the history is truncated after `zxid`, or replaced by the tree `next`. */
   readonly keep: (present: Present, zxid: Zxid.Zxid, next: Tree | undefined) => Promise<void>
 }
@@ -183,6 +185,7 @@ export const keeperOf = ({ system, folders, waits, disk, names, setAside }: Keep
     demand: (why, epoch) => {
       demanded = { why, epoch }
     },
+    isDemanded: (epoch) => demanded?.epoch === epoch,
     keep,
   }
 }

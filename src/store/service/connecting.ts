@@ -9,8 +9,8 @@ import { heapExceeds } from "../tree/limits.ts"
 import * as Jute from "../wire/jute.ts"
 import type { SessionTimeout } from "../wire/quorum-packet-data.ts"
 import { awaitsCommit, type Connection } from "./connection.ts"
-import { leaseMsOf } from "./gate.ts"
-import { afterCommit } from "./leases.ts"
+import { afterCommit } from "./granting.ts"
+import { checkSession, heard, requireLease } from "./leases.ts"
 import { recordMove } from "./ordering.ts"
 import { isPassword, passwordOf } from "./password.ts"
 import { requestSession } from "./requests.ts"
@@ -44,9 +44,7 @@ export const openSession = (context: ServiceContext, connection: Connection): vo
   const { session, stats } = connection
   stats.lastOperation = "SESS"
   connection.greeting = undefined
-  connection.heardAtMs = context.dependencies.elapsedMs()
-  // No other server can end a local session, so its lease never ends.
-  if (connection.isLocal) connection.leaseEndsAtMs = Number.POSITIVE_INFINITY
+  heard(context, connection)
   respond(context, connection, session, stats.timeoutMs, passwordOf(session))
   continueReading(context, connection)
 }
@@ -80,8 +78,10 @@ const startSession = (context: ServiceContext, connection: Connection): void => 
   connection.stats.session = connection.session
   context.bySession.set(connection.session, connection)
   const { timeoutMs } = connection.stats
-  if (context.mode !== "read-only" && !settings.localSessions)
+  if (context.mode !== "read-only" && !settings.localSessions) {
+    requireLease(context, connection)
     return requestSession(context, connection.session, timeoutMs)
+  }
   connection.isLocal = true
   sessions.beginLocal(connection.session, timeoutMs, dependencies.elapsedMs())
   openSession(context, connection)
@@ -107,16 +107,16 @@ export const takeOverSession = (
   owner: Owner,
   answer: MoveAnswer,
 ): void => {
-  const { sessions, dependencies, leases } = context
+  const { sessions, dependencies, grants } = context
   const hasMoved = sessions.tracker().owner(sessionId) !== owner
   const isValid =
     !dependencies.tree().shared.has(sessionId) &&
     sessions.revalidate(sessionId, owner, timeoutMs, dependencies.elapsedMs())
   // No proposal concerns an unknown session, such as a local one that has ended. So its answer need
   // not wait for a commit.
-  if (!leases.recordsMoves || sessions.tracker().stateOf(sessionId) === "unknown")
+  if (!context.recordsMoves || sessions.tracker().stateOf(sessionId) === "unknown")
     return answer(isValid, context.proposed)
-  const answerAfter = (zxid: Zxid): void => afterCommit(context, leases.moves, zxid, () => answer(isValid, zxid))
+  const answerAfter = (zxid: Zxid): void => afterCommit(context, grants.moves, zxid, () => answer(isValid, zxid))
   if (isValid && hasMoved) recordMove(context, sessionId, answerAfter)
   else answerAfter(context.proposed)
 }
@@ -147,22 +147,25 @@ const resumeSession = (
   connection.stats.session = sessionId
   context.bySession.set(sessionId, connection)
   const { timeoutMs } = connection.stats
-  const now = dependencies.elapsedMs()
   if (sessions.isLocal(sessionId)) {
     connection.isLocal = true
-    sessions.renew(sessionId, timeoutMs, now)
     return openSession(context, connection)
   }
   // Only a leader knows if a global session is open, and a read-only server has no leader.
   if (context.mode === "read-only") return closeConnection(context, connection, "global_session_in_read_only_mode")
-  if (!ordersTransactions(context)) {
+  requireLease(context, connection)
+  // A move may cause no commit, so only a check shows that this leader is not a deposed one.
+  connection.isResuming = dependencies.failOver !== undefined
+  if (ordersTransactions(context))
+    takeOverSession(context, { sessionId, timeoutMs }, context.settings.serverId, (isValid, proposed) =>
+      finishMove(context, connection, isValid, proposed),
+    )
+  else {
     const unanswered = (context.revalidating.get(sessionId)?.unanswered ?? 0) + 1
     context.revalidating.set(sessionId, { connection, unanswered })
-    return dependencies.revalidate({ sessionId, timeoutMs })
+    dependencies.revalidate({ sessionId, timeoutMs })
   }
-  takeOverSession(context, { sessionId, timeoutMs }, context.settings.serverId, (isValid, proposed) =>
-    finishMove(context, connection, isValid, proposed),
-  )
+  checkSession(context, connection)
 }
 
 const finishMove = (context: ServiceContext, connection: Connection, isValid: boolean, proposed: Zxid): void => {
@@ -195,10 +198,6 @@ export const beginSession = (context: ServiceContext, connection: Connection): v
   if (context.mode === "read-only" && request.readOnly !== true)
     return closeConnection(context, connection, "not_read_only_client")
   if (isClientAhead(context, request)) return closeConnection(context, connection, "client_zxid_ahead")
-  // The commit of a new session confirms the leader, so it begins with a lease. A resumed session
-  // may cause no commit, so it waits for a confirmation.
-  if (context.dependencies.failOver !== undefined)
-    connection.leaseEndsAtMs = request.sessionId === 0n ? context.dependencies.elapsedMs() + leaseMsOf(connection) : 0
   if (request.sessionId === 0n) startSession(context, connection)
   else resumeSession(context, connection, request)
 }

@@ -82,10 +82,12 @@ export type Connection = {
   greeting: ConnectRequest | undefined
   /** The last time at which the client has shown that it is alive. */
   heardAtMs: number
-  /** The last time at which this server has renewed the session. */
-  renewedAtMs: number
-  /** The time until which the client may get output; infinite if it needs no lease. See gate.ts. */
-  leaseEndsAtMs: number
+  /** The age up to which the server's lease lets output pass; infinite if the session needs none. */
+  leaseMs: number
+  /** The number of unanswered checks of the session; see leases.ts. */
+  openChecks: number
+  /** True until the first check of a resumed session is answered. */
+  isResuming: boolean
   withheld: Withheld | undefined
 }
 
@@ -123,8 +125,9 @@ export const newConnection = (transport: ClientTransport, nowOnWallMs: number): 
   paused: false,
   greeting: undefined,
   heardAtMs: Number.NEGATIVE_INFINITY,
-  renewedAtMs: Number.NEGATIVE_INFINITY,
-  leaseEndsAtMs: Number.POSITIVE_INFINITY,
+  leaseMs: Number.POSITIVE_INFINITY,
+  openChecks: 0,
+  isResuming: false,
   withheld: undefined,
 })
 

@@ -150,6 +150,10 @@ export type FailOver = {
   readonly confirmLead: () => void
   /** On a learner: reports active sessions without waiting for the leader's PING. */
   readonly report: (sessions: readonly SessionTimeout[]) => void
+  /** On a leader: asks a learner for its active sessions. The answer is the service's `polled`. */
+  readonly poll: (learner: number) => void
+  /** True if no voter is known that would record no moves as a leader. */
+  readonly allRecordMoves: () => boolean
 }
 
 /** The surrounding server. */

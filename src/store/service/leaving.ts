@@ -1,14 +1,16 @@
 /**
- * Lets clients leave a server that is about to end, or that has no working leader. They keep their
- * sessions on another server.
+ * Lets clients leave a server that is about to end, or that has lost contact with its leader. They
+ * keep their sessions on another server.
  */
-import { isIdle } from "./connection.ts"
-import { closeConnection, type ServiceContext } from "./service-context.ts"
+import { type Connection, isIdle } from "./connection.ts"
+import { closeAll } from "./holding.ts"
+import { awaitedSinceMs } from "./leases.ts"
+import { closeConnection, pauseAll, type ServiceContext } from "./service-context.ts"
 
-/** Reads no more requests. New connections are still read, because they may send a four-letter word. */
+/** Reads no more requests. */
 export const stopReading = (context: ServiceContext): void => {
   context.isStopping = true
-  for (const { phase, transport } of context.connections) if (phase !== "new") transport.pause()
+  pauseAll(context)
 }
 
 /**
@@ -19,12 +21,55 @@ export const owesAnswers = ({ mode, connections }: ServiceContext): boolean =>
   mode !== undefined && [...connections].some((one) => !isIdle(one) || one.withheld?.hasAnswer === true)
 
 /**
- * Begins or ends the time without a working leader. A local session cannot move, and needs no
- * leader, so its connection stays.
+ * The share of a client's timeout for which it stays on a server in trouble. With the interval of
+ * `sendAway`, the client has a third for its move, as when it gives up a silent server by itself.
  */
-export const cutOff = (context: ServiceContext, isCutOff: boolean): void => {
-  context.isCutOff = isCutOff
-  if (!isCutOff) return
+const troubleShare = 0.6
+
+/** A server in trouble takes new clients for one tick, but at least for this time, in ms. */
+const acceptsMinMs = 1000
+
+/**
+ * The time without a sign that the sessions reach a leader, in ms. Commits are such a sign, unless
+ * heartbeats show that the link works in only one direction.
+ */
+const troubleMsOf = ({ hold, lease, isCutOff, contactAtMs, dependencies }: ServiceContext): number => {
+  const nowMs = dependencies.elapsedMs()
+  const silentMs = nowMs - (isCutOff ? lease.beganAtMs : contactAtMs)
+  // After a pause of this process the silence is long, but the next probe may end it at once. So a
+  // client stays until the server has really waited for a third of its timeout.
+  const waitedMs = nowMs - (hold?.sinceMs ?? awaitedSinceMs(lease))
+  return Math.min(silentMs, 3 * troubleShare * waitedMs)
+}
+
+/** True if a client without a connection does better on another server. */
+export const refusesClients = (context: ServiceContext): boolean =>
+  troubleMsOf(context) >= Math.max(context.settings.tickTimeMs, acceptsMinMs)
+
+/** The test for the connections that must end now; undefined if there can be none. */
+const riskOf = (context: ServiceContext): ((connection: Connection) => boolean) | undefined => {
+  const { mode, hold, settings, dependencies } = context
+  if (dependencies.failOver !== undefined) {
+    const troubleMs = troubleMsOf(context)
+    const refuses = refusesClients(context)
+    if (!refuses && troubleMs < troubleShare * settings.minSessionTimeoutMs) return undefined
+    // A local session cannot move, and needs no leader, so it stays while it is served.
+    return ({ phase, isResuming, isLocal, stats }) =>
+      (refuses && (phase === "connecting" || isResuming)) ||
+      (troubleMs >= troubleShare * stats.timeoutMs && (!isLocal || hold !== undefined))
+  }
+  // Without probes, the only sign is the leader's PING in each half tick, so the limit is later.
+  const silentMs = dependencies.elapsedMs() - context.contactAtMs
+  if ((mode !== "follower" && mode !== "observer") || silentMs <= settings.tickTimeMs) return undefined
+  return ({ phase, isLocal, stats: { timeoutMs } }) =>
+    phase === "open" && !isLocal && silentMs > Math.max(timeoutMs - settings.tickTimeMs, (2 * timeoutMs) / 3)
+}
+
+/** Disconnects the clients whose sessions are at risk on this server. A hold ends with the last one. */
+export const sendAway = (context: ServiceContext): void => {
+  const isAtRisk = riskOf(context)
+  if (isAtRisk === undefined) return
   for (const connection of context.connections)
-    if (connection.phase !== "new" && !connection.isLocal) closeConnection(context, connection, "leader_silent")
+    if (connection.phase !== "new" && isAtRisk(connection)) closeConnection(context, connection, "leader_silent")
+  if (context.mode === undefined && context.bySession.size === 0 && refusesClients(context)) closeAll(context)
 }

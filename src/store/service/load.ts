@@ -311,7 +311,7 @@ const loadCounterOf = ({ dependencies: { elapsedMs }, counters, sizes }: Service
   const tookMs = (): number => {
     if (client === undefined || requests === 0) return elapsedMs() - beganMs
     const { latency } = client.stats
-    return latency.count > answersBefore ? latency.last : elapsedMs() - client.renewedAtMs
+    return latency.count > answersBefore ? latency.last : elapsedMs() - client.heardAtMs
   }
 
   const end = (): void => {

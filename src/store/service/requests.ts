@@ -11,6 +11,8 @@ import { opCode } from "../request/request.ts"
 import * as Jute from "../wire/jute.ts"
 import { writeBytes } from "../wire/jute-writer.ts"
 import { type Connection, firstPending, isIdle, type Pending, readerOfCopy, shiftPending } from "./connection.ts"
+import { whenConfirmed } from "./granting.ts"
+import { requireLease } from "./leases.ts"
 import { createsEphemeral, orderRequest, parseWrite, writes } from "./ordering.ts"
 import { answerRead } from "./reads.ts"
 import {
@@ -51,7 +53,7 @@ const upgrade = (context: ServiceContext, connection: Connection): boolean => {
   if (!context.settings.localSessionsUpgrade) return false
   const { session, stats } = connection
   connection.isLocal = false
-  if (context.dependencies.failOver !== undefined) connection.leaseEndsAtMs = 0
+  requireLease(context, connection)
   context.sessions.endLocal(session)
   requestSession(context, session, stats.timeoutMs)
   return true
@@ -128,14 +130,40 @@ const write = (context: ServiceContext, connection: Connection, pending: Pending
   submit(context, connection, pending, reader)
 }
 
-/** Asks the leader to answer a queued sync. Without an answer, the request waits for the next role. */
+/** Handles the answer to the oldest sync. */
+export const synced = (context: ServiceContext): void => {
+  context.gate.setTime(context.dependencies.elapsedMs())
+  context.syncs.shift()?.(true)
+}
+
+/**
+ * Asks the leader to answer a queued sync. Without an answer, the request waits for the next role.
+ * A leader asks its quorum, because a short pause is enough to depose it.
+ */
 const forwardSync = (context: ServiceContext, connection: Connection, pending: Pending, reader: Jute.Reader): void => {
   context.syncs.push((isAnswered) => {
     if (!isAnswered) return
     pending.awaits = "turn"
     if (connection.phase === "open") answerReady(context, connection)
   })
-  forward(context, connection, pending, reader)
+  if (ordersTransactions(context)) whenConfirmed(context, () => synced(context))
+  else forward(context, connection, pending, reader)
+}
+
+/**
+ * Answers the syncs before the write whose transaction is applied next. Their own answers are lost
+ * or late, but the tree now has all earlier commits. The reads between them must not see the write.
+ */
+export const answerSyncsBefore = (context: ServiceContext, txn: Uint8Array): void => {
+  const header = Jute.readerOf(txn)
+  const connection = context.bySession.get(Jute.readLong(header, "clientId"))
+  if (connection === undefined || firstPending(connection)?.awaits !== "sync") return
+  const unanswered = connection.pending.slice(connection.pendingFrom)
+  const writeAt = unanswered.findIndex(({ awaits }) => awaits === "commit")
+  if (unanswered[writeAt]?.xid !== Jute.readInt(header, "cxid") || context.abandoned.has(connection.session)) return
+  for (const pending of unanswered.slice(0, writeAt)) pending.awaits = "turn"
+  context.gate.setTime(context.dependencies.elapsedMs())
+  answerReady(context, connection)
 }
 
 /**
@@ -145,7 +173,6 @@ const forwardSync = (context: ServiceContext, connection: Connection, pending: P
 export const repeatRequests = (context: ServiceContext, connection: Connection): void => {
   for (const pending of connection.pending.slice(connection.pendingFrom)) {
     if (pending.awaits === "commit") submit(context, connection, pending, readerOfCopy(pending))
-    else if (pending.awaits === "sync" && ordersTransactions(context)) pending.awaits = "turn"
     else if (pending.awaits === "sync") forwardSync(context, connection, pending, readerOfCopy(pending))
   }
   answerReady(context, connection)
@@ -240,7 +267,10 @@ const waitConditionOf = (
   type: number,
 ): Pending["awaits"] | undefined => {
   if (reads.has(type)) return "turn"
-  if (type === opCode.sync) return context.mode === "read-only" || ordersTransactions(context) ? "turn" : "sync"
+  if (type === opCode.sync) {
+    const trustsOwnTree = ordersTransactions(context) && context.dependencies.failOver === undefined
+    return context.mode === "read-only" || trustsOwnTree ? "turn" : "sync"
+  }
   if (!writes.has(type)) return undefined
   if (type === opCode.closeSession && connection.isLocal) return "turn"
   return context.mode === "read-only" ? "turn" : "commit"

@@ -4,8 +4,9 @@ import type { Zxid } from "../../base/zxid.ts"
 import type { Preparation } from "../prepare/prepare.ts"
 import type { Tree } from "../tree/tree.ts"
 import type { Gate } from "./gate.ts"
+import type { Grants } from "./granting.ts"
 import type { Hold } from "./holding.ts"
-import type { Leases } from "./leases.ts"
+import type { Lease } from "./leases.ts"
 import type { LoadCounter } from "./load.ts"
 import type { MemberChange } from "./ordering.ts"
 import type { CopyRequest } from "./request-copies.ts"
@@ -26,16 +27,23 @@ export type ServiceContext = {
   readonly dependencies: ServiceDependencies
   /** Undefined while no clients are served. */
   mode: Mode | undefined
-  /** The epoch of the current role; 0 on a standalone server. */
+  /** The epoch of the current or last role; 0 on a standalone server. */
   epoch: number
   /** Undefined unless the server keeps its connections between two roles. */
   hold: Hold | undefined
   /** True if the process is about to end, and reads no more requests. */
   isStopping: boolean
-  /** True while the server has no working leader, and expects none soon. */
+  /** True if heartbeats have shown that this server has no working leader. */
   isCutOff: boolean
+  /** The time of the last sign that a leader works with this server; see leaving.ts. */
+  contactAtMs: number
+  /** True if the leader of this role is known to record the moves of sessions. */
+  recordsMoves: boolean
   readonly gate: Gate
-  leases: Leases
+  /** True while no connection is read, because too much output is withheld. */
+  isGateFull: boolean
+  readonly lease: Lease
+  grants: Grants
   readonly connections: Set<Connection>
   /** The connection of each session that is connected to this server. */
   readonly bySession: Map<bigint, Connection>
@@ -117,12 +125,17 @@ export const removeOutstanding = (context: ServiceContext, { bytes }: Pending): 
   context.outstandingBytes -= bytes
 }
 
+/** Stops reading. New connections are still read, because they may send a four-letter word. */
+export const pauseAll = ({ connections }: ServiceContext): void => {
+  for (const { phase, transport } of connections) if (phase !== "new") transport.pause()
+}
+
 /** Reads a connection again, unless another reason against it remains. */
 export const continueReading = (
-  { hold, isStopping, sizes }: ServiceContext,
+  { hold, isStopping, isGateFull, sizes }: ServiceContext,
   { phase, paused, awaitsLogin, withheld, transport }: Connection,
 ): void => {
-  if (awaitsLogin || isStopping) return
+  if (awaitsLogin || isStopping || isGateFull) return
   if (phase === "open" && hold === undefined && !paused && (withheld?.bytes ?? 0) < sizes.withheldBytesPaused)
     transport.resume()
 }

@@ -18,7 +18,7 @@ import { adoptTtlNodesOf353 } from "../tree/owner.ts"
 import { writerOf } from "../wire/jute-writer.ts"
 import { authenticate, authenticateSasl, isAdmitted } from "./authenticating.ts"
 import { containerRemoval, ownerlessRemoval } from "./node-removal.ts"
-import { answerReady, dequeue, receivePing, receiveRequest } from "./requests.ts"
+import { answerReady, answerSyncsBefore, dequeue, receivePing, receiveRequest, synced } from "./requests.ts"
 import { requestCopies } from "./request-copies.ts"
 import { countChanges, type Mode, noCounters, type ServiceStatus, serviceStatusOf, shortNames } from "./statistics.ts"
 import { errorCode } from "../request/error-code.ts"
@@ -34,18 +34,32 @@ import { auditDeletions, auditWrite } from "./auditing.ts"
 import { answerCommit } from "./commits.ts"
 import { type Connection, firstPending, isIdle, newConnection } from "./connection.ts"
 import { gateOf } from "./gate.ts"
-import { beginHold, canContinue, closeAll, endHold } from "./holding.ts"
 import {
-  confirmRenewals,
+  answerProbe,
+  expireGlobal,
+  grantLease,
+  holderLeft,
   leadConfirmed,
-  noLeases,
+  noGrants,
+  noteHolder,
+  pollAnswered,
+  releaseWaiters,
+} from "./granting.ts"
+import { beginHold, closeAll, closeUnfit, endHold } from "./holding.ts"
+import {
+  beginProbes,
+  endProbes,
+  heard,
+  isProbe,
+  noLease,
   probeAnswered,
   probeSession,
-  releaseWaiters,
-  whenConfirmed,
+  recountTimeouts,
+  renewLease,
+  takeReport,
 } from "./leases.ts"
 import { countLoad, type Load } from "./load.ts"
-import { cutOff, owesAnswers, stopReading } from "./leaving.ts"
+import { owesAnswers, refusesClients, sendAway, stopReading } from "./leaving.ts"
 import { continueMemberChange, moveXid, orderRequest, parseWrite } from "./ordering.ts"
 import { endOwn, leaveOwn, orderForLearner, orderOwn, syncSelf } from "./own-requests.ts"
 import {
@@ -57,6 +71,7 @@ import {
   isAbandoned,
   type OrderOutcome,
   ordersTransactions,
+  pauseAll,
   type ServiceContext,
   send,
 } from "./service-context.ts"
@@ -98,18 +113,19 @@ export type Service = {
   readonly stopReading: () => void
   /** True while a request that was read has no answer, in a role. */
   readonly owesAnswers: () => boolean
-  /**
-   * Disconnects and refuses clients while this server has no working leader, so that they keep
-   * their sessions elsewhere.
-   */
+  /** Notes that heartbeats show this server without a working leader, or no longer. */
   readonly cutOff: (isCutOff: boolean) => void
+  /** True while connections wait for the next role. */
+  readonly isHolding: () => boolean
   /**
-   * Must be called when the log was truncated or replaced, because the answers that wait for the
-   * next role may then be wrong.
+   * Must be called before the tree is rebuilt or replaced, because the held connections would then
+   * get wrong answers, and miss events.
    */
   readonly treeReplaced: () => void
   /** On a leader: handles the answer to `confirmLead`. */
   readonly leadConfirmed: () => void
+  /** Must be called with each transaction before it is applied to the tree. */
+  readonly applying: (txn: Uint8Array) => void
   /**
    * Sends the watch events and answers for a transaction. Must be called with each result of the
    * tree's `apply`, before any other call of the service, so that no client reads a change before
@@ -129,7 +145,9 @@ export type Service = {
    */
   readonly learnerLeft: (learner: number) => void
   /** On a leader: renews sessions that a learner reported as active. */
-  readonly touched: (sessions: readonly SessionTimeout[]) => void
+  readonly touched: (learner: number, sessions: readonly SessionTimeout[]) => void
+  /** On a leader: must be called after `touched` if that report has answered a poll. */
+  readonly polled: (learner: number) => void
   /**
    * On a leader: moves a session to the learner that asked, if the session is open. The answer
    * comes now or later, unless the role ends.
@@ -141,11 +159,10 @@ export type Service = {
    */
   readonly takeTouched: () => readonly SessionTimeout[]
   /**
-   * On a learner: disconnects the clients whose sessions may expire soon, because the leader has
-   * not asked for them. They can still keep their sessions on another server. Also ends a hold that
-   * lasts too long. Must be called several times in each tick.
+   * Renews the server's lease, and disconnects the clients whose sessions are at risk here. Must be
+   * called `probesPerTimeout` times within the shortest session timeout.
    */
-  readonly releaseUnreported: () => void
+  readonly review: () => void
   /**
    * On a learner: handles the leader's answer to `revalidate`. `proposed` is the zxid of the
    * leader's last proposal before the answer; zero or omitted if the learner does not know it.
@@ -173,45 +190,39 @@ export type Service = {
 
 const headerBytes = 8
 
-/**
- * The limit for the withheld output of all connections, in bytes. Above it, a connection with much
- * output is closed.
- */
+/** The limit for the withheld output of all connections, in bytes. */
 const withheldBytesMax = 2 ** 26
+
+/**
+ * Limits the withheld output. The server first stops reading one connection, and then all. Events
+ * and queued reads can still add output, so a connection with much of it is closed at last.
+ */
+const limitWithheld = (context: ServiceContext, connection: Connection): void => {
+  const { withheldBytesPaused, allWithheldBytesPaused } = context.sizes
+  const totalBytes = context.gate.withheldBytes()
+  if (context.isGateFull !== totalBytes > allWithheldBytesPaused) {
+    context.isGateFull = !context.isGateFull
+    if (context.isGateFull) pauseAll(context)
+    else for (const one of context.connections) continueReading(context, one)
+  }
+  if (connection.withheld === undefined) return continueReading(context, connection)
+  if (connection.withheld.bytes < withheldBytesPaused) return
+  if (totalBytes > withheldBytesMax) closeConnection(context, connection, "too_much_withheld")
+  else connection.transport.pause()
+}
 
 /** Forgets everything that belongs to the role, except the connections. */
 const endRole = (context: ServiceContext): void => {
   context.mode = undefined
-  context.leases = noLeases()
+  context.recordsMoves = false
+  context.grants = noGrants()
+  endProbes(context)
   context.revalidating.clear()
   leaveOwn(context)
   context.learnerSyncs.length = 0
   context.proposed = Zxid.zero
   context.memberChanges.clear()
   context.preparation.forget()
-}
-
-/**
- * Renews the session of a connection. Returns the current time, so that the caller does not read
- * the clock again.
- */
-const renewSession = (context: ServiceContext, connection: Connection): number => {
-  const { dependencies, settings, sessions } = context
-  const now = dependencies.elapsedMs()
-  connection.renewedAtMs = now
-  const tick = Math.floor((now + connection.stats.timeoutMs) / settings.tickTimeMs)
-  // On the server that expires the session, a second renewal within a tick has no effect. A learner
-  // must record each request, because it clears its list of active sessions at every PING.
-  if (tick === connection.touchedTick && ordersTransactions(context)) return now
-  connection.touchedTick = tick
-  sessions.renew(connection.session, connection.stats.timeoutMs, now)
-  return now
-}
-
-/** Renews the session of a client that has shown that it is alive. Returns the current time. */
-const heard = (context: ServiceContext, connection: Connection): number => {
-  connection.heardAtMs = renewSession(context, connection)
-  return connection.heardAtMs
 }
 
 /** The state of a service without a role and without clients. */
@@ -221,6 +232,7 @@ const contextOf = (
   { service: sizes, prepare: prepareSizes }: typeof usualSizes,
 ): ServiceContext => {
   const counters = noCounters(sizes)
+  const lease = noLease(dependencies.wallClockMs())
   const context: ServiceContext = {
     throttle: throttleOf(settings.throttle, settings.serverId),
     settings,
@@ -231,18 +243,16 @@ const contextOf = (
     hold: undefined,
     isStopping: false,
     isCutOff: false,
+    contactAtMs: 0,
+    recordsMoves: false,
     gate: gateOf({
       elapsedMs: dependencies.elapsedMs,
-      renew: (connection) => void renewSession(context, connection),
-      confirm: (done) => confirmRenewals(context, done),
-      changed: (connection, totalBytes) => {
-        if (connection.withheld === undefined) return continueReading(context, connection)
-        if (connection.withheld.bytes < sizes.withheldBytesPaused) return
-        if (totalBytes > withheldBytesMax) closeConnection(context, connection, "too_much_withheld")
-        else connection.transport.pause()
-      },
+      lease,
+      changed: (connection) => limitWithheld(context, connection),
     }),
-    leases: noLeases(),
+    isGateFull: false,
+    lease,
+    grants: noGrants(),
     connections: new Set(),
     bySession: new Map(),
     watches: watchesOf<Connection>(),
@@ -270,13 +280,13 @@ const contextOf = (
 export const serviceOf = (settings: Settings, dependencies: ServiceDependencies, sizes = usualSizes): Service => {
   const context = contextOf(settings, dependencies, sizes)
   const { sessions, counters } = context
+  const { failOver } = dependencies
 
   const request = (connection: Connection, reader: Jute.Reader): void => {
     const xid = Jute.readInt(reader, "xid")
     const type = Jute.readInt(reader, "type")
     connection.stats.lastOperation = shortNames[type] ?? "NA"
     const now = heard(context, connection)
-    context.gate.heard(connection)
     if (type === opCode.auth) return authenticate(context, connection, xid, reader)
     if (type === opCode.sasl) return authenticateSasl(context, connection, xid, reader)
     if (!isAdmitted(context, connection)) {
@@ -315,14 +325,15 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
     if (connection?.phase === "connecting" && connection.greeting?.sessionId === 0n) openSession(context, connection)
   }
 
+  const removeSession = (session: bigint): void => {
+    sessions.remove(session)
+    for (const holder of context.grants.holders) holder.sessions.delete(session)
+  }
+
   /** Answers a write, and the requests that waited for it. */
   const answer = (connection: Connection, tree: Tree, result: Applied): void => {
     const { txn } = result
     const pending = firstPending(connection)
-    // The answer to the sync is lost with the leader. The reads after it must not see this write,
-    // but the tree contains it already. So the connection cannot be held.
-    if (pending?.awaits === "sync" && context.hold !== undefined)
-      return closeConnection(context, connection, "server_stops_serving")
     if (pending?.awaits !== "commit" || pending.xid !== txn.cxid) return
     if (connection.after !== Zxid.zero && Zxid.compare(zxidOf(txn), connection.after) <= 0) return
     const { body } = txn
@@ -362,7 +373,10 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
     // A server that has ended its role applies the rest of its log. Without a hold, no client is
     // left to tell.
     if (context.mode === undefined && context.hold === undefined) return
-    if (dependencies.failOver !== undefined) context.gate.setTime(dependencies.elapsedMs())
+    if (failOver !== undefined && context.mode !== undefined) {
+      context.contactAtMs = dependencies.elapsedMs()
+      context.gate.setTime(context.contactAtMs)
+    }
     const { bytes, txn } = result
     const { body, failed } = txn
     sendEvents(context, result)
@@ -377,7 +391,7 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
     if (body.type === txnType.createSession) addSession(session, body.timeOut)
     else {
       const ends = body.type === txnType.closeSession
-      if (ends) sessions.remove(session)
+      if (ends) removeSession(session)
       const wasAbandoned = context.abandoned.size > 0 && isAbandoned(context, session, txn.cxid)
       const connection = context.bySession.get(session)
       if (connection !== undefined) {
@@ -391,12 +405,12 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
     if (context.ordered !== undefined) endOwn(context, session, txn.cxid, body)
     if (body.type === txnType.closeSession && context.abandoned.size > 0) forgetAbandoned(context, session)
     if (context.memberChanges.size > 0) continueMemberChange(context, zxidOf(txn))
-    const { confirmed, moves } = context.leases
+    const { checks, moves } = context.grants
     if (moves.length > 0) releaseWaiters(moves, zxidOf(txn))
-    if (confirmed.length > 0) releaseWaiters(confirmed, zxidOf(txn))
+    if (checks.length > 0) releaseWaiters(checks, zxidOf(txn))
   }
 
-  /** Ends the sessions whose clients were silent for too long. (Spec: Expire in module Sessions.) */
+  /** Ends the sessions whose clients were silent for too long. */
   const expireSessions = (): void => {
     if (context.mode === undefined) return
     // Pings may be waiting in a paused connection. Other clients can keep it paused for any time,
@@ -408,37 +422,14 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
     for (const connection of context.connections)
       if (connection.hasMoved && nowMs - connection.heardAtMs > connection.stats.timeoutMs)
         closeConnection(context, connection, "session_moved")
-    const { global, local } = sessions.expire(nowMs)
-    counters.sessionsExpired += global.length + local.length
-    for (const session of global)
-      orderRequest(context, { session, cxid: 0, owner: "server", identities: [], request: { _tag: "closeSession" } })
-    if (global.length > 0) context.leases.lastExpiry = context.proposed
+    context.grants.tickedAtMs = nowMs
+    expireGlobal(context)
+    const local = sessions.localTracker().expire(nowMs)
+    counters.sessionsExpired += local.length
     for (const session of local) {
       sessions.endLocal(session)
       const connection = context.bySession.get(session)
       if (connection !== undefined) closeConnection(context, connection, "session_expired")
-    }
-  }
-
-  /** The time at which this learner has last reported its sessions, or has begun to serve. */
-  let reportedAtMs = 0
-
-  const releaseUnreported = (): void => {
-    if (context.hold !== undefined && dependencies.elapsedMs() >= context.hold.endsAtMs) closeAll(context)
-    if (context.mode !== "follower" && context.mode !== "observer") return
-    const silentMs = dependencies.elapsedMs() - reportedAtMs
-    if (silentMs <= settings.tickTimeMs) return
-    for (const connection of context.bySession.values()) {
-      const { timeoutMs } = connection.stats
-      // The last report that has reached the leader can be half a tick older. Clients give up a
-      // silent server after two thirds of their timeout, and an earlier limit would disconnect more
-      // of them than ZooKeeper does while a link loses packets.
-      if (
-        connection.phase === "open" &&
-        !connection.isLocal &&
-        silentMs > Math.max(timeoutMs - settings.tickTimeMs, (2 * timeoutMs) / 3)
-      )
-        closeConnection(context, connection, "leader_silent")
     }
   }
 
@@ -465,6 +456,7 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
       identities: authinfo ?? [],
       request: bodyReader.failure ?? parsed,
     })
+    if (parsed?._tag === "createSession") noteHolder(context, learner, [{ sessionId, timeoutMs: parsed.timeOut }])
   }
 
   const stop = (): void => {
@@ -475,16 +467,14 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
 
   return {
     accept: (transport) => {
-      if ((context.mode === undefined && context.hold === undefined) || context.isStopping || context.isCutOff)
+      if ((context.mode === undefined && context.hold === undefined) || context.isStopping || refusesClients(context))
         return undefined
       const connection = newConnection(transport, dependencies.wallClockMs())
       context.connections.add(connection)
       return {
         frame: (bytes, from, to) => frame(connection, bytes, from, to),
         heard: () => {
-          if (connection.phase !== "open") return
-          heard(context, connection)
-          context.gate.heard(connection)
+          if (connection.phase === "open") heard(context, connection)
         },
         // Clients that send four-letter words never ask for a session, so they get a reason of
         // their own.
@@ -493,64 +483,89 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
       }
     },
     serve: (mode, epoch) => {
-      const continues = canContinue(context, mode, epoch)
-      if (context.hold !== undefined && !continues) closeAll(context)
+      const isSameEpoch = epoch === context.epoch
+      closeUnfit(context, mode, epoch)
       context.mode = mode
       context.epoch = epoch
       context.isCutOff = false
-      reportedAtMs = dependencies.elapsedMs()
+      context.contactAtMs = dependencies.elapsedMs()
+      // A learner knows for sure only after its first check.
+      context.recordsMoves =
+        failOver !== undefined && mode !== "read-only" && (mode === "leader" || failOver.allRecordMoves())
       context.preparation.forget()
       if (settings.ttlOf353Enabled) adoptTtlNodesOf353(dependencies.tree())
-      sessions.begin(ordersTransactions(context), dependencies.tree().sessions, dependencies.elapsedMs(), continues)
-      if (dependencies.failOver !== undefined && mode === "leader") context.leases.recordsMoves = true
-      // A learner sends a probe at once, because the answer shows if the leader records moves.
-      else if (dependencies.failOver !== undefined && mode !== "read-only") confirmRenewals(context, () => undefined)
-      endHold(context)
+      // The registry forgets the sessions that were heard since the last report.
+      takeReport(context)
+      sessions.begin(
+        ordersTransactions(context),
+        dependencies.tree().sessions,
+        dependencies.elapsedMs(),
+        context.hold !== undefined,
+      )
+      beginProbes(context, isSameEpoch)
+      endHold(context, isSameEpoch)
     },
     stop,
     suspend: () => {
       if (context.mode === undefined) return
+      if (!context.recordsMoves) return stop()
       beginHold(context)
-      if (context.hold === undefined) stop()
-      else endRole(context)
+      endRole(context)
     },
     stopReading: () => stopReading(context),
     owesAnswers: () => owesAnswers(context),
-    cutOff: (isCutOff) => cutOff(context, isCutOff),
+    cutOff: (isCutOff) => {
+      context.isCutOff = isCutOff
+    },
+    isHolding: () => context.hold !== undefined,
     treeReplaced: () => (context.hold === undefined ? undefined : closeAll(context)),
     leadConfirmed: () => leadConfirmed(context),
+    applying: (txn) => {
+      if (context.hold !== undefined || (context.mode === "leader" && context.syncs.length > 0))
+        answerSyncsBefore(context, txn)
+    },
     applied: (result) => (context.load === undefined ? applied(result) : context.load.countChange(result, applied)),
     tick: () => {
       expireSessions()
+      recountTimeouts(context)
       removeContainers()
       removeOwnerless()
     },
     forwarded,
     learnerLeft: (learner) => {
       context.learnerSyncs = context.learnerSyncs.filter((one) => one.learner !== learner)
+      holderLeft(context, learner)
     },
-    touched: (touched) => sessions.renewReported(touched, dependencies.elapsedMs()),
+    touched: (learner, touched) => {
+      sessions.renewReported(touched, dependencies.elapsedMs())
+      noteHolder(context, learner, touched)
+    },
+    polled: (learner) => pollAnswered(context, learner),
     revalidate: (learner, session, respond) => {
-      const isProbe = session.sessionId === probeSession
-      if (!isProbe) counters.revalidations += 1
-      if (isProbe && context.leases.recordsMoves) whenConfirmed(context, () => respond(true, Zxid.zero))
-      else if (ordersTransactions(context)) takeOverSession(context, session, learner, respond)
-      else respond(false, Zxid.zero)
+      if (!ordersTransactions(context)) return respond(false, Zxid.zero)
+      if (isProbe(session.sessionId)) {
+        if (failOver === undefined) return respond(false, Zxid.zero)
+        grantLease(context, learner, session.timeoutMs)
+        return answerProbe(context, session.sessionId === probeSession, () => respond(true, Zxid.zero))
+      }
+      counters.revalidations += 1
+      noteHolder(context, learner, [session])
+      takeOverSession(context, session, learner, respond)
     },
     takeTouched: () => {
-      reportedAtMs = dependencies.elapsedMs()
-      return sessions.takeTouched()
+      if (failOver === undefined) context.contactAtMs = dependencies.elapsedMs()
+      return takeReport(context)
     },
-    releaseUnreported,
+    review: () => {
+      sendAway(context)
+      renewLease(context)
+    },
     revalidated: (session, isValid, proposed = Zxid.zero) => {
-      if (session === probeSession) return probeAnswered(context, isValid)
+      if (isProbe(session)) return probeAnswered(context, session, isValid)
       context.gate.setTime(dependencies.elapsedMs())
       revalidated(context, session, isValid, proposed)
     },
-    synced: () => {
-      context.gate.setTime(dependencies.elapsedMs())
-      context.syncs.shift()?.(true)
-    },
+    synced: () => synced(context),
     order: (restoring, done) => orderOwn(context, restoring, done),
     sync: (done) => syncSelf(context, done),
     countLoad: () => countLoad(context),

@@ -9,7 +9,7 @@ import { errorCode } from "../request/error-code.ts"
 import type { SessionTimeout } from "../wire/quorum-packet-data.ts"
 import type { Settings } from "./dependencies.ts"
 import { firstSessionId, isAllocatedBy, sessionIdAfter } from "./session-id.ts"
-import { type Tracker, trackerOf } from "./session-tracker.ts"
+import { type MayEnd, type Tracker, trackerOf } from "./session-tracker.ts"
 
 /** The id of the server to which the session's client is connected. */
 export type Owner = number
@@ -46,8 +46,8 @@ export type SessionRegistry = {
   readonly refusal: (session: bigint, owner: Owner) => number
   /** Refuses further writes of a session whose closeSession transaction is proposed. */
   readonly markClosing: (session: bigint) => void
-  /** Returns all sessions that have expired. Each session is returned only once. */
-  readonly expire: (nowMs: number) => { readonly global: readonly bigint[]; readonly local: readonly bigint[] }
+  /** Returns the global sessions that have expired. Each session is returned only once. */
+  readonly expireGlobal: (nowMs: number, mayEnd: MayEnd) => readonly bigint[]
   readonly tracker: () => Tracker
   readonly localTracker: () => Tracker
 }
@@ -97,7 +97,6 @@ export const sessionRegistryOf = (
     },
     add: (session, timeoutMs, nowMs) => {
       if (expiresHere) global.add(session, timeoutMs, nowMs)
-      else touched.set(session, timeoutMs)
     },
     remove: (session) => {
       global.remove(session)
@@ -141,9 +140,9 @@ export const sessionRegistryOf = (
       return isLocal ? errorCode.ok : errorCode.sessionExpired
     },
     markClosing: (session) => global.setClosing(session),
-    expire: (nowMs) => {
+    expireGlobal: (nowMs, mayEnd) => {
       if (nowMs >= ended.untilMs) ended = { latest: new Set(), earlier: ended.latest, untilMs: nowMs + rememberedMs }
-      return { global: expiresHere ? global.expire(nowMs) : [], local: local.expire(nowMs) }
+      return expiresHere ? global.expire(nowMs, mayEnd) : []
     },
     tracker: () => global,
     localTracker: () => local,

@@ -16,6 +16,9 @@ type Session = {
 /** The state of a session. `closing`: its closeSession transaction is not applied yet. */
 type SessionState = "open" | "closing" | "unknown"
 
+/** True if a session whose timeout is over may end. Otherwise it stays, and can be renewed. */
+export type MayEnd = (session: Readonly<Pick<Session, "id" | "timeoutMs" | "expiresAtMs">>) => boolean
+
 /** Sessions with their expiry times. */
 export type Tracker = {
   /** Adds a session, or renews a known one with this timeout. */
@@ -38,7 +41,7 @@ export type Tracker = {
   readonly owner: (session: bigint) => unknown
   readonly setOwner: (session: bigint, owner: unknown) => void
   /** Marks expired sessions as closing, and returns them ordered by expiry time. */
-  readonly expire: (nowMs: number) => readonly bigint[]
+  readonly expire: (nowMs: number, mayEnd?: MayEnd) => readonly bigint[]
   /** The earliest expiry time; undefined if there is no session. */
   readonly nextExpiryMs: () => number | undefined
   /** The sessions, grouped by expiry time. The earliest expiry time comes first. */
@@ -111,15 +114,16 @@ export const trackerOf = (tickTimeMs: number): Tracker => {
       const session = sessions.get(id)
       if (session !== undefined) session.owner = owner
     },
-    expire: (nowMs) => {
+    expire: (nowMs, mayEnd = () => true) => {
       const expired: bigint[] = []
       for (const expiresAtMs of expiryTimes()) {
         if (expiresAtMs > nowMs) break
         for (const session of buckets.get(expiresAtMs) ?? []) {
+          if (!mayEnd(session)) continue
+          removeFromBucket(session)
           session.isClosing = true
           expired.push(session.id)
         }
-        buckets.delete(expiresAtMs)
       }
       return expired
     },

@@ -137,6 +137,7 @@ export const alone = ({
   // A server reuses this object for all transactions, too.
   const reused = emptyApplied()
   const apply = (bytes: Uint8Array): void => {
+    service.applying(bytes)
     const result = applyToTree(tree, readerOf(bytes), reused)
     if (result._tag === "Malformed") throw new Error(`a transaction cannot be read: ${result.field}: ${result.what}`)
     service.applied(result)

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import type { Zxid } from "../../../src/base/zxid.ts"
 import { errorCode } from "../../../src/store/request/error-code.ts"
 import { opCode, type Request } from "../../../src/store/request/request.ts"
-import { probeSession } from "../../../src/store/service/leases.ts"
+import { isProbe, leaseSession, probeSession } from "../../../src/store/service/leases.ts"
 import { moveXid } from "../../../src/store/service/ordering.ts"
 import { openAcl } from "../../../src/store/tree/acl.ts"
 import { encodeTxn } from "../../../src/store/tree/txn-codec.ts"
@@ -21,7 +21,7 @@ const xids = (talk: Talk): readonly number[] => answered(talk).map(({ xid }) => 
 const timeOut = 12_000
 
 /** A follower in epoch 0 with one client. */
-const follower = ({ recordsMoves = true, settings = {}, leaderServes = true } = {}) => {
+const follower = ({ recordsMoves = true, settings = {}, leaderServes = true, allRecordMoves = false } = {}) => {
   const forwarded: ForwardedRequest[] = []
   const revalidations: bigint[] = []
   const reported: bigint[] = []
@@ -31,7 +31,13 @@ const follower = ({ recordsMoves = true, settings = {}, leaderServes = true } = 
     settings,
     authentication: { authenticate: (scheme) => [{ scheme, id: "bob" }], sasl: undefined },
     leader: { forward: (request) => void forwarded.push(request), revalidate: ({ sessionId }) => void revalidations.push(sessionId) },
-    failOver: { leaderServes, confirmLead: () => undefined, report: (all) => void reported.push(...all.map((one) => one.sessionId)) },
+    failOver: {
+      leaderServes,
+      poll: () => undefined,
+      allRecordMoves: () => allRecordMoves,
+      confirmLead: () => undefined,
+      report: (all) => void reported.push(...all.map((one) => one.sessionId)),
+    },
   })
   let zxid: Zxid = { epoch: 0, counter: 0 }
   const apply = (clientId: bigint, cxid: number, txn: Txn): void => {
@@ -40,7 +46,7 @@ const follower = ({ recordsMoves = true, settings = {}, leaderServes = true } = 
   }
   /** Answers the probes that have arrived, and returns their number. */
   const confirm = (): number => {
-    const probes = revalidations.splice(0).filter((id) => id === probeSession)
+    const probes = revalidations.splice(0).filter(isProbe)
     for (const id of probes) server.service.revalidated(id, recordsMoves)
     return probes.length
   }
@@ -51,89 +57,200 @@ const follower = ({ recordsMoves = true, settings = {}, leaderServes = true } = 
   const { sessionId } = begun(client)
   /** The xids of the requests that were sent to the leader since the last call. */
   const sent = (): readonly number[] => forwarded.splice(0).map(({ cxid }) => cxid)
-  return { ...server, client, sessionId, apply, confirm, sent, forwarded, reported, revalidations }
+  /** Lets time pass, in which the leader answers all probes or none. */
+  const run = (ms: number, { isAnswered = true } = {}): void => {
+    for (let leftMs = ms; leftMs > 0; leftMs -= 250) {
+      server.pass(250)
+      server.service.review()
+      if (isAnswered) confirm()
+    }
+  }
+  return { ...server, run, client, sessionId, apply, confirm, sent, forwarded, reported, revalidations }
 }
 
-describe("the lease of a session on a follower", () => {
-  it("lets an active client read without waiting", () => {
-    const { client, pass, confirm, reported, sessionId } = follower()
-    for (let xid = 1; xid <= 20; xid += 1) {
-      pass(1000)
-      client.say(asking(xid, exists("/")))
-      expect(xids(client)).toEqual([xid])
-      confirm()
-    }
-    expect(new Set(reported)).toEqual(new Set([sessionId]))
-    expect(reported).toHaveLength(6)
+const ping = asking(-2, { _tag: "ping" })
+
+describe("the lease of a follower", () => {
+  it("lets answers and events pass at once, also after a long silence of the client", () => {
+    const { client, run, apply } = follower()
+    client.say(asking(1, exists("/a", true)))
+    run(timeOut - 250)
+    apply(7n, 1, created("/a"))
+    client.say(ping)
+    expect(xids(client)).toEqual([1, -1, -2])
   })
 
-  it("ends after a third of the timeout, and answers then wait for the leader", () => {
-    const { client, pass, confirm } = follower()
+  it("renews no session of a silent client", () => {
+    const { run, reported, sessionId } = follower()
+    run(timeOut)
+    expect(reported).toEqual([sessionId])
+  })
+
+  it("covers a client for a third of its timeout after the probe was sent", () => {
+    const { client, pass, confirm, service, run } = follower()
+    pass(1000)
+    service.review()
     pass(3999)
+    confirm()
     client.say(asking(1, exists("/")))
     pass(1)
-    client.say(asking(-2, { _tag: "ping" }))
+    client.say(ping)
     expect(xids(client)).toEqual([1])
+    run(250)
+    expect(xids(client)).toEqual([-2])
+  })
+
+  it("does not cover a client that was silent for its timeout", () => {
+    const { client, run, confirm, revalidations } = follower()
+    run(timeOut)
+    client.say(ping)
+    expect([xids(client), [...revalidations]]).toEqual([[], [probeSession]])
     confirm()
     expect(xids(client)).toEqual([-2])
   })
 
-  it("begins when the follower asks, so a late confirmation is worth nothing", () => {
-    const { client, pass, confirm } = follower()
-    pass(5000)
-    client.say(asking(1, exists("/")))
-    pass(4000)
+  it("does not cover a session that may have expired between two leases", () => {
+    const { client, pass, service, confirm } = follower()
+    for (const _ of [1, 2]) {
+      pass(timeOut / 2)
+      client.say(ping)
+    }
+    service.review()
     expect([confirm(), xids(client)]).toEqual([1, []])
-    expect([confirm(), xids(client)]).toEqual([1, [1]])
+    expect([confirm(), xids(client)]).toEqual([1, [-2, -2]])
   })
 
-  it("is not renewed for an answer after two thirds of the timeout, when the client has given up", () => {
-    const { client, pass, confirm } = follower()
-    pass(5000)
-    client.say(asking(1, exists("/")))
-    const probes = [1, 2, 3].map(() => {
-      pass(4000)
-      return confirm()
-    })
-    expect([probes, xids(client)]).toEqual([[1, 1, 0], []])
-  })
-
-  it("lets an event pass for a third of the timeout after the last request, and then only after the next one", () => {
-    const { client, pass, confirm, apply } = follower()
-    pass(1500)
-    for (const path of ["/a", "/b"]) client.say(asking(1, exists(path, true)))
-    expect([xids(client), confirm()]).toEqual([[1, 1], 0])
-    pass(3999)
-    apply(7n, 1, created("/a"))
-    expect([confirm(), xids(client)]).toEqual([1, [-1]])
-    pass(1)
-    apply(7n, 2, created("/b"))
-    expect([confirm(), xids(client)]).toEqual([0, []])
-    client.say(asking(-2, { _tag: "ping" }))
-    expect([confirm(), xids(client)]).toEqual([1, [-1, -2]])
+  it("is renewed by checks if the leader knows no other probes", () => {
+    const { run, revalidations } = follower({ recordsMoves: false })
+    run(750, { isAnswered: false })
+    expect(revalidations).toEqual([probeSession])
   })
 
   it("stops the reading of a connection while much of its output waits", () => {
-    const { client, pass, confirm } = follower()
+    const { client, pass, run } = follower()
     pass(5000)
     let count = 0
     while (!client.isPaused()) client.say(asking((count += 1), exists("/")))
-    confirm()
+    run(250)
     expect([xids(client).length, client.isPaused()]).toEqual([count, false])
+  })
+})
+
+describe("a follower without answers to its probes", () => {
+  it.each(["role", "hold"])("refuses new clients after a tick, and keeps the others for 60 %% of their timeout, in a %s", (phase) => {
+    const { client, run, service, connect } = follower()
+    if (phase === "hold") service.suspend()
+    const after = (ms: number) => {
+      run(ms, { isAnswered: false })
+      return [connect().closed(), client.closed()]
+    }
+    expect([1750, 250, 5000, 250].map(after)).toEqual([
+      [undefined, undefined],
+      ["not_served", undefined],
+      ["not_served", undefined],
+      ["not_served", "leader_silent"],
+    ])
+    expect(service.isHolding()).toBe(false)
+  })
+
+  it.each([
+    [false, undefined],
+    [true, "leader_silent"],
+  ])("keeps its clients while commits arrive, unless it is cut off: %s", (isCutOff, closed) => {
+    const { client, run, service, apply } = follower()
+    service.cutOff(isCutOff)
+    for (let xid = 1; xid <= 10; xid += 1) {
+      apply(7n, xid, created(`/${xid}`))
+      run(1000, { isAnswered: false })
+    }
+    expect(client.closed()).toBe(closed)
+  })
+
+  it("keeps its clients after a pause of its own process", () => {
+    const { client, pass, run } = follower()
+    pass(10_000)
+    run(1000, { isAnswered: false })
+    expect(client.closed()).toBeUndefined()
   })
 })
 
 describe("a leader", () => {
   const leader = () => {
     let asked = 0
-    const failOver = { leaderServes: true, confirmLead: () => void (asked += 1), report: () => undefined }
+    const polls: number[] = []
+    const failOver = {
+      leaderServes: true,
+      confirmLead: () => void (asked += 1),
+      report: () => undefined,
+      poll: (learner: number) => void polls.push(learner),
+      allRecordMoves: () => true,
+    }
     const server = alone({ mode: "leader", holds: true, failOver })
+    for (; asked > 0; asked -= 1) server.service.leadConfirmed()
     const client = server.connect()
     client.say(connecting({ timeOut }))
     server.flush()
-    return { ...server, client, sessionId: begun(client).sessionId, asked: () => asked }
+    return { ...server, client, polls, sessionId: begun(client).sessionId, asked: () => asked }
   }
   const probe = { sessionId: probeSession, timeoutMs: 0 }
+
+  /** A leader at whose last tick the timeout of a session was over. Server 2 has had this session, and has just got a lease. */
+  const withDueSession = () => {
+    const server = leader()
+    const { service, sessionId, pass, flush, tree } = server
+    const report = (): void => service.touched(2, [{ sessionId, timeoutMs: timeOut }])
+    const lease = (process: number) => revalidate(service, 2, { sessionId: leaseSession, timeoutMs: process })
+    report()
+    pass(timeOut)
+    lease(77)
+    pass(2000)
+    const isOpen = (): boolean => {
+      flush()
+      return tree.sessions.has(sessionId)
+    }
+    return { ...server, report, lease, isOpen }
+  }
+
+  it.each([false, true])("polls the server of a session before it expires the session; reported: %s", (isReported) => {
+    const { service, polls, report, isOpen } = withDueSession()
+    expect([polls, isOpen()]).toEqual([[2], true])
+    if (isReported) report()
+    service.polled(2)
+    expect(isOpen()).toBe(isReported)
+  })
+
+  it("keeps a session for a timeout after the last probe of the process that has had it", () => {
+    const { service, lease, pass, isOpen } = withDueSession()
+    service.learnerLeft(2)
+    lease(78)
+    pass(timeOut - 2001)
+    service.polled(2)
+    expect(isOpen()).toBe(true)
+    pass(1)
+    expect(isOpen()).toBe(false)
+  })
+
+  it("grants leases while an expiry waits for the disks, but answers no check", () => {
+    const { service, pass } = leader()
+    pass(2 * timeOut)
+    const answers: bigint[] = []
+    for (const sessionId of [probeSession, leaseSession]) {
+      service.revalidate(2, { sessionId, timeoutMs: 77 }, () => void answers.push(sessionId))
+      service.leadConfirmed()
+    }
+    expect(answers).toEqual([leaseSession])
+  })
+
+  it.each(["leadConfirmed", "flush"])("answers a sync only when it knows that it leads: %s", (sign) => {
+    const { service, client, flush } = leader()
+    client.say(asking(1, { _tag: "sync", path: "/" }))
+    client.say(asking(2, exists("/a")))
+    client.say(asking(3, create("/a")))
+    expect(xids(client)).toEqual([])
+    if (sign === "flush") flush()
+    else service.leadConfirmed()
+    expect(answered(client).slice(0, 2)).toMatchObject([{ xid: 1 }, { xid: 2, err: errorCode.noNode }])
+  })
 
   it("answers a probe only after a confirmation that has begun later", () => {
     const { service, asked } = leader()
@@ -155,16 +272,15 @@ describe("a leader", () => {
     expect([xids(client), client.closed()]).toEqual([[], "session_expired"])
   })
 
-  it("does not send a ping's answer as a follower that has overtaken a write while it led", () => {
+  it("keeps its clients when it is deposed", () => {
     const { service, client, pass } = leader()
     pass(5000)
     client.say(asking(1, create("/a")))
     client.say(asking(-2, { _tag: "ping" }))
     service.suspend()
     service.serve("follower", 1)
-    service.revalidated(probeSession, true)
-    service.revalidated(probeSession, true)
-    expect([xids(client), client.closed()]).toEqual([[], "server_stops_serving"])
+    service.revalidated(leaseSession, true)
+    expect([xids(client), client.closed()]).toEqual([[-2], undefined])
   })
 
   it("refuses an unknown session without waiting for its proposals", () => {
@@ -228,48 +344,33 @@ describe("a follower that returns to the same leader", () => {
 
   it("renews no session of a silent client", () => {
     const server = follower()
-    server.pass(1000)
+    server.run(1000)
+    server.reported.length = 0
     rejoin(server)
     expect([server.reported, server.service.takeTouched(), server.client.closed()]).toEqual([[], [], undefined])
   })
 
-  it("takes no lease from a renewal that may be lost", () => {
+  it("repeats a report that may be lost", () => {
     const server = follower()
-    const { client, pass, apply, confirm } = server
-    pass(1500)
-    client.say(asking(1, exists("/a", true)))
+    server.run(1000)
+    server.client.say(ping)
+    server.service.takeTouched()
+    server.reported.length = 0
     rejoin(server)
-    confirm()
-    pass(3000)
-    apply(7n, 1, created("/a"))
-    expect([confirm(), xids(client)]).toEqual([0, [1]])
+    expect(server.reported).toEqual([server.sessionId])
   })
 
-  it.each([
-    [1500, [-2], undefined],
-    [1501, [], "server_stops_serving"],
-  ])("renews a session for an answer only soon after the request: %i ms", (passedMs, answers, closed) => {
-    const server = follower()
-    const { client, pass, confirm, reported } = server
-    pass(5000)
-    client.say(asking(-2, { _tag: "ping" }))
-    pass(passedMs)
-    server.revalidations.length = 0
-    reported.length = 0
+  it.each([false, true])("repeats only the writes that are not committed before a sync; local session: %s", (localSessions) => {
+    const server = follower({ settings: { localSessions } })
+    const { client, sent, forwarded, apply, sessionId, service } = server
+    client.say(asking(1, create("/a")))
+    client.say(asking(2, create("/b")))
+    sent()
     rejoin(server)
-    confirm()
-    expect([xids(client), client.closed(), reported.length]).toEqual([answers, closed, answers.length])
-  })
-
-  it("ends a local session whose write the leader can still commit, and keeps an idle one", () => {
-    const settings = { localSessions: true }
-    const [writing, idle] = [follower({ settings }), follower({ settings })]
-    writing.client.say(asking(1, create("/a")))
-    for (const server of [writing, idle]) rejoin(server)
-    const again = writing.connect()
-    again.say(connecting({ sessionId: writing.sessionId }))
-    writing.service.revalidated(writing.sessionId, false)
-    expect([begun(again).timeOut, idle.client.closed()]).toEqual([0, undefined])
+    expect([forwarded.splice(0).map(({ opcode }) => opcode), client.isPaused()]).toEqual([[opCode.sync], true])
+    apply(sessionId, 1, created("/a"))
+    service.synced()
+    expect([xids(client), sent(), client.isPaused()]).toEqual([[1], [2], false])
   })
 })
 
@@ -330,12 +431,23 @@ describe("a follower that loses its leader", () => {
   it("does not repeat a write that the new history contains, if the answer to an earlier sync is lost", () => {
     const { service, client, sessionId, apply, sent } = follower()
     client.say(asking(1, { _tag: "sync", path: "/" }))
-    client.say(asking(2, create("/a")))
+    client.say(asking(2, exists("/a")))
+    client.say(asking(3, create("/a")))
     sent()
     service.suspend()
-    apply(sessionId, 2, created("/a"))
+    apply(sessionId, 3, created("/a"))
     service.serve("follower", 1)
-    expect([sent(), client.closed()]).toEqual([[], "server_stops_serving"])
+    expect([sent(), answered(client).map(({ err }) => err)]).toEqual([[], [errorCode.ok, errorCode.noNode, errorCode.ok]])
+  })
+
+  it("keeps its clients through several elections if all voters record moves", () => {
+    const { service, client, sent } = follower({ allRecordMoves: true })
+    client.say(asking(1, create("/a")))
+    for (const epoch of [2, 5]) {
+      service.suspend()
+      service.serve("follower", epoch)
+    }
+    expect([sent(), client.closed()]).toEqual([[1, 1, 1], undefined])
   })
 
   it("orders the unanswered writes itself if it becomes the leader", () => {
@@ -345,24 +457,17 @@ describe("a follower that loses its leader", () => {
     service.suspend()
     service.serve("leader", 1)
     flush()
+    for (const _ of ["probe", "sync"]) service.leadConfirmed()
     expect(answered(client).map(({ xid, err }) => [xid, err])).toEqual([1, 2].map((xid) => [xid, errorCode.ok]))
   })
 
   type Follower = ReturnType<typeof follower>
   it.each<[string, (server: Follower) => void]>([
-    ["its log is truncated", ({ service }) => service.treeReplaced()],
+    ["its tree is replaced", ({ service }) => service.treeReplaced()],
     ["an epoch lies in between", ({ service }) => service.serve("follower", 2)],
     ["it serves read-only clients", ({ service }) => service.serve("read-only", 0)],
     ["it stops", ({ service }) => service.stop()],
     ["the session has moved", ({ apply, sessionId }) => apply(sessionId, moveXid, { _tag: "error", err: errorCode.sessionMoved })],
-    ["the former leader may still get a write", ({ service }) => service.serve("follower", 0)],
-    [
-      "it finds no leader within a tick",
-      ({ service, pass }) => {
-        pass(2000)
-        service.releaseUnreported()
-      },
-    ],
   ])("closes the connection, without an answer from the uncommitted tree, if %s", (_, happens) => {
     const server = follower()
     const { service, client, sessionId, apply, sent } = server
@@ -396,7 +501,10 @@ describe("a follower that loses its leader", () => {
     returning.say(connecting({ sessionId: 7n }))
     expect([forwarded, revalidations, fresh.closed()]).toEqual([[], [], undefined])
     service.serve("follower", 1)
-    expect([forwarded.map(({ opcode }) => opcode), revalidations]).toEqual([[opCode.createSession], [probeSession, 7n]])
+    expect([forwarded.map(({ opcode }) => opcode), revalidations]).toEqual([
+      [opCode.createSession],
+      [leaseSession, probeSession, 7n, probeSession],
+    ])
   })
 
   it("closes a connection whose session only the former leader has confirmed, without a quorum", () => {
@@ -409,7 +517,7 @@ describe("a follower that loses its leader", () => {
     expect([returning.heard(), returning.closed()]).toEqual([[], "server_stops_serving"])
   })
 
-  it("keeps a local session, but not one whose change to a global session is lost", () => {
+  it("keeps a local session, and repeats its lost change to a global session", () => {
     const settings = { localSessions: true, localSessionsUpgrade: true }
     const [local, upgrading] = [follower({ settings }), follower({ settings })]
     upgrading.client.say(asking(1, create("/a", 1)))
@@ -419,6 +527,6 @@ describe("a follower that loses its leader", () => {
     }
     local.pass(5000)
     local.client.say(asking(1, exists("/")))
-    expect([xids(local.client), upgrading.client.closed()]).toEqual([[1], "server_stops_serving"])
+    expect([xids(local.client), upgrading.sent()]).toEqual([[1], [0, 1, 0, 1]])
   })
 })

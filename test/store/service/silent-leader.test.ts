@@ -54,11 +54,11 @@ it.each(["leader", "standalone"] as const)(
   },
 )
 
-it("a learner disconnects each client before its session can expire unnoticed", () => {
+it("a learner without leases disconnects each client before its session can expire unnoticed", () => {
   const { clients, service, pass } = serving("follower", 4000, 10_000, 30_000)
   const closedAfter = (ms: number) => {
     pass(ms)
-    service.releaseUnreported()
+    service.review()
     return clients.map(({ closed }) => closed())
   }
   expect(closedAfter(2600)).toEqual([undefined, undefined, undefined])

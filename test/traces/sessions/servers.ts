@@ -155,7 +155,10 @@ export const serversOf = (count: number): Servers => {
       elapsedMs += longMs
       const { service } = lead()
       const others = service.status.sessionBuckets().flatMap(({ sessions }) => Array.from(sessions).filter((one) => one !== session))
-      service.touched(others.map((sessionId) => ({ sessionId, timeoutMs: sessionTimeoutMs })))
+      service.touched(
+        0,
+        others.map((sessionId) => ({ sessionId, timeoutMs: sessionTimeoutMs })),
+      )
       service.tick()
     },
     failOver: (next, kept) => {

@@ -124,7 +124,7 @@ it("a leader refuses a delayed write of a global session that has ended, althoug
   expect(leader.refusal(session, 2)).toBe(errorCode.ok)
   leader.remove(session)
   for (const passedMs of [0, 1, settings.maxSessionTimeoutMs]) {
-    leader.expire(passedMs)
+    leader.expireGlobal(passedMs, () => true)
     expect(leader.refusal(session, 2)).toBe(errorCode.sessionExpired)
   }
 })
