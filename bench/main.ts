@@ -1,12 +1,14 @@
 /** The entry point of `npm run bench`: parses the command line and runs a benchmark. */
 import { resolve } from "node:path"
 import {
+  exclude,
   flag,
   integer,
   jsonFlag,
   known,
   type Options,
   optionLines,
+  randomSeed,
   readOptions,
   readWords,
   runWithHelp,
@@ -22,7 +24,7 @@ import { benchElection, electionParts } from "./election/bench.ts"
 import { benchReal } from "./election/real.ts"
 import { benchExamples, benchWorkers } from "../packages/tla/bench/examples.ts"
 import { examples } from "../packages/tla/bench/example-models.ts"
-import { benchFailover, failoverServers } from "./failover/bench.ts"
+import { benchFailover, benchSchedules, failoverServers } from "./failover/bench.ts"
 import { rowNames, rowsText } from "./failover/rows.ts"
 import { benchLimit } from "./limit/bench.ts"
 import { benchRelease, releaseParts } from "./release/bench.ts"
@@ -158,12 +160,20 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
     {
       row: someOf("rows", rowNames, "all"),
       server: someOf("servers", failoverServers, "both"),
-      rounds: roundsOf("runs of each row, of which the range is printed", 1),
-      hold: integer("seconds for which a fault continues after all clients write again", 0, 3),
+      seed: integer("instead of rows, draws a schedule of disturbances, and names each count in which zoocheck is worse", 0, undefined),
+      seeds: integer("number of such schedules, with consecutive seeds from --seed or from a random one", 1, undefined, 10_000),
+      rounds: roundsOf("runs of each row, of which the range is printed, or of each schedule", 1),
+      hold: integer("seconds for which a fault without a fixed length continues after all clients write again", 0, 3),
       logs: text("FOLDER", "keeps the log of each run, with the events of the clients"),
       write: flag("replaces the measured rows in docs/failover.md"),
     },
-    ({ row = rowNames, server = failoverServers, ...values }) => benchFailover({ ...values, rows: row, servers: server }),
+    (values) => {
+      const { row = rowNames, server = failoverServers, seed, seeds } = values
+      if (seed === undefined && seeds === undefined) return benchFailover({ ...values, rows: row, servers: server })
+      for (const other of ["row", "server", "write"] as const) exclude(values, seed === undefined ? "seeds" : "seed", other)
+      const first = seed ?? randomSeed()
+      return benchSchedules({ ...values, seeds: Array.from({ length: seeds ?? 1 }, (_, index) => first + index) })
+    },
   ),
   limit: benchmark(
     "writes, new sessions and watch events in comparison with a bare server",
@@ -194,8 +204,8 @@ ${Object.entries(benchmarks)
   .map(([name, { about, word = "", options }]) => `${`${name} ${word}`.trim()}: ${about}\n${optionLines(options)}`)
   .join("\n\n")}
 
-Exit code 0: measured; 1: the engines differ, a mutant is not found, an election took too long, a write is lost, or a
-figure is much worse than in the last release; 2: nothing could be measured.
+Exit code 0: measured; 1: the engines differ, a mutant is not found, an election took too long, a write is lost, a
+schedule is worse than with Apache, or a figure is much worse than in the last release; 2: nothing could be measured.
 `
 
 const args = process.argv.slice(2)

@@ -1,32 +1,6 @@
 /** The failures of the benchmark `failover`. */
-import type { ServerProcess } from "../../properties/rounds/ensemble.ts"
-
-/** The roles before the failure. The followers are sorted by their ids. */
-export type Roles = { readonly leader: number; readonly followers: readonly number[] }
-
-/** The means with which a row causes its failure. */
-export type Controls = Roles & {
-  readonly processOf: (id: number) => ServerProcess
-  /** Drops the packets from one server to another where `isDropped` returns true. */
-  readonly drop: (isDropped: (from: number, to: number) => boolean) => void
-  /** Drops the packets between a server and all clients. */
-  readonly dropClients: (id: number) => void
-  /** Waits until all clients write again, or until the time limit of a fault. */
-  readonly hold: () => Promise<void>
-  /** Ends the faults of the network, resumes and starts all servers, and waits until they serve and all clients write. */
-  readonly repair: () => Promise<void>
-}
-
-export type Row = {
-  readonly about: string
-  /** The number of servers; 3 by default. */
-  readonly servers?: number
-  /** True for faults of the network. The other rows have no proxies, so that a dead server refuses connections. */
-  readonly hasProxies?: boolean
-  /** The servers that fail; the leader by default. */
-  readonly failing?: (roles: Roles) => readonly number[]
-  readonly run: (controls: Controls) => Promise<void>
-}
+import { rowOf } from "./disturbances.ts"
+import type { Controls, Roles, Row } from "./measurement.ts"
 
 /** Causes a fault, holds it, and repairs it. */
 const once =
@@ -51,7 +25,23 @@ const star = (which: "first" | "last"): Row => ({
 })
 
 export const rows = {
+  "network-blip": rowOf({ kind: "network", rank: 0, forMs: 1400 }),
+  "leader-blip": rowOf({ kind: "vanish", rank: 0, forMs: 1400 }),
+  "follower-blip": rowOf({ kind: "vanish", rank: 1, forMs: 1400 }),
+  "leader-pause": rowOf({ kind: "pause", rank: 0, forMs: 1500 }),
+  "follower-pause": rowOf({ kind: "pause", rank: 1, forMs: 1500 }),
+  "all-disks-stall": rowOf({ kind: "disks", rank: 0, forMs: 2000 }),
   kill: { about: "the leader gets SIGKILL", run: once(({ leader, processOf }) => processOf(leader).kill()) },
+  "two-leaders": {
+    about: "five servers; the leader gets SIGKILL, and so does the next one as soon as it leads",
+    servers: 5,
+    run: once(async ({ leader, processOf, nextLeader, countAsFailing }) => {
+      await processOf(leader).kill()
+      const next = await nextLeader()
+      countAsFailing(next)
+      await processOf(next).kill()
+    }),
+  },
   "disk-full": {
     about: "the leader cannot write its files",
     run: async ({ leader, processOf, hold, repair }) => {
@@ -81,7 +71,7 @@ export const rows = {
     hasProxies: true,
     run: once(({ leader, drop, dropClients }) => {
       drop((from, to) => from === leader || to === leader)
-      dropClients(leader)
+      dropClients((id) => id === leader)
     }),
   },
   freeze: { about: "the leader gets SIGSTOP", run: once(({ leader, processOf }) => processOf(leader).pause()) },

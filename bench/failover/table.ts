@@ -1,7 +1,7 @@
 /** The table of the benchmark `failover`. */
 import type { Table } from "../page.ts"
 import type { Result } from "./measurement.ts"
-import type { Effects } from "./writer.ts"
+import type { Effects } from "./clients.ts"
 
 /** The results of all rounds of one row with one server program. */
 export type Measured = { readonly row: string; readonly server: string; readonly results: readonly Result[] }
@@ -34,3 +34,15 @@ export const tableOf = (measured: readonly Measured[]): Table => ({
   head: ["failure", "server", "pause, s", "disconnections", "failed requests", "expired sessions", "lost writes", "elections"],
   rows: measured.map(cellsOf),
 })
+
+/** The table of the manual: one line for each failure, with the programs side by side, and without the elections. */
+export const compactTableOf = (measured: readonly Measured[]): Table => {
+  const servers = [...new Set(measured.map(({ server }) => server))]
+  const counts = ["disconnected", "failed", "expired", "lost"]
+  const cellsAt = (row: string, server: string): readonly string[] =>
+    cellsOf(measured.find((one) => one.row === row && one.server === server) ?? { row, server, results: [] }).slice(2, -1)
+  return {
+    head: ["failure", ...servers.flatMap((server) => [`${server}: pause, s`, ...counts])],
+    rows: [...new Set(measured.map(({ row }) => row))].map((row) => [row, ...servers.flatMap((server) => cellsAt(row, server))]),
+  }
+}

@@ -66,6 +66,8 @@ export type ProcessOptions = {
   readonly recordsFlushes?: boolean
   /** True for servers without proxies between them. A proxy accepts connections even if its server does not run. */
   readonly isDirect?: boolean
+  /** Further environment variables of a server. */
+  readonly environmentOf?: ((id: number) => NodeJS.ProcessEnv) | undefined
 }
 
 /**
@@ -74,7 +76,7 @@ export type ProcessOptions = {
  */
 export const openEnsemble = async (
   { participants, observers, skipsFlushes, others, clientGroups, reconfigures = false }: EnsembleOptions,
-  { settings, recordsFlushes = true, isDirect = reconfigures }: ProcessOptions = {},
+  { settings, recordsFlushes = true, isDirect = reconfigures, environmentOf }: ProcessOptions = {},
 ) => {
   const folder = mkdtempSync(join(tmpdir(), "zoocheck-real-"))
   const removeFolder = (): void => rmSync(folder, { recursive: true, force: true, maxRetries: 10, retryDelay: 20 })
@@ -126,6 +128,7 @@ export const openEnsemble = async (
       other: () => others?.get(id),
       journal: recordsFlushes ? journal : undefined,
       skipsFlushes,
+      environment: environmentOf?.(id),
       onLine: (line) => void log.push(`${id}: ${line}`),
       onUnexpectedEnd: (code) => {
         const what = `server ${id} has ended with ${code}`

@@ -19,6 +19,7 @@ type ServerProcessOptions = {
   readonly journal: string | undefined
   /** True for a disk that reports a flush without doing it. */
   readonly skipsFlushes: boolean
+  readonly environment?: NodeJS.ProcessEnv | undefined
   readonly onLine: (line: string) => void
   readonly onUnexpectedEnd: (code: number | NodeJS.Signals | null) => void
 }
@@ -45,6 +46,7 @@ export const serverProcess = (options: ServerProcessOptions): ServerProcess => {
       if (child !== undefined) return
       const environment = {
         ...process.env,
+        ...options.environment,
         ...(journal === undefined ? {} : { NODE_OPTIONS: `--import=${recorder}`, ZOOCHECK_SYNC_JOURNAL: journal }),
         ...(skipsFlushes ? { ZOOCHECK_LYING_SYNC: "1" } : {}),
       }

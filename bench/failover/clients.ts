@@ -1,32 +1,40 @@
-/** A client that keeps creating nodes, and records the effects of a failure. */
+/** Clients that keep writing, reading or watching, and record the effects of a failure. */
 import { setTimeout as sleep } from "node:timers/promises"
 import { type Client, connect } from "../../src/client/index.ts"
 
 /** The parent of all nodes of the writers. */
 export const root = "/failover"
 
-/** The time between an answer and the next write. */
-const intervalMs = 10
+/** A writer creates nodes, and a reader reads their parent. A watcher gets an event for each new node, and sends only pings. */
+export const clientKinds = ["writer", "reader", "watcher"] as const
+
+export type ClientPlan = {
+  readonly kind: (typeof clientKinds)[number]
+  readonly sessionTimeoutMs: number
+  /** The time between an answer and the next request. */
+  readonly intervalMs: number
+}
 
 /** The effects of a failure on one or several clients. */
 export type Effects = {
-  /** The longest time between two successful writes. */
+  /** The longest time between two successful requests, or two events. */
   readonly pauseMs: number
   readonly disconnected: number
   readonly failed: number
   readonly expired: number
 }
 
-export type Writer = {
+export type MeasuredClient = {
+  readonly kind: ClientPlan["kind"]
   /** The names of the nodes whose creation has succeeded. */
   readonly written: readonly string[]
   /** The epochs of these nodes. */
   readonly epochs: ReadonlySet<bigint>
-  /** The time, by `performance.now()`, at which the last successful write was sent. */
-  readonly wroteAtMs: () => number
+  /** The time, by `performance.now()`, at which the last successful request was sent, or the last event arrived. */
+  readonly workedAtMs: () => number
   /** The time at which the last interruption ended: an error, a lost connection, or a wait of more than a second. */
   readonly steadySinceMs: () => number
-  /** The id of the server to which the writer is connected. */
+  /** The id of the server to which the client is connected. */
   readonly server: () => number
   /** Forgets the effects so far. */
   readonly reset: () => void
@@ -34,17 +42,16 @@ export type Writer = {
   readonly stop: () => Promise<void>
 }
 
-type WriterOptions = {
+type ClientOptions = ClientPlan & {
   readonly name: string
-  /** The client ports of all servers, and that of the server on which the writer begins. */
+  /** The client ports of all servers, and that of the server on which the client begins. */
   readonly ports: readonly number[]
   readonly firstPort: number
-  readonly sessionTimeoutMs: number
   readonly log: (line: string) => void
 }
 
 /** Opens sessions until one is on the wanted server, because a client chooses its server at random. */
-const connectAt = async ({ ports, firstPort, sessionTimeoutMs }: WriterOptions): Promise<Client> => {
+const connectAt = async ({ ports, firstPort, sessionTimeoutMs }: ClientOptions): Promise<Client> => {
   const connectString = ports.map((port) => `127.0.0.1:${port}`).join(",")
   for (let attempt = 0; attempt < 200; attempt += 1) {
     const client = await connect(connectString, { sessionTimeoutMs, renewSession: true, connectTimeoutMs: 60_000 })
@@ -54,16 +61,16 @@ const connectAt = async ({ ports, firstPort, sessionTimeoutMs }: WriterOptions):
   throw new Error(`the server on port ${firstPort} accepts no session`)
 }
 
-/** Connects, and writes until `stop`. A failed write is not repeated, and an expired session is replaced by a new one. */
-export const startWriter = async (options: WriterOptions): Promise<Writer> => {
-  const { name, ports, log } = options
+/** Connects, and works until `stop`. A failed request is not repeated, and an expired session is replaced by a new one. */
+export const startClient = async (options: ClientOptions): Promise<MeasuredClient> => {
+  const { kind, intervalMs, name, ports, log } = options
   const client = await connectAt(options)
   const written: string[] = []
   const epochs = new Set<bigint>()
   const none = { pauseMs: 0, disconnected: 0, failed: 0, expired: 0 }
   let effects = { ...none }
   let answeredAtMs = performance.now()
-  let wroteAtMs = 0
+  let workedAtMs = 0
   let steadySinceMs = answeredAtMs
   let isInterrupted = false
   let isConnected = true
@@ -77,9 +84,7 @@ export const startWriter = async (options: WriterOptions): Promise<Writer> => {
     isConnected = state === "connected"
     isInterrupted = true
   })
-  const write = async (node: string): Promise<void> => {
-    const sentAtMs = performance.now()
-    const { stat } = await client.create(`${root}/${node}`)
+  const succeed = (sentAtMs: number): void => {
     const now = performance.now()
     const pauseMs = now - answeredAtMs
     if (pauseMs > 200) log(`pause of ${Math.round(pauseMs)} ms`)
@@ -87,26 +92,35 @@ export const startWriter = async (options: WriterOptions): Promise<Writer> => {
     isInterrupted = false
     effects.pauseMs = Math.max(effects.pauseMs, pauseMs)
     answeredAtMs = now
-    wroteAtMs = sentAtMs
+    workedAtMs = sentAtMs
+  }
+  const write = async (node: string): Promise<void> => {
+    const { stat } = await client.create(`${root}/${node}`)
     written.push(node)
     epochs.add(stat.czxid >> 32n)
   }
-  const keepWriting = async (): Promise<void> => {
+  const keepRequesting = async (): Promise<void> => {
     for (let number = 0; ; number += 1) {
       await sleep(intervalMs)
       if (isStopped) return
-      await write(`${name}-${number}`).catch((error: unknown) => {
+      const sentAtMs = performance.now()
+      try {
+        await (kind === "writer" ? write(`${name}-${number}`) : client.getData(root))
+        succeed(sentAtMs)
+      } catch (error) {
         log(String(error))
         effects.failed += 1
         isInterrupted = true
-      })
+      }
     }
   }
-  const writing = keepWriting()
+  if (kind === "watcher") await client.watch(root, () => succeed(performance.now()))
+  const requesting = kind === "watcher" ? undefined : keepRequesting()
   return {
+    kind,
     written,
     epochs,
-    wroteAtMs: () => wroteAtMs,
+    workedAtMs: () => workedAtMs,
     steadySinceMs: () => (isInterrupted ? Number.POSITIVE_INFINITY : steadySinceMs),
     server,
     reset: () => {
@@ -118,7 +132,7 @@ export const startWriter = async (options: WriterOptions): Promise<Writer> => {
       isStopped = true
       forget()
       await client.close({ timeoutMs: 1000 })
-      await writing
+      await requesting
     },
   }
 }
