@@ -24,6 +24,7 @@ import {
   routeIn,
   type SimulatedEnsemble,
 } from "./ensemble.ts"
+import { disturbanceFaults } from "./faults/disturbances.ts"
 import { failOverFaults, handOverFault } from "./faults/fail-over.ts"
 import { advanceClocks, alone, drawFaults, lateData, longFaults, type SimulatedFault, simulatedFaults } from "./faults/faults.ts"
 import { phases } from "./system/event-queue.ts"
@@ -41,7 +42,7 @@ import { memberFault } from "./faults/member-faults.ts"
 import { minorityFaults } from "./faults/minority-faults.ts"
 import { nameOf, simulatedNames } from "./system/names.ts"
 import { addressChanges, rowsOfSuccessors, rowsWithoutNames } from "./faults/outside.ts"
-import { networkOf } from "./system/network.ts"
+import { idOf, networkOf } from "./system/network.ts"
 import { playOperator } from "./operator/run.ts"
 import { operatorAnswers } from "./checks/operator-answers.ts"
 import { packetLog } from "./packet-log.ts"
@@ -97,6 +98,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     hangsLong = false,
     hasFailOvers = false,
     hasSessionFaults = false,
+    distancesMs,
     hasNames = false,
     hasMemberChanges = false,
     certainFault,
@@ -194,7 +196,10 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     },
     arrived: (from, bytes) => (isQuorumPort(from) ? recorded?.arrived(from, bytes) : undefined),
     read: claims.read,
-    latencyMsOf: (link) => (slowLinks && isBetweenServers(link) ? latencies.skewed(0, latencyMaxMs) : 0),
+    latencyMsOf: (link) => {
+      if (!isBetweenServers(link)) return 0
+      return slowLinks ? latencies.skewed(0, latencyMaxMs) : Math.max(...link.split("-").map((host) => distancesMs?.[idOf(host) - 1] ?? 0))
+    },
   })
   const scene = enterWorld(world, tree, network)
   const simulation = { world, tree, network }
@@ -235,7 +240,9 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
   const failOvers = hasFailOvers ? failOverFaults(simulation, shape.participants, tickTimeMs, rows) : undefined
   const moves = names && addressChanges(simulation, names)
   const changes = hasMemberChanges ? memberChanges(simulation, timeLimits) : undefined
-  const sessions = hasSessionFaults ? sessionFaults(tickTimeMs) : undefined
+  const scenes = hasSessionFaults
+    ? sessionFaults(tickTimeMs)
+    : distancesMs && disturbanceFaults(simulation, { ...shape, tickTimeMs, distancesMs })
   const lose = loseOf(simulation, durability, () => repairs!)
   const losses = hasLosses && !sparesQuorum ? lossFaults({ ...shape, lose, repairs: () => repairs!, tickTimeMs, others: faults }) : []
   const shortages = hasShortages ? shortagesOf(simulation, { ...shape, lose, continues: packets.acceptLostCommits }) : undefined
@@ -250,7 +257,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
   })
   const operator = hasOperator ? operatorOf(new Random(seed * 10_000 + 9200), answers.ask) : undefined
   const unaimed = [
-    ...((failOvers ?? sessions ?? changes)?.faults ?? drawn),
+    ...((failOvers ?? scenes ?? changes)?.faults ?? drawn),
     ...(moves?.faults ?? []),
     // Files are lost, or bytes flip, between two fail-overs.
     ...(hasFailOvers
@@ -350,7 +357,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     ...(repairs?.wrong() ?? []),
     ...(probe?.wrong() ?? []),
     ...(failOvers?.wrong() ?? []),
-    ...(sessions?.wrong() ?? []),
+    ...(scenes?.wrong() ?? []),
     ...((moves ?? changes)?.wrong ?? []),
     ...(ensemble?.blockingCalls.slice(0, 1) ?? []),
     ...stopProblems(log, ensemble?.troubles.all ?? [], timeLimits),

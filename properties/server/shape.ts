@@ -31,6 +31,8 @@ export type Shape = Required<
   readonly hasFailOvers?: boolean
   /** True if the only faults are those of sessions.ts. */
   readonly hasSessionFaults?: boolean
+  /** The latency of each server's links, by position. If it is defined, the only faults are those of disturbances.ts. */
+  readonly distancesMs?: readonly number[]
   /** True if the `server.N` lines have host names. */
   readonly hasNames?: boolean
   /** True if the only faults are those of member-changes.ts. */
@@ -376,6 +378,24 @@ const sessionsShape = ({ conditions = [], ...plan }: Drawing): Shape => {
   }
 }
 
+/** In half of the runs with the condition `disturbances`, voters are in other regions. An observer can be on another continent. */
+const disturbancesShape = ({ conditions = [], ...plan }: Drawing): Shape => {
+  const random = new Random(plan.seed * 10_000 + 9460)
+  const { participants = pick(random, [3, 3, 4, 5, 5]) } = sizeIn(random, conditions)
+  const voterMaxMs = pick(random, [0, 40])
+  const ofVoters = Array.from({ length: participants }, () => random.skewed(0, voterMaxMs))
+  const ofObservers = pick(random, [[], [], [0], [150]])
+  return {
+    ...failOverShape(plan),
+    hasFailOvers: false,
+    participants,
+    observers: ofObservers.length,
+    distancesMs: [...ofVoters, ...ofObservers],
+    clients: 1,
+    pauseMs: defaultTickMs,
+  }
+}
+
 /** The faults of the condition `changes` need heartbeats and leases, and a tick that is much longer than a fail-over. */
 const changesShape = (plan: Drawing): Shape => ({
   ...firstShapeOf({ ...plan, tickTimeMs: defaultTickMs, conditions: [] }),
@@ -391,6 +411,7 @@ export const shapeOf = (plan: Drawing): Shape => {
   if (plan.conditions?.some((one) => failOverConditions.includes(one)) === true) return failOverShape(plan)
   if (plan.conditions?.includes("changes") === true) return changesShape(plan)
   if (plan.conditions?.includes("sessions") === true) return sessionsShape(plan)
+  if (plan.conditions?.includes("disturbances") === true) return disturbancesShape(plan)
   const shape = withReplacements(firstShapeOf(plan), plan.seed, plan.conditions ?? [])
   return plan.conditions?.includes("kerberos") === true ? withKerberos(shape) : shape
 }

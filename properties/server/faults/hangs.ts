@@ -20,9 +20,25 @@ const longestTicks = 120
 /** The faults that make a server with a hanging disk lose its role, or that need this server. */
 const companions = ["isolate the leader", "isolate another", "kill the leader", "kill another", "stop one", "one-way link"] as const
 
+/** Lets calls hang for some time. This ends by itself, because other faults wait for a server that waits for its disk. */
+export const hang = (
+  { world, tree }: Simulation,
+  { id, machine }: SimulatedMember,
+  { ensemble }: Pick<Options, "ensemble">,
+  ms: number,
+  which: RegExp,
+  concerns: RegExp,
+): Promise<void> => {
+  const disk = tree.diskOf(machine.host)
+  disk.hangs = [...disk.hangs.filter(({ untilMs }) => untilMs > world.now()), { calls: which, concerns, untilMs: world.now() + ms }]
+  ensemble.troubles.add([id], ms, "frozen")
+  ensemble.note(`the calls ${which} of the files ${concerns} hang on server ${id} for ${ms} ms`)
+  return sleep(ms)
+}
+
 /** Creates the faults. `others` can happen meanwhile. */
 export const hangFaults = (
-  { world, tree }: Simulation,
+  simulation: Simulation,
   { tickTimeMs, areLong, others }: { readonly tickTimeMs: number; readonly areLong: boolean; readonly others: readonly SimulatedFault[] },
 ): readonly SimulatedFault[] => {
   const durationMs = ({ random }: Options): number =>
@@ -37,22 +53,13 @@ export const hangFaults = (
     )
   }
 
-  /** Lets calls hang for some time. This ends by itself, because other faults wait for a server that waits for its disk. */
-  const hang = ({ id, machine }: SimulatedMember, { ensemble }: Options, ms: number, which: RegExp, concerns: RegExp): Promise<void> => {
-    const disk = tree.diskOf(machine.host)
-    disk.hangs = [...disk.hangs.filter(({ untilMs }) => untilMs > world.now()), { calls: which, concerns, untilMs: world.now() + ms }]
-    ensemble.troubles.add([id], ms, "frozen")
-    ensemble.note(`the calls ${which} of the files ${concerns} hang on server ${id} for ${ms} ms`)
-    return sleep(ms)
-  }
-
   const hangingDisk = (name: string, leads: boolean, isAlone = false): SimulatedFault => ({
     name,
     start: async (options) => {
       const { random } = options
       const victim = await victimIn(options, leads)
       if (victim === undefined) return undefined
-      const over = hang(victim, options, durationMs(options), pick(random, calls), pick(random, files))
+      const over = hang(simulation, victim, options, durationMs(options), pick(random, calls), pick(random, files))
       await sleep(random.skewed(1, 3 * tickTimeMs))
       const kind = isAlone ? undefined : random.between(0, 3)
       const other = kind === 0 ? pick(random, others) : kind === 1 ? pick(random, faultsOf(companions)) : undefined
@@ -91,7 +98,7 @@ export const hangFaults = (
         const { random, ensemble } = options
         const victim = await victimIn(options, random.chance(0.7))
         if (victim === undefined) return undefined
-        const over = hang(victim, options, 15 * tickTimeMs + durationMs(options), random.chance(0.7) ? /sync/ : /./, /./)
+        const over = hang(simulation, victim, options, 15 * tickTimeMs + durationMs(options), random.chance(0.7) ? /sync/ : /./, /./)
         await sleep(random.between(0, 3 * tickTimeMs))
         const end = setDirections(ensemble, (from, to) => from !== victim.id && to !== victim.id)
         await over
@@ -106,7 +113,7 @@ export const hangFaults = (
         if (leader === undefined || follower === undefined || !leader.process.isLoaded()) return undefined
         const isPaused = random.chance(0.5)
         if (isPaused) follower.process.pause()
-        const over = isPaused ? undefined : hang(follower, options, durationMs(options), /./, /./)
+        const over = isPaused ? undefined : hang(simulation, follower, options, durationMs(options), /./, /./)
         await sleep(random.skewed(1, 3 * tickTimeMs))
         await stop(leader)
         return async () => {

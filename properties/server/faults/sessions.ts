@@ -4,43 +4,19 @@
  * has only one correct answer, and they leave no node behind.
  */
 import { setTimeout as sleep } from "node:timers/promises"
-import { statusOf } from "../../../src/audit/live/clients/status.ts"
-import { Random } from "../../../src/base/random.ts"
 import { errorCode } from "../../../src/store/request/error-code.ts"
-import type { Request } from "../../../src/store/request/request.ts"
-import { type Acl, openAcl } from "../../../src/store/tree/acl.ts"
+import { openAcl } from "../../../src/store/tree/acl.ts"
 import { pick } from "../../campaign/ensembles.ts"
-import { noFaults } from "../../rounds/ensemble.ts"
-import { type FaultsOptions, noEnd } from "../../rounds/faults.ts"
-import type { SimulatedEnsemble, SimulatedMember } from "../ensemble.ts"
+import type { SimulatedMember } from "../ensemble.ts"
 import type { Identity } from "../service/clients/connection.ts"
-import { type Answer, type Handle, openHandle } from "../service/clients/handle.ts"
+import type { Handle } from "../service/clients/handle.ts"
 import { idOf } from "../service/clients/users.ts"
 import { someOf } from "../shape.ts"
 import { seconds } from "../troubles.ts"
-import type { SimulatedFault } from "./faults.ts"
-import { until } from "./growth.ts"
-
-/** The surroundings of one fault. */
-type Scene = {
-  readonly random: Random
-  readonly ensemble: SimulatedEnsemble
-  readonly leader: SimulatedMember
-  readonly learners: readonly SimulatedMember[]
-  readonly tickMs: number
-  /** Opens a handle, which is closed at the end of the fault at the latest. */
-  readonly open: (member: SimulatedMember, timeoutMs: number, session?: Identity) => ReturnType<typeof openHandle>
-  readonly newPath: () => string
-  readonly isOver: () => boolean
-  readonly count: FaultsOptions["count"]
-  readonly found: (what: string) => void
-}
+import { ephemeral, expectAnswer, openWithNode, type Scene, sceneFaults, type Scenes, setDelay } from "./scenes.ts"
 
 /** The timeout of the sessions that must not expire. */
 const longTicks = 12
-
-/** The time without faults before each fault, in ms. */
-const quietMs = 1000
 
 /** Writes that leave the tree as it is. Each has an error of its own. */
 const failingWrites = [
@@ -48,22 +24,6 @@ const failingWrites = [
   { request: { _tag: "setData", path: "/", data: null, version: 7 }, err: errorCode.badVersion },
   { request: { _tag: "create", path: "/zookeeper", data: null, acl: openAcl, flags: 0, ttl: -1n }, err: errorCode.nodeExists },
 ] as const
-
-const ephemeral = (path: string, acl: readonly Acl[] = openAcl): Request => ({ _tag: "create", path, data: null, acl, flags: 1, ttl: -1n })
-
-/** Sends a request, and checks the error code of its answer. Resolves to undefined if the connection or the session ends first. */
-const expectAnswer = async ({ found }: Scene, handle: Handle, request: Request, err: number): Promise<Answer | undefined> => {
-  const answer = await handle.ask(request)
-  if (answer === undefined || answer.err === errorCode.sessionExpired) return undefined
-  if (answer.err !== err) found(`AnswersFitRequests: a client gets the error code ${answer.err} for ${request._tag}, instead of ${err}`)
-  return answer
-}
-
-/** Opens a new session with an ephemeral node, so that the session is global. */
-const openWithNode = async (scene: Scene, member: SimulatedMember, timeoutMs: number, path = scene.newPath()) => {
-  const handle = await scene.open(member, timeoutMs)
-  return typeof handle === "object" && (await expectAnswer(scene, handle, ephemeral(path), errorCode.ok)) ? handle : undefined
-}
 
 /** A client that sends a few writes on each connection, and returns to the same server at once. Its session can be local. */
 const reconnectingClient = async (scene: Scene, member: SimulatedMember): Promise<void> => {
@@ -106,13 +66,6 @@ const shortSessions = async (scene: Scene, member: SimulatedMember): Promise<voi
     await handle.ask({ _tag: "closeSession" })
     handle.close()
   }
-}
-
-/** Delays the packets between two servers, in both directions. */
-const setDelay = ({ ensemble }: Scene, one: SimulatedMember, other: SimulatedMember, delayMs: number, refuses = false): void => {
-  ensemble.troubles.set([one.id, other.id], "delay", delayMs > 0)
-  ensemble.setLink(one.id, other.id, { ...noFaults, delayMs, refuses })
-  ensemble.setLink(other.id, one.id, { ...noFaults, delayMs, refuses })
 }
 
 /** A learner reconnects to its leader again and again, while the writes of its clients wait for a slow quorum. */
@@ -239,7 +192,7 @@ const deadClients = async (scene: Scene): Promise<void> => {
   await Promise.all(checks)
 }
 
-const scenes: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
+const scenes: Scenes = {
   "slow quorum": slowQuorum,
   election,
   "second handle": secondHandle,
@@ -247,59 +200,5 @@ const scenes: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
 }
 
 /** Creates the faults of one run. */
-export const sessionFaults = (tickMs: number) => {
-  const wrong: string[] = []
-  let paths = 0
-
-  const start = async (play: (scene: Scene) => Promise<void>, options: FaultsOptions<SimulatedEnsemble>) => {
-    const { ensemble, count } = options
-    // The number of draws depends on the timing of the servers, which must not change the next faults of a stored run.
-    const random = new Random(options.random.between(0, 2 ** 30))
-    const { members } = ensemble
-    await until(async () =>
-      (await Promise.all(members.map(({ clientPort }) => statusOf(clientPort)))).every((one) => one?.mode !== undefined),
-    )
-    await sleep(quietMs)
-    const leader = members[((await options.leader()) ?? 0) - 1]
-    if (leader === undefined) return undefined
-    const handles: Handle[] = []
-    let isOver = false
-    const scene: Scene = {
-      random,
-      ensemble,
-      leader,
-      learners: members.filter((one) => one !== leader),
-      tickMs,
-      open: async ({ clientPort }, timeoutMs, session) => {
-        const handle = await openHandle(clientPort, timeoutMs, session)
-        if (typeof handle !== "object") return handle
-        if (isOver) handle.close()
-        handles.push(handle)
-        return handle
-      },
-      newPath: () => `/held-${(paths += 1)}`,
-      isOver: () => isOver,
-      count,
-      found: (what) => {
-        if (wrong.some((known) => known.split(":", 1)[0] === what.split(":", 1)[0])) return
-        wrong.push(what)
-        ensemble.note(what)
-      },
-    }
-    await play(scene)
-    isOver = true
-    for (const handle of handles) handle.close()
-    for (const learner of scene.learners) setDelay(scene, leader, learner, 0)
-    // The model of the other clients does not know these sessions, so their nodes must be gone at the end of the run.
-    await sleep((longTicks + 2) * tickMs)
-    return noEnd
-  }
-
-  return {
-    faults: Object.entries(scenes).map(([name, play]): SimulatedFault => ({
-      name: `sessions: ${name}`,
-      start: (options) => start(play, options),
-    })),
-    wrong: (): readonly string[] => wrong,
-  }
-}
+export const sessionFaults = (tickMs: number) =>
+  sceneFaults("sessions", scenes, { tickMs, quietMs: 1000, expiryMs: (longTicks + 2) * tickMs })

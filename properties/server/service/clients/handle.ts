@@ -10,7 +10,19 @@ import { connectFrame, type Identity, openConnection, requestFrame } from "./con
 import type { Credentials } from "./users.ts"
 
 /** The reserved xids. (Apache: ClientCnxn.) */
-const [pingXid, authXid] = [-2, -4]
+const [eventXid, pingXid, authXid] = [-1, -2, -4]
+
+/** A library pings after this share of the timeout without sending, or without traffic in either direction. */
+export const libraries = {
+  Java: { share: 1 / 3, countsReceived: false },
+  "node-zookeeper-client": { share: 1 / 3, countsReceived: true },
+  Rust: { share: 2 / 3, countsReceived: false },
+} as const
+
+export type Library = keyof typeof libraries
+
+/** The time from a request to its answer. `untilMs` is undefined while the client waits. */
+export type Wait = { readonly tag: Request["_tag"]; readonly fromMs: number; untilMs?: number }
 
 /** `reply` is undefined if the request has failed, or if the body does not fit the request. */
 export type Answer = { readonly err: number; readonly reply: Reply | undefined }
@@ -26,37 +38,71 @@ export type Handle = {
   readonly die: () => void
   readonly isOpen: () => boolean
   readonly close: () => void
+  /** Resolves with the time at which the connection has ended. */
+  readonly ended: Promise<number>
+  /** One entry for each request and ping so far. */
+  readonly waits: readonly Wait[]
+  /** The number of watch events so far. */
+  readonly events: () => number
 }
 
 /**
  * Asks a server for a new session, or for this one. Resolves to undefined if the connection ends first. The handle sends a ping in each third
- * of the timeout, and gives up a server that is silent for two thirds.
+ * of the timeout, and gives up a server that is silent for two thirds. With `library`, it pings in that library's rhythm, and waits for
+ * ever, so that only the server ends the connection.
  */
-export const openHandle = (port: number, timeoutMs: number, session?: Identity): Promise<Handle | "expired" | undefined> =>
+export const openHandle = (
+  port: number,
+  timeoutMs: number,
+  session?: Identity,
+  library?: Library,
+): Promise<Handle | "expired" | undefined> =>
   new Promise((resolve) => {
-    const waiting = new Map<number, { readonly request: Request; readonly done: (answer: Answer | undefined) => void }>()
+    const waiting = new Map<
+      number,
+      { readonly request: Request; readonly wait: Wait; readonly done: (answer: Answer | undefined) => void }
+    >()
     let phase: "connecting" | "open" | "closed" = "connecting"
     let lastXid = 0
     let receivedAtMs = performance.now()
+    let sentAtMs = receivedAtMs
+    let events = 0
+    const waits: Wait[] = []
+    const ended = Promise.withResolvers<number>()
 
-    const ping = (): void => connection.send(requestFrame(pingXid, { _tag: "ping" }))
-    const timer = setInterval(() => {
+    const send = (xid: number, request: Request): Wait => {
+      sentAtMs = performance.now()
+      const wait = { tag: request._tag, fromMs: sentAtMs }
+      waits.push(wait)
+      connection.send(requestFrame(xid, request))
+      return wait
+    }
+    const pings: Wait[] = []
+    const ping = (): void => void pings.push(send(pingXid, { _tag: "ping" }))
+    const pingOrGiveUp = (): void => {
       if (performance.now() - receivedAtMs > (2 * timeoutMs) / 3) close()
       else if (phase === "open") ping()
-    }, timeoutMs / 3)
+    }
+    let timer = library === undefined ? setInterval(pingOrGiveUp, timeoutMs / 3) : undefined
+    const pingLike = (name: Library): void => {
+      const { share, countsReceived } = libraries[name]
+      const leftMs = (): number => Math.max(sentAtMs, countsReceived ? receivedAtMs : 0) + share * timeoutMs - performance.now()
+      if (leftMs() < 1) ping()
+      timer = setTimeout(() => pingLike(name), leftMs())
+    }
     const close = (): void => {
       phase = "closed"
       clearInterval(timer)
       connection.close()
       for (const { done } of waiting.values()) done(undefined)
       resolve(undefined)
+      ended.resolve(performance.now())
     }
     const ask: Handle["ask"] = (request) =>
       new Promise((done) => {
         if (phase === "closed") return done(undefined)
         lastXid += 1
-        waiting.set(lastXid, { request, done })
-        connection.send(requestFrame(lastXid, request))
+        waiting.set(lastXid, { request, done, wait: send(lastXid, request) })
       })
 
     const connected = (reader: Jute.Reader): void => {
@@ -67,6 +113,7 @@ export const openHandle = (port: number, timeoutMs: number, session?: Identity):
         return close()
       }
       phase = "open"
+      if (library !== undefined) pingLike(library)
       resolve({
         session: { sessionId: response.sessionId, passwd: response.passwd },
         ask,
@@ -75,12 +122,18 @@ export const openHandle = (port: number, timeoutMs: number, session?: Identity):
         die: () => clearInterval(timer),
         isOpen: () => phase === "open",
         close,
+        ended: ended.promise,
+        waits,
+        events: () => events,
       })
     }
     const answered = (reader: Jute.Reader): void => {
       const header = readReplyHeader(reader)
       if (Jute.isMalformed(header)) throw new Error(`a reply cannot be read: ${header.what}`)
       const asked = waiting.get(header.xid)
+      const wait = header.xid === pingXid ? pings.shift() : asked?.wait
+      if (wait !== undefined) wait.untilMs = receivedAtMs
+      if (header.xid === eventXid) events += 1
       if (asked === undefined) return
       waiting.delete(header.xid)
       const reply = header.err === errorCode.ok ? readReply(reader, asked.request) : undefined
