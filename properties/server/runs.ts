@@ -188,7 +188,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
       packets.sent(endpoint, passed, (packet, end) => {
         traffic.sent(endpoint, packet)
         followers.sent(endpoint, packet)
-        claims.packetSent(packet)
+        claims.packetSent(endpoint, packet)
         aims?.sent(endpoint, packet)
         recorded?.sent(endpoint, packet, end)
       })

@@ -3,6 +3,7 @@
  * of its timeout that it holds its locks. The check reads the frames of all client connections, and knows when servers hear from each other.
  */
 import { opCode } from "../../../src/store/request/request.ts"
+import type { WirePacket } from "../../../src/store/wire/quorum-packet-contents.ts"
 import { isClientPort, isQuorumPort, type SimulatedEnsemble } from "../ensemble.ts"
 import { leaseCheck } from "./leases.ts"
 import { type Endpoint, idOf } from "../system/network.ts"
@@ -39,7 +40,7 @@ type Server = {
   isHandingOver: boolean
 }
 
-type Request = { readonly xid: number; readonly type: number; readonly sentAt: number }
+type Request = { readonly xid: number; readonly type: number; readonly sentAt: number; readAt?: number }
 
 /** A client connection. The first request and the first answer are the handshake. */
 type Conversation = {
@@ -48,6 +49,7 @@ type Conversation = {
   timeoutMs: number | undefined
   session: bigint
   isReadOnly: boolean
+  heardAtMs: number
 }
 
 /** A healthy ensemble answers each request within this time, in ms. A client that has waited longer moves, which would hide a forgotten request. */
@@ -193,8 +195,10 @@ export const claimsOf = (
     const [request] = position === -1 ? [] : unanswered.splice(position, 1)
     readLog()
     const { leader, endedAt, isStandalone } = serverOf(id)
-    const { session, timeoutMs = 0 } = conversation
-    if (hasLeases && !isStandalone && timeoutMs > 0) leases.claimed(id, session, timeoutMs, isHandshake ? 0 : head.readInt32BE(12))
+    conversation.heardAtMs = Math.max(conversation.heardAtMs, request?.readAt ?? 0)
+    const { session, timeoutMs = 0, heardAtMs } = conversation
+    if (hasLeases && !isStandalone && timeoutMs > 0)
+      leases.claimed(id, session, { atMs: world.now(), timeoutMs, heardAtMs }, isHandshake ? 0 : head.readInt32BE(12))
     if (request === undefined || conversation.isReadOnly || isStandalone) return
     if (request.type === opCode.ping && position > 0 && leader !== id && endedAt === undefined)
       found(`PingsWait: server ${id} answers a ping at ${seconds(world.now())}, before a request of ${seconds(unanswered[0]!.sentAt)}`)
@@ -202,10 +206,19 @@ export const claimsOf = (
     if (!isHandshake || conversation.timeoutMs !== 0 || endedAt !== undefined) found(problemOf(id, conversation, request.sentAt))
   }
 
+  const conversations = new WeakMap<Endpoint, Conversation>()
   const readers = new WeakMap<Endpoint, (bytes: Uint8Array) => void>()
   /** The client sends first, so its side creates the readers of both. */
   const readerOf = (client: Endpoint, server: Endpoint): ((bytes: Uint8Array) => void) => {
-    const conversation: Conversation = { unanswered: [], hasBegun: false, timeoutMs: undefined, session: 0n, isReadOnly: false }
+    const conversation: Conversation = {
+      unanswered: [],
+      hasBegun: false,
+      timeoutMs: undefined,
+      session: 0n,
+      isReadOnly: false,
+      heardAtMs: 0,
+    }
+    conversations.set(server, conversation)
     const id = idOf(server.process.machine.host)
     const reader = frameHeads((head) => asked(id, conversation, head))
     readers.set(client, reader)
@@ -222,9 +235,13 @@ export const claimsOf = (
       const isNew = !readers.has(endpoint) && isCaller && peer !== undefined && isClientPort(endpoint)
       ;(isNew ? readerOf(endpoint, peer) : readers.get(endpoint))?.(bytes)
     },
-    packetSent: leases.sent,
+    packetSent: ({ process }: Endpoint, packet: WirePacket): void => {
+      const id = idOf(process.machine.host)
+      leases.sent(packet, id, serverOf(id).heardAt)
+    },
     /** Must be called when a process reads from a connection. */
     read: (endpoint: Endpoint): void => {
+      for (const request of conversations.get(endpoint)?.unanswered ?? []) request.readAt ??= world.now()
       if (!isQuorumPort(endpoint)) return
       const [id, other] = [idOf(endpoint.process.machine.host), idOf(endpoint.remote.address)]
       const server = serverOf(id)

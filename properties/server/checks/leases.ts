@@ -1,6 +1,9 @@
 /**
  * The property `LeasesHold`: a client that still believes in its session still has it. A client believes for two thirds of its timeout after each
  * frame. So no expiry is committed that a leader has proposed before the end of this time.
+ *
+ * The exception is a client that is silent but still receives, at a server that still reaches the leader. Its session may end a whole timeout
+ * after this server has heard it, so later frames promise nothing.
  */
 import { zxidText, numberOf } from "../../../src/audit/live/clients/history.ts"
 import { errorCode } from "../../../src/store/request/error-code.ts"
@@ -8,8 +11,22 @@ import { txnType } from "../../../src/store/tree/txn.ts"
 import type { WirePacket } from "../../../src/store/wire/quorum-packet-contents.ts"
 import { seconds } from "../troubles.ts"
 
-/** The last frame to the client of a session. All times are simulated ones, in ms. */
-type Claim = { readonly server: number; readonly atMs: number; readonly timeoutMs: number }
+/** A frame to the client of a session. All times are simulated ones, in ms. */
+type Claim = {
+  readonly atMs: number
+  readonly timeoutMs: number
+  /** The time at which the server has read the last request that it has answered. */
+  readonly heardAtMs: number
+}
+
+/** `contacts` has the times at which the leader had last heard each server. */
+type Expiry = { readonly session: bigint; readonly atMs: number; readonly contacts: ReadonlyMap<number, number> }
+
+/** The earliest time at which a leader that has last heard the server at `contactMs` may propose the expiry. */
+const promisedUntil = ({ atMs, timeoutMs, heardAtMs }: Claim, contactMs: number): number => {
+  const believedMs = atMs + (2 * timeoutMs) / 3
+  return contactMs < atMs ? believedMs : Math.min(believedMs, heardAtMs + timeoutMs)
+}
 
 /** The offsets in the header of a transaction. */
 const [cxidAt, typeAt] = [8, 28]
@@ -22,24 +39,27 @@ const toleranceMs = 2
 
 /** Creates the check of one ensemble. */
 export const leaseCheck = (now: () => number, found: (what: string) => void) => {
-  const claims = new Map<bigint, Claim>()
+  /** The last frames, by session and server. */
+  const claims = new Map<bigint, Map<number, Claim>>()
   /** The expiries that are not committed yet, by zxid. */
-  const expiries = new Map<number, { readonly session: bigint; readonly atMs: number }>()
+  const expiries = new Map<number, Expiry>()
   const judged = new Set<number>()
 
   return {
     /** Must be called for each frame that a server sends to the client of a session, with the error code in it. */
-    claimed: (server: number, session: bigint, timeoutMs: number, err: number): void => {
+    claimed: (server: number, session: bigint, claim: Claim, err: number): void => {
       if (refusals.includes(err)) claims.delete(session)
-      else claims.set(session, { server, atMs: now(), timeoutMs })
+      else if (claim.atMs + toleranceMs < claim.heardAtMs + claim.timeoutMs)
+        claims.set(session, (claims.get(session) ?? new Map<number, Claim>()).set(server, claim))
     },
-    /** Must be called for all packets between leaders and learners. */
-    sent: (packet: WirePacket): void => {
+    /** Must be called for all packets between leaders and learners, with the times at which the sender has last heard the others. */
+    sent: (packet: WirePacket, sender: number, heardAt: ReadonlyMap<number, number>): void => {
       if (packet._tag === "PROPOSAL") {
         const header = Buffer.from(packet.txn.payload.subarray(0, typeAt + 4))
         const zxid = numberOf(packet.txn.zxid)
         const isExpiry = header.readInt32BE(typeAt) === txnType.closeSession && header.readInt32BE(cxidAt) === 0
-        if (isExpiry && !expiries.has(zxid) && !judged.has(zxid)) expiries.set(zxid, { session: header.readBigInt64BE(0), atMs: now() })
+        if (isExpiry && !expiries.has(zxid) && !judged.has(zxid))
+          expiries.set(zxid, { session: header.readBigInt64BE(0), atMs: now(), contacts: new Map(heardAt).set(sender, now()) })
       }
       if (packet._tag !== "COMMIT") return
       const zxid = numberOf(packet.zxid)
@@ -47,12 +67,13 @@ export const leaseCheck = (now: () => number, found: (what: string) => void) => 
       if (expiry === undefined) return
       expiries.delete(zxid)
       judged.add(zxid)
-      const claim = claims.get(expiry.session)
-      if (claim === undefined || expiry.atMs + toleranceMs >= claim.atMs + (2 * claim.timeoutMs) / 3) return
-      const session = `session 0x${BigInt.asUintN(64, expiry.session).toString(16)}, whose timeout is ${claim.timeoutMs} ms`
-      found(
-        `LeasesHold: ${zxidText(zxid)} of ${seconds(expiry.atMs)} expires ${session}, although server ${claim.server} has answered its client at ${seconds(claim.atMs)}`,
-      )
+      for (const [server, claim] of claims.get(expiry.session) ?? []) {
+        if (expiry.atMs + toleranceMs >= promisedUntil(claim, expiry.contacts.get(server) ?? 0)) continue
+        const session = `session 0x${BigInt.asUintN(64, expiry.session).toString(16)}, whose timeout is ${claim.timeoutMs} ms`
+        found(
+          `LeasesHold: ${zxidText(zxid)} of ${seconds(expiry.atMs)} expires ${session}, although server ${server} has answered its client at ${seconds(claim.atMs)}`,
+        )
+      }
     },
   }
 }

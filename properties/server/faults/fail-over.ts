@@ -84,8 +84,8 @@ export type Row = {
   /** The longest pause of the clients of the other servers, in ms. */
   readonly pauseMs: number
   readonly elections: 0 | 1
-  /** The victim's client stays connected, or is disconnected within this time, in ms. Undefined for no demand. */
-  readonly own?: "stays" | number
+  /** The victim's client stays connected, or is disconnected within two thirds of its timeout. Undefined for no demand. */
+  readonly own?: "stays" | "leaves"
   /** True if the victim is the only healthy server. The others may let their clients go. */
   readonly isStar?: true
   /** The line that the victim must log. */
@@ -105,7 +105,7 @@ const losing = (isLost: (from: number, to: number, victim: number, leader: numbe
 
 const silent = { victim: "leader", pauseMs: 1200, elections: 1 } as const
 const planned = { victim: "leader", pauseMs: 200, elections: 1, line: / - hands over to server / } as const
-const cutOff = { victim: "follower", pauseMs: 200, elections: 0, own: 2000 } as const
+const cutOff = { victim: "follower", pauseMs: 200, elections: 0, own: "leaves" } as const
 
 export const failOverRows = {
   kill: { ...silent, pauseMs: 300, start: ({ process }) => process.kill().then(() => process.start) },
@@ -125,9 +125,9 @@ export const failOverRows = {
       return process.resume
     },
   },
-  vanish: { ...silent, own: 2000, start: losing((from, to, victim) => from === victim || to === victim) },
-  mute: { ...silent, own: 2000, start: losing((from, _, victim) => from === victim) },
-  deaf: { ...silent, own: 2000, start: losing((_, to, victim) => to === victim) },
+  vanish: { ...silent, own: "leaves", start: losing((from, to, victim) => from === victim || to === victim) },
+  mute: { ...silent, own: "leaves", start: losing((from, _, victim) => from === victim) },
+  deaf: { ...silent, own: "leaves", start: losing((_, to, victim) => to === victim) },
   star: {
     victim: "follower",
     pauseMs: 3000,
@@ -155,6 +155,7 @@ export const handOverFault: SimulatedFault = {
 /** Creates the faults of an ensemble whose participants have the ids from 1 to `participants`. */
 export const failOverFaults = ({ world }: Simulation, participants: number, tickMs: number, rows: Rows = failOverRows) => {
   const wrong: string[] = []
+  const timeoutMs = 2 * tickMs
 
   const play = async (name: string, row: Row, options: Options): Promise<EndFault | undefined> => {
     const { random, ensemble } = options
@@ -166,24 +167,18 @@ export const failOverFaults = ({ world }: Simulation, participants: number, tick
     const followers = members.slice(0, participants).filter((one) => one !== leader)
     const victim = row.victim === "leader" ? leader : pick(random, followers)
     const request = pick(random, requests)
-    const writers = members.map((member) => ({ member, end: writerAt(member, request, world.now, 2 * tickMs) }))
+    const writers = members.map((member) => ({ member, end: writerAt(member, request, world.now, timeoutMs) }))
     await sleep(random.between(1000, 2000))
     const [beganAt, firstLine] = [world.now(), entries.length]
     const endFault = await row.start(victim, leader, options)
     await sleep(watchedMs)
 
     const lines = entries.slice(firstLine)
-    // A mute leader can hear the next election before it knows that its links have failed. It then follows the winner in vain, and holds its
-    // connections for a tick, as in any election. It looks for the end of a hold four times in a tick.
-    const followed = lines.find(({ server, text }) => name === "mute" && server === victim.id && text.includes(" - FOLLOWING leader="))
-    const followedMs = Math.ceil((followed?.atMs ?? Number.POSITIVE_INFINITY) - beganAt)
     const problems = writers.flatMap(({ member, end }): readonly string[] => {
       const { pauseMs, endedAt } = end()
       const client = `the client of server ${member.id}`
-      if (member === victim && typeof row.own === "number") {
-        const mostMs = followedMs <= row.pauseMs ? followedMs + 1.25 * tickMs + writeEveryMs : row.own
-        return (endedAt ?? world.now()) - beganAt > mostMs ? [`${client} stays connected for more than ${mostMs} ms`] : []
-      }
+      if (member === victim && row.own === "leaves")
+        return (endedAt ?? world.now()) - beganAt > (2 * timeoutMs) / 3 ? [`${client} stays connected for two thirds of its timeout`] : []
       if (member === victim ? row.own === undefined && row.isStar !== true : row.isStar === true && endedAt !== undefined) return []
       if (endedAt !== undefined) return [`${client} is disconnected at ${seconds(endedAt)}`]
       const mostMs = row.pauseMs + (member.id > participants ? observerDelayMs : 0)

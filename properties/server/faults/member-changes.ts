@@ -67,7 +67,7 @@ export const memberChanges = ({ world }: Simulation, { tickMs, syncLimitMs }: Ti
     const [before, askedAt] = [await statusOf(clientPort), world.now()]
     if (before === undefined) return
     const client = await clientOf(clientPort)
-    // A new session has its first lease without a confirmation.
+    // By then, the server needs a lease that is newer than the session.
     await sleep(tickMs)
     const answer = await Promise.race([client?.exists("/").catch(() => undefined), sleep(tickMs / 2)])
     await client?.close({ timeoutMs: 0 })
@@ -84,10 +84,8 @@ export const memberChanges = ({ world }: Simulation, { tickMs, syncLimitMs }: Ti
     const spare = ensemble.members.filter((one) => one !== leader && !followers.includes(one))
     const after = spare.length > 0 && random.chance(0.5) ? [...followers, pick(random, spare)] : followers.slice(1)
     for (const { process } of frozen) process.pause()
-    // After half of its lease, a request begins a confirmation.
+    // The next probe of the leader begins a confirmation.
     await sleep(random.between(tickMs / 4, tickMs / 2))
-    operator.exists("/").catch(() => undefined)
-    await sleep(random.between(0, 100))
     ensemble.note(`servers ${idsOf(frozen)} are frozen, and the followers become ${idsOf(after)}`)
     void reconfigure(operator, ensemble, [leader, ...after])
     // A leader without a quorum has resigned by then.

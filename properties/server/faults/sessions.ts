@@ -1,6 +1,6 @@
 /**
  * The faults of the condition `sessions`. Each happens alone, while clients do what the real libraries do: they number their requests from 1 on
- * each connection, add identities late, close sessions during an election, pass a session to a second handle, and die. Each of their requests
+ * each connection, add identities late, close sessions during an election, pass a session to a second handle, ping late, and die. Each of their requests
  * has only one correct answer, and they leave no node behind.
  */
 import { setTimeout as sleep } from "node:timers/promises"
@@ -142,9 +142,11 @@ const lastRequests: readonly ((handle: Handle) => void)[] = [
   (handle) => void handle.ask(failingWrites[0].request),
 ]
 
+const roleChange = / - LOOKING leader=| epoch \d+ is established$/
+
 /**
  * Clients with ephemeral nodes die. From then on, the links between their server and the leader are reset again and again, refuse connections
- * for a moment, or are slow. A delay of the link also delays the last renewal, and an answer that is late renews the session.
+ * for a moment, or are slow. A delay of the link delays the last report, the poll and its answer.
  */
 const deadClients = async (scene: Scene): Promise<void> => {
   const { random, ensemble, leader, tickMs } = scene
@@ -164,11 +166,25 @@ const deadClients = async (scene: Scene): Promise<void> => {
   const delayMs = kind === "slow" ? random.between(tickMs / 2, (3 * tickMs) / 4) : random.between(0, tickMs / 20)
   const [diedAtMs, firstLine] = [performance.now(), ensemble.entries.length]
   setDelay(scene, leader, victim, delayMs)
-  const checks = clients.map(async ({ path, timeoutMs, sendLast, handle }, index) => {
+  /** Waits until the victim has had its leader for a whole probe, or has had none for `awayMs`. Returns the beginning of this time. */
+  const untilSteady = async (awayMs: number): Promise<number> => {
+    for (; ; await sleep(10)) {
+      const changes = ensemble.entries.slice(firstLine).filter(({ server, text }) => server === victim.id && roleChange.test(text))
+      const returnAt = changes.findLastIndex(({ text }) => text.endsWith(" is established"))
+      const left = changes[returnAt + 1]
+      const sinceMs = (left ?? changes[returnAt])?.atMs ?? diedAtMs
+      if (performance.now() - sinceMs >= (left === undefined ? 0.7 * tickMs + 3 * delayMs : awayMs)) return sinceMs
+    }
+  }
+  const checks = clients.map(async ({ path, timeoutMs, sendLast, handle }) => {
     if (handle?.isOpen() !== true) return
     sendLast(handle)
     handle.die()
-    await sleep(timeoutMs + 2 * tickMs + delayMs + (kind === "slow" && index > 0 ? (2 * timeoutMs) / 3 : 0))
+    // A server repeats an unconfirmed report when it returns. The leader then needs its answer to a poll, or the end of its lease.
+    const lapseMs = timeoutMs + 2 * tickMs + 3 * delayMs
+    const reportedAtMs = await untilSteady(lapseMs)
+    await sleep(Math.max(0, reportedAtMs + lapseMs - performance.now()))
+    await untilSteady(lapseMs)
     const answer = await watcher.ask({ _tag: "exists", path, watch: false })
     const hasLeaderStayed = !ensemble.entries.slice(firstLine).some(({ text }) => text.includes(" - LEADING leader="))
     if (answer === undefined || !hasLeaderStayed) return
@@ -192,11 +208,31 @@ const deadClients = async (scene: Scene): Promise<void> => {
   await Promise.all(checks)
 }
 
+/**
+ * Clients are silent for about their timeout, and then ping, while packets and commits are slow. Each must either keep its session or get no
+ * answer, which `LeasesHold` checks.
+ */
+const lateClients = async (scene: Scene): Promise<void> => {
+  const { random, ensemble, leader, learners, tickMs } = scene
+  const timeoutMs = random.between(5, 10) * tickMs
+  for (const learner of learners) setDelay(scene, leader, learner, random.between(tickMs / 8, tickMs / 4))
+  const client = async (): Promise<void> => {
+    await sleep(random.between(0, tickMs))
+    const handle = await openWithNode(scene, pick(random, ensemble.members), timeoutMs)
+    handle?.die()
+    await sleep(timeoutMs + random.between(-tickMs, 2 * tickMs))
+    if (handle?.isOpen() === true) handle.ping()
+    await sleep(2 * tickMs)
+  }
+  await Promise.all(Array.from({ length: 40 }, client))
+}
+
 const scenes: Scenes = {
   "slow quorum": slowQuorum,
   election,
   "second handle": secondHandle,
   "dead clients": deadClients,
+  "late clients": lateClients,
 }
 
 /** Creates the faults of one run. */

@@ -68,7 +68,8 @@ export const openHandle = (
     let sentAtMs = receivedAtMs
     let events = 0
     const waits: Wait[] = []
-    const ended = Promise.withResolvers<number>()
+    let tellEnd: (atMs: number) => void
+    const ended = new Promise<number>((tell) => (tellEnd = tell))
 
     const send = (xid: number, request: Request): Wait => {
       sentAtMs = performance.now()
@@ -96,7 +97,7 @@ export const openHandle = (
       connection.close()
       for (const { done } of waiting.values()) done(undefined)
       resolve(undefined)
-      ended.resolve(performance.now())
+      tellEnd(performance.now())
     }
     const ask: Handle["ask"] = (request) =>
       new Promise((done) => {
@@ -122,7 +123,7 @@ export const openHandle = (
         die: () => clearInterval(timer),
         isOpen: () => phase === "open",
         close,
-        ended: ended.promise,
+        ended,
         waits,
         events: () => events,
       })
