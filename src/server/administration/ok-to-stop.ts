@@ -71,8 +71,8 @@ const findingOf = (state: State, stopped: ServerId, asked: Zxid.Zxid): Finding =
   return found ?? { kind: "behind", server: self }
 }
 
-/** The session ids of questions follow the one of lease probes. A real id has the time of its server's start in the bits above these. */
-const firstQuestion = -(2n ** 63n) + 1n
+/** The session ids of questions follow the two of lease probes. A real id has the time of its server's start in the bits above these. */
+const firstQuestion = -(2n ** 63n) + 2n
 const questions = 0xffffn
 
 const isQuestion = (session: bigint): boolean => session >= firstQuestion && session < firstQuestion + questions
