@@ -39,16 +39,17 @@ const tagsIn = ({ input, outputs }: Step): readonly string[] => [
   ]),
 ]
 
-/** The search ends when nothing is missing, usually after a fifth of these runs. */
-const runsMax = 1000
+/** The number of runs in which a tag must occur. The rarest input is in one run of 40, and the rarest output in one of 120. */
+const runsFor = (tag: string): number => (tag.startsWith("input ") ? 200 : 600)
 
 it("the runs have every input, timer and output", async () => {
   const missing = new Set(declaredTags())
   expect([...missing]).toEqual(expect.arrayContaining(["input Beat", "timer members", "output StartAnew", "Zab Violation"]))
   const ensemble = ensembleWith({ mutant: undefined, only: "none" }, () => undefined)
-  for (let seed = 1; seed <= runsMax && missing.size > 0; seed++) {
+  for (let seed = 1; missing.size > 0; seed++) {
     const { moments } = await ensemble.run(fc.sample(scenarios.timed, { seed, numRuns: 1, unbiased: true })[0]!)
     for (const { taken } of moments.flat()) for (const tag of taken.flatMap(tagsIn)) missing.delete(tag)
+    const overdue = [...missing].filter((tag) => seed >= runsFor(tag))
+    expect(overdue, `tags that are missing in ${seed} runs`).toEqual([])
   }
-  expect([...missing]).toEqual([])
 })
