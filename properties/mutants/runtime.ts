@@ -110,9 +110,9 @@ protocol/machine/steps.ts
 +if (isEstablished(step.state.zab) && step.state.zab.role === "LEADING") step.outputs.push`,
   LeavesOnce: mutant("a server notices only the first loss of a leader")`
 protocol/machine/steps.ts
--|| leaving || end.isPausing) return
-+|| leaving || end.pauseMs !== 0) return
-protocol/machine/steps.ts
+-"FOLLOWING" || Roles.hasEnded(step.state)) return
++"FOLLOWING" || Roles.awaitsDisk(step.state) || end.pauseMs !== 0) return
+protocol/machine/timer-steps.ts
 -end: { ...end, pauseMs: 0 }
 +end`,
   LaterAckLost: mutant("of several acknowledgements that arrive together, only the first counts")`
@@ -133,16 +133,15 @@ protocol/zab/leader.ts
 -      )
 +      return violation(state, from, "ACK of a proposal before the ACK of NEWLEADER")`,
   EpochNeverEnds: mutant("a leader continues its epoch after the last transaction counter")`
-protocol/machine/steps.ts
--  endRole(step, \`epoch \${zab.epoch} has no zxid left\`)
--  leaveWhenDiskIsIdle(step)
+protocol/machine/packet-steps.ts
+-  resign(step, \`epoch \${zab.epoch} has no zxid left\`)
 +`,
   SignedLastZxid: mutant("the last zxid of the tree is compared as a signed number")`
 store/tree/apply.ts
 -zxidLow >>> 0 > tree.zxidLow >>> 0)) {
 +zxidLow > tree.zxidLow)) {`,
   ReadOnlyTimerKept: mutant("a server becomes read-only although it has found a leader in time")`
-protocol/machine/server.ts
+protocol/machine/timer-steps.ts
 -      if (election.state !== "LOOKING") return
 +      void election`,
   ConnectionLimitExceeded: mutant("a server accepts one connection more than maxClientCnxns allows")`
@@ -200,12 +199,12 @@ server/tls/renewal.ts
 -      listeners.push(listener)
 +      if (listeners.length < 2) listeners.push(listener)`,
   ResignsForAnyLearner: mutant("a leader resigns when it loses a learner, although it still has a quorum")`
-protocol/machine/roles.ts
+protocol/machine/resignation.ts
 -lacksQuorum(leader) && (leader.phase === "BROADCAST" || (isRegular && lackedQuorum))
 +leader.phase === "BROADCAST" ? !isRegular || lacksQuorum(leader) : lacksQuorum(leader) && isRegular && lackedQuorum`,
   StableRoleEnds: mutant("the timer after which a follower's role counts as stable ends this role")`
-protocol/machine/steps.ts
--end.isPausing ? leaveWhenDiskIsIdle(step) : update(step, { end: { ...end, pauseMs: 0 } })
+protocol/machine/timer-steps.ts
+-update(step, { end: { ...end, pauseMs: 0 } })
 +(update(step, { end: { ...end, pauseMs: 0 } }), leaveWhenDiskIsIdle(step))`,
   CompactionCutsData: mutant("the compaction of the tree's memory moves the path of a node without its data", { conditions: ["amounts"] })`
 store/tree/apply.ts
@@ -257,7 +256,7 @@ store/service/service.ts
 -    if (silentMs <= settings.tickTimeMs) return
 +    if (silentMs >= 0) return`,
   KeepsStalledFollower: mutant("a leader keeps a follower that answers PING, but acknowledges nothing", { conditions: ["hangs"] })`
-protocol/machine/steps.ts
+protocol/machine/timer-steps.ts
 -step.outputs.push({ _tag: "DropFollower", follower, why })
 +void [follower, why]`,
   NeverAbstains: mutant("a server that reaches only one other of five wins every election", withoutHeartbeats("outages", "five"))`
@@ -265,7 +264,7 @@ protocol/machine/abstention.ts
 -=> 1.5 * initLimitMs
 +=> 0 * initLimitMs`,
   StaysWithoutCommits: mutant("a leader that commits nothing stays as long as a quorum is connected", { conditions: ["outages"] })`
-protocol/machine/stalls.ts
+protocol/machine/resignation.ts
 -if (stalls.commits.ms > syncLimitMs) return
 +if (stalls.commits.ms < 0) return`,
   RestoreOutlivesRole: mutant("a restore waits for its transaction for ever if the server's role ends", withOperator)`
@@ -273,7 +272,7 @@ store/service/own-requests.ts
 -  finish(context, "ended")
 +`,
   DiscardedUnsaved: mutant("a server that the ensemble has continued without discards its data silently", withShortages)`
-protocol/machine/steps.ts
+protocol/machine/packet-steps.ts
 -if (why !== undefined) step.outputs.push({ _tag: "Repair", task: { _tag: "SaveTree", why } })
 +void why`,
   ForgetsAddresses: mutant("a server cannot connect to its next leader without the name service", withNames)`

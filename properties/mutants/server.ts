@@ -2,6 +2,7 @@
  * The mutants of complete servers: faults where election, Zab and disk meet. Each one replaces rules, or wraps the server's state machine.
  */
 import { isMarker, type Zxid } from "../../src/base/zxid.ts"
+import { active, awaitsDisk } from "../../src/protocol/machine/roles.ts"
 import type { Packet } from "../../src/protocol/zab/packet.ts"
 import type { Input, Output, Server as StateMachine, State, StepResult } from "../../src/protocol/machine/state.ts"
 import type { Rules as ServerRules } from "../../src/protocol/machine/rules.ts"
@@ -42,7 +43,7 @@ const countsReported = (zxidIn: (packet: Packet) => Zxid | undefined) =>
       const zxid = zxidIn(input.packet)
       return step(zxid === undefined ? state : ({ ...state, reported: { ...reported, [input.from]: zxid } } as WithReports), input)
     }
-    if (input._tag !== "Logged" || state.leaving) return step(state, input)
+    if (input._tag !== "Logged" || awaitsDisk(state)) return step(state, input)
     const counted = settings.ensemble.members.map(({ id }, at) => {
       const told = reported[id]
       return learners[at]?.progress === "SYNCING" && told !== undefined ? { progress: "SYNCED" as const, told } : learners[at]
@@ -126,23 +127,23 @@ const serverMutants = {
     ["ServesAtRest", "write-leave", 7],
     stepping((step, state, input) => {
       const isResult = /Written|Flushed|Logged|Truncated|Installed/.test(input._tag)
-      if (!state.leaving || !isResult) return step(state, input)
-      const result = step({ ...state, leaving: false }, input)
-      return { ...result, state: { ...result.state, leaving: true } }
+      if (!awaitsDisk(state) || !isResult) return step(state, input)
+      const result = step({ ...state, rolePhase: active }, input)
+      return { ...result, state: { ...result.state, rolePhase: state.rolePhase } }
     }),
   ),
   StaysWithoutQuorum: mutant(
     "a leader that has lost its quorum continues to lead",
     ["ServesAtRest", "isolated", 23],
     stepping((step, state, input) => {
-      if (state.zab.role !== "LEADING" || state.leaving || input._tag === "Propose") return step(state, input)
+      if (state.zab.role !== "LEADING" || awaitsDisk(state) || input._tag === "Propose") return step(state, input)
       const result = step(state, input)
       if (!result.outputs.some(({ _tag }) => _tag === "RoleEnds")) return result
       // With one more disk task, the leader only announces that it leaves.
       const { state: after, outputs, ...others } = step({ ...state, unfinishedTasks: state.unfinishedTasks + 1 }, input)
       return {
         ...others,
-        state: { ...after, leaving: false, unfinishedTasks: after.unfinishedTasks - 1 },
+        state: { ...after, rolePhase: state.rolePhase, unfinishedTasks: after.unfinishedTasks - 1 },
         outputs: outputs.filter(({ _tag }) => _tag !== "RoleEnds" && _tag !== "StopServing"),
       }
     }),
@@ -152,8 +153,8 @@ const serverMutants = {
     ["ServesOnlyInRole", "write-leave", 2],
     stepping((step, state, input) => {
       const result = step(state, input)
-      const stops = state.leaving && !result.state.leaving && state.zab.phase === "BROADCAST"
-      const outputs = result.state.leaving ? result.outputs.filter(({ _tag }) => _tag !== "StopServing") : result.outputs
+      const stops = awaitsDisk(state) && !awaitsDisk(result.state) && state.zab.phase === "BROADCAST"
+      const outputs = awaitsDisk(result.state) ? result.outputs.filter(({ _tag }) => _tag !== "StopServing") : result.outputs
       return { ...result, outputs: stops ? [{ _tag: "StopServing" }, ...outputs] : outputs }
     }),
   ),
@@ -161,7 +162,7 @@ const serverMutants = {
     "a learner that pauses, because its roles have ended early, never looks for a leader again",
     ["ServesAtRest", "pauses", 8],
     stepping((step, state, input) =>
-      input._tag === "TimePassed" && state.end.isPausing ? { state, outputs: [], action: "Ignore" } : step(state, input),
+      input._tag === "TimePassed" && state.rolePhase._tag === "Pausing" ? { state, outputs: [], action: "Ignore" } : step(state, input),
     ),
   ),
   NoElectionTimer: mutant(

@@ -6,7 +6,8 @@
 import type { ServerId } from "../base/ensemble.ts"
 import { epochMax } from "../base/zxid.ts"
 import type { Configuration, VersionedConfiguration } from "./machine/membership.ts"
-import type { RoleSettings as ProcessRoleSettings } from "./machine/roles.ts"
+import { type Draft, update } from "./machine/draft.ts"
+import { awaitsDisk, handsOver, isWithdrawn, leads, type RoleSettings as ProcessRoleSettings } from "./machine/roles.ts"
 import type { Rules } from "./machine/rules.ts"
 import { machineOf, take as takeAsProcess } from "./machine/server.ts"
 import * as steps from "./machine/steps.ts"
@@ -14,8 +15,8 @@ import type {
   Input as ProcessInput,
   Recovered,
   Settings as ProcessSettings,
-  State,
-  StepResult,
+  State as ProcessState,
+  StepResult as ProcessStep,
 } from "./machine/state.ts"
 import type { Input as ZabInput } from "./zab/state.ts"
 import { createZab, type Zab } from "./zab/zab.ts"
@@ -40,6 +41,8 @@ type Conclusion =
   | { readonly _tag: "Configured"; readonly configuration: Configuration }
   /** This configuration is committed. */
   | { readonly _tag: "Committed"; readonly configuration: Pick<VersionedConfiguration, "ensemble" | "version"> }
+  /** @deprecated A leader that stops or hands over sets the timer `role`. */
+  | { readonly _tag: "TimePassed"; readonly timer: "shutdown" }
 
 /** Inputs of a server: those of a process, and short cuts for them. */
 export type Input = ProcessInput | Conclusion
@@ -61,6 +64,36 @@ export type RoleSettings = ProcessRoleSettings & {
 /** The settings of a server. */
 export type Settings = Omit<ProcessSettings, "role"> & { readonly role: RoleSettings }
 
+/** @deprecated These fields only repeat `rolePhase` and `stop`. */
+type FormerFields = {
+  readonly leaving: boolean
+  readonly isWithdrawn: boolean
+  readonly end: { readonly isPausing: boolean; readonly isHandingOver: boolean }
+  readonly shutdown: "none" | "synchronizing" | "waiting" | "handingOver" | "ready"
+  readonly transfer?: { readonly to: ServerId | undefined } | undefined
+}
+
+/** The state of a running server. */
+export type State = ProcessState & FormerFields
+
+/** The next state of a server, its outputs in their order, and the name of the step's first action. */
+export type StepResult = Omit<ProcessStep, "state"> & { readonly state: State }
+
+const shutdowns = { none: "none", requested: "synchronizing", closing: "waiting", ready: "ready" } as const
+
+const withFormerFields = ({ state, ...result }: ProcessStep): StepResult => {
+  const { rolePhase: phase, stop, end } = state
+  const to = phase._tag === "Draining" ? phase.wanted : end.successor
+  const former = {
+    leaving: awaitsDisk(state),
+    isWithdrawn: isWithdrawn(state),
+    end: { ...end, isPausing: phase._tag === "Pausing", isHandingOver: phase._tag === "HandingOver" },
+    shutdown: phase._tag === "HandingOver" ? "handingOver" : phase._tag === "Draining" ? "waiting" : shutdowns[stop],
+    transfer: handsOver(state) && stop === "none" ? { to } : undefined,
+  } as const
+  return { ...result, state: { ...state, ...former } }
+}
+
 /** The state machine of a server. */
 export type Server = {
   /**
@@ -69,15 +102,15 @@ export type Server = {
    */
   readonly start: (settings: Settings, recovered: Recovered) => StepResult
   /** Applies one input to a server's state. */
-  readonly step: (state: State, input: Input) => StepResult
+  readonly step: (state: ProcessState, input: Input) => StepResult
 }
 
-const settingsIn = (state: State): RoleSettings => state.end.settings
+const settingsIn = (state: ProcessState): RoleSettings => state.end.settings
 
 /** The inputs that a Zab with other rules can have; see `ZabPartInput`. */
 const ofOtherZab: ReadonlySet<string> = new Set(["Flushed", "Apply"])
 
-const take = (step: steps.Draft, input: Input): void => {
+const take = (step: Draft, input: Input): void => {
   const { role } = step.state.zab
   switch (input._tag) {
     case "LeaderLost":
@@ -94,43 +127,53 @@ const take = (step: steps.Draft, input: Input): void => {
       return steps.configure(step, input.configuration)
     case "Committed":
       return steps.committed(step, input.configuration)
+    case "TimePassed":
+      if (input.timer !== "shutdown") return takeAsProcess(step, input)
+      return leads(step.state) ? takeAsProcess(step, { ...input, timer: "role" }) : undefined
     default:
       return ofOtherZab.has(input._tag) ? void steps.runZab(step, input as ZabInput) : takeAsProcess(step, input)
   }
 }
 
 /** Takes an input without the decisions that depend on earlier notifications. */
-const takeAndForget = (step: steps.Draft, input: Input): void => {
-  const { peers, leaving, isWithdrawn, zab } = step.state
+const takeAndForget = (step: Draft, input: Input): void => {
+  const { peers, zab } = step.state
   if (input._tag === "PeerDisconnected" || input._tag === "PeerUnreachable") return
   const promised = input._tag === "Received" && "acceptedEpoch" in input.packet ? input.packet.acceptedEpoch : epochMax
   if (input._tag === "Notified") {
     steps.hearConfiguration(step, input.notification.from, input.notification.notification)
-    if (!isWithdrawn) steps.elect(step, input.notification)
-  } else if (input._tag === "Received" && promised < epochMax && zab.role === "LEADING" && !leaving)
+    if (!isWithdrawn(step.state)) steps.elect(step, input.notification)
+  } else if (input._tag === "Received" && promised < epochMax && zab.role === "LEADING" && !awaitsDisk(step.state))
     steps.runZab(step, input)
   else take(step, input)
-  steps.update(step, { peers, isSuccessor: false })
+  update(step, { peers, isSuccessor: false })
 }
 
 /** Creates the state machine for a set of rules. `zab` is the part between two elections. */
 export const createServer = (rules: Rules, zab: Zab = createZab(rules.zab)): Server => {
-  const handle = (step: steps.Draft, input: Input): void =>
+  const handle = (step: Draft, input: Input): void =>
     (settingsIn(step.state).remembersVotes === false ? takeAndForget : take)(step, input)
   const { start, step } = machineOf(rules, zab, handle)
   // A resignation is the last part of a step. If the disk is never idle, it only adds outputs and
-  // sets `leaving`, which can be undone.
+  // sets `rolePhase`, which can be undone.
   const staying = machineOf({ ...rules, mayLeave: () => false }, zab, (draft, input: Input) => {
+    const { rolePhase } = draft.state
     handle(draft, input)
     const resignation = draft.outputs.findIndex(({ _tag }) => _tag === "RoleEnds")
     if (resignation < 0) return
     draft.outputs.length = resignation
-    steps.update(draft, { leaving: false })
+    update(draft, { rolePhase })
   })
-  const stays = (state: State, input: Input): boolean =>
+  const stays = (state: ProcessState, input: Input): boolean =>
     state.election.clock >= (settingsIn(state).lastRound ?? Number.POSITIVE_INFINITY) &&
     state.zab.role === "LEADING" &&
-    !state.leaving &&
+    !awaitsDisk(state) &&
     input._tag !== "Propose"
-  return { start, step: (state, input) => (stays(state, input) ? staying.step : step)(state, input) }
+  return {
+    start: (settings, recovered) => withFormerFields(start(settings, recovered)),
+    step: (state, input) => {
+      const result = (stays(state, input) ? staying.step : step)(state, input)
+      return result.state === state && "shutdown" in state ? (result as StepResult) : withFormerFields(result)
+    },
+  }
 }

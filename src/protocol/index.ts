@@ -45,11 +45,18 @@ export type { LeaderPacket, LearnerPacket, Packet, Txn } from "./zab/packet.ts"
 export type { Rules as ZabRules } from "./zab/rules.ts"
 export { createZab, type Zab } from "./zab/zab.ts"
 
-export { pauses as rolePauses } from "./machine/roles.ts"
+export { pauses as rolePauses } from "./machine/times.ts"
 export { type Rules, rules } from "./machine/rules.ts"
-export type { Action as ServerAction, State as ServerState, StepResult as ServerStep } from "./machine/state.ts"
+export type { Action as ServerAction, State as MachineState } from "./machine/state.ts"
 export { createServer } from "./adapter.ts"
-export type { Input as ServerInput, RoleSettings, Server, Settings as ServerSettings } from "./adapter.ts"
+export type {
+  Input as ServerInput,
+  RoleSettings,
+  Server,
+  Settings as ServerSettings,
+  State as ServerState,
+  StepResult as ServerStep,
+} from "./adapter.ts"
 
 export { partNames } from "./subject.ts"
 export type {

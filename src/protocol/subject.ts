@@ -9,7 +9,7 @@ import type {
   Settings as ElectionSettings,
   State as ElectionState,
 } from "./election/election.ts"
-import type { Output as OwnOutput, State as ServerState } from "./machine/state.ts"
+import type { Output as OwnOutput } from "./machine/state.ts"
 import type { DiskTask } from "./zab/disk-task.ts"
 import type { Txn } from "./zab/packet.ts"
 import type {
@@ -19,7 +19,7 @@ import type {
   Settings as ZabSettings,
   State as ZabState,
 } from "./zab/state.ts"
-import type { Input as ServerInput, Settings as ServerSettings } from "./adapter.ts"
+import type { Input as ServerInput, Settings as ServerSettings, State as ServerState } from "./adapter.ts"
 
 /** The names of the parts. `follower` is the learner's half of Zab. */
 export const partNames = ["election", "follower", "zab", "server"] as const

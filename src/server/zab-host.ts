@@ -8,8 +8,7 @@ import type { ServerId } from "../base/ensemble.ts"
 import * as Zxid from "../base/zxid.ts"
 import { opCode } from "../store/request/request.ts"
 import type { Host, ZabHost } from "../protocol/machine/executor.ts"
-import { isNumbered } from "../protocol/machine/confirmation.ts"
-import { isOfTrial } from "../protocol/machine/hand-over.ts"
+import { extendedPing, extensionOf } from "../protocol/machine/extensions.ts"
 import { senderOfClientTraffic } from "../protocol/machine/roles.ts"
 import type { Input, Output, State } from "../protocol/machine/state.ts"
 import type { Service } from "../store/service/service.ts"
@@ -85,9 +84,6 @@ export const emptyWrite = (self: ServerId): ForwardedRequest => ({
 const lastBeforeMove = (told: Zxid.Zxid, { pending }: State["zab"]): Zxid.Zxid =>
   Zxid.equal(told, Zxid.uninitialized) ? (pending.at(-1)?.zxid ?? Zxid.zero) : told
 
-/** The zxid of the PING with which a leader polls a learner for its sessions. */
-const pollZxid: Zxid.Zxid = { epoch: -6, counter: 0 }
-
 /** Opens the quorum port until the scope closes. */
 export const openZabHost = Effect.fnUntraced(function* (
   options: ZabHostOptions,
@@ -153,8 +149,9 @@ export const openZabHost = Effect.fnUntraced(function* (
         if (packet._tag === "REQUEST") clients.forwarded(peer, packet.body)
         else if (packet._tag === "PING" && "body" in packet) {
           clients.touched(peer, packet.body)
-          if (Zxid.equal(packet.zxid, pollZxid)) clients.polled(peer)
-          return !isNumbered(packet.zxid) && !isOfTrial(packet.zxid)
+          const extension = extensionOf(packet.zxid)?._tag
+          if (extension === "Poll") clients.polled(peer)
+          return extension === undefined || extension === "Poll"
         } else if (packet._tag === "REVALIDATE" && !("valid" in packet.body)) {
           const { sessionId } = packet.body
           // Sends the zxid of the last proposal. Transactions of the session up to this zxid belong to requests of its earlier connections,
@@ -255,7 +252,7 @@ export const openZabHost = Effect.fnUntraced(function* (
     forward: (body) => toLeader({ _tag: "REQUEST", body }),
     revalidate: (body) => toLeader({ _tag: "REVALIDATE", zxid: Zxid.uninitialized, body }),
     report: (body) => toLeader({ _tag: "PING", zxid: Zxid.uninitialized, body }),
-    poll: (learner) => send(learner, { _tag: "PING", zxid: pollZxid }),
+    poll: (learner) => send(learner, extendedPing("Poll", 0)),
     dropTail: (zxid) => (deliveries.dropAfter(zxid, lastZxid(database.state().tree)) ? upTo(state().zab.window, zxid) : undefined),
     applyAll: deliveries.applyAll,
     answerSync: (learner) => connections.with(learner)?.send({ _tag: "SYNC", zxid: Zxid.zero }),

@@ -9,7 +9,7 @@ import {
   type RoleSettings,
   rules,
   type ServerInput,
-  type ServerState,
+  type MachineState,
 } from "../../src/protocol/index.ts"
 import { server as ofProcess } from "../../src/protocol/machine/server.ts"
 import { says, voteFor } from "./election/conversation.ts"
@@ -18,12 +18,12 @@ import { lost, readerOf, roleSettings } from "./machine/role-settings.ts"
 
 const { step } = createServer(rules)
 
-const withSettings = (state: ServerState, role: Partial<RoleSettings>): ServerState => ({
+const withSettings = (state: MachineState, role: Partial<RoleSettings>): MachineState => ({
   ...state,
   end: { ...state.end, settings: { ...state.end.settings, ...role } },
 })
 
-const take = (first: ServerState, ...inputs: readonly ServerInput[]): ServerState =>
+const take = (first: MachineState, ...inputs: readonly ServerInput[]): MachineState =>
   inputs.reduce((state, input) => step(state, input).state, first)
 
 const looks = (from: number): ServerInput => ({
@@ -31,13 +31,22 @@ const looks = (from: number): ServerInput => ({
   notification: { _tag: "Received", from, notification: says("LOOKING", voteFor(from), 2) },
 })
 
+it("the deprecated fields and the timer `shutdown` follow the phase of the role", () => {
+  const { state } = step(take(leading, { _tag: "Propose", payload: 1 }), { _tag: "StopRequested" })
+  expect(state).toMatchObject({ shutdown: "waiting", leaving: false })
+  expect(take(state, { _tag: "TimePassed", timer: "shutdown" })).toMatchObject({ shutdown: "ready" })
+  expect(take(state, lost(2), { _tag: "HalfTick" })).toMatchObject({ leaving: true, isWithdrawn: true })
+})
+
 describe("the short cuts", () => {
   it("LearnerLost and LeaderLost have the effect of ConnectionLost", () => {
-    expect(step(leading, { _tag: "LearnerLost", learner: 2 })).toEqual(ofProcess.step(leading, lost(2)))
+    expect(step(leading, { _tag: "LearnerLost", learner: 2 })).toMatchObject(ofProcess.step(leading, lost(2)))
     const following = run(looking, vote(2, 3), vote(3, 3)).state
-    expect(step(following, { _tag: "LeaderLost", why: "lost its leader: closed" })).toEqual(ofProcess.step(following, lost(3)))
+    expect(step(following, { _tag: "LeaderLost", why: "lost its leader: closed" })).toMatchObject(ofProcess.step(following, lost(3)))
     expect(take(following, { _tag: "LeaderLost" }).zab.role).toBe("LOOKING")
-    expect(take(following, { _tag: "LearnerLost", learner: 3 })).toBe(following)
+    const same = take(following, { _tag: "LearnerLost", learner: 3 })
+    expect(same).toMatchObject(following)
+    expect(take(same, { _tag: "LearnerLost", learner: 3 })).toBe(same)
   })
 
   it("QuorumLost lets a leader resign that still has its quorum", () => {

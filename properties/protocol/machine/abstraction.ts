@@ -42,7 +42,7 @@ export const abstraction = (world: World): Readonly<Record<string, PlainData>> =
     held: peers((other) => other?.isWaiting === true),
     gone: peers((other) => other?.connection === "gone"),
     joined: peers((other, { peer }) => other?.isLearner === true && peer?.zab.phase === "DISCOVERY"),
-    leaving: local(({ peer }) => peer?.leaving ?? false),
+    leaving: local(({ peer }) => peer?.rolePhase._tag === "AwaitingDisk"),
     serving: local(({ serving }) => (serving === undefined ? "nobody" : serving === "read-only" ? "readers" : "all")),
   }
 }

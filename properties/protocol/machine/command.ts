@@ -62,7 +62,7 @@ export const serverText = ({ peer, disk, tree, serving, isLost, failed }: Server
       ? "down"
       : election.state === "LOOKING"
         ? `looks in round ${election.clock}`
-        : `${election.state} ${zab.phase} ${zab.epoch}${peer?.leaving === true ? ", leaving" : ""}`
+        : `${election.state} ${zab.phase} ${zab.epoch}${peer?.rolePhase._tag === "AwaitingDisk" ? ", leaving" : ""}`
   const snap = disk.snap.length === 0 ? "" : `snapshot ${historyText(disk.snap)}, `
   return `${role}${isLost === true ? ", has lost files" : ""}${serving === undefined ? "" : `, serves as ${serving}`}; accepted ${disk.accepted}, current ${disk.current}; ${snap}log ${historyText(disk.log) || "empty"}; tree ${historyText(tree) || "empty"}${failed === undefined ? "" : `; has failed: ${failed}`}`
 }

@@ -1,6 +1,7 @@
 /** The possible events in a state of complete servers. */
 import { isQuorum } from "../../../src/base/ensemble.ts"
 import { ignores, isUnderRepair } from "../../../src/protocol/machine/repair.ts"
+import { awaitsDisk, isWithdrawn } from "../../../src/protocol/machine/roles.ts"
 import { isSynchronized } from "../../../src/protocol/zab/state.ts"
 import { pairBit } from "../zab/world/world.ts"
 import { type Reader, whole } from "../../explorer/cached.ts"
@@ -87,14 +88,16 @@ const positionOf = (id = 0): Position => id - 1
 
 /** The learners that a leader serves, as bits. */
 const servedBy = ({ peer }: Server): number => {
-  if (peer?.zab.role !== "LEADING" || peer.isWithdrawn) return 0
+  if (peer?.zab.role !== "LEADING" || isWithdrawn(peer)) return 0
   const { learners, settings } = peer.zab
   return settings.ensemble.members.reduce((bits, { id }, at) => (learners[at] === undefined ? bits : bits | (1 << positionOf(id))), 0)
 }
 
 /** The leader to which a learner is connected, or -1. */
 export const connectedTo = (server: Server): Position =>
-  server.peer?.zab.role === "FOLLOWING" && server.unsent === undefined && !server.peer.isWithdrawn ? positionOf(server.peer.zab.leader) : -1
+  server.peer?.zab.role === "FOLLOWING" && server.unsent === undefined && !isWithdrawn(server.peer)
+    ? positionOf(server.peer.zab.leader)
+    : -1
 
 /** The leader to which a learner wants to connect, or -1. */
 export const connectingTo = (server: Server): Position => (server.unsent === undefined ? -1 : positionOf(server.peer?.zab.leader))
@@ -102,9 +105,9 @@ export const connectingTo = (server: Server): Position => (server.unsent === und
 export const isUp = ({ peer }: Server): boolean => peer !== undefined
 export const isLooking = ({ peer }: Server): boolean => peer?.zab.role === "LOOKING"
 const roleOf = ({ peer }: Server): string => peer?.zab.role ?? ""
-const isHandingOver = ({ peer }: Server): boolean => peer?.end.isHandingOver === true
-const isLeaving = ({ peer }: Server): boolean => peer?.leaving === true
-export const accepts = ({ peer }: Server): boolean => peer?.zab.role === "LEADING" && !peer.leaving
+const isHandingOver = ({ peer }: Server): boolean => peer?.rolePhase._tag === "HandingOver"
+const isLeaving = ({ peer }: Server): boolean => peer?.rolePhase._tag === "AwaitingDisk"
+export const accepts = ({ peer }: Server): boolean => peer?.zab.role === "LEADING" && !awaitsDisk(peer)
 const isEmpty = (queue: readonly unknown[]): boolean => queue.length === 0
 const isSet = (value: unknown): boolean => value !== undefined
 const cutOf = ({ cut }: Rest): number => cut
@@ -142,14 +145,14 @@ const situationOf = ({ peer, disk, todo, timers }: Server) => {
     role: peer?.zab.role,
     waits: peer?.election.waiting,
     phase: peer?.zab.phase,
-    isLeaving: peer?.leaving,
-    isWithdrawn: peer?.isWithdrawn,
+    isLeaving: peer?.rolePhase._tag === "AwaitingDisk",
+    isWithdrawn: peer && isWithdrawn(peer),
     abstains: (peer?.abstainsMs ?? 0) > 0,
     otherTimers: timers & (timerBits.readOnly | timerBits.repair | timerBits.founding),
     hasTimer: (timers & timerBits.role) !== 0,
-    isPausing: peer?.end.isPausing,
+    isPausing: peer?.rolePhase._tag === "Pausing",
     hasPause: (peer?.end.pauseMs ?? 0) > 0,
-    isHandingOver: peer?.end.isHandingOver,
+    isHandingOver: peer?.rolePhase._tag === "HandingOver",
     clock: peer?.election.clock,
   }
 }
@@ -242,16 +245,17 @@ const ownEvents = (reader: Reader, stage: Stage, server: Position): readonly Eve
   const hasRoleTimer = stage.pauses && own.role === "FOLLOWING" && own.hasTimer && own.hasPause && !own.isLeaving
   if (hasRoleTimer && (!own.isPausing || hasRounds(stage, own.clock))) add("TimerEnds")
   for (const [other, timer] of otherTimers.entries()) if (timer && (own.otherTimers & timerBits[timer]) !== 0) add("TimerEnds", other)
-  if (own.abstains || (stage.hangs && own.isLeaving === true && !own.isWithdrawn)) add("HalfTick")
+  if (own.abstains || (stage.hangs && own.isLeaving && own.isWithdrawn !== true)) add("HalfTick")
   if (stage.removesLeaders && hasRounds(stage, own.clock) && !own.isLeaving) {
     const leader = reader.read(layout.server(server), connectedTo)
-    if (own.isHandingOver === true) {
+    if (own.isHandingOver) {
       if (own.hasTimer) add("TimerEnds")
     } else if (own.role === "LEADING" && own.phase === "BROADCAST" && faults.leave < budget.leave) add("QuorumLost", 2)
     if (leader >= 0 && own.phase === "BROADCAST" && reader.read(layout.server(leader), isHandingOver)) add("LeaderLost", 2)
   }
-  if (own.role === "LEADING" && own.phase === "BROADCAST" && !own.isLeaving && faults.txns < budget.txns) add("Propose")
-  if (!own.isLeaving && own.isPausing !== true && hasRounds(stage, own.clock)) {
+  if (own.role === "LEADING" && own.phase === "BROADCAST" && !own.isLeaving && !own.isHandingOver && faults.txns < budget.txns)
+    add("Propose")
+  if (!own.isLeaving && !own.isPausing && hasRounds(stage, own.clock)) {
     const tag = own.role === "FOLLOWING" ? "LeaderLost" : own.role === "LEADING" ? "QuorumLost" : undefined
     // QuorumLost is never due for an established leader, because it resigns in the same step in which it loses a learner that it needs for
     // its quorum.

@@ -5,6 +5,7 @@
 import { zero } from "../../../src/base/zxid.ts"
 import type { State as ElectionState } from "../../../src/protocol/election/election.ts"
 import type { Input as SubjectInput } from "../../../src/protocol/adapter.ts"
+import { active, type RolePhase } from "../../../src/protocol/machine/roles.ts"
 import type { ServerOutput, VisibleServer } from "../../../src/protocol/subject.ts"
 import { rules as serverRules } from "../../../src/protocol/machine/rules.ts"
 import { initial } from "../../../src/protocol/machine/server.ts"
@@ -103,11 +104,15 @@ const isExhausted = (input: SubjectInput | undefined, outputs: readonly Output[]
   input?._tag === "Propose" && !outputs.some((output) => output._tag === "Zab" && output.output._tag === "Proposed")
 
 /** True if a server that must leave its role still waits for its disk. */
-const isLeaving = ({ leaving, zab }: State, input: SubjectInput | undefined, outputs: readonly Output[]): boolean =>
+const isLeaving = ({ rolePhase, zab }: State, input: SubjectInput | undefined, outputs: readonly Output[]): boolean =>
   !outputs.some(({ _tag }) => _tag === "Disconnect") &&
-  (leaving ||
+  (rolePhase._tag === "AwaitingDisk" ||
     outputs.some(({ _tag }) => _tag === "RoleEnds") ||
     (zab.role !== "LOOKING" && (input?._tag === "LeaderLost" || input?._tag === "QuorumLost" || isExhausted(input, outputs))))
+
+/** The phase of an implementation that does not show `rolePhase`. */
+const phaseOf = ({ leaving, isWithdrawn = false, end }: VisibleServer, seemsToLeave: boolean): RolePhase =>
+  (leaving ?? seemsToLeave) ? { _tag: "AwaitingDisk", isWithdrawn } : end?.isPausing === true ? { _tag: "Pausing" } : active
 
 /** Connects the part `server` of an implementation to the simulated ensemble. Unless `pauses` is true, its learners never pause. */
 const machineOf = (part: CheckedPart, pauses: boolean): StateMachine => {
@@ -129,7 +134,7 @@ const machineOf = (part: CheckedPart, pauses: boolean): StateMachine => {
     const state: Hosted = {
       ...before,
       unfinishedTasks: before.unfinishedTasks + tasks - done,
-      leaving: isLeaving(before, input, outputs),
+      rolePhase: phaseOf(own, isLeaving(before, input, outputs)),
       ...(shown(others) as Partial<State>),
       election: electionOf(before.election, election),
       zab: { ...zab, ...shown(shownZab), settings: zab.settings },

@@ -4,6 +4,7 @@
 import * as Zxid from "../../../src/base/zxid.ts"
 import { isVoter } from "../../../src/base/ensemble.ts"
 import { isUnderRepair } from "../../../src/protocol/machine/repair.ts"
+import { hasEnded } from "../../../src/protocol/machine/roles.ts"
 import { lastZxidOf } from "../../../src/protocol/zab/state.ts"
 import { Cached, type Reader } from "../../explorer/cached.ts"
 import type { RowChecks } from "../../explorer/state-space.ts"
@@ -55,7 +56,7 @@ const answersWithItsEpoch = ({ peer }: Server): boolean => {
  */
 const servesOnlyInRole = ({ peer, serving }: Server): boolean => {
   if (peer === undefined || serving === undefined) return true
-  return serving === "read-only" ? peer.zab.role === "LOOKING" : peer.zab.phase === "BROADCAST" && !peer.leaving && !peer.end.isPausing
+  return serving === "read-only" ? peer.zab.role === "LOOKING" : peer.zab.phase === "BROADCAST" && !hasEnded(peer)
 }
 
 /** Properties of single servers, by name. */

@@ -1,4 +1,5 @@
 /** Encodes states of complete servers as rows of numbers. */
+import { awaitsDisk } from "../../../src/protocol/machine/roles.ts"
 import type { State } from "../../../src/protocol/machine/state.ts"
 import type { Peer } from "../../../src/protocol/machine/voting.ts"
 import { type Place, Store } from "../../explorer/cached.ts"
@@ -23,7 +24,7 @@ const knownOf = ({ last, isWaiting, isLearner, history, connection }: Peer, { za
 const textOf = (server: Server, { pauses }: Stage): string => {
   const { peer } = server
   if (peer === undefined) return contentOf(server)
-  const hasRoleTimer = !peer.leaving && (pauses || peer.zab.role !== "FOLLOWING")
+  const hasRoleTimer = !awaitsDisk(peer) && (pauses || peer.zab.role !== "FOLLOWING")
   return contentOf({
     ...server,
     timers: hasRoleTimer ? server.timers : server.timers & ~timerBits.role,

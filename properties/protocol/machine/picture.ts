@@ -1,6 +1,7 @@
 /** Shows runs of complete servers on a page. Each server has separate lanes for its memory, its queue of disk tasks, and its disk. */
 import type { Notification } from "../../../src/protocol/election/notification.ts"
 import { type Change, standing } from "../../../packages/viewer/run.ts"
+import { awaitsDisk } from "../../../src/protocol/machine/roles.ts"
 import type { Packet } from "../../../src/protocol/zab/packet.ts"
 import { runOf } from "../../report/picture.ts"
 import { pageLabel, pageStanding, pageText } from "../elections/report/words.ts"
@@ -16,7 +17,7 @@ const standingOf = ({ peer, tree }: Server): string => {
   if (peer === undefined) return "down"
   const { election, zab } = peer
   if (election.state === "LOOKING") return pageStanding(election)
-  return `${roleText(zab)}${peer.leaving ? ", leaves" : `, ${treeText(tree)}`}`
+  return `${roleText(zab)}${awaitsDisk(peer) ? ", leaves" : `, ${treeText(tree)}`}`
 }
 
 /** The lists of messages on the quorum ports, followed by those on the election ports. */

@@ -6,9 +6,10 @@ import { noId, type Notification } from "../../../src/protocol/election/notifica
 import type { Input as SubjectInput } from "../../../src/protocol/adapter.ts"
 import type { ServerOutput } from "../../../src/protocol/subject.ts"
 import { execute, type Host, type Timer, timerEnd } from "../../../src/protocol/machine/executor.ts"
-import { type FoundIdentity, idEpoch, originOf } from "../../../src/protocol/machine/identity.ts"
+import { extensionOf } from "../../../src/protocol/machine/extensions.ts"
+import { type FoundIdentity, originOf } from "../../../src/protocol/machine/identity.ts"
 import { isUnderRepair, type RepairTask } from "../../../src/protocol/machine/repair.ts"
-import type { ServingMode } from "../../../src/protocol/machine/roles.ts"
+import { awaitsDisk, type ServingMode } from "../../../src/protocol/machine/roles.ts"
 import type { Input, Output, Settings, State, StepResult } from "../../../src/protocol/machine/state.ts"
 import type { DiskTask } from "../../../src/protocol/zab/disk-task.ts"
 import { successorAmong } from "../../../src/protocol/zab/leader.ts"
@@ -128,7 +129,7 @@ export class Turn implements Host {
   /** Ends the pause of a learner that has lost its leader. */
   #endPause(): void {
     const { peer, timers } = this.server
-    if (peer?.end.isPausing === true && !peer.leaving && (timers & timerBits.role) !== 0) this.endTimer("role")
+    if (peer?.rolePhase._tag === "Pausing" && (timers & timerBits.role) !== 0) this.endTimer("role")
   }
 
   #run(): void {
@@ -198,7 +199,7 @@ export class Turn implements Host {
   /** Sends a packet if the connection is open. A learner that is not connected yet keeps the packet until its leader accepts the connection. */
   send(id: number, packet: Packet): void {
     // Other PINGs only show that the connection is alive.
-    if (packet._tag !== "PING" || packet.zxid.epoch === idEpoch) this.transmit(id, packet)
+    if (packet._tag !== "PING" || extensionOf(packet.zxid)?._tag === "EnsembleId") this.transmit(id, packet)
   }
 
   protected transmit(id: number, packet: Packet): void {
@@ -223,7 +224,7 @@ export class Turn implements Host {
       this.inputs.push(connectionLost(id))
     } else {
       // A learner's connection lasts as long as its role here. So the pause of a learner that already wants to leave ends now.
-      this.inputs.push(peer?.end.isPausing === true ? timerEnd("role") : connectionLost(id))
+      this.inputs.push(peer?.rolePhase._tag === "Pausing" ? timerEnd("role") : connectionLost(id))
     }
   }
 
@@ -382,7 +383,7 @@ const timeOut = (turn: Turn, { hasShortCuts, ensemble }: Stage): void => {
       ? Array.from({ length: stallTicks }, () => ({ _tag: "HalfTick", unloggedBytes: Number.MAX_SAFE_INTEGER }))
       : ensemble.members.flatMap(({ id }, at) => (peer.zab.learners[at] === undefined ? [] : [connectionLost(id)]))
   for (const input of inputs) {
-    if (turn.server.peer?.zab.phase !== "BROADCAST" || turn.server.peer.leaving) return
+    if (turn.server.peer?.zab.phase !== "BROADCAST" || awaitsDisk(turn.server.peer)) return
     turn.action = undefined
     turn.feed(input)
   }

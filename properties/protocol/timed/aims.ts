@@ -1,5 +1,6 @@
 /** The steps at which a fault can begin. A fail-over takes a few milliseconds, so a fault at a random time would rarely fall into it. */
 import { isUnderRepair } from "../../../src/protocol/machine/repair.ts"
+import { handsOver } from "../../../src/protocol/machine/roles.ts"
 import type { Action, Output, Step } from "../../../src/protocol/machine/state.ts"
 
 const named =
@@ -21,7 +22,8 @@ export const aims = {
   "an established epoch": putsOut("Established"),
   "a proposal": named("HearProposal", "AppendTxn"),
   "the end of a role": putsOut("RoleEnds"),
-  "a hand-over": ({ before, state }: Step) => before?.shutdown !== state.shutdown || before.end.successor !== state.end.successor,
+  "a hand-over": ({ before, state }: Step) =>
+    before?.stop !== state.stop || handsOver(before) !== handsOver(state) || before.end.successor !== state.end.successor,
   "a repair": ({ before, state }: Step) =>
     isUnderRepair(state.repair) && (!isUnderRepair(before?.repair) || before.repair.clearing !== state.repair.clearing),
   "a change of members": putsOut("MembersChanged"),

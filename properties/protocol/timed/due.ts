@@ -1,4 +1,5 @@
 /** The steps that servers can take now, and the next time at which one becomes possible. */
+import { awaitsDisk, isWithdrawn } from "../../../src/protocol/machine/roles.ts"
 import type { LearnerState, State as Zab } from "../../../src/protocol/zab/state.ts"
 import { accepts, connectedTo, connectingTo } from "../machine/events.ts"
 import { partOf, type Server } from "../machine/world.ts"
@@ -13,9 +14,9 @@ import {
   type Link,
   type Position,
   type Process,
-  type Surroundings,
   processAt,
   serverAt,
+  type Surroundings,
   surroundingsOf,
   type World,
 } from "./world.ts"
@@ -30,7 +31,7 @@ const learnerIn = ({ learners, settings }: Zab, at: Position): LearnerState | un
 }
 
 const serves = ({ peer }: Server, learner: Position): boolean =>
-  peer?.zab.role === "LEADING" && !peer.isWithdrawn && learnerIn(peer.zab, learner) !== undefined
+  peer?.zab.role === "LEADING" && !isWithdrawn(peer) && learnerIn(peer.zab, learner) !== undefined
 
 /** True if both ends of a connection of the quorum port are open. */
 export const isConnected = (world: World, leader: Position, learner: Position): boolean =>
@@ -89,7 +90,7 @@ export class Agenda {
       if (!isFlushed) this.#add("Flush", at)
     }
     for (let other = 0; other < links.length; other++) this.#ofElectionPort(at, other, links[other]!)
-    if (peer.leaving) return
+    if (awaitsDisk(peer)) return
     for (let other = 0; other < links.length; other++) if (serves(server, other)) this.#ofConnection(at, other, true)
     if (peer.zab.role === "FOLLOWING" && !process.hasClosed) this.#ofLearner(at, server)
   }

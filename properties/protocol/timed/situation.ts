@@ -1,6 +1,7 @@
 /** Facts about a state: the servers that can work together, and those that do. They come from the faults and the outputs, not from heartbeats. */
-import { type Ensemble, isQuorumOf, isVoter, type Member, meetsEveryQuorum, weightOf } from "../../../src/base/ensemble.ts"
+import { type Ensemble, isQuorumOf, isVoter, meetsEveryQuorum, type Member, weightOf } from "../../../src/base/ensemble.ts"
 import * as Zxid from "../../../src/base/zxid.ts"
+import { isRetiring } from "../../../src/protocol/machine/roles.ts"
 import { lastZxidOf } from "../../../src/protocol/zab/state.ts"
 import { historyOf } from "../zab/world/world.ts"
 import { isConnected } from "./due.ts"
@@ -55,9 +56,9 @@ export const learnersOf = (world: World, leader: Position): readonly Position[] 
 export const workingLeader = remembered((world): Position | undefined =>
   positionsOf(world.stage).find((at) => {
     const { serving, peer } = serverAt(world, at)
-    if (serving !== "leader" || has(surroundingsOf(world).paused, at) || isForeign(world, at) || peer!.shutdown !== "none") return false
+    if (serving !== "leader" || has(surroundingsOf(world).paused, at) || isForeign(world, at) || isRetiring(peer!)) return false
     const followers = learnersOf(world, at).filter((one) => serverAt(world, one).serving === "follower")
-    return isQuorumIn(peer!.zab.settings.ensemble, isHealthy(world, at) ? [at, ...followers] : followers) && !peer!.end.isHandingOver
+    return isQuorumIn(peer!.zab.settings.ensemble, isHealthy(world, at) ? [at, ...followers] : followers)
   }),
 )
 

@@ -2,6 +2,7 @@
 import { isVoter } from "../../../src/base/ensemble.ts"
 import { Random } from "../../../src/base/random.ts"
 import { noId } from "../../../src/protocol/election/notification.ts"
+import { awaitsDisk } from "../../../src/protocol/machine/roles.ts"
 import type { Step as MachineStep } from "../../../src/protocol/machine/state.ts"
 import type { Txn } from "../../../src/protocol/zab/packet.ts"
 import { lastZxidOf } from "../../../src/protocol/zab/state.ts"
@@ -235,7 +236,7 @@ const take = (change: Change, world: World, event: Exclude<Event, Run>): boolean
     case "Reset":
       change.reset(at, other)
       change.reset(other, at)
-      if (connectedTo(server) === other && isConnected(world, other, at) && !peer.leaving)
+      if (connectedTo(server) === other && isConnected(world, other, at) && !awaitsDisk(peer))
         takeDue(change, world, { ...event, _tag: "LeaderLost", other: 0 })
       return true
     default:

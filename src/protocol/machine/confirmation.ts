@@ -5,23 +5,14 @@
  * src/store/service/gate.ts.
  */
 import { isQuorumOf, type ServerId } from "../../base/ensemble.ts"
-import type { Zxid } from "../../base/zxid.ts"
-import type { Change, Output, State } from "./state.ts"
+import { extendedPing } from "./extensions.ts"
+import { type Change, type Output, sendPacket, type State } from "./state.ts"
 
 /**
  * The number of the last confirmation, and the learners that have echoed it; undefined once they
  * are a quorum.
  */
 export type Confirmation = { readonly counter: number; readonly echoed: readonly ServerId[] | undefined }
-
-/**
- * The epoch in the zxid of a numbered PING. No transaction has it, and learners give no meaning to
- * the zxid of a PING, so they echo it like any other.
- */
-const numberedEpoch = -2
-
-/** True for the zxid of a numbered PING. */
-export const isNumbered = ({ epoch }: Zxid): boolean => epoch === numberedEpoch
 
 /**
  * The PINGs of the open confirmation. A leader repeats them, because it can get new followers while
@@ -32,12 +23,7 @@ export const pingsOf = ({ zab: { settings, learners }, confirmation }: State): r
   const { counter, echoed } = confirmation
   return settings.ensemble.members.flatMap(({ id, role }, position): readonly Output[] =>
     role === "participant" && learners[position]?.progress === "SERVING" && !echoed.includes(id)
-      ? [
-          {
-            _tag: "Zab",
-            output: { _tag: "Send", to: id, packet: { _tag: "PING", zxid: { epoch: numberedEpoch, counter } } },
-          },
-        ]
+      ? [sendPacket(id, extendedPing("Confirmation", counter))]
       : [],
   )
 }
@@ -67,7 +53,7 @@ export const recounted = (state: State): Change =>
     : withEchoes(state, state.confirmation.counter, state.confirmation.echoed)
 
 /** Counts a learner's echo. */
-export const echoed = (state: State, learner: ServerId, { counter }: Zxid): Change =>
+export const echoed = (state: State, learner: ServerId, counter: number): Change =>
   state.confirmation?.echoed === undefined || state.confirmation.counter !== counter
     ? { state, outputs: [] }
     : withEchoes(state, counter, [...state.confirmation.echoed, learner])

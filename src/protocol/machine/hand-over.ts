@@ -3,21 +3,29 @@
  * more, waits until a follower has its whole log, and names this follower in a last PING. Its
  * learners then follow the successor without an election. (Spec: HandOver in module Partitions.)
  *
+ * A stopped leader waits until all connected participants have its last transaction. Otherwise, the
+ * next leader would first have to bring them up to date. Until that is done, the loss of another
+ * server can cost acknowledged writes if Apache ZooKeeper 3.8 runs on a follower.
+ *
  * At an operator's request, a *trial* comes first: the leader and its learners each connect and log
  * in to the successor, while the leader continues to lead. Heartbeats cannot show that this works,
  * because their connections are old. Tickets and certificates may have expired since, and then a
  * new connection would fail.
  */
+import { assert } from "../../base/assert.ts"
 import { isQuorumOf, nobody, type ServerId } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
 import { mayLead } from "../election/vote.ts"
 import { isFollowing } from "../zab/learner.ts"
 import { lastKnown } from "../zab/state.ts"
+import { type Draft, enter, update } from "./draft.ts"
+import { extendedPing } from "./extensions.ts"
 import { hasAnnounced, isBroken, linkOf } from "./heartbeats.ts"
 import * as Roles from "./roles.ts"
 import * as Stalls from "./stalls.ts"
-import { setTimer, type State } from "./state.ts"
-import { type Draft, nameSuccessor, resign, update } from "./steps.ts"
+import { sendPacket, setTimer, type SetTimer, type State } from "./state.ts"
+import { awaitLastPackets, leaveLeader, nameSuccessor, resign } from "./steps.ts"
+import { trialResultsMs } from "./times.ts"
 
 /** The highest id that fits into the zxid of a PING. */
 const successorMax = 0xffff_ffff
@@ -49,86 +57,84 @@ const candidatesOf = (state: State, stays: boolean): readonly ServerId[] => {
 /** The candidate that has the whole log; of several, the one that an election would choose. */
 const successorOf = (state: State, wanted?: ServerId): ServerId | undefined => {
   const behind = Roles.participantsBehind(state)
-  const complete = candidatesOf(state, state.transfer !== undefined).filter(
+  const complete = candidatesOf(state, state.stop === "none").filter(
     (id) => !behind.includes(id) && (wanted ?? id) === id,
   )
   return complete.length === 0 ? undefined : Math.max(...complete)
 }
 
-const finish = (step: Draft): void => {
-  const { transfer, end } = step.state
-  update(step, { shutdown: "ready" })
-  if (transfer === undefined) step.outputs.push({ _tag: "ReadyToStop" })
-  else
-    resign(
-      step,
-      end.successor === undefined
-        ? "resigned: no follower has its whole log"
-        : `handed over to server ${end.successor}`,
-    )
+const readyToStop = (step: Draft): void => {
+  assert(step.state.stop === "closing", "a server stops reading before it ends")
+  update(step, { stop: "ready", ...(Roles.handsOver(step.state) && { rolePhase: Roles.active }) })
+  step.outputs.push({ _tag: "ReadyToStop" })
 }
 
-/**
- * Names the successor. The connections stay open for a moment, because their reset could discard
- * the last PING.
- */
-const handOver = (step: Draft): void => {
+/** Ends a hand-over. A stopped leader keeps its role, because it must not send votes. */
+const finish = (step: Draft, why: string): void =>
+  step.state.stop === "closing" ? readyToStop(step) : resign(step, why)
+
+/** Names the successor. */
+const handOver = (step: Draft, wanted: ServerId | undefined): void => {
   const { state } = step
-  const successor = Roles.leads(state) ? (successorOf(state, state.transfer?.to) ?? successorOf(state)) : undefined
-  if (successor === undefined) return finish(step)
-  update(step, { shutdown: "handingOver" })
+  assert(Roles.leads(state) && !Roles.acceptsWrites(state), "a leader's log is final when it names a successor")
+  const successor = successorOf(state, wanted) ?? successorOf(state)
+  if (successor === undefined) return finish(step, "resigned: no follower has its whole log")
   nameSuccessor(step, successor)
-  const packet = { _tag: "PING", zxid: { epoch: Roles.successorEpoch, counter: successor } } as const
-  for (const to of learnersToTell(state)) step.outputs.push({ _tag: "Zab", output: { _tag: "Send", to, packet } })
-  step.outputs.push(setTimer("shutdown", Roles.handOverMs))
+  for (const to of learnersToTell(state)) step.outputs.push(sendPacket(to, extendedPing("HandOver", successor)))
+  awaitLastPackets(step, `handed over to server ${successor}`)
 }
 
-const hasNothingToAwait = (state: State): boolean => {
-  if (!Roles.leads(state)) return true
-  if (state.transfer === undefined) return Stalls.hasNothingToAwait(state)
-  return state.zab.pending.length === 0 && successorOf(state, state.transfer.to) !== undefined
+/** Lets a learner leave for the successor that its leader has named. */
+export const followSuccessor = (step: Draft, successor: ServerId): void => {
+  if (step.state.zab.role !== "FOLLOWING") return
+  nameSuccessor(step, successor)
+  leaveLeader(step, `lost its leader: the leader hands over to server ${successor}`)
 }
 
-/** Lets a stopped server accept no more requests. */
-const awaitFollowers = (step: Draft): void => {
-  update(step, { shutdown: "waiting" })
-  if (step.state.heartbeats !== undefined) step.outputs.push({ _tag: "StopReading" })
-  if (!hasNothingToAwait(step.state))
-    step.outputs.push(setTimer("shutdown", Roles.limitsOf(step.state.end.settings).shutdownMs))
+const isDrained = (state: State, wanted: ServerId | undefined): boolean =>
+  wanted === undefined
+    ? Stalls.hasNothingToAwait(state)
+    : state.zab.pending.length === 0 && successorOf(state, wanted) !== undefined
+
+const stopTimer = ({ end }: State): SetTimer => setTimer("role", Roles.limitsOf(end.settings).shutdownMs)
+
+/** Lets a stopped server accept no more requests. A hand-over that has begun keeps its timer. */
+const close = (step: Draft): void => {
+  const { state } = step
+  update(step, { stop: "closing" })
+  if (state.heartbeats !== undefined) step.outputs.push({ _tag: "StopReading" })
+  if (!Roles.leads(state) || state.rolePhase._tag === "HandingOver") return
+  enter(step, { _tag: "Draining" })
+  if (!Roles.handsOver(state) && !Stalls.hasNothingToAwait(state)) step.outputs.push(stopTimer(state))
 }
 
-const isSynchronizing = (state: State): boolean => Roles.leads(state) && Roles.synchronizesParticipant(state.zab)
+const isSynchronizing = (state: State): boolean =>
+  Roles.acceptsWrites(state) && Roles.synchronizesParticipant(state.zab)
 
-/** Takes the next steps of a shutdown or a hand-over that are possible now. */
-export const continueShutdown = (step: Draft): void => {
-  if (step.state.shutdown === "synchronizing" && !isSynchronizing(step.state)) awaitFollowers(step)
-  if (step.state.shutdown === "waiting" && hasNothingToAwait(step.state)) handOver(step)
-  if (step.state.shutdown === "handingOver" && (!Roles.leads(step.state) || Roles.lacksQuorum(step.state.zab)))
-    finish(step)
+/** Takes the next steps of a stop or a hand-over that are possible now. */
+export const continueHandOver = (step: Draft): void => {
+  if (step.state.stop === "requested" && !isSynchronizing(step.state)) close(step)
+  const { rolePhase: before } = step.state
+  if (before._tag === "Draining" && isDrained(step.state, before.wanted)) handOver(step, before.wanted)
+  const { rolePhase, zab } = step.state
+  if (rolePhase._tag === "HandingOver" && Roles.lacksQuorum(zab)) finish(step, rolePhase.why)
+  if (step.state.stop === "closing" && !Roles.handsOver(step.state)) readyToStop(step)
 }
 
-/** Ends the present wait. */
-export const shutdownTimerEnded = (step: Draft): void => {
-  const { shutdown, trial } = step.state
-  if (trial !== undefined)
-    refuseTrial(step, untried(step.state)[0] ?? nobody, `no result within ${trialMs + resultMs} ms`)
-  else if (shutdown === "synchronizing") awaitFollowers(step)
-  else if (shutdown === "waiting") handOver(step)
-  else if (shutdown === "handingOver") finish(step)
+/** Ends the present wait of an established leader. */
+export const handOverTimerEnded = (step: Draft): void => {
+  const { rolePhase, stop, trial } = step.state
+  if (trial !== undefined) refuseTrial(step, untried(step.state)[0] ?? nobody, `no result within ${trialResultsMs} ms`)
+  else if (stop === "requested") close(step)
+  else if (rolePhase._tag === "Draining") handOver(step, rolePhase.wanted)
+  else if (rolePhase._tag === "HandingOver") finish(step, rolePhase.why)
 }
 
-/** Begins a shutdown. A hand-over that has begun becomes its last part. */
+/** Begins a stop. `continueHandOver` does the rest. */
 export const stopRequested = (step: Draft): void => {
-  const { shutdown, transfer, end } = step.state
-  if (transfer !== undefined) {
-    update(step, { transfer: undefined })
-    step.outputs.push({ _tag: "StopReading" })
-    return shutdown === "ready" ? finish(step) : undefined
-  }
-  if (shutdown !== "none") return
-  if (!isSynchronizing(step.state)) return awaitFollowers(step)
-  update(step, { shutdown: "synchronizing" })
-  step.outputs.push(setTimer("shutdown", Roles.limitsOf(end.settings).shutdownMs))
+  if (step.state.stop !== "none") return
+  update(step, { stop: "requested" })
+  if (isSynchronizing(step.state)) step.outputs.push(stopTimer(step.state))
 }
 
 const upToDateCandidates = (state: State): readonly ServerId[] =>
@@ -138,7 +144,7 @@ const upToDateCandidates = (state: State): readonly ServerId[] =>
 
 const refusalOf = (state: State, to: ServerId | undefined): string | undefined => {
   const { ensemble, self } = state.zab.settings
-  if (!Roles.leads(state) || state.shutdown !== "none") return "this server does not lead any more"
+  if (!Roles.leads(state) || Roles.isRetiring(state)) return "this server does not lead any more"
   if (to === self) return `server ${to} leads already`
   if (to !== undefined && !mayLead(ensemble, to))
     return `server ${to} is no participant that can lead; name another one, or none`
@@ -153,24 +159,6 @@ const refuse = (step: Draft, why: string): void => {
   update(step, { trial: undefined })
   step.outputs.push({ _tag: "HandOverRefused", why })
 }
-
-/**
- * The time limit for a server's trial, and the further time for which the leader waits for the
- * result, in ms.
- */
-export const trialMs = 5000
-const resultMs = 2000
-
-/**
- * The epochs in the zxids of a trial's PINGs, whose counter is the successor. A learner echoes the
- * leader's PING after a successful trial. Earlier versions echo it at once, so they keep no leader
- * from handing over.
- */
-const trialEpoch = -4
-const failedTrialEpoch = -5
-
-/** True for the zxid of a trial's PING. */
-export const isOfTrial = ({ epoch }: Zxid.Zxid): boolean => epoch === trialEpoch || epoch === failedTrialEpoch
 
 /** The servers that must follow the successor, and have not reached it yet. */
 const untried = (state: State): readonly ServerId[] =>
@@ -199,7 +187,7 @@ export const handOverRequested = (step: Draft, to: ServerId | undefined): void =
   const why = refusalOf(step.state, to)
   if (why !== undefined) return refuse(step, why)
   update(step, { trial: { successor: to ?? bestCandidate(step.state) ?? nobody, asked: [], passed: [] } })
-  step.outputs.push(setTimer("shutdown", trialMs + resultMs))
+  step.outputs.push(setTimer("role", trialResultsMs))
 }
 
 /**
@@ -215,17 +203,15 @@ export const continueTrial = (step: Draft): void => {
   if (why !== undefined) return refuse(step, why)
   const awaited = untried(step.state)
   if (awaited.length === 0) {
-    update(step, { trial: undefined, shutdown: "waiting", transfer: { to: successor } })
-    return void step.outputs.push(setTimer("shutdown", Roles.limitsOf(end.settings).tickMs))
+    update(step, { trial: undefined })
+    enter(step, { _tag: "Draining", wanted: successor })
+    return void step.outputs.push(setTimer("role", Roles.limitsOf(end.settings).tickMs))
   }
   const due = awaited.filter((id) => !asked.includes(id))
   if (due.length > 0) update(step, { trial: { ...trial, asked: [...asked, ...due] } })
-  const packet = { _tag: "PING", zxid: { epoch: trialEpoch, counter: successor } } as const
   for (const to of due)
     step.outputs.push(
-      to === zab.settings.self
-        ? { _tag: "TrySuccessor", successor }
-        : { _tag: "Zab", output: { _tag: "Send", to, packet } },
+      to === zab.settings.self ? { _tag: "TrySuccessor", successor } : sendPacket(to, extendedPing("Trial", successor)),
     )
 }
 
@@ -241,16 +227,13 @@ export const successorTried = (step: Draft, successor: ServerId, why: string | u
   const { zab } = step.state
   if (zab.role !== "FOLLOWING") return countResult(step, zab.settings.self, successor, why)
   if (!Roles.servesInRole(step.state)) return
-  const zxid = { epoch: why === undefined ? trialEpoch : failedTrialEpoch, counter: successor }
-  step.outputs.push({
-    _tag: "Zab",
-    output: { _tag: "Send", to: zab.leader, packet: { _tag: "PING", zxid, body: undefined } },
-  })
+  const result = extendedPing(why === undefined ? "Trial" : "TrialFailed", successor)
+  step.outputs.push(sendPacket(zab.leader, { ...result, body: undefined }))
 }
 
 /** Handles a leader's request for a trial, or a learner's result. */
-export const trialPingReceived = (step: Draft, from: ServerId, { epoch, counter: successor }: Zxid.Zxid): void => {
+export const trialReceived = (step: Draft, from: ServerId, successor: ServerId, hasPassed: boolean): void => {
   if (!Roles.servesInRole(step.state)) return
   if (isFollowing(step.state.zab, from)) step.outputs.push({ _tag: "TrySuccessor", successor })
-  else countResult(step, from, successor, epoch === trialEpoch ? undefined : `the log of server ${from} has the reason`)
+  else countResult(step, from, successor, hasPassed ? undefined : `the log of server ${from} has the reason`)
 }

@@ -4,7 +4,6 @@
  */
 import { isVoter, type ServerId } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
-import { standing } from "../election/election.ts"
 import {
   type Heartbeat,
   heartbeatVersion,
@@ -12,19 +11,15 @@ import {
   type SentStatus,
   statusFlags,
 } from "../election/notification.ts"
+import { type Draft, greet, isRemembered, update } from "./draft.ts"
 import * as Links from "./heartbeats.ts"
 import { asSent, type PeerStatus } from "./peer-status.ts"
 import * as Reach from "./reach.ts"
 import { servesInRole } from "./roles.ts"
 import type { State } from "./state.ts"
-import { type Draft, elect, isRemembered, leaveLeader, notified, resign, startRound, update } from "./steps.ts"
+import { checkQuorum, elect, leaveLeader, notified, startRound } from "./steps.ts"
+import { slowBeats } from "./times.ts"
 import * as Voting from "./voting.ts"
-
-/**
- * Every link is used after this many beats, so that a lost connection is opened again before a
- * leader fails.
- */
-const slowBeats = 10
 
 /**
  * The members with which this server exchanges heartbeats. Two observers have no connection, so
@@ -85,8 +80,9 @@ const reviewElection = (step: Draft): void => {
  * status to all others.
  */
 export const review = (step: Draft): boolean => {
-  const why = Reach.reasonToLeave(step.state, Reach.ownStatus(step.state))
-  if (why !== undefined) (step.state.zab.role === "LEADING" ? resign : leaveLeader)(step, why)
+  const why = step.state.zab.role === "FOLLOWING" ? Reach.reasonToLeave(step.state) : undefined
+  if (why === undefined) checkQuorum(step, { _tag: "Heartbeats" })
+  else leaveLeader(step, why)
   reviewElection(step)
   const { state } = step
   const { heartbeats = Links.noHeartbeats } = state
@@ -142,7 +138,7 @@ export const greetNewPartners = (step: Draft, before: State): void => {
   const { self } = election.settings
   for (const { id: to } of next.ensemble.members)
     if (to !== self && !isRemembered(before, to) && (isVoter(next.ensemble, to) || isVoter(next.ensemble, self)))
-      step.outputs.push({ _tag: "Election", output: { _tag: "Send", to, notification: standing(election) } })
+      greet(step, to)
 }
 
 /**
@@ -154,8 +150,7 @@ export const greetObserver = (step: Draft, from: ServerId, { state, version, ele
   const isFirst = Voting.peerOf(peers, from).last === undefined && isRemembered(step.state, from)
   const isAhead = election.state === "LOOKING" && electionEpoch > election.clock
   const getsNoAnswer = state === "OBSERVING" || (isAhead && !isVoter(election.settings.ensemble, from))
-  if (getsNoAnswer && version === heartbeatVersion && isFirst && heartbeats !== undefined)
-    step.outputs.push({ _tag: "Election", output: { _tag: "Send", to: from, notification: standing(election) } })
+  if (getsNoAnswer && version === heartbeatVersion && isFirst && heartbeats !== undefined) greet(step, from)
 }
 
 /** Handles the heartbeat of another server. */

@@ -15,30 +15,14 @@ import type { ServerId } from "../../base/ensemble.ts"
 import { type Heartbeat, heartbeatVersion, type SentStatus } from "../election/notification.ts"
 import { type PeerStatus, statusIn } from "./peer-status.ts"
 import type { State } from "./state.ts"
-
-/** The time between two beats, in ms. */
-export const beatMs = 200
-
-/** The silence after which a link without delays counts as broken, in ms. */
-const silenceMinMs = 700
-
-/**
- * The beats of two servers are not in step, so this many can pass without a heartbeat on a perfect
- * link.
- */
-export const usualBeats = 2
+import { beatMs, outageBeats, silenceMinMs, usualBeats } from "./times.ts"
+import { otherVoters } from "./voting.ts"
 
 /**
  * The limit grows by this multiple of a delay, because TCP doubles its pause after each lost
  * packet.
  */
 const delayFactor = 3
-
-/**
- * A link that has failed for this many beats had an outage. It would be no use to wait as long the
- * next time, so an outage does not raise the limit.
- */
-const outageBeats = 20
 
 /** The share of the added time that remains after each beat. Half of it is gone after half a minute. */
 const decay = 0.995
@@ -110,6 +94,14 @@ export const hasAnnounced = ({ peers, heartbeats }: State, id: ServerId): boolea
   const last = peers[id]?.last
   return last === undefined ? linkOf(heartbeats, id).last && true : last.version === heartbeatVersion
 }
+
+/**
+ * True if no voter is known to lack heartbeats. Such a voter would support any candidate, and could
+ * not say that it has lost its leader. So the rules that need every voter's status are off while
+ * there is one.
+ */
+export const haveAllHeartbeats = (state: State): boolean =>
+  state.heartbeats !== undefined && otherVoters(state.election).every((id) => hasAnnounced(state, id) !== false)
 
 /** The number of beats for which a link has failed in one of its directions. */
 export const missedBeats = ({ silentBeats, last }: Link): number => Math.max(silentBeats, last?.silentBeats ?? 0)

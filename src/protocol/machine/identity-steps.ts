@@ -3,25 +3,17 @@
  * has the decisions.
  */
 import type { ServerId } from "../../base/ensemble.ts"
-import { standing } from "../election/election.ts"
 import { type Heartbeat, noId } from "../election/notification.ts"
 import type { Packet } from "../zab/packet.ts"
 import { isFollowing } from "../zab/learner.ts"
 import { isEstablished } from "../zab/state.ts"
+import { type Draft, greet, isRemembered, remember, submit, taskFinished, update } from "./draft.ts"
+import { extendedPing } from "./extensions.ts"
 import { connectionEnded } from "./heartbeat-steps.ts"
 import * as Identity from "./identity.ts"
-import { leads } from "./roles.ts"
-import type { Input } from "./state.ts"
-import {
-  beginRepair,
-  type Draft,
-  isRemembered,
-  leaveWhenDiskIsIdle,
-  remember,
-  submit,
-  taskFinished,
-  update,
-} from "./steps.ts"
+import { awaitsDisk, leads } from "./roles.ts"
+import { type Input, sendPacket } from "./state.ts"
+import { beginRepair, leaveWhenDiskIsIdle } from "./steps.ts"
 
 const change = (step: Draft, changed: Partial<Identity.Identity>): void => {
   const { identity } = step.state
@@ -78,12 +70,10 @@ export const acceptsNotification = (step: Draft, input: Extract<Input, { _tag: "
       why: `server ${from} has other data, and the tree of this server has always been empty`,
     })
   }
-  const { election } = step.state
   const isIgnored = refusal !== undefined || Identity.isOutsider(step.state, from)
   // The answer tells the sender why it is ignored. Only a server with a role answers, so two
   // servers never answer each other endlessly.
-  if (isIgnored && notification.state === "LOOKING" && election.state !== "LOOKING")
-    step.outputs.push({ _tag: "Election", output: { _tag: "Send", to: from, notification: standing(election) } })
+  if (isIgnored && notification.state === "LOOKING" && step.state.election.state !== "LOOKING") greet(step, from)
   return !isIgnored && !Identity.isOutsider(step.state, notification.leader)
 }
 
@@ -114,13 +104,15 @@ export const acceptsPacket = (step: Draft, from: ServerId, packet: Packet): bool
     change(step, { learners: { ...identity.learners, [from]: packet.ensembleId } })
   } else if (packet._tag === "NEWLEADER" && isFollowing(zab, from))
     store(step, { voters: Identity.votersOf((reader?.inText(packet.config) ?? zab.settings).ensemble) })
-  else if (packet._tag === "PING" && packet.zxid.epoch === Identity.idEpoch) {
-    // The learner has the data of this leader, so an earlier id does not describe its files any
-    // more. (Spec: Learn.)
-    if (isFollowing(zab, from) && isEstablished(zab)) store(step, { id: packet.zxid.counter })
-    return false
-  }
   return true
+}
+
+/**
+ * Stores the id that a leader has sent. The learner has the data of this leader, so an earlier id
+ * does not describe its files any more. (Spec: Learn.)
+ */
+export const idReceived = (step: Draft, id: number): void => {
+  if (step.state.zab.role === "FOLLOWING" && isEstablished(step.state.zab)) store(step, { id })
 }
 
 /**
@@ -136,10 +128,7 @@ export const spreadId = (step: Draft): void => {
   for (const [to, known] of Identity.learnersWithIds(step.state)) {
     if (known === id) continue
     change(step, { learners: { ...step.state.identity.learners, [to]: id } })
-    step.outputs.push({
-      _tag: "Zab",
-      output: { _tag: "Send", to, packet: { _tag: "PING", zxid: { epoch: Identity.idEpoch, counter: id } } },
-    })
+    step.outputs.push(sendPacket(to, extendedPing("EnsembleId", id)))
   }
 }
 
@@ -148,5 +137,5 @@ export const identityStored = (step: Draft, id: number): void => {
   if (step.state.identity?.id === id) change(step, { isStored: true })
   taskFinished(step)
   spreadId(step)
-  if (step.state.leaving) leaveWhenDiskIsIdle(step)
+  if (awaitsDisk(step.state)) leaveWhenDiskIsIdle(step)
 }

@@ -77,9 +77,6 @@ export const identityAtStart = (found: FoundIdentity, isIntact: boolean): Identi
   startsAnew: false,
 })
 
-/** The epoch in the zxid of the PING with which a leader sends the id. The counter is the id. */
-export const idEpoch = -16
-
 /** The highest id. */
 export const idMax = 0xffff_ffff
 

@@ -22,6 +22,7 @@ import type { ServerState } from "../election/notification.ts"
 import type { DiskTask } from "../zab/disk-task.ts"
 import type { Txn } from "../zab/packet.ts"
 import { type Input as ZabInput, noLearners, type State as ZabState, type StepResult as ZabStep } from "../zab/state.ts"
+import { attemptMs } from "./times.ts"
 
 /** The members, and the configuration text that defines them. */
 export type Configuration = { readonly ensemble: Ensemble; readonly text: string }
@@ -337,9 +338,6 @@ const pausing = (members: Members): Members => ({
   failedAttempts: Math.min(members.failedAttempts + 1, failedAttemptsMax),
   isPausing: true,
 })
-
-/** The length of an attempt to find a leader with a borrowed configuration. */
-const attemptMs = 1000
 
 /** The length of the current attempt or pause; undefined if there is neither. */
 export const phaseMs = ({ borrowed, failedAttempts, isPausing }: Members): number | undefined => {

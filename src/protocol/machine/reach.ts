@@ -25,27 +25,19 @@ import { isEstablished } from "../zab/state.ts"
 import {
   ensembleIdOf,
   hasAnnounced,
+  haveAllHeartbeats,
   isBroken,
   linkOf,
   missedBeats,
   statusOf,
   toldStatus,
-  usualBeats,
 } from "./heartbeats.ts"
 import { isOwn } from "./identity.ts"
 import type { PeerStatus } from "./peer-status.ts"
 import { hasEnded, servesInRole } from "./roles.ts"
 import type { State } from "./state.ts"
+import { appointedBeatsMax, lookingBeatsMax, usualBeats } from "./times.ts"
 import { mustAsk, otherVoters, peerOf } from "./voting.ts"
-
-/**
- * The beats for which a server tries to find an established leader by votes, before it takes the
- * word of a leader.
- */
-const lookingBeatsMax = 4
-
-/** The beats for which an appointed leader waits for a quorum of followers, before it is leaderless. */
-const appointedBeatsMax = 8
 
 /** The beats for which a server is leaderless in its role, before its clients must move. */
 const cutOffBeats = 2
@@ -138,8 +130,7 @@ const isLeaderless = (state: State): boolean => {
 }
 
 /** True if this server has forgotten nothing, and is not about to end. */
-const isIntact = ({ repair, shutdown, transfer }: State): boolean =>
-  repair === undefined && (shutdown === "none" || transfer !== undefined)
+const isIntact = ({ repair, stop }: State): boolean => repair === undefined && stop === "none"
 
 /** True if a learner has missed heartbeats of its leader. Apache's leaders send none. */
 const missesLeader = (state: State): boolean =>
@@ -176,7 +167,7 @@ export const ownStatus = (state: State): PeerStatus => {
  * fill the quorum of an election. So none of them comes to an appointed leader. Any leader can have
  * counted a filler that has withdrawn since, or a learner that has lost its files.
  */
-const lacksIntactVoters = (state: State): boolean => {
+export const lacksIntactVoters = (state: State): boolean => {
   const awaitsFirstLearners = state.isSuccessor && state.zab.epoch === 0
   const staysAway = (id: ServerId): boolean => {
     const other = statusOf(state, id)
@@ -189,33 +180,23 @@ const lacksIntactVoters = (state: State): boolean => {
 }
 
 /**
- * The reason for which a server ends its role before syncLimit; undefined if it stays.
+ * The reason for which heartbeats end a role before syncLimit; undefined if the server stays.
  * (Spec: LeaveRole in module Partitions.)
  */
-export const reasonToLeave = (state: State, own: PeerStatus): string | undefined => {
+export const reasonToLeave = (state: State): string | undefined => {
   const { zab } = state
-  if (zab.role === "LOOKING" || hasEnded(state)) return undefined
-  if (lacksIntactVoters(state)) return "lost its quorum: too few voters are intact"
-  if (!own.isLeaderless) return undefined
+  if (zab.role === "LOOKING" || hasEnded(state) || !isLeaderless(state)) return undefined
+  const lost = zab.role === "LEADING" ? "lost its quorum" : "lost its leader"
   const later = laterVoter(state)
-  if (later !== undefined)
-    return `lost its ${zab.role === "LEADING" ? "quorum" : "leader"}: server ${later} is in a later epoch`
+  if (later !== undefined) return `${lost}: server ${later} is in a later epoch`
   const loss =
     zab.role === "LEADING"
-      ? "lost its quorum: too few followers answer"
-      : `lost its leader: server ${zab.leader} ${isBroken(state, zab.leader) ? "does not answer" : "reaches too few servers"}`
-  return own.hasPreVoteQuorum || voterWith(state, ({ hasPreVoteQuorum }) => hasPreVoteQuorum) !== undefined
-    ? `${loss}, and a quorum agrees`
+      ? "too few followers answer"
+      : `server ${zab.leader} ${isBroken(state, zab.leader) ? "does not answer" : "reaches too few servers"}`
+  return ownStatus(state).hasPreVoteQuorum || voterWith(state, ({ hasPreVoteQuorum }) => hasPreVoteQuorum) !== undefined
+    ? `${lost}: ${loss}, and a quorum agrees`
     : undefined
 }
-
-/**
- * True if no voter is known to lack heartbeats. Such a voter would support any candidate, and could
- * not say that it has lost its leader. So the rules that need every voter's status are off while
- * there is one.
- */
-export const haveAllHeartbeats = (state: State): boolean =>
-  state.heartbeats !== undefined && otherVoters(state.election).every((id) => hasAnnounced(state, id) !== false)
 
 /**
  * True if the clients of this server do better elsewhere: it has no working leader, no election is

@@ -195,12 +195,6 @@ export const wouldLoseHistory = ({ repair, election }: State): boolean =>
 
 // The wait for a quorum of intact servers
 
-/**
- * The interval at which a server under repair asks the others for their leader, in ms. They answer,
- * but do not announce it, so the server must poll.
- */
-export const pollMs = 500
-
 /** The reason why the servers that look for a leader cannot elect one. */
 export type Shortage = {
   /**
@@ -347,12 +341,6 @@ export const polled = (repair: UnderRepair, shortage: Shortage | undefined): Und
       ? repair.hopelessPolls + 1
       : 0,
 })
-
-/**
- * The number of polls after which a shortage counts. A single outdated notification is forgotten by
- * then.
- */
-export const settledPolls = 3
 
 /** The state of a server that stops waiting for a quorum of intact servers. */
 export const possiblyNew = (shortage: Shortage | undefined): PossiblyNew => ({

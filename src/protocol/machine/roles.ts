@@ -1,7 +1,7 @@
 /**
  * Decides when a server serves clients in its role, and when the role ends.
  *
- * A leader resigns if it has no quorum (`mustResign`). A learner that has lost its leader usually
+ * resignation.ts has the reasons of a leader. A learner that has lost its leader usually
  * looks for another one at once, but pauses if this happens again and again. For example, a leader
  * whose configuration does not contain this server closes the connection at once. In the next
  * election, the other servers name the same leader. Without a pause, this server would connect and
@@ -66,8 +66,49 @@ export const limitsOf = ({
   shutdownMs,
 })
 
-/** The usual pauses. */
-export const pauses = { firstPauseMs: 10, longestPauseMs: 1000, settledMs: 1000 }
+/**
+ * The way to the end of a role. Each phase can be skipped, and `leave` returns to `Active`.
+ *
+ *   leader:   Active ──► Draining ──► HandingOver ──► AwaitingDisk
+ *   learner:  Active ──────────► Pausing ───────────► AwaitingDisk
+ */
+export type RolePhase =
+  /** Also the phase of a server without a role. */
+  | { readonly _tag: "Active" }
+  /** The leader proposes nothing more, and waits for its followers. An operator has chosen `wanted`. */
+  | { readonly _tag: "Draining"; readonly wanted?: ServerId }
+  /** The leader has named its successor, and its last packets are under way. `why` is for the log. */
+  | { readonly _tag: "HandingOver"; readonly why: string }
+  | { readonly _tag: "Pausing" }
+  /**
+   * The server ignores the quorum port until its disk is idle. The disk may hang, so the server
+   * withdraws at the next half tick: it closes its connections, and answers no notification.
+   */
+  | { readonly _tag: "AwaitingDisk"; readonly isWithdrawn: boolean }
+
+export const active: RolePhase = { _tag: "Active" }
+
+/**
+ * The way to the end of the process.
+ *
+ * - `requested`: a participant is being synchronized. This can take long and shows no progress, so
+ *   the leader still accepts writes.
+ * - `closing`: the server reads no more requests, and a leader hands over.
+ * - `ready`: the process can end.
+ */
+export type Stop = "none" | "requested" | "closing" | "ready"
+
+/** True while a server whose role has ended waits for its disk. */
+export const awaitsDisk = ({ rolePhase }: State): boolean => rolePhase._tag === "AwaitingDisk"
+
+/** True if such a server behaves as if it were down. */
+export const isWithdrawn = ({ rolePhase }: State): boolean => rolePhase._tag === "AwaitingDisk" && rolePhase.isWithdrawn
+
+/** True while a leader passes its role on. */
+export const handsOver = ({ rolePhase: { _tag } }: State): boolean => _tag === "Draining" || _tag === "HandingOver"
+
+/** True if a server stops or hands over. */
+export const isRetiring = (state: State): boolean => state.stop !== "none" || handsOver(state)
 
 /** The values of a server on which the end of its role depends. */
 export type RoleEnd = {
@@ -79,10 +120,6 @@ export type RoleEnd = {
   readonly lackedQuorum: boolean
   /** The pause of this learner if its role ends before `settledMs`. */
   readonly pauseMs: number
-  /** True while a learner that has lost its leader pauses. */
-  readonly isPausing: boolean
-  /** True while a leader that a reconfiguration has removed still leads. */
-  readonly isHandingOver: boolean
   /** The next leader, if there is no need for an election. */
   readonly successor: ServerId | undefined
 }
@@ -94,16 +131,8 @@ export const firstRole = (settings: RoleSettings): RoleEnd => ({
   settings,
   lackedQuorum: false,
   pauseMs: 0,
-  isPausing: false,
-  isHandingOver: false,
   successor: undefined,
 })
-
-/** The values of a server that looks for a leader again. */
-export const afterRole = (end: RoleEnd): RoleEnd =>
-  end.lackedQuorum || end.isPausing || end.isHandingOver || end.successor !== undefined
-    ? { ...end, lackedQuorum: false, isPausing: false, isHandingOver: false, successor: undefined }
-    : end
 
 /** The timer that a step of Zab starts, because a role or a phase begins. */
 export const timerOfPhase = (
@@ -115,24 +144,6 @@ export const timerOfPhase = (
   if (role === "LEADING") return phase === "BROADCAST" ? undefined : timer(settings.initLimitMs)
   return before.role !== role && role === "FOLLOWING" && pauseMs > 0 ? timer(settings.settledMs) : undefined
 }
-
-/**
- * The time for which a leader continues to lead after it has named its successor, so that its last
- * packets reach its learners and clients.
- */
-export const handOverMs = 50
-
-/** The epoch in the zxid of the PING that names a successor. The counter is its id. */
-export const successorEpoch = -3
-
-/**
- * The values of a leader that a reconfiguration has removed from the participants, and the timer
- * after which it resigns.
- */
-export const afterRemoval = (end: RoleEnd): { readonly end: RoleEnd; readonly pause: SetTimer } => ({
-  end: { ...end, isHandingOver: true },
-  pause: timer(handOverMs),
-})
 
 /** The values after a step of Zab. */
 export const afterStep = (end: RoleEnd, before: ZabState, after: ZabState, action: ZabAction): RoleEnd => {
@@ -159,16 +170,8 @@ export const afterLoss = (
   const randomMs = isVoting ? 0 : settings.observerDelayMs
   const pause = pauseMs === 0 && randomMs === 0 ? undefined : timer(pauseMs, randomMs)
   const longer = Math.min(Math.max(2 * pauseMs, settings.firstPauseMs), settings.longestPauseMs)
-  return { end: { ...end, pauseMs: longer, isPausing: pause !== undefined }, pause }
+  return { end: { ...end, pauseMs: longer }, pause }
 }
-
-/**
- * True if a leader must resign, because it has no quorum. During the synchronization, only the
- * second of two regular checks counts: a learner that cannot truncate its log disconnects, and then
- * returns for a snapshot. (Spec: LosesQuorum and MustLeave in module CompositionRounds.)
- */
-export const mustResign = ({ lackedQuorum }: RoleEnd, leader: ZabState, isRegular: boolean): boolean =>
-  lacksQuorum(leader) && (leader.phase === "BROADCAST" || (isRegular && lackedQuorum))
 
 /**
  * True if this server leads without a quorum. During the discovery, a leader still waits for its
@@ -188,7 +191,7 @@ export const servingMode = ({ role, settings: { ensemble, self } }: ZabState): S
  * True if the role of a server has ended, although the server has not left it yet: it pauses, or
  * waits for its disk.
  */
-export const hasEnded = ({ leaving, end }: State): boolean => leaving || end.isPausing
+export const hasEnded = (state: State): boolean => awaitsDisk(state) || state.rolePhase._tag === "Pausing"
 
 /** True while a server serves clients in its role. */
 export const servesInRole = (state: State): boolean => isEstablished(state.zab) && !hasEnded(state)
@@ -204,19 +207,6 @@ export const senderOfClientTraffic = (state: State, peer: ServerId): "leader" | 
   if (zab.role === "FOLLOWING") return "leader"
   return zab.learners[positionOf(zab.settings.ensemble, peer) ?? -1]?.progress === "SERVING" ? "learner" : undefined
 }
-
-/**
- * A stopped leader waits until all connected participants have its last transaction. Otherwise, the
- * next leader would first have to bring them up to date. Until that is done, the loss of another
- * server can cost acknowledged writes if Apache ZooKeeper 3.8 runs on a follower.
- *
- * - `synchronizing`: a participant is being synchronized. This can take long and shows no progress,
- *   so the leader still accepts writes.
- * - `waiting`: the leader proposes nothing more, and waits for the followers that make progress.
- * - `handingOver`: the leader has named its successor.
- * - `ready`: the process can end.
- */
-export type Shutdown = "none" | "synchronizing" | "waiting" | "handingOver" | "ready"
 
 const noLearners: readonly ServerId[] = []
 
@@ -253,8 +243,7 @@ export const participantsBehind = ({ zab: leader, synchronizedLast: upToDate }: 
 export const leads = (state: State): boolean => state.zab.role === "LEADING" && servesInRole(state)
 
 /** True while a leader proposes transactions. */
-export const acceptsWrites = (state: State): boolean =>
-  leads(state) && (state.shutdown === "none" || state.shutdown === "synchronizing")
+export const acceptsWrites = (state: State): boolean => leads(state) && !handsOver(state) && state.stop !== "ready"
 
 /** True if a leader has a connected participant that has not got UPTODATE yet. */
 export const synchronizesParticipant = ({ settings: { ensemble }, learners }: ZabState): boolean =>

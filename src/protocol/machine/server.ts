@@ -7,7 +7,7 @@
  *      ▲                            │ resign, leaveLeader        │
  *      └──── leave ◄── disk is idle ┴────────────────────────────┘
  *
- * `take` passes each input to a function of steps.ts, heartbeat-steps.ts or hand-over.ts. A server
+ * `take` passes each input to steps.ts, hand-over.ts or one of the files *-steps.ts. A server
  * stops serving clients at the moment at which its role ends. It leaves the role only after the
  * disk has finished all tasks, so that its next vote matches its disk.
  */
@@ -18,98 +18,40 @@ import { isFollowing } from "../zab/learner.ts"
 import { initial as zabInitial } from "../zab/state.ts"
 import { createZab, type Zab } from "../zab/zab.ts"
 import * as Confirmation from "./confirmation.ts"
-import {
-  continueShutdown,
-  continueTrial,
-  handOverRequested,
-  isOfTrial,
-  shutdownTimerEnded,
-  stopRequested,
-  successorTried,
-  trialPingReceived,
-} from "./hand-over.ts"
+import { add, type Draft, isRemembered, type Parts, remember, update } from "./draft.ts"
+import { continueHandOver, continueTrial, handOverRequested, stopRequested, successorTried } from "./hand-over.ts"
 import * as Heartbeats from "./heartbeat-steps.ts"
 import { identityAtStart } from "./identity.ts"
 import * as Ids from "./identity-steps.ts"
-import * as Membership from "./membership.ts"
+import { learnerConnected, learnerLost, propose, received } from "./packet-steps.ts"
+import { continueRequested, lossCleared, repairRulesOf, returnAsFiller } from "./repair-steps.ts"
 import * as Repair from "./repair.ts"
 import * as Roles from "./roles.ts"
-import { rules as protocol, type Rules } from "./rules.ts"
+import { type Rules, rules as protocol } from "./rules.ts"
 import * as Stalls from "./stalls.ts"
-import type { Input, Recovered, Server, Settings, State, StepResult, TimerName } from "./state.ts"
+import type { Input, Recovered, Server, Settings, State, StepResult } from "./state.ts"
 import {
-  add,
   changeMembers,
-  continueAbstention,
-  continueRequested,
-  type Draft,
   elect,
-  electionTimerEnded,
-  halfTick,
-  isRemembered,
-  learnerConnected,
-  learnerLost,
   leaveLeader,
-  lossCleared,
   notified,
-  type Parts,
-  poll,
-  propose,
-  received,
   releaseVotes,
-  remember,
-  repairRulesOf,
-  returnAsFiller,
-  roleTimerEnded,
   runZab,
-  standaloneFound,
   startReadOnlyTimer,
   startRound,
-  update,
-  withdraw,
 } from "./steps.ts"
+import { electionTimerEnded, halfTick, standaloneFound, timePassed } from "./timer-steps.ts"
 import * as Voting from "./voting.ts"
-
-const timePassed = (step: Draft, timer: TimerName): void => {
-  const { leaving, founding, members, election, zab } = step.state
-  switch (timer) {
-    case "role":
-      return leaving ? undefined : roleTimerEnded(step)
-    case "founding":
-      update(step, { founding: { ...founding, starting: "over" } })
-      return founding.isDue ? electionTimerEnded(step) : undefined
-    case "calls":
-      return add(step, Voting.callsDue(step.state))
-    case "members":
-      return members && Membership.phaseMs(members) !== undefined
-        ? changeMembers(step, { _tag: "TimerEnded" })
-        : undefined
-    case "readOnly":
-      if (election.state !== "LOOKING") return
-      // The tree may be empty, or lack changes that clients have seen, so it must not be read.
-      if (Repair.isUnderRepair(step.state.repair)) return
-      update(step, { isReadOnly: true })
-      return void step.outputs.push({ _tag: "Serve", mode: "read-only", epoch: zab.currentEpoch })
-    case "repair":
-      return poll(step)
-    case "shutdown":
-      return shutdownTimerEnded(step)
-  }
-}
 
 /** Handles an input. */
 export const take = (step: Draft, input: Input): void => {
   const { state } = step
   // A server that waits for its disk to leave its role ignores the quorum port.
-  const { leaving } = state
+  const leaving = Roles.awaitsDisk(state)
   switch (input._tag) {
     case "Received":
       Heartbeats.messageReceived(step, input.from)
-      if (input.packet._tag === "PING" && isOfTrial(input.packet.zxid))
-        return trialPingReceived(step, input.from, input.packet.zxid)
-      return leaving || !Ids.acceptsPacket(step, input.from, input.packet)
-        ? undefined
-        : received(step, input.from, input.packet)
+      return leaving ? undefined : received(step, input.from, input.packet)
     case "Propose":
       return propose(step, input.payload)
     case "Logged":
@@ -142,10 +84,7 @@ export const take = (step: Draft, input: Input): void => {
       if (isFollowing(state.zab, input.other)) return leaveLeader(step, `lost its leader: ${input.why}`)
       return state.zab.role === "LEADING" && !input.isReplaced && !leaving ? learnerLost(step, input.other) : undefined
     case "HalfTick":
-      if (state.abstainsMs > 0) return continueAbstention(step)
-      // A reconfiguration can have changed the voters, so a leader stores them again.
-      Ids.spreadId(step)
-      return leaving ? withdraw(step) : halfTick(step, input.unloggedBytes ?? 0)
+      return halfTick(step, input.unloggedBytes ?? 0)
     case "Notified":
       if (!Ids.acceptsNotification(step, input)) return
       Heartbeats.messageReceived(step, input.notification.from)
@@ -190,8 +129,7 @@ export const initial = (settings: Settings, recovered: Recovered): State => ({
   election: electionInitial(settings.election),
   zab: zabInitial(settings.zab, recovered),
   unfinishedTasks: 0,
-  leaving: false,
-  isWithdrawn: false,
+  rolePhase: Roles.active,
   end: Roles.firstRole(settings.role),
   peers: {},
   abstainsMs: 0,
@@ -202,7 +140,7 @@ export const initial = (settings: Settings, recovered: Recovered): State => ({
   held: undefined,
   founding: Voting.bootstrapOf(settings.role.asksStandalone),
   isReadOnly: false,
-  shutdown: "none",
+  stop: "none",
   synchronizedLast: [],
   stalls: Stalls.noStalls,
   ...(recovered.identity && { identity: identityAtStart(recovered.identity, recovered.loss === undefined) }),
@@ -214,7 +152,8 @@ const concernsHeartbeats = (before: State, after: State): boolean =>
   (after.election !== before.election ||
     after.peers !== before.peers ||
     after.repair !== before.repair ||
-    after.shutdown !== before.shutdown ||
+    after.stop !== before.stop ||
+    Roles.handsOver(after) !== Roles.handsOver(before) ||
     after.heartbeats !== before.heartbeats)
 
 /** Creates a state machine in which `handle` takes each input. */
@@ -243,7 +182,7 @@ export const machineOf = <Given>(
         add(step, Confirmation.recounted(step.state))
       if (step.state.next !== state.next) Heartbeats.greetNewPartners(step, state)
       if (step.state.trial !== undefined) continueTrial(step)
-      if (step.state.shutdown !== "none") continueShutdown(step)
+      if (Roles.isRetiring(step.state)) continueHandOver(step)
       if (concernsHeartbeats(state, step.state)) Heartbeats.review(step)
       return resultOf(step)
     },

@@ -8,12 +8,12 @@
  * end at any time.
  */
 import { isQuorum, type ServerId } from "../../base/ensemble.ts"
-import { usualSizes } from "../../base/sizes.ts"
 import * as Zxid from "../../base/zxid.ts"
 import { isSynchronized, lastKnown, type State as ZabState } from "../zab/state.ts"
 import { isBroken } from "./heartbeats.ts"
 import { limitsOf, participantsBehind } from "./roles.ts"
 import type { State } from "./state.ts"
+import { stopWaitMinMs } from "./times.ts"
 
 /**
  * The last zxid that something has reached, and the time for which the leader has waited for the
@@ -44,14 +44,14 @@ const hasSynchronizedQuorum = ({ settings: { ensemble, self }, learners }: ZabSt
 
 /** The stalls of an established leader after another half tick. */
 export const afterHalfTick = (state: State): Stalls => {
-  const { zab, stalls, shutdown } = state
+  const { zab, stalls, rolePhase } = state
   const halfTickMs = limitsOf(state.end.settings).tickMs / 2
   const next = (before: Stall, reached: Zxid.Zxid, waits: boolean): Stall =>
     Zxid.compare(reached, before.zxid) > 0
       ? { zxid: reached, ms: 0 }
       : { zxid: before.zxid, ms: waits ? before.ms + halfTickMs : 0 }
   const last = lastKnown(zab)
-  const awaited = shutdown === "waiting" ? participantsBehind(state) : []
+  const awaited = rolePhase._tag === "Draining" ? participantsBehind(state) : []
   const followers = zab.settings.ensemble.members.flatMap(({ id, role }, position): (readonly [ServerId, Stall])[] => {
     const learner = zab.learners[position]
     if (learner === undefined || role !== "participant") return []
@@ -85,28 +85,6 @@ export const stalledFollowers = ({ stalls, end }: State): readonly ServerId[] =>
   Object.entries(stalls.followers).flatMap(([id, { ms }]) =>
     ms > limitsOf(end.settings).syncLimitMs ? [Number(id)] : [],
   )
-
-/**
- * The reason for which a leader with enough connected followers must resign; undefined if there is
- * none.
- */
-export const reasonToResign = ({ stalls, end }: State, unloggedBytes: number): string | undefined => {
-  const { tickMs, syncLimitMs } = limitsOf(end.settings)
-  const { unloggedBytesMax = usualSizes.protocol.unloggedBytesMax } = end.settings
-  if (stalls.quorumMs > tickMs) return "lost its quorum: too few followers are synchronized"
-  // For example, its own disk hangs, and its followers are no quorum without it. They may be one
-  // with a server that it cannot reach, so an election can help.
-  if (stalls.commits.ms > syncLimitMs) return `lost its quorum: nothing was committed for ${syncLimitMs} ms`
-  if (stalls.log.ms > syncLimitMs && unloggedBytes > unloggedBytesMax)
-    return `resigned: ${unloggedBytes} bytes wait for its disk`
-  return undefined
-}
-
-/**
- * A stopped leader waits for a follower without progress for one tick, but at least for this time,
- * in ms. Short ticks are for tests.
- */
-const stopWaitMinMs = 1000
 
 /**
  * True if a stopped leader has no outstanding proposal and no follower that is behind, except for

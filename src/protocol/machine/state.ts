@@ -24,7 +24,7 @@ import type { Heartbeats } from "./heartbeats.ts"
 import type { FoundIdentity, Identity } from "./identity.ts"
 import type { Configuration, ConfigurationReader, Members, VersionedConfiguration } from "./membership.ts"
 import type { KnownCommit, Loss, Repair, RepairResult, RepairTask } from "./repair.ts"
-import type { RoleEnd, RoleSettings, ServingMode, Shutdown } from "./roles.ts"
+import type { RoleEnd, RolePhase, RoleSettings, ServingMode, Stop } from "./roles.ts"
 import type { Stalls } from "./stalls.ts"
 import type { Bootstrap, Peers } from "./voting.ts"
 
@@ -57,16 +57,7 @@ export type State = {
   readonly zab: ZabState
   /** The number of disk tasks that are not finished. */
   readonly unfinishedTasks: number
-  /**
-   * True if the role has ended, but the server waits for the disk before it leaves it. It then
-   * ignores packets from the quorum port.
-   */
-  readonly leaving: boolean
-  /**
-   * True if a half tick has found the server `leaving`. Its disk may hang, so it has closed its
-   * connections, and answers no notification.
-   */
-  readonly isWithdrawn: boolean
+  readonly rolePhase: RolePhase
   readonly end: RoleEnd
   /** The other servers, as this server knows them. */
   readonly peers: Peers
@@ -94,7 +85,7 @@ export type State = {
   readonly founding: Bootstrap
   /** True while this server has no leader, and serves read-only clients. */
   readonly isReadOnly: boolean
-  readonly shutdown: Shutdown
+  readonly stop: Stop
   /** The learners that this leader has synchronized after its last proposal. */
   readonly synchronizedLast: readonly ServerId[]
   /** The times for which this leader has waited without progress. */
@@ -112,15 +103,7 @@ export type State = {
   readonly knownCommit?: KnownCommit | undefined
   /** Missing until the first `Beat`. Without beats, a server behaves as ZooKeeper's do. */
   readonly heartbeats?: Heartbeats | undefined
-  /**
-   * Present while `shutdown` is not the end of the process, but a hand-over at an operator's
-   * request.
-   */
-  readonly transfer?: { readonly to: ServerId | undefined } | undefined
-  /**
-   * Present before such a hand-over, while this leader and its learners try to connect to the
-   * successor.
-   */
+  /** Present while this leader and its learners try to connect to a successor; see hand-over.ts. */
   readonly trial?:
     | { readonly successor: ServerId; readonly asked: readonly ServerId[]; readonly passed: readonly ServerId[] }
     | undefined
@@ -129,16 +112,15 @@ export type State = {
 /**
  * The timers of a server, beside that of the election:
  *
- * - `role`: limits of the current role, and pauses before the next one
+ * - `role`: the limit of the role's present phase, or the pause before the next role
  * - `founding`: the wait for members that are about to start
  * - `calls`: the next attempts to reach other servers
  * - `members`: attempts to find a leader with the configuration of another server, and the pauses
  *   between them
  * - `readOnly`: the time without a leader after which read-only clients are served
- * - `shutdown`: the time for which a leader that stops or hands over waits for its followers
  * - `repair`: the next poll of a server under repair
  */
-export const timerNames = ["role", "founding", "calls", "members", "readOnly", "shutdown", "repair"] as const
+export const timerNames = ["role", "founding", "calls", "members", "readOnly", "repair"] as const
 
 export type TimerName = (typeof timerNames)[number]
 
@@ -159,6 +141,12 @@ export const setTimer = (timer: TimerName, afterMs: number, randomMs = 0): SetTi
   timer,
   afterMs,
   randomMs,
+})
+
+/** The output that sends a packet on the quorum port. */
+export const sendPacket = (to: ServerId, packet: Packet): Output => ({
+  _tag: "Zab",
+  output: { _tag: "Send", to, packet },
 })
 
 /** The output that starts the timer of the election. */

@@ -4,7 +4,7 @@ import * as Zxid from "../../base/zxid.ts"
 import { noId } from "../election/notification.ts"
 import { idText, type Refusal } from "./identity.ts"
 import { isUnderRepair, shortageOf } from "./repair.ts"
-import { participantsBehind } from "./roles.ts"
+import { hasEnded, isWithdrawn, participantsBehind } from "./roles.ts"
 import type { State, Step } from "./state.ts"
 import { peerOf } from "./voting.ts"
 
@@ -87,16 +87,16 @@ export const newRefusalTexts = ({ before, state }: Step): readonly string[] =>
 
 /** Names the servers for which a stopped leader waits, or has waited in vain. */
 const shutdownLines = (state: State): readonly string[] => {
-  if (state.shutdown === "handingOver") return [`hands over to server ${state.end.successor}`]
   const behind = state.zab.role === "LEADING" ? participantsBehind(state) : []
-  if (state.shutdown === "none" || state.transfer !== undefined || behind.length === 0) return noLines
+  if (state.stop === "none" || (state.stop === "closing" && state.rolePhase._tag !== "Draining") || behind.length === 0)
+    return noLines
   const servers = serversText(behind)
   const lines = {
-    synchronizing: `continues to lead until ${servers} can follow`,
-    waiting: `accepts no more writes, and waits until ${servers} can continue without this leader`,
+    requested: `continues to lead until ${servers} can follow`,
+    closing: `accepts no more writes, and waits until ${servers} can continue without this leader`,
     ready: `stops, although the last transactions are missing on ${servers}`,
   }
-  return [lines[state.shutdown]]
+  return [lines[state.stop]]
 }
 
 const repairLines = (before: State | undefined, { repair }: State): readonly string[] => {
@@ -123,19 +123,19 @@ export const changesOf = ({
   [...moves.map((move) => move.state), state].map((after, at) => [at === 0 ? before : moves[at - 1]?.state, after])
 
 const linesOf = (before: State | undefined, state: State, reason: string | undefined): readonly string[] => {
-  const hasEnded = before !== undefined && before.zab.role !== "LOOKING" && state.zab.role === "LOOKING"
+  const hasLeft = before !== undefined && before.zab.role !== "LOOKING" && state.zab.role === "LOOKING"
   const { phase, epoch, mode } = state.zab
   // The last packets of a snapshot arrive in the same step as NEWLEADER, after which the mode is
   // LOG.
   const hasHeld = before?.held !== undefined && mode === "LOG"
   const isNewMode = before !== undefined && before.zab.mode !== mode && mode !== "NONE" && mode !== "LOG"
   return [
-    ...(before?.election.state === state.election.state ? [] : [`${roleText(state)}${hasEnded ? `: ${reason}` : ""}`]),
+    ...(before?.election.state === state.election.state ? [] : [`${roleText(state)}${hasLeft ? `: ${reason}` : ""}`]),
     ...(isNewMode || hasHeld ? [`the leader synchronizes this server by ${hasHeld ? "SNAP" : mode}`] : []),
-    ...(before?.zab.phase !== phase && phase === "BROADCAST" && !state.end.isPausing
+    ...(before?.zab.phase !== phase && phase === "BROADCAST" && !hasEnded(state)
       ? [`epoch ${epoch} is established`]
       : []),
-    ...(state.isWithdrawn && before?.isWithdrawn === false
+    ...(before !== undefined && isWithdrawn(state) && !isWithdrawn(before)
       ? [`${reason}; neither serves nor votes until its disk has finished`]
       : []),
     ...(state.abstainsMs > 0 && before?.abstainsMs === 0
@@ -147,7 +147,12 @@ const linesOf = (before: State | undefined, state: State, reason: string | undef
         ]
       : []),
     ...repairLines(before, state),
-    ...(before?.shutdown === state.shutdown ? noLines : shutdownLines(state)),
+    ...(state.rolePhase._tag === "HandingOver" &&
+    before?.rolePhase._tag !== "HandingOver" &&
+    state.end.successor !== undefined
+      ? [`hands over to server ${state.end.successor}`]
+      : []),
+    ...(before?.stop === state.stop ? noLines : shutdownLines(state)),
   ]
 }
 
@@ -158,11 +163,11 @@ export const isUsual = ({ before, state, moves }: Step): boolean =>
   before.zab.role === state.zab.role &&
   before.zab.phase === state.zab.phase &&
   before.zab.mode === state.zab.mode &&
-  before.isWithdrawn === state.isWithdrawn &&
+  before.rolePhase === state.rolePhase &&
   before.abstainsMs === state.abstainsMs &&
   before.repair === state.repair &&
   before.heartbeats?.isCutOff === state.heartbeats?.isCutOff &&
-  before.shutdown === state.shutdown
+  before.stop === state.stop
 
 /**
  * Describes a step: a new role with the reason for the end of the last one, the synchronization

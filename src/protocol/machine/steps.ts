@@ -1,86 +1,31 @@
 /**
- * The steps of a server: of its election, its repair, its roles, Zab and its members. Each function
- * adds outputs in their final form and order, and asks voting.ts, roles.ts, stalls.ts, repair.ts
- * and membership.ts for decisions. server.ts selects the step for each input.
+ * The circle of a server's life: an election gives it a role, Zab runs in the role, and the end of
+ * the role begins the next election. A change of members can interrupt each part. These steps call
+ * each other, and the other files of steps call them. Each function adds its outputs in their final
+ * form and order.
  */
 import { assert } from "../../base/assert.ts"
-import { isVoter, type Member, nobody, type ServerId } from "../../base/ensemble.ts"
-import type { createElection, Input as ElectionInput } from "../election/election.ts"
+import { isVoter, nobody, type ServerId } from "../../base/ensemble.ts"
+import type { Input as ElectionInput } from "../election/election.ts"
 import type { Notification } from "../election/notification.ts"
-import { nextZxid } from "../zab/leader.ts"
-import { arrival } from "../zab/arrival.ts"
-import { awaitsSynchronization, isFollowing } from "../zab/learner.ts"
-import { fillerVersion, type Packet } from "../zab/packet.ts"
 import {
   type Action as ZabAction,
   type Input as ZabInput,
   isEstablished,
-  isSynchronized,
-  lastKnown,
   type Output as ZabOutput,
 } from "../zab/state.ts"
-import { isBeforeWindow } from "../zab/sync-decision.ts"
-import type { Zab } from "../zab/zab.ts"
 import * as Abstention from "./abstention.ts"
-import * as Confirmation from "./confirmation.ts"
+import { add, clearLoss, type Draft, enter, isRemembered, nameStep, remember, update } from "./draft.ts"
 import { isBroken } from "./heartbeats.ts"
-import { needsSnapshot, originOfPeer } from "./identity.ts"
 import * as Membership from "./membership.ts"
 import { isForUnelectable, reachesQuorum } from "./reach.ts"
 import * as Repair from "./repair.ts"
+import { type Occasion, reasonToResign } from "./resignation.ts"
 import * as Roles from "./roles.ts"
-import type { Rules } from "./rules.ts"
 import * as Stalls from "./stalls.ts"
-import {
-  type Action,
-  type Change,
-  type ElectionMove,
-  electionTimer,
-  type Output,
-  setTimer,
-  type State,
-} from "./state.ts"
+import { type Action, electionTimer, setTimer, type State } from "./state.ts"
+import { handOverMs, pollMs } from "./times.ts"
 import * as Voting from "./voting.ts"
-
-/** The decisions of the protocol, and the state machines of the election and of Zab. */
-export type Parts = { readonly rules: Rules; readonly election: ReturnType<typeof createElection>; readonly zab: Zab }
-
-/** A step while it is taken. `state` is replaced, and never changed in place. */
-export type Draft = {
-  readonly parts: Parts
-  state: State
-  readonly outputs: Output[]
-  action: Action
-  moves: ElectionMove[] | undefined
-}
-
-/** Replaces parts of the state. */
-export const update = (step: Draft, changed: Partial<State>): void => {
-  step.state = { ...step.state, ...changed }
-}
-
-/** Adopts the result of a decision. */
-export const add = (step: Draft, { state, outputs }: Change): void => {
-  step.state = state
-  step.outputs.push(...outputs)
-}
-
-/** Gives the step the name of its first action. */
-const name = (step: Draft, action: Action): void => {
-  if (step.action === "Ignore") step.action = action
-}
-
-/**
- * True for a server whose notifications and connections are remembered. Only members are, because
- * strangers can connect with any number of ids, and would fill the memory.
- */
-export const isRemembered = (state: State, id: ServerId): boolean =>
-  (state.next ?? state.zab.settings).ensemble.positions.has(id)
-
-/** Notes something about another server. */
-export const remember = (step: Draft, id: ServerId, change: Partial<Voting.Peer>): void => {
-  if (isRemembered(step.state, id)) update(step, { peers: Voting.withPeer(step.state.peers, id, change) })
-}
 
 // The election
 
@@ -121,12 +66,6 @@ const reviewAbstention = (step: Draft, before: State["election"], { _tag }: Elec
     update(step, { abstainsMs: Abstention.abstentionMs(end.settings.initLimitMs) })
 }
 
-/** Counts half a tick of an abstention. At its end, the server sends its vote at once. */
-export const continueAbstention = (step: Draft): void => {
-  update(step, { abstainsMs: Math.max(0, step.state.abstainsMs - Roles.limitsOf(step.state.end.settings).tickMs / 2) })
-  if (step.state.abstainsMs === 0) step.outputs.push(electionTimer(0))
-}
-
 /** Takes a step of the election. `renamed` is the name of a step that begins a round. */
 export const elect = (step: Draft, input: ElectionInput, renamed?: Action): void => {
   const { election: before, repair } = step.state
@@ -136,7 +75,7 @@ export const elect = (step: Draft, input: ElectionInput, renamed?: Action): void
   const isDecided = before.state === "LOOKING" && election.state !== "LOOKING"
   if (election !== before) update(step, { election })
   if (election !== before) reviewAbstention(step, before, input)
-  name(step, action)
+  nameStep(step, action)
   if (isDecided && step.state.isReadOnly) step.outputs.push({ _tag: "StopServing" })
   const isPoll = election === before && input._tag === "Received" && Repair.isWithoutVote(input.notification)
   let isPutBack = false
@@ -163,7 +102,7 @@ export const startRound = (step: Draft, action: Action): void => {
   assert(step.state.zab.role === "LOOKING", "a server votes only without a role")
   const { repair, zab } = step.state
   elect(step, { _tag: "LookForLeader", ...Repair.votedHistory(repair, step.parts.rules.votedHistory(zab)) }, action)
-  if (Repair.isUnderRepair(repair)) step.outputs.push(setTimer("repair", Repair.pollMs))
+  if (Repair.isUnderRepair(repair)) step.outputs.push(setTimer("repair", pollMs))
 }
 
 /** Passes the waiting votes to the election. */
@@ -219,57 +158,12 @@ export const notified = (step: Draft, from: ServerId, notification: Notification
   if (isIgnoredBySender(state, from, notification)) return
   // A withdrawn server stays silent: an answer would name a leader, and other servers would wait
   // for it until initLimit.
-  if (state.isWithdrawn) return
+  if (Roles.isWithdrawn(state)) return
   elect(step, { _tag: "Received", from, notification })
-  const { zab, isSuccessor, peers } = step.state
-  // The followers of a successor still look for a leader, and follow it then without another
-  // notification. So a successor does not resign for their votes.
-  const awaitsVoters = zab.role === "LEADING" && zab.phase === "DISCOVERY" && !isSuccessor
-  if (awaitsVoters && Voting.isAbandoned(peers, step.state.election, (id) => isBroken(step.state, id)))
-    resign(step, "lost its quorum: other voters look for a leader again")
-}
-
-/**
- * Handles the end of the election's timer. Before the first role, other checks may have to end
- * first.
- */
-export const electionTimerEnded = (step: Draft): void => {
-  // Polls repeat the vote of a server under repair, and the intact servers make the checks before
-  // the first role. So here the timer only ends the wait for a better vote.
-  if (Repair.isUnderRepair(step.state.repair))
-    return step.state.election.waiting ? elect(step, { _tag: "TimerEnded" }) : undefined
-  if (Repair.wouldLoseHistory(step.state)) return beginRepair(step)
-  return Voting.isDeciding(step.state) ? add(step, Voting.decisionDue(step.state)) : elect(step, { _tag: "TimerEnded" })
-}
-
-/** Continues the first election with the zxids of the standalone members. */
-export const standaloneFound = (step: Draft, zxids: Voting.Bootstrap["newer"]): void => {
-  // A notification has arrived in the meantime, and the timer of the election runs again. Its end
-  // repeats the checks.
-  if (!step.state.founding.isDue) return
-  const waits = Voting.answered(step.state, zxids)
-  return waits === undefined ? elect(step, { _tag: "TimerEnded" }) : add(step, waits)
+  checkQuorum(step, { _tag: "Vote" })
 }
 
 // The repair after a loss of files
-
-/** The rules of the repair, which a mutant can replace. */
-export const repairRulesOf = ({ parts }: Pick<Draft, "parts">): Repair.RepairRules =>
-  parts.rules.repair ?? Repair.repairRules
-
-/** Gives the disk a task for which the end of a role waits. */
-export const submit = (step: Draft, task: Repair.RepairTask): void => {
-  update(step, { unfinishedTasks: step.state.unfinishedTasks + 1 })
-  step.outputs.push({ _tag: "Repair", task })
-}
-
-/** Counts the end of such a task. */
-export const taskFinished = (step: Draft): void => {
-  assert(step.state.unfinishedTasks > 0, "the disk finishes only tasks that it was given")
-  update(step, { unfinishedTasks: step.state.unfinishedTasks - 1 })
-}
-
-const clearLoss = (step: Draft): void => submit(step, { _tag: "ClearLoss" })
 
 /**
  * Takes back the vote of a server that has seemed to be new. It may have a role already: Apache's
@@ -290,125 +184,22 @@ const hearOfHistory = (step: Draft, from: ServerId, notification: Notification):
   if (Repair.isUnderRepair(repair)) update(step, { repair: Repair.heardFrom(repair, from) })
 }
 
-/** Lets a server vote although no quorum of intact servers exists. */
-const stopWaiting = (step: Draft): void => {
-  update(step, { repair: Repair.possiblyNew(Repair.shortageOf(step.state)) })
-  startRound(step, "LookForLeader")
-  startReadOnlyTimer(step)
-}
-
-/** Asks the others for their leader again, unless there is nobody left to wait for. */
-export const poll = (step: Draft): void => {
-  const { repair: before, election } = step.state
-  if (!Repair.isUnderRepair(before) || election.state !== "LOOKING" || before.clearing !== undefined) return
-  const shortage = Repair.shortageOf(step.state)
-  const repair = Repair.polled(before, shortage)
-  if (repair.hopelessPolls >= Repair.settledPolls) return stopWaiting(step)
-  update(step, { repair })
-  // The leader may be among the members of a later reconfiguration, so an operator must not give
-  // up data before this server has asked them.
-  const postponed = step.state.members?.postponed
-  const knowsLaterMembers = postponed !== undefined && !Membership.isInitial(postponed)
-  if (repair.shortPolls > Repair.settledPolls && !knowsLaterMembers) step.outputs.push({ _tag: "AwaitIntact" })
-  const { self } = election.settings
-  // Only a filler follows when its timer ends. Any other server must go on asking for the leader.
-  if (repair.fills === true && Voting.nextLeader(election) !== undefined)
-    return void step.outputs.push(setTimer("repair", Repair.pollMs))
-  const fills = shortage?.fillers.includes(self) ?? false
-  if (fills !== (repair.fills ?? false)) {
-    update(step, { repair: { ...repair, fills } })
-    return startRound(step, "LookForLeader")
-  }
-  // A server whose own weight is a quorum cannot send its vote again within a round, so it begins a
-  // new one.
-  if (election.waiting) return startRound(step, "LookForLeader")
-  elect(step, { _tag: "TimerEnded" })
-  step.outputs.push(setTimer("repair", Repair.pollMs))
-}
-
-/**
- * Gives up the missing servers. The server votes after it has promised an epoch that they cannot
- * have used.
- */
-export const continueRequested = (step: Draft): void => {
-  const { repair, zab, unfinishedTasks } = step.state
-  const shortage = Repair.shortageOf(step.state)
-  if (!Repair.isUnderRepair(repair) || repair.clearing !== undefined || shortage?.fillers.length !== 0) return
-  update(step, { repair: { ...repair, clearing: "operator" }, unfinishedTasks: unfinishedTasks + 1 })
-  // In this order, a crash leaves either a server under repair, or one that has skipped the epochs.
-  addZabOutputs(
-    step,
-    [{ _tag: "Do", task: { _tag: "WriteAcceptedEpoch", epoch: Repair.epochToContinue(zab, shortage) } }],
-    false,
-  )
-  clearLoss(step)
-}
-
-/**
- * Handles a packet after Zab has done so: finds the first fresh transaction, and returns after its
- * commit.
- */
-const continueRepair = (step: Draft, packet: Packet): void => {
-  const { repair: before, zab } = step.state
-  if (!Repair.isUnderRepair(before) || before.clearing !== undefined || zab.role !== "FOLLOWING") return
-  const repair = { ...before, freshAfter: before.freshAfter ?? Repair.lastProposalIn(zab, packet) }
-  const mayReturn = repairRulesOf(step).mayReturn(zab, repair.freshAfter)
-  update(step, { repair: mayReturn ? { ...repair, clearing: "return" } : repair })
-  if (mayReturn) clearLoss(step)
-  // A leader can drop a request, so each PING repeats it.
-  else if ((packet._tag === "UPTODATE" || packet._tag === "PING") && Repair.needsTransaction(repair, zab))
-    step.outputs.push({ _tag: "RequestTransaction" })
-}
-
-/**
- * Lets a filler return when it has its leader's history. The leader has sent it only after the
- * intact servers had it. (Spec: ReturnAsFiller.)
- */
-export const returnAsFiller = (step: Draft): void => {
-  const { repair, zab, leaving } = step.state
-  if (!Repair.isUnderRepair(repair) || repair.fills !== true || zab.role !== "FOLLOWING" || leaving) return
-  update(step, { repair: { ...repair, clearing: "return" } })
-  clearLoss(step)
-}
-
-/**
- * Lets a learner count again. Apache's leader drops a follower that skips an ACK, so all of them
- * follow now.
- */
-const finishRepair = (step: Draft, { withheld }: Repair.UnderRepair): void => {
-  const { zab } = step.state
-  const hasServed = !isKeptFromClients(step.state)
-  update(step, { repair: undefined })
-  for (const zxid of withheld)
-    addZabOutputs(step, [{ _tag: "Send", to: zab.leader, packet: { _tag: "ACK", zxid } }], true)
-  if (!hasServed && Roles.servesInRole(step.state))
-    step.outputs.push({ _tag: "Serve", mode: Roles.servingMode(zab), epoch: zab.epoch })
-}
-
 /**
  * True for a participant under repair. It serves no clients, because tools take a server that does
  * as the sign that the next one may be stopped.
  */
-const isKeptFromClients = ({ repair, zab: { settings } }: State): boolean =>
+export const isKeptFromClients = ({ repair, zab: { settings } }: State): boolean =>
   Repair.isUnderRepair(repair) && isVoter(settings.ensemble, settings.self)
-
-/** Handles the end of the task `ClearLoss`. */
-export const lossCleared = (step: Draft): void => {
-  const { repair, leaving } = step.state
-  taskFinished(step)
-  if (Repair.isUnderRepair(repair)) {
-    if (repair.clearing === "operator") stopWaiting(step)
-    else finishRepair(step, repair)
-  }
-  if (leaving) leaveWhenDiskIsIdle(step)
-}
 
 // Roles
 
 /** Starts the role that the election has decided. */
 const takeRole = (step: Draft, isAppointed: boolean): void => {
   const { election, zab, peers, identity, repair } = step.state
-  assert(zab.role === "LOOKING" && !step.state.leaving, "a server takes a role only after it has left the last one")
+  assert(
+    zab.role === "LOOKING" && step.state.rolePhase._tag === "Active",
+    "a server takes a role only after it has left the last one",
+  )
   const { leader } = election.vote
   const leads = election.state === "LEADING"
   assert(leads === (leader === election.settings.self), "a server leads exactly if it has voted for itself")
@@ -460,19 +251,19 @@ const leave = (step: Draft): void => {
   startReadOnlyTimer(step)
   step.outputs.push({ _tag: "Disconnect", wasEstablished: isEstablished(before) })
   addZabOutputs(step, result.outputs, false)
-  const looking = {
+  update(step, {
     zab: result.state,
-    leaving: false,
-    end: Roles.afterRole(end),
+    rolePhase: Roles.active,
+    end: { ...end, lackedQuorum: false, successor: undefined },
     next: undefined,
     held: undefined,
     isSuccessor: false,
-  }
-  update(step, { ...looking, peers: Voting.withoutLearners(peers), isWithdrawn: false, stalls: Stalls.noStalls })
+    peers: Voting.withoutLearners(peers),
+    stalls: Stalls.noStalls,
+    ...(confirmation && { confirmation: { ...confirmation, echoed: undefined } }),
+  })
   if (isEstablished(before))
     update(step, { knownCommit: { zxid: before.processed, epoch: before.epoch, leader: before.leader } })
-  if (step.state.transfer !== undefined) update(step, { transfer: undefined, shutdown: "none" })
-  if (confirmation !== undefined) update(step, { confirmation: { ...confirmation, echoed: undefined } })
   if (Repair.isUnderRepair(step.state.repair)) update(step, { repair: Repair.underRepair(step.state.repair.loss) })
   if (next !== undefined) step.state = Membership.withConfiguration(step.state, next)
   startRound(step, result.action)
@@ -483,86 +274,44 @@ const leave = (step: Draft): void => {
 }
 
 /** Leaves a role that has ended, now or after the last task of the disk. */
-export const leaveWhenDiskIsIdle = (step: Draft): void =>
-  step.parts.rules.mayLeave(step.state.unfinishedTasks) ? leave(step) : update(step, { leaving: true })
-
-/**
- * Lets the other servers continue as if this one were down. This waits for a half tick, so that a
- * healthy disk's last ACKs and COMMITs go out.
- */
-export const withdraw = (step: Draft): void => {
-  if (step.state.isWithdrawn) return
-  update(step, { isWithdrawn: true })
-  step.outputs.push({ _tag: "Disconnect", wasEstablished: false })
+export const leaveWhenDiskIsIdle = (step: Draft): void => {
+  if (step.parts.rules.mayLeave(step.state.unfinishedTasks)) leave(step)
+  else if (!Roles.awaitsDisk(step.state)) enter(step, { _tag: "AwaitingDisk", isWithdrawn: false })
 }
 
 /** Ends the role of a leader. */
 export const resign = (step: Draft, why: string): void => {
-  const { zab, leaving } = step.state
-  if (zab.role !== "LEADING" || leaving) return
+  if (step.state.zab.role !== "LEADING" || Roles.hasEnded(step.state)) return
   endRole(step, why)
   leaveWhenDiskIsIdle(step)
 }
 
 /** Ends the role of a learner, possibly after a pause. */
 export const leaveLeader = (step: Draft, why: string): void => {
-  const { zab, leaving, end } = step.state
-  if (zab.role !== "FOLLOWING" || leaving || end.isPausing) return
+  const { zab, end } = step.state
+  if (zab.role !== "FOLLOWING" || Roles.hasEnded(step.state)) return
   const lost = Roles.afterLoss(end, zab)
   update(step, { end: lost.end })
   endRole(step, why)
-  if (lost.pause === undefined) leaveWhenDiskIsIdle(step)
-  else step.outputs.push(lost.pause)
+  if (lost.pause === undefined) return leaveWhenDiskIsIdle(step)
+  enter(step, { _tag: "Pausing" })
+  step.outputs.push(lost.pause)
 }
 
-/** Makes a leader resign if it has no quorum. The check is regular if no learner was lost. */
-const checkQuorum = (step: Draft, isRegular: boolean): void => {
-  const { zab: leader, end, shutdown } = step.state
-  // The followers leave for the successor. The leader does not resign for that, because a stopped
-  // server must not send votes.
-  if (shutdown === "handingOver") return
-  if (Roles.mustResign(end, leader, isRegular))
-    return resign(
-      step,
-      `lost its quorum: ${end.isHandingOver ? "no longer a participant" : "too few followers are connected"}`,
-    )
-  const lackedQuorum = Roles.lacksQuorum(leader)
-  if (isRegular && lackedQuorum !== end.lackedQuorum) update(step, { end: { ...end, lackedQuorum } })
-}
-
-/** Makes a leader drop followers without progress, or resign if it makes none itself. */
-const checkProgress = (step: Draft, unloggedBytes: number): void => {
-  update(step, { stalls: Stalls.afterHalfTick(step.state) })
-  const reason = Stalls.reasonToResign(step.state, unloggedBytes)
-  if (reason !== undefined) return resign(step, reason)
-  const why = `the follower has acknowledged nothing for ${Roles.limitsOf(step.state.end.settings).syncLimitMs} ms; check its disk`
-  for (const follower of Stalls.stalledFollowers(step.state)) step.outputs.push({ _tag: "DropFollower", follower, why })
+/** Makes a leader resign if it has a reason. */
+export const checkQuorum = (step: Draft, occasion: Occasion): void => {
+  if (step.state.zab.role !== "LEADING" || Roles.hasEnded(step.state)) return
+  const why = reasonToResign(step.state, occasion)
+  if (why !== undefined) resign(step, why)
 }
 
 /**
- * Sends PING to all synchronized learners of a leader, so that both sides notice when a connection
- * is dead.
+ * Lets a leader that has named its successor lead for another moment, because the reset of its
+ * connections could discard its last packets.
  */
-export const halfTick = (step: Draft, unloggedBytes: number): void => {
-  const { zab: leader } = step.state
-  for (const [position, { id }] of leader.settings.ensemble.members.entries())
-    if (isSynchronized(leader.learners[position]?.progress))
-      step.outputs.push({
-        _tag: "Zab",
-        output: { _tag: "Send", to: id, packet: { _tag: "PING", zxid: lastKnown(leader) } },
-      })
-  if (Roles.leads(step.state)) step.outputs.push(...Confirmation.pingsOf(step.state))
-  checkQuorum(step, true)
-  if (Roles.leads(step.state)) checkProgress(step, unloggedBytes)
-}
-
-/** Ends a learner's pause, or a leader's wait for its quorum. */
-export const roleTimerEnded = (step: Draft): void => {
-  const { end, zab } = step.state
-  if (zab.role === "FOLLOWING")
-    return end.isPausing ? leaveWhenDiskIsIdle(step) : update(step, { end: { ...end, pauseMs: 0 } })
-  if (end.isHandingOver) resign(step, "lost its quorum: no longer a participant")
-  else if (!isEstablished(zab)) resign(step, "lost its quorum: no quorum formed within initLimit")
+export const awaitLastPackets = (step: Draft, why: string): void => {
+  enter(step, { _tag: "HandingOver", why })
+  step.outputs.push(setTimer("role", handOverMs))
 }
 
 // Zab
@@ -582,7 +331,8 @@ const isWithheld = (step: Draft, repair: Repair.Repair, output: ZabOutput): bool
   return true
 }
 
-const addZabOutputs = (step: Draft, outputs: readonly ZabOutput[], isCommitted: boolean): void => {
+/** Adds the outputs of Zab, except those that wait for the end of a repair. */
+export const addZabOutputs = (step: Draft, outputs: readonly ZabOutput[], isCommitted: boolean): void => {
   for (const output of outputs) {
     if (step.state.repair !== undefined && isWithheld(step, step.state.repair, output)) continue
     step.outputs.push({ _tag: "Zab", output, isCommitted })
@@ -620,10 +370,10 @@ export const runZab = (step: Draft, input: ZabInput): ZabAction => {
   let unfinishedTasks = state.unfinishedTasks - rules.finishedTaskCount(input)
   assert(unfinishedTasks >= 0, "the disk finishes only tasks that it was given")
   for (const { _tag } of outputs) if (_tag === "Do") unfinishedTasks += 1
-  const leaves = state.leaving && rules.mayLeave(unfinishedTasks)
+  const leaves = Roles.awaitsDisk(state) && rules.mayLeave(unfinishedTasks)
   const isServing = isEstablished(after) && !leaves
   const establishes = isServing && !isEstablished(before)
-  if (!leaves) name(step, action)
+  if (!leaves) nameStep(step, action)
   step.state = {
     ...state,
     zab: after,
@@ -654,135 +404,6 @@ export const runZab = (step: Draft, input: ZabInput): ZabAction => {
   return action
 }
 
-/**
- * Proposes a transaction. If the leader's epoch has no zxid left, the leader resigns instead,
- * because only a new epoch provides more zxids. (Apache: Leader.propose, XidRolloverException,
- * ZOOKEEPER-1277.)
- */
-export const propose = (step: Draft, payload: unknown): void => {
-  const { rules } = step.parts
-  const { zab, members, reader } = step.state
-  if (!Roles.acceptsWrites(step.state)) return
-  const zxid = nextZxid(rules.zab, zab)
-  if (zxid !== undefined)
-    return void runZab(step, { _tag: "Propose", payload, members: members && reader?.inTxn({ zxid, payload }) })
-  endRole(step, `epoch ${zab.epoch} has no zxid left`)
-  leaveWhenDiskIsIdle(step)
-}
-
-/**
- * Accepts a learner in the role in which it connects. The learner may not know yet that a
- * reconfiguration has changed its role.
- */
-export const learnerConnected = (step: Draft, learner: ServerId, role: Member["role"] | undefined): void => {
-  remember(step, learner, { isLearner: true })
-  update(step, { stalls: Stalls.withoutFollower(step.state.stalls, learner) })
-  const { state } = step
-  if (role !== undefined && state.zab.role === "LEADING") {
-    const next = state.next ?? Membership.configurationOf(state)
-    const adapted = Membership.leaderWithConfiguration(state, next, { id: learner, role })
-    if (adapted.zab.settings.ensemble !== state.zab.settings.ensemble) step.state = { ...adapted, next }
-  }
-  runZab(step, { _tag: "LearnerConnected", learner })
-}
-
-/** Handles the end of a learner's connection. */
-export const learnerLost = (step: Draft, learner: ServerId): void => {
-  remember(step, learner, { isLearner: false })
-  runZab(step, { _tag: "LearnerLost", learner })
-  checkQuorum(step, false)
-}
-
-/** True if the leader resigns, because a learner has promised a later epoch. */
-const resignsFor = (step: Draft, learner: ServerId, acceptedEpoch: number): boolean => {
-  const { zab, peers, next, members } = step.state
-  // The vote of a restored server hides that its history is ahead, and so belongs to another
-  // ensemble. Such a server must not cause an election.
-  if (acceptedEpoch <= zab.epoch || (originOfPeer(step.state, learner)?.restored?.peerEpoch ?? 0) > zab.epoch)
-    return false
-  const { ensemble } = next ?? zab.settings
-  const isNeeded = Voting.needsElection(
-    peers,
-    zab,
-    { configured: ensemble, former: members?.inFiles.ensemble ?? ensemble },
-    learner,
-    acceptedEpoch,
-  )
-  // Each report of a history counts only once, because the files of the server can be replaced
-  // afterwards.
-  if (Voting.peerOf(peers, learner).history !== undefined)
-    update(step, { peers: Voting.withPeer(peers, learner, { history: undefined }) })
-  if (isNeeded)
-    resign(step, `resigned: server ${learner} has promised epoch ${acceptedEpoch}, and can only follow a later leader`)
-  return isNeeded
-}
-
-/** Handles a packet in the form of the specification, and returns the action of Zab. */
-const hear = (step: Draft, from: ServerId, packet: Packet): ZabAction => {
-  const { zab, repair } = step.state
-  if ("acceptedEpoch" in packet && resignsFor(step, from, packet.acceptedEpoch)) return "Ignore"
-  if (
-    packet._tag === "LEADERINFO" &&
-    Repair.isUnderRepair(repair) &&
-    !(repair.fills === true && packet.protocolVersion === fillerVersion)
-  ) {
-    if (repair.fills === true) update(step, { repair: { ...repair, fills: false } })
-    if (!Repair.isKnownAsEstablished(step.state, from, packet.epoch)) {
-      leaveLeader(step, `waits until the others have established epoch ${packet.epoch}`)
-      return "Ignore"
-    }
-  }
-  if ((packet._tag === "DIFF" || packet._tag === "TRUNC") && awaitsSynchronization(zab) && needsSnapshot(step.state)) {
-    runZab(step, {
-      _tag: "TruncationImpossible",
-      from,
-      zxid: zab.processed,
-      why: "the files may belong to another ensemble",
-    })
-    return "Ignore"
-  }
-  if ((packet._tag === "TRUNC" || packet._tag === "SNAP") && awaitsSynchronization(zab)) {
-    const why = Repair.reasonToSave(step.state, packet.zxid)
-    if (why !== undefined) step.outputs.push({ _tag: "Repair", task: { _tag: "SaveTree", why } })
-  }
-  if (packet._tag === "ACKEPOCH" && zab.role === "LEADING" && isBeforeWindow(zab, packet.lastZxid)) {
-    step.outputs.push({ _tag: "ReadLog", learner: from, packet })
-    return "Ignore"
-  }
-  if (!("designatedLeader" in packet) || packet.designatedLeader === from || zab.role !== "FOLLOWING")
-    return runZab(step, { _tag: "Received", from, packet })
-  // The learner does not wait until the leader resigns: an Apache leader commits nothing until its
-  // learners leave.
-  nameSuccessor(step, packet.designatedLeader)
-  const action = runZab(step, { _tag: "Received", from, packet })
-  if (isFollowing(step.state.zab, from))
-    leaveLeader(step, `lost its leader: the leader hands over to server ${packet.designatedLeader}`)
-  return action
-}
-
-/** Handles a packet of the quorum port. */
-export const received = (step: Draft, from: ServerId, packet: Packet): void => {
-  const { zab, held } = step.state
-  if (zab.role !== "LEADING" && !isFollowing(zab, from)) return
-  if (packet._tag === "PING" && Confirmation.isNumbered(packet.zxid)) {
-    if (zab.role === "LEADING")
-      return Roles.leads(step.state) ? add(step, Confirmation.echoed(step.state, from, packet.zxid)) : undefined
-    // This server may have helped to establish a later epoch before it lost its files, so it must
-    // not confirm this leader.
-    if (Repair.isUnderRepair(step.state.repair)) return
-  }
-  if (packet._tag === "PING" && packet.zxid.epoch === Roles.successorEpoch && zab.role === "FOLLOWING") {
-    nameSuccessor(step, packet.zxid.counter)
-    return leaveLeader(step, `lost its leader: the leader hands over to server ${packet.zxid.counter}`)
-  }
-  const arrived = arrival(zab, held, packet)
-  if ("wrong" in arrived) return addZabOutputs(step, [{ _tag: "Violation", from, violation: arrived.wrong }], false)
-  if (arrived.held !== held) update(step, { held: arrived.held })
-  // After a refused packet, the connection ends, so the later packets are dropped.
-  for (const one of arrived.packets) if (hear(step, from, one) === "Ignore") break
-  if (step.state.repair !== undefined) continueRepair(step, packet)
-}
-
 // Members
 
 /**
@@ -800,7 +421,7 @@ export const configure = (step: Draft, next: Membership.Configuration): void => 
   const { settings } = state.election
   update(step, { next, election: { ...state.election, settings: { ...settings, configuration: next.text } } })
   if (state.zab.role === "LEADING") step.state = Membership.leaderWithConfiguration(step.state, next)
-  name(step, "Configure")
+  nameStep(step, "Configure")
 }
 
 /** Replaces the known configurations, and uses another one if that is necessary. */
@@ -828,15 +449,13 @@ export const committed = (
   step: Draft,
   configuration: Pick<Membership.VersionedConfiguration, "ensemble" | "version">,
 ): void => {
-  const { zab, end, leaving, next } = step.state
+  const { zab, next } = step.state
   const { self } = zab.settings
   if (zab.role === "FOLLOWING" && Membership.hasOtherRole(configuration, zab))
     return leaveLeader(step, `lost its leader: this server is ${Membership.roleNameIn(configuration, self)}`)
   // From now on, a learner needs a quorum of these members to give up a silent leader.
   if (zab.role === "FOLLOWING" && next?.ensemble.positions.has(zab.leader) === true)
     update(step, { election: Membership.withConfiguration(step.state, next).election })
-  if (zab.role !== "LEADING" || leaving || isVoter(configuration.ensemble, self)) return
-  const removed = Roles.afterRemoval(end)
-  update(step, { end: removed.end })
-  step.outputs.push(removed.pause)
+  if (zab.role === "LEADING" && !Roles.hasEnded(step.state) && !isVoter(configuration.ensemble, self))
+    awaitLastPackets(step, "lost its quorum: no longer a participant")
 }

@@ -26,6 +26,7 @@ import type { Notification, Vote } from "../election/notification.ts"
 import { equal, mayLead, outranks } from "../election/vote.ts"
 import type { Recovered, State as Zab } from "../zab/state.ts"
 import { type Change, electionTimer, type Output, setTimer, type State } from "./state.ts"
+import { answerWithinMs, askBrieflyMs, askEveryMs, callAgainMs, startingMs } from "./times.ts"
 
 /** Another server, as this server knows it. */
 export type Peer = {
@@ -78,9 +79,6 @@ export const withPeer = (peers: Peers, id: ServerId, change: Partial<Peer>): Pee
   ...peers,
   [id]: { ...peerOf(peers, id), ...change },
 })
-
-/** Time for a voter to accept a better vote before this server sends it again, in ms. */
-export const answerWithinMs = 20
 
 /** The voters except this server. */
 export const otherVoters = ({ settings: { ensemble, self } }: Election): readonly ServerId[] =>
@@ -268,12 +266,6 @@ export const needsElection = (
 }
 
 /**
- * The pause before a server without a leader tries again to reach another server, in ms. After a
- * long network failure, the protocol sends the next notification only after up to a minute.
- */
-const callAgainMs = 2000
-
-/**
  * Handles the end of the connection to another server. This server's vote may have been lost with
  * it, so it connects again, once in each round.
  */
@@ -315,29 +307,6 @@ export const callsDue = (state: State): Change => {
     outputs: state.election.state === "LOOKING" ? due.map((peer): Output => ({ _tag: "Call", peer })) : [],
   }
 }
-
-/** The time for which a new ensemble waits for members that are about to start. */
-export const startingMs = 3000
-
-/**
- * The time limit for the answers of other servers, and the pause before a standalone server is
- * asked again.
- */
-const askEveryMs = 1000
-
-/**
- * The time limit for the answers if the proposed leader has data. It is shorter than `askEveryMs`,
- * because a voter whose machine is down delays every start of the ensemble by this time.
- */
-const askBrieflyMs = 500
-
-/**
- * The time that servers without data need to elect a leader. During this time, the quorum port of a
- * new server keeps incoming connections open. An Apache server in the same ensemble does not wait
- * for missing members, so it may connect to its leader before that server leads. If the connection
- * were closed, the Apache server would search in vain for another leader until initLimit is over.
- */
-export const bootstrapMs = startingMs + 2 * askEveryMs
 
 /**
  * The checks of a server that has not had an established leader since its start.

@@ -1,6 +1,7 @@
 /** The voters on which a leader can count, and the number of them that may fail. */
 import type { Ensemble, ServerId } from "../../base/ensemble.ts"
 import { isBroken, statusOf } from "../../protocol/machine/heartbeats.ts"
+import { isRetiring } from "../../protocol/machine/roles.ts"
 import type { State } from "../../protocol/machine/state.ts"
 
 /** A voter is up to date if it logs a new transaction within this time, in ms. */
@@ -14,7 +15,7 @@ export type Defect = (typeof defects)[number]
 /** The defect that a leader sees in a voter without waiting for it. A voter that was killed a moment ago has none yet. */
 export const knownDefect = (state: State, id: ServerId): Exclude<Defect, "behind"> | undefined => {
   const { learners, settings } = state.zab
-  if (id === settings.self) return state.shutdown === "none" ? undefined : "not intact"
+  if (id === settings.self) return isRetiring(state) ? "not intact" : undefined
   const position = settings.ensemble.positions.get(id) ?? -1
   const learner = learners[position]
   if (statusOf(state, id)?.isIntact === false) return "not intact"

@@ -9,7 +9,7 @@
 import { isQuorum, nobody, type ServerId } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
 import type { Clock } from "../../platform/clock.ts"
-import { leads, servesInRole } from "../../protocol/machine/roles.ts"
+import { isRetiring, leads, servesInRole } from "../../protocol/machine/roles.ts"
 import type { State } from "../../protocol/machine/state.ts"
 import { lastProposed } from "../../protocol/zab/leader.ts"
 import type { WirePacket } from "../../store/wire/quorum-packet-contents.ts"
@@ -55,7 +55,7 @@ const findingOf = (state: State, stopped: ServerId, asked: Zxid.Zxid): Finding =
   const idAt = (position: number): ServerId => ensemble.members[position]?.id ?? nobody
   const areQuorum = (counts: (position: number) => boolean): boolean => isQuorum(ensemble, (at) => idAt(at) !== stopped && counts(at))
   if (!areQuorum(() => true)) return { kind: "indispensable", server: self }
-  if (state.shutdown !== "none") return { kind: "changing", server: self }
+  if (isRetiring(state)) return { kind: "changing", server: self }
   const isNew = (zxid = Zxid.zero): boolean => Zxid.compare(zxid, asked) > 0
   const defectAt = (at: number): Defect | undefined =>
     knownDefect(state, idAt(at)) ?? (isNew(idAt(at) === self ? lastLogged : learners[at]?.told) ? undefined : "behind")

@@ -13,7 +13,7 @@ import * as ElectionWorld from "../../../properties/protocol/elections/world/wor
 import type { Zxid } from "../../../src/base/zxid.ts"
 import * as Election from "../../../src/protocol/election/election.ts"
 import type { Answer, ElectionPart, FollowerPart, PartName, ServerPart, VisibleServer, ZabPart } from "../../../src/protocol/subject.ts"
-import { createServer, type Input as ServerInput } from "../../../src/protocol/adapter.ts"
+import { createServer, type Input as ServerInput, type State as AdaptedState } from "../../../src/protocol/adapter.ts"
 import type { Input, Output, State as ServerState, StepResult } from "../../../src/protocol/machine/state.ts"
 import { initial, type State } from "../../../src/protocol/zab/state.ts"
 import { createZab } from "../../../src/protocol/zab/zab.ts"
@@ -69,11 +69,11 @@ export const serverPart = (mutant?: ServerMutantName, hides = false): ServerPart
   const answer = ({ state, outputs }: Pick<StepResult, "state" | "outputs">): Answer<VisibleServer, Output> => {
     const { state: role, clock, vote } = state.election
     const hidden: VisibleServer & { readonly complete: ServerState } = { election: { state: role, clock, vote }, complete: state }
-    return { state: hides ? hidden : state, outputs }
+    return { state: hides ? hidden : (state as AdaptedState), outputs }
   }
   return {
     start: (settings, recovered) => answer(machine.start(settings, recovered)),
-    step: (state, input) => answer(step("complete" in state ? (state.complete as ServerState) : (state as ServerState), input)),
+    step: (state, input) => answer(step("complete" in state ? (state.complete as ServerState) : (state as AdaptedState), input)),
     supportsObservers: true,
   }
 }

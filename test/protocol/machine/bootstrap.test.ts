@@ -1,9 +1,9 @@
 /** Before its first role, a server waits for missing members, and for standalone members with newer data. */
 import { describe, expect, it } from "vitest"
-import { type Zxid, zero } from "../../../src/base/zxid.ts"
-import { startingMs } from "../../../src/protocol/machine/voting.ts"
+import { zero, type Zxid } from "../../../src/base/zxid.ts"
 import { server as protocolServer } from "../../../src/protocol/machine/server.ts"
 import type { Input, Output, State, StepResult } from "../../../src/protocol/machine/state.ts"
+import { startingMs } from "../../../src/protocol/machine/times.ts"
 import { says, settingsOf, voteFor } from "../election/conversation.ts"
 import { roleSettings } from "./role-settings.ts"
 

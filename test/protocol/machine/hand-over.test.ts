@@ -36,7 +36,7 @@ it("the leader and its other follower try the successor, while writes continue",
 it.each<[Input, string]>([
   [tried("no KDC"), "server 1 cannot connect or log in to server 3: no KDC"],
   [result(-5), "server 2 cannot connect or log in to server 3: the log of server 2 has the reason"],
-  [{ _tag: "TimePassed", timer: "shutdown" }, "server 1 cannot connect or log in to server 3: no result within 7000 ms"],
+  [{ _tag: "TimePassed", timer: "role" }, "server 1 cannot connect or log in to server 3: no result within 7000 ms"],
   [
     { _tag: "ConnectionLost", other: 3, why: "ended", isReplaced: false },
     "server 3 is not up to date, or cannot take over; name server 2, or none",

@@ -2,8 +2,9 @@
 import { describe, expect, it } from "vitest"
 import { type Ensemble, majority } from "../../../src/base/ensemble.ts"
 import { uninitialized, zero } from "../../../src/base/zxid.ts"
-import { type Notification, noId, type Origin } from "../../../src/protocol/election/notification.ts"
-import { type FoundIdentity, idEpoch } from "../../../src/protocol/machine/identity.ts"
+import { noId, type Notification, type Origin } from "../../../src/protocol/election/notification.ts"
+import { extensionOf } from "../../../src/protocol/machine/extensions.ts"
+import type { FoundIdentity } from "../../../src/protocol/machine/identity.ts"
 import type { ConfigurationReader } from "../../../src/protocol/machine/membership.ts"
 import { server } from "../../../src/protocol/machine/server.ts"
 import type { Input, Recovered, State } from "../../../src/protocol/machine/state.ts"
@@ -44,7 +45,9 @@ const poll: Input = { _tag: "TimePassed", timer: "repair" }
 
 const packetsIn = ({ outputs }: Run) => outputs.flatMap((one) => (one._tag === "Zab" && one.output._tag === "Send" ? [one.output] : []))
 const idsSentIn = (taken: Run) =>
-  packetsIn(taken).flatMap(({ to, packet }) => (packet._tag === "PING" && packet.zxid.epoch === idEpoch ? [[to, packet.zxid.counter]] : []))
+  packetsIn(taken).flatMap(({ to, packet }) =>
+    packet._tag === "PING" && extensionOf(packet.zxid)?._tag === "EnsembleId" ? [[to, packet.zxid.counter]] : [],
+  )
 const has = ({ outputs }: Run, tag: string): boolean => outputs.some(({ _tag }) => _tag === tag)
 
 const connects = (learner: number, info: Partial<Extract<Packet, { acceptedEpoch: number }>>): readonly Input[] => [

@@ -2,7 +2,8 @@
 import { describe, expect, it } from "vitest"
 import { majority } from "../../../src/base/ensemble.ts"
 import { zero } from "../../../src/base/zxid.ts"
-import { type RoleSettings, successorEpoch } from "../../../src/protocol/machine/roles.ts"
+import { extendedPing } from "../../../src/protocol/machine/extensions.ts"
+import { active, type RoleSettings } from "../../../src/protocol/machine/roles.ts"
 import { server as machine } from "../../../src/protocol/machine/server.ts"
 import type { Input, Output, State } from "../../../src/protocol/machine/state.ts"
 import { says, settingsOf, voteFor } from "../election/conversation.ts"
@@ -91,7 +92,7 @@ describe("a learner whose leader names a successor", () => {
   it("follows the successor without an election", () => {
     const { feed, follow, state } = server()
     follow()
-    feed({ _tag: "Received", from: 3, packet: { _tag: "PING", zxid: { epoch: successorEpoch, counter: 1 } } })
+    feed({ _tag: "Received", from: 3, packet: extendedPing("HandOver", 1) })
     expect(state().zab).toMatchObject({ role: "FOLLOWING", leader: 1 })
   })
 })
@@ -107,7 +108,8 @@ describe("a learner that cannot truncate its log", () => {
     feed(lost(3))
     expect(state()).toMatchObject({
       zab: { role: "FOLLOWING", leader: 3, epoch: 0 },
-      end: { successor: undefined, isPausing: false },
+      end: { successor: undefined },
+      rolePhase: active,
     })
   })
 })

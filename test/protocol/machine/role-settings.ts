@@ -1,6 +1,7 @@
 import type { ConfigurationReader, VersionedConfiguration } from "../../../src/protocol/machine/membership.ts"
-import { pauses, type RoleSettings } from "../../../src/protocol/machine/roles.ts"
+import type { RoleSettings } from "../../../src/protocol/machine/roles.ts"
 import type { Input } from "../../../src/protocol/machine/state.ts"
+import { pauses } from "../../../src/protocol/machine/times.ts"
 
 /** The end of the connection to a leader or a learner. */
 export const lost = (other: number): Input => ({ _tag: "ConnectionLost", other, why: "closed", isReplaced: false })

@@ -7,6 +7,7 @@ import { describe, expect, it } from "vitest"
 import { majority } from "../../../src/base/ensemble.ts"
 import type { Zxid } from "../../../src/base/zxid.ts"
 import { membersAtStart, type VersionedConfiguration } from "../../../src/protocol/machine/membership.ts"
+import { active, awaitsDisk } from "../../../src/protocol/machine/roles.ts"
 import { server } from "../../../src/protocol/machine/server.ts"
 import type { Input, Output, Settings, State, StepResult } from "../../../src/protocol/machine/state.ts"
 import { peerStateOf } from "../../../src/protocol/trace/peer-state.ts"
@@ -106,7 +107,7 @@ describe("the end of a role", () => {
   it("happens at once without outstanding disk tasks", () => {
     const { state, outputs, action } = step(following(), lost(3))
     expect(action).toBe("LeaveLeader")
-    expect(state).toMatchObject({ leaving: false, election: { state: "LOOKING" }, zab: { role: "LOOKING" } })
+    expect(state).toMatchObject({ rolePhase: active, election: { state: "LOOKING" }, zab: { role: "LOOKING" } })
     expect(tags(outputs)).toEqual(["RoleEnds", "Disconnect", "Send", "Send", "SetTimer"])
   })
 
@@ -114,7 +115,7 @@ describe("the end of a role", () => {
     const promising = step(following(), leaderInfo)
     expect(tags(promising.outputs)).toEqual(["WriteAcceptedEpoch"])
     const leaving = step(promising.state, lost(3))
-    expect([leaving.action, tags(leaving.outputs), leaving.state.leaving, leaving.state.zab.role]).toEqual([
+    expect([leaving.action, tags(leaving.outputs), awaitsDisk(leaving.state), leaving.state.zab.role]).toEqual([
       "Ignore",
       ["RoleEnds"],
       true,
@@ -122,7 +123,7 @@ describe("the end of a role", () => {
     ])
     const done = step(leaving.state, { _tag: "AcceptedEpochWritten", epoch: 5 })
     expect(tags(done.outputs)).toEqual(["ACKEPOCH to 3", "Disconnect", "Send", "Send", "SetTimer"])
-    expect(done.state).toMatchObject({ leaving: false, unfinishedTasks: 0, zab: { role: "LOOKING", acceptedEpoch: 5 } })
+    expect(done.state).toMatchObject({ rolePhase: active, unfinishedTasks: 0, zab: { role: "LOOKING", acceptedEpoch: 5 } })
   })
 
   it("ignores the quorum port while it waits, but not the election port", () => {
@@ -139,7 +140,7 @@ describe("the end of a role", () => {
     for (const input of deaf) expect(step(leaving, input)).toEqual({ state: leaving, outputs: [], action: "Ignore" })
     const asked = step(leaving, notified(1, says("LOOKING", voteFor(1), 1)))
     expect(tags(asked.outputs)).toEqual(["Send"])
-    expect(asked.state.leaving).toBe(true)
+    expect(awaitsDisk(asked.state)).toBe(true)
   })
 
   it("is not caused by events of another role", () => {
@@ -227,15 +228,15 @@ describe("a leader that has used the last zxid of its epoch", () => {
   const last = take({ ...established, zab: { ...zab, settings: { ...zab.settings, lastCounter: 1 } } }, propose)
 
   it("serves until the next proposal, and then resigns as soon as the disk has finished", () => {
-    expect(last).toMatchObject({ leaving: false, zab: { role: "LEADING", pending: [{ zxid: at(3, 1) }] } })
+    expect(last).toMatchObject({ rolePhase: active, zab: { role: "LEADING", pending: [{ zxid: at(3, 1) }] } })
     const leaving = step(last, propose)
-    expect([leaving.outputs, leaving.state.leaving]).toEqual([
+    expect([leaving.outputs, awaitsDisk(leaving.state)]).toEqual([
       [{ _tag: "RoleEnds", why: "epoch 3 has no zxid left" }, { _tag: "StopServing" }],
       true,
     ])
     const left = step(leaving.state, { _tag: "Logged", zxids: [at(3, 1)] })
     expect(tags(left.outputs)).toEqual(["Disconnect", "Deliver", "Send", "Send", "SetTimer"])
-    expect(left.state).toMatchObject({ leaving: false, zab: { role: "LOOKING", processed: at(3, 1) } })
+    expect(left.state).toMatchObject({ rolePhase: active, zab: { role: "LOOKING", processed: at(3, 1) } })
   })
 
   it("resigns at once if the disk is idle", () => {
@@ -269,14 +270,14 @@ describe("a leader with any sequence of events", () => {
         const script = conversation.filter(({ _tag }) => _tag !== "AcceptedEpochWritten" && _tag !== "CurrentEpochWritten")
         let said = 0
         const feed = (input: Input): void => {
-          const wasLeaving = state.leaving
+          const wasLeaving = awaitsDisk(state)
           const result = step(state, input)
           state = result.state
           for (const output of result.outputs) if (output._tag === "Zab" && output.output._tag === "Do") tasks.push(output.output.task)
           expect(state.unfinishedTasks).toBe(tasks.length)
           if (result.action === "LeaveOffice")
             expect([tasks.length, result.outputs[0]?._tag === "RoleEnds" || wasLeaving]).toEqual([0, true])
-          if (state.leaving) expect(tasks.length).toBeGreaterThan(0)
+          if (awaitsDisk(state)) expect(tasks.length).toBeGreaterThan(0)
         }
         for (const event of schedule) {
           const next = script[said]

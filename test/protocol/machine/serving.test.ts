@@ -65,7 +65,7 @@ it("does not begin to serve during the pause after its role has ended", () => {
     ...following(2).slice(4, -1),
   ])
   const { state, outputs } = take(synchronized.state, [lost(3), ...following(2).slice(-1)])
-  expect([state.end.isPausing, state.zab.phase]).toEqual([true, "BROADCAST"])
+  expect([state.rolePhase._tag === "Pausing", state.zab.phase]).toEqual([true, "BROADCAST"])
   expect(outputs.map(({ _tag }) => _tag)).not.toContain("Serve")
 })
 

@@ -6,7 +6,7 @@ import { ack, at, halfTicks, joins, leading, logged, looking, propose, type Run,
 import { lost } from "./role-settings.ts"
 
 const stop: Input = { _tag: "StopRequested" }
-const timeOver: Input = { _tag: "TimePassed", timer: "shutdown" }
+const timeOver: Input = { _tag: "TimePassed", timer: "role" }
 
 const isReady = (result: Run): boolean => tags(result).includes("ReadyToStop")
 
@@ -27,7 +27,7 @@ describe("a server that must stop", () => {
 
   it("waits until its followers have acknowledged the last transaction, and commits it first", () => {
     const waiting = run(leading, propose, propose, logged(at(3, 1), at(3, 2)), ack(2, at(3, 1)), stop)
-    expect(waiting.outputs.at(-1)).toEqual({ _tag: "SetTimer", timer: "shutdown", afterMs: shutdownMs, randomMs: 0 })
+    expect(waiting.outputs.at(-1)).toEqual({ _tag: "SetTimer", timer: "role", afterMs: shutdownMs, randomMs: 0 })
     expect(waiting.lines.at(-1)).toBe("accepts no more writes, and waits until server 2 can continue without this leader")
     expect(tags(run(waiting.state, ack(2, at(3, 2))))).toEqual(["COMMIT", "Deliver", "ReadyToStop"])
   })

@@ -1,6 +1,6 @@
 /** Servers whose disks hang, and leaders whose followers make no progress. A tick lasts 2 s, and syncLimit is ten half ticks. */
 import { describe, expect, it } from "vitest"
-import { senderOfClientTraffic } from "../../../src/protocol/machine/roles.ts"
+import { awaitsDisk, senderOfClientTraffic } from "../../../src/protocol/machine/roles.ts"
 import type { Input } from "../../../src/protocol/machine/state.ts"
 import { says, voteFor } from "../election/conversation.ts"
 import { ack, at, halfTicks, joins, leading, logged, propose, type Run, run, tags } from "./leading.ts"
@@ -24,7 +24,7 @@ describe("a server whose role ends while its disk is busy", () => {
     const resigned = run(withBoth, propose, ...halfTicks(1), ack(2, at(3, 0)), ack(3, at(3, 0)))
     expect(senderOfClientTraffic(resigned.state, 2)).toBe("learner")
     const { state } = run(resigned.state, ...halfTicks(10))
-    expect([state.leaving, state.zab.learners[1]?.progress, senderOfClientTraffic(state, 2)]).toEqual([true, "SERVING", undefined])
+    expect([awaitsDisk(state), state.zab.learners[1]?.progress, senderOfClientTraffic(state, 2)]).toEqual([true, "SERVING", undefined])
   })
 
   it("closes its connections at the next half tick, and names no leader until the disk has finished", () => {

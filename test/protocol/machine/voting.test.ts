@@ -5,9 +5,10 @@ import { createElection, initial, type State } from "../../../src/protocol/elect
 import type { Notification } from "../../../src/protocol/election/notification.ts"
 import { rules } from "../../../src/protocol/election/rules.ts"
 import { notificationOf } from "../../../src/protocol/election/vote.ts"
-import { answerWithinMs, isAbandoned, type Peers, timerLength, withNotification, withPeer } from "../../../src/protocol/machine/voting.ts"
+import { isAbandoned, type Peers, timerLength, withNotification, withPeer } from "../../../src/protocol/machine/voting.ts"
 import { server as protocolServer } from "../../../src/protocol/machine/server.ts"
 import type { Input } from "../../../src/protocol/machine/state.ts"
+import { answerWithinMs } from "../../../src/protocol/machine/times.ts"
 import { settingsOf } from "../election/conversation.ts"
 import { roleSettings } from "./role-settings.ts"
 

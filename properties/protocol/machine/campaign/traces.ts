@@ -3,6 +3,7 @@
  * events as those of the protocol, even if it hides its state.
  */
 import { acknowledgedBy, isUnderRepair } from "../../../../src/protocol/machine/repair.ts"
+import { isWithdrawn } from "../../../../src/protocol/machine/roles.ts"
 import type { Server as StateMachine, Step } from "../../../../src/protocol/machine/state.ts"
 import { repairEvent, withEstablished, zabEvent, zabHeader, zabStart } from "../../../../src/protocol/trace/zab-steps.ts"
 import {
@@ -110,7 +111,7 @@ export const tracesOf = ({ stage, parts }: World, events: readonly Event[]): rea
     step: (state, input) => {
       const result = machine.step(state, input)
       // A server that withdraws closes its connections, but Zab keeps its role until the disk has finished.
-      const withdraws = result.state.isWithdrawn && !state.isWithdrawn
+      const withdraws = isWithdrawn(result.state) && !isWithdrawn(state)
       const outputs = withdraws ? result.outputs.filter(({ _tag }) => _tag !== "Disconnect") : result.outputs
       recorders.get(state.zab.settings.self)?.take(at, { ...result, outputs, before: state, input })
       return result

@@ -209,7 +209,7 @@ const heartbeatsAreTrue: Property = {
       const { failure, addedMs, rests } = course
       const status = statusIn(heartbeat)
       const isIntact = state.repair === undefined && (processAt(world, at).end ?? "anew") === "anew"
-      if (status.isIntact !== isIntact && state.shutdown !== "ready") return false
+      if (status.isIntact !== isIntact && state.stop !== "ready") return false
       if (world.stage.constants.spares !== undefined) return true
       if (rests)
         return (

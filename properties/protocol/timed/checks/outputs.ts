@@ -2,6 +2,7 @@
 import { isVoter } from "../../../../src/base/ensemble.ts"
 import * as Zxid from "../../../../src/base/zxid.ts"
 import { isUnderRepair } from "../../../../src/protocol/machine/repair.ts"
+import { hasEnded, isWithdrawn } from "../../../../src/protocol/machine/roles.ts"
 import type { Output, Step } from "../../../../src/protocol/machine/state.ts"
 import { stepText } from "../../../../src/protocol/machine/step-text.ts"
 import { sameTxn } from "../../zab/world/world.ts"
@@ -38,7 +39,7 @@ const stopLosesNothing: Property = {
       )
     },
     Zab: ({ output, step: { before } }) =>
-      output.output._tag !== "Proposed" || before?.shutdown === "none" || before?.shutdown === "synchronizing",
+      output.output._tag !== "Proposed" || (before?.rolePhase._tag === "Active" && (before.stop === "none" || before.stop === "requested")),
   },
 }
 
@@ -120,7 +121,7 @@ const follows = (own: Conduct, output: Output, { before, state, input }: Step): 
       return then(own.role === "active", { role: "ended" })
     case "Disconnect":
       if (own.role !== "ended" || own.serves) return false
-      if (state.isWithdrawn && before?.isWithdrawn === false) return !output.wasEstablished
+      if (isWithdrawn(state) && !isWithdrawn(before!)) return !output.wasEstablished
       // The disk can complete the epoch of a role that has ended. The process then only learns it here.
       if (input?._tag === "CurrentEpochWritten") own.isEstablished ||= output.wasEstablished
       return then(output.wasEstablished === own.isEstablished, { role: "none", isEstablished: false })
@@ -183,11 +184,11 @@ const restIsQuiet: Property = {
 const logged: readonly (readonly [line: RegExp, isDue: (step: Step, has: (tag: Output["_tag"]) => boolean) => boolean | undefined])[] = [
   [/^LEADING leader=\d round=\d/, (_, puts) => puts("AcceptLearners")],
   [/^(?:FOLLOWING|OBSERVING) leader=\d round=\d/, (_, puts) => puts("Connect")],
-  [/^LOOKING leader=/, ({ before, state }, puts) => before === undefined || (puts("Disconnect") && !state.isWithdrawn)],
-  [/^epoch \d+ is established/, ({ state }, puts) => puts("Established") && (!state.end.isPausing || undefined)],
+  [/^LOOKING leader=/, ({ before, state }, puts) => before === undefined || (puts("Disconnect") && !isWithdrawn(state))],
+  [/^epoch \d+ is established/, ({ state }, puts) => puts("Established") && (!hasEnded(state) || undefined)],
   [/synchronizes this server by (?:DIFF|TRUNC|SNAP)$/, ({ action }) => ["HearDiff", "HearTrunc", "HearSnap"].includes(action)],
   [/lets its clients move/, ({ outputs }) => outputs.some((output) => output._tag === "CutOff" && output.isCutOff)],
-  [/neither serves nor votes/, ({ state }, puts) => puts("Disconnect") && state.isWithdrawn],
+  [/neither serves nor votes/, ({ state }, puts) => puts("Disconnect") && isWithdrawn(state)],
   [/counts for no quorum/, ({ before, state }) => isUnderRepair(state.repair) && !isUnderRepair(before?.repair)],
   [/counts for quorums|votes, although/, ({ before, state }) => !isUnderRepair(state.repair) && isUnderRepair(before?.repair)],
 ]

@@ -5,6 +5,7 @@
 import { isVoter } from "../../../../src/base/ensemble.ts"
 import * as Zxid from "../../../../src/base/zxid.ts"
 import { standing } from "../../../../src/protocol/election/election.ts"
+import { awaitsDisk, isRetiring } from "../../../../src/protocol/machine/roles.ts"
 import { type Input, type Server as StateMachine, type State, timerNames } from "../../../../src/protocol/machine/state.ts"
 import { learnerVersion, type Packet, protocolVersion } from "../../../../src/protocol/zab/packet.ts"
 import type { LearnerProgress } from "../../../../src/protocol/zab/state.ts"
@@ -85,7 +86,7 @@ const learnersOf = ({ zab: { settings, learners } }: State) =>
 const wrongPackets = (state: State): readonly Input[] => {
   const received = (from: number, packets: readonly Packet[]): readonly Input[] =>
     packets.map((packet) => ({ _tag: "Received", from, packet }))
-  if (state.leaving || state.repair !== undefined || state.identity?.startsAnew === true) return []
+  if (awaitsDisk(state) || state.repair !== undefined || state.identity?.startsAnew === true) return []
   if (state.zab.role === "FOLLOWING") return received(state.zab.leader, wrongForLearner(state))
   return learnersOf(state).flatMap(([id, progress]) => received(id, wrongForLeader(state, id, progress)))
 }
@@ -101,7 +102,8 @@ const stranger = 99
 
 /** Inputs that belong to another role, or to no member. A process can have them in its queue when the role changes. */
 const staleInputs = (state: State): readonly Input[] => {
-  const { zab, election, leaving, end, repair, shutdown, trial } = state
+  const { zab, election, rolePhase, repair, trial } = state
+  const leaving = awaitsDisk(state)
   const when = (holds: boolean, ...inputs: readonly Input[]): readonly Input[] => (holds ? inputs : [])
   const ofPort = (from: number): readonly Input[] => [
     { _tag: "Received", from, packet: { _tag: "UPTODATE" } },
@@ -115,14 +117,14 @@ const staleInputs = (state: State): readonly Input[] => {
   return [
     ...when(zab.role !== "LEADING", ...ofPort(stranger)),
     ...when(leaving, ...ofPort(learner ?? zab.leader), timer("role"), { _tag: "LearnerConnected", learner: learner ?? stranger }),
-    ...when(end.isPausing, { _tag: "ConnectionLost", other: zab.leader, why: "closed", isReplaced: false }),
+    ...when(rolePhase._tag === "Pausing", { _tag: "ConnectionLost", other: zab.leader, why: "closed", isReplaced: false }),
     ...when(learner !== undefined, { _tag: "ConnectionLost", other: learner!, why: "closed", isReplaced: true }),
     ...when(!leads, { _tag: "ConfirmationRequested" }, { _tag: "Propose", payload: 1 }),
     ...when(zab.role !== "LOOKING", timer("readOnly"), timer("repair"), { _tag: "ContinueRequested" }),
     ...when(zab.role !== "LOOKING", { _tag: "Appointed", leader: zab.settings.self }, { _tag: "StandaloneFound", zxids: {} }),
     ...when(zab.phase === "BROADCAST", timer("calls")),
     ...when(repair === undefined, timer("repair"), { _tag: "ContinueRequested" }),
-    ...when(shutdown === "none" && trial === undefined, timer("shutdown")),
+    ...when(leads && !isRetiring(state) && trial === undefined, timer("role")),
     ...when(trial === undefined && (zab.role !== "FOLLOWING" || leaving), { _tag: "SuccessorTried", successor: 1, why: "late" }),
     ...when(state.members?.borrowed === undefined && state.members?.isPausing !== true, timer("members")),
     ...when(state.members === undefined && zab.phase !== "DISCOVERY", { _tag: "Notified", notification: answer }),
@@ -147,7 +149,7 @@ const stageOf = (state: State): string => {
     pending.length === 0,
     isVoter(settings.ensemble, settings.self),
   ]
-  const ends = [state.leaving, state.end.isPausing, state.shutdown, state.repair?._tag, state.held?.proposed.length]
+  const ends = [state.rolePhase._tag, state.stop, state.repair?._tag, state.held?.proposed.length]
   return [
     role,
     phase,
@@ -164,7 +166,7 @@ const stageOf = (state: State): string => {
 
 const probing = (name: string, inputsOf: (state: State) => readonly Input[], reacts: typeof refuses): Property => ({
   ofStep: ({ before, state, action }, { after }, course) => {
-    if (action === "Ignore" && before?.held === state.held && before?.leaving === state.leaving && before.end === state.end) return true
+    if (action === "Ignore" && before?.held === state.held && before?.rolePhase === state.rolePhase && before.end === state.end) return true
     const stage = `${name} ${stageOf(state)}`
     if (course.probed.has(stage)) return true
     course.probed.add(stage)

@@ -6,6 +6,7 @@ import type { Bound } from "../../../../properties/protocol/machine/bounds.ts"
 import { machineWalk } from "../../../../properties/protocol/machine/campaign/walk.ts"
 import type { Event } from "../../../../properties/protocol/machine/events.ts"
 import { partOf, type World } from "../../../../properties/protocol/machine/world.ts"
+import { awaitsDisk } from "../../../../src/protocol/machine/roles.ts"
 
 const usual: RunOptions = { mutant: undefined, only: undefined, validate: 0 }
 
@@ -47,7 +48,7 @@ const peerIn = (world: World, at: number) => partOf(world, world.stage.layout.se
 
 /** True if the event ends the role of its server as a leader. */
 const resigns = ({ event: { server }, before, after }: Step<World, Event>): boolean => {
-  const leads = (world: World): boolean => peerIn(world, server)?.zab.role === "LEADING" && peerIn(world, server)?.leaving === false
+  const leads = (world: World): boolean => peerIn(world, server)?.zab.role === "LEADING" && !awaitsDisk(peerIn(world, server)!)
   return leads(before) && !leads(after)
 }
 
