@@ -99,9 +99,9 @@ export const memberChanges = ({ world }: Simulation, { tickMs, syncLimitMs }: Ti
     const changedAt = world.now()
     for (const { process } of removed) await process.kill()
     await sleep(quietMs)
-    const cutOff = ensemble.entries.find(({ atMs, text }) => atMs > changedAt && text.includes("lets its clients move"))
+    const cutOff = ensemble.entries.find(({ atMs, text }) => atMs > changedAt && text.includes("and is cut off"))
     if (cutOff !== undefined)
-      found(ensemble, `HealthyServersAnswer: server ${cutOff.server} sends its clients away at ${seconds(cutOff.atMs)}, without a fault`)
+      found(ensemble, `HealthyServersAnswer: server ${cutOff.server} takes itself for cut off at ${seconds(cutOff.atMs)}, without a fault`)
     const [beganAt, firstLine] = [world.now(), ensemble.entries.length]
     leader.process.pause()
     // Earlier delays lengthen the limit of silence. Without a quorum that agrees, the followers would wait for syncLimit.

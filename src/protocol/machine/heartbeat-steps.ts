@@ -86,18 +86,15 @@ export const review = (step: Draft): boolean => {
   reviewElection(step)
   const { state } = step
   const { heartbeats = Links.noHeartbeats } = state
-  const { beats } = heartbeats
-  const told = Links.toldStatus(state)
+  const { beats, told } = heartbeats
   const own = Reach.ownStatus(state)
-  const isCutOff = Reach.isCutOff(state, own)
+  const isCutOff = servesInRole(state) && own.isLeaderless
   // `Serve` clears the service's flag, so send `false` only within a role.
-  if (isCutOff !== heartbeats.isCutOff && (isCutOff || servesInRole(state)))
-    step.outputs.push({ _tag: "CutOff", isCutOff })
-  const isNew = !isSame(asSent(own), heartbeats.told)
+  if (isCutOff !== heartbeats.isCutOff && servesInRole(state)) step.outputs.push({ _tag: "CutOff", isCutOff })
+  const isNew = !isSame(asSent(own), told)
   if (!isNew && isCutOff === heartbeats.isCutOff) return false
   const stateSince = own.state === told?.state ? heartbeats.stateSince : beats
-  const freeSince = own.isLeaderless === told?.isLeaderless ? heartbeats.freeSince : beats
-  update(step, { heartbeats: { ...heartbeats, told: asSent(own), stateSince, freeSince, isCutOff } })
+  update(step, { heartbeats: { ...heartbeats, told: asSent(own), stateSince, isCutOff } })
   if (isNew) for (const id of partnersOf(state)) send(step, id, own, asksAll(own))
   return isNew
 }

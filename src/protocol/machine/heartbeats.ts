@@ -57,9 +57,7 @@ export type Heartbeats = {
   readonly told: SentStatus | undefined
   /** The beat at which `told.state` has last changed. */
   readonly stateSince: number
-  /** The beat at which this server has last become leaderless, or has ceased to be. */
-  readonly freeSince: number
-  /** True while the clients of this server must use another one. */
+  /** True while this server serves in a role, and is leaderless. */
   readonly isCutOff: boolean
 }
 
@@ -70,7 +68,6 @@ export const noHeartbeats: Heartbeats = {
   busyMs: 0,
   told: undefined,
   stateSince: 0,
-  freeSince: 0,
   isCutOff: false,
 }
 

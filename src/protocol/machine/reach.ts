@@ -22,25 +22,13 @@ import * as Zxid from "../../base/zxid.ts"
 import type { Notification } from "../election/notification.ts"
 import { mayLead } from "../election/vote.ts"
 import { isEstablished } from "../zab/state.ts"
-import {
-  ensembleIdOf,
-  hasAnnounced,
-  haveAllHeartbeats,
-  isBroken,
-  linkOf,
-  missedBeats,
-  statusOf,
-  toldStatus,
-} from "./heartbeats.ts"
+import { ensembleIdOf, hasAnnounced, haveAllHeartbeats, isBroken, linkOf, missedBeats, statusOf } from "./heartbeats.ts"
 import { isOwn } from "./identity.ts"
 import type { PeerStatus } from "./peer-status.ts"
 import { hasEnded, servesInRole } from "./roles.ts"
 import type { State } from "./state.ts"
 import { appointedBeatsMax, lookingBeatsMax, usualBeats } from "./times.ts"
 import { mustAsk, otherVoters, peerOf } from "./voting.ts"
-
-/** The beats for which a server is leaderless in its role, before its clients must move. */
-const cutOffBeats = 2
 
 /** True if this server and the other voters for which `has` is true are a quorum. */
 const isQuorumWith = ({ election: { settings } }: State, has: (id: ServerId) => boolean): boolean =>
@@ -196,30 +184,6 @@ export const reasonToLeave = (state: State): string | undefined => {
   return ownStatus(state).hasPreVoteQuorum || voterWith(state, ({ hasPreVoteQuorum }) => hasPreVoteQuorum) !== undefined
     ? `${lost}: ${loss}, and a quorum agrees`
     : undefined
-}
-
-/**
- * True if the clients of this server do better elsewhere: it has no working leader, no election is
- * near, and the others may have a leader. Between two roles, a single link can bring a leader soon,
- * so the clients stay while any voter is in reach.
- */
-export const isCutOff = (state: State, own: PeerStatus): boolean => {
-  const { heartbeats, election, peers, isReadOnly } = state
-  if (
-    !servesInRole(state) &&
-    (election.state !== "LOOKING" || isReadOnly || own.isElectable || voterWith(state, () => true) !== undefined)
-  )
-    return false
-  if (heartbeats === undefined || toldStatus(state)?.isLeaderless !== true || !own.isLeaderless) return false
-  if (heartbeats.beats - heartbeats.freeSince < cutOffBeats) return false
-  const { ensemble, self } = election.settings
-  const mayRun = (id: ServerId): boolean => id !== self && peerOf(peers, id).connection !== "gone"
-  return (
-    haveAllHeartbeats(state) &&
-    // Attempts to connect also fail across a cut, so they do not bring the clients back.
-    (heartbeats.isCutOff || isQuorumOf(ensemble, mayRun)) &&
-    !isQuorumWith(state, (id) => statusOf(state, id)?.suspectsLeader === true)
-  )
 }
 
 /** True if this server looks for a leader, and accepts only electable candidates. */

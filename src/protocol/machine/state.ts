@@ -278,8 +278,8 @@ export type Output =
    */
   | { readonly _tag: "StopReading" }
   /**
-   * While `isCutOff` is true, this server has no working leader, and its clients must move. `Serve`
-   * ends this, too.
+   * While `isCutOff` is true, this server serves in a role, but heartbeats show that it has no
+   * working leader. The service decides when clients move. `Serve` ends this, too.
    */
   | { readonly _tag: "CutOff"; readonly isCutOff: boolean }
   /** Sends a heartbeat on the election port, if that is possible at once. */

@@ -143,7 +143,7 @@ const linesOf = (before: State | undefined, state: State, reason: string | undef
       : []),
     ...(state.heartbeats?.isCutOff === true && before?.heartbeats?.isCutOff === false
       ? [
-          `reaches ${state.zab.role === "LEADING" ? "too few followers" : "no leader with a quorum"}, and lets its clients move; check the links to the others`,
+          `reaches ${state.zab.role === "LEADING" ? "too few followers" : "no leader with a quorum"}, and is cut off; check the links to the others`,
         ]
       : []),
     ...repairLines(before, state),

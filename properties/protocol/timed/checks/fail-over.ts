@@ -156,8 +156,9 @@ const clientsStay: Property = {
     CutOff: ({ output, at }, { after }, course) => {
       const { failure, troubled } = course
       if (!output.isCutOff || !Is.membersOf(after).positions.has(at + 1)) return true
-      if (keepsQuorum(after, course)) return has(troubled, at)
-      return failure === undefined || at === failure.leader || !endsOnlyLeader(failure, after) || !Is.canCommunicate(after)
+      if ((serverAt(after, at).serving ?? "read-only") === "read-only") return false
+      if (failure !== undefined && isSilence(failure) && surroundingsOf(after).nowMs - failure.atMs < toleratedMs) return false
+      return !keepsQuorum(after, course) || has(troubled, at)
     },
   },
   whenQuiet: ({ world, calmMs, leader }, { addedMs }) =>

@@ -187,7 +187,7 @@ const logged: readonly (readonly [line: RegExp, isDue: (step: Step, has: (tag: O
   [/^LOOKING leader=/, ({ before, state }, puts) => before === undefined || (puts("Disconnect") && !isWithdrawn(state))],
   [/^epoch \d+ is established/, ({ state }, puts) => puts("Established") && (!hasEnded(state) || undefined)],
   [/synchronizes this server by (?:DIFF|TRUNC|SNAP)$/, ({ action }) => ["HearDiff", "HearTrunc", "HearSnap"].includes(action)],
-  [/lets its clients move/, ({ outputs }) => outputs.some((output) => output._tag === "CutOff" && output.isCutOff)],
+  [/and is cut off/, ({ outputs }) => outputs.some((output) => output._tag === "CutOff" && output.isCutOff)],
   [/neither serves nor votes/, ({ state }, puts) => puts("Disconnect") && isWithdrawn(state)],
   [/counts for no quorum/, ({ before, state }) => isUnderRepair(state.repair) && !isUnderRepair(before?.repair)],
   [/counts for quorums|votes, although/, ({ before, state }) => !isUnderRepair(state.repair) && isUnderRepair(before?.repair)],
