@@ -127,17 +127,20 @@ const presentHolder = ({ holders }: Grants, learner: number): Holder | undefined
   holders.findLast((one) => one.learner === learner)
 
 /** Notes the arrival of a probe. Learners that lease each session by itself send the process 0. */
-export const grantLease = ({ grants, dependencies }: ServiceContext, learner: number, process: number): void => {
+export const grantLease = (context: ServiceContext, learner: number, process: number): void => {
+  const { grants, dependencies } = context
   if (process === 0) return
   const known = presentHolder(grants, learner)
   const holder = known !== undefined && (known.process ?? process) === process ? known : addHolder(grants, learner)
   holder.process = process
   holder.grantedAtMs = dependencies.elapsedMs()
+  if (holder.isConnected) return
   holder.isConnected = true
-  if (holder === known) return
   grants.holders = grants.holders.filter(
     (one) => one === holder || one.learner !== learner || holder.grantedAtMs < one.grantedAtMs + one.longestTimeoutMs,
   )
+  // A learner that is away at each tick would never be polled, and its lease would never end.
+  expireGlobal(context)
 }
 
 /** Notes that a learner may answer the clients of these sessions. */
