@@ -58,10 +58,8 @@ server/disk/database.ts
   TreeKeptAfterTruncation: mutant("after a truncation, the tree still contains the truncated transactions")`
 server/disk/database.ts
 -    state = left.state
--    writer
-+    const kept = state
-+    state = kept
-+    writer`,
+-    lastSnapshot
++    lastSnapshot`,
   LoginStaysOnConnection: mutant("after the SASL login, its code still handles the messages of the other server")`
 server/peer-security/login.ts
 -    socket.off("data", received)
@@ -252,9 +250,9 @@ store/service/requests.ts
 -if (isIdle(connection) || ordersTransactions(context)) return answerPing
 +if (connection.phase !== "closed") return answerPing`,
   KeepsUnreportedClients: mutant("a learner without contact to its leader keeps clients whose sessions expire", withoutHeartbeats())`
-store/service/service.ts
--    if (silentMs <= settings.tickTimeMs) return
-+    if (silentMs >= 0) return`,
+store/service/leaving.ts
+-silentMs <= settings.tickTimeMs
++true`,
   KeepsStalledFollower: mutant("a leader keeps a follower that answers PING, but acknowledges nothing", { conditions: ["hangs"] })`
 protocol/machine/timer-steps.ts
 -step.outputs.push({ _tag: "DropFollower", follower, why })
@@ -298,7 +296,7 @@ protocol/machine/reach.ts
 +false`,
   CutOffKeepsClients: mutant("a server that is cut off keeps its clients", withFailOvers)`
 store/service/leaving.ts
--  if (!isCutOff) return
+-  if (isAtRisk === undefined) return
 +  return`,
   MissingNotAwaited: mutant("a server under repair votes although a server is missing", withShortages)`
 protocol/machine/repair.ts

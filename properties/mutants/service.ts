@@ -5,6 +5,7 @@ import { mutant, type SourceMutants } from "./edit.ts"
 const withoutLeases = { conditions: ["settings"] } as const
 
 const withSessions = { conditions: ["sessions"] } as const
+const withDisturbances = { conditions: ["disturbances"] } as const
 
 export const serviceMutants: SourceMutants = {
   WatchAfterReply: mutant("watch events are sent after the next reply")`
@@ -79,19 +80,19 @@ store/service/requests.ts
 store/service/service.ts
 -        if (!wasAbandoned) answer(connection, dependencies.tree(), result)
 +        if (!wasAbandoned && context.hold === undefined) answer(connection, dependencies.tree(), result)`,
-  AnswersUncommitted: mutant("a server answers from the transactions that it applies when its role ends", { conditions: ["counters"] })`
-store/service/holding.ts
--holdMinMs) }
--  context.gate.shut()
-+holdMinMs) }`,
+  AnswersUncommitted: mutant("a server applies the rest of its log when its role ends, and answers from it", withDisturbances)`
+server/deliveries.ts
+-!isCommitted && isHolding()
++false
+store/service/gate.ts
+-      isShut = true`,
   HeldMissesEvent: mutant("a held client gets no events for the transactions of the synchronization", { conditions: ["counters"] })`
 store/service/service.ts
 -    sendEvents(context, result)
 +    if (context.hold === undefined) sendEvents(context, result)`,
-  PingWithoutRenewal: mutant("a server answers without a lease")`
+  PingWithoutRenewal: mutant("a server answers without a lease", withDisturbances)`
 store/service/gate.ts
-- && nowMs < connection.leaseEndsAtMs)
-+)`,
+- && nowMs - lease.beganAtMs < leaseMs`,
   ReadsLeftBehind: mutant("a read that has waited for a write is answered only when the next write is answered")`
 store/service/service.ts
 -    const pending = firstPending(connection)
@@ -103,7 +104,7 @@ store/service/service.ts
 +closeConnection(context, connection, "client_closed_session")`,
   TouchesForgotten: mutant("learners do not report active sessions to the leader", withoutLeases)`
 store/service/service.ts
--return sessions.takeTouched()
+-return takeReport(context)
 +return []`,
   OnlyOwnersReturn: mutant("only the first learner that resumes a session may resume it again")`
 store/service/session-registry.ts
@@ -135,9 +136,7 @@ store/service/service.ts
 +        },`,
   ExpiryForgotten: mutant("leaders do not expire sessions")`
 store/service/service.ts
--      expireSessions()
--      removeContainers()
-+      removeContainers()`,
+-      expireSessions()`,
   RevalidatedForgetsZxid: mutant(
     "after a client has moved, its new server answers requests with the results of older requests with the same number",
     withoutLeases,
@@ -206,17 +205,16 @@ store/service/node-removal.ts
 +      pathsMax`,
   SyncAnsweredEarly: mutant("a learner answers sync without waiting for the leader")`
 store/service/requests.ts
--context.mode === "read-only" || ordersTransactions(context) ? "turn" : "sync"
+-context.mode === "read-only" || trustsOwnTree ? "turn" : "sync"
 +"turn"`,
   FullBlockReused: mutant("a full block of waiting requests is used again, although some of them are not answered yet")`
 store/service/request-copies.ts
 -      block = writerOf(copyBlockBytes)
 -      reader = readerOf(block.bytes, 0, 0, lengthMax)
 +      block.at = 0`,
-  LocalSessionKeepsWrites: mutant("a local session continues although the leader can still commit its earlier writes", withSessions)`
+  LocalSessionKeepsWrites: mutant("a hold ends although the leader can still commit the writes of closed connections", withSessions)`
 store/service/holding.ts
--    if (!sessions.isLocal(session)) continue
-+    continue`,
+-context.abandoned.size > 0 || `,
   RepeatsWithLaterIdentities: mutant("a repeated write has the identities that the client has added after it", withSessions)`
 store/service/requests.ts
 -if (pending.awaits === "commit") submit(context, connection, pending,
@@ -237,12 +235,50 @@ store/service/connecting.ts
 store/service/requests.ts
 -  if (connection.hasMoved) return closeConnection(context, connection, "session_moved")`,
   ReturnRenewsSessions: mutant("a learner renews all its sessions each time it returns to its leader", withSessions)`
+store/service/service.ts
+-beginProbes(context, isSameEpoch)
++beginProbes(context, false)`,
+  ExpiresWithoutPoll: mutant("a leader expires a session without asking its connected servers", withSessions)`
+store/service/granting.ts
+-one.reportedUntilMs < expiresAtMs
++!one.isConnected`,
+  ExpiresBeforeLapse: mutant("a leader expires the sessions of a silent server after half of its lease", withDisturbances)`
+store/service/granting.ts
+-one.grantedAtMs + timeoutMs
++one.grantedAtMs + timeoutMs / 2`,
+  LeaseNeverLapses: mutant("a leader waits for ever for a server that does not answer its poll", withSessions)`
+store/service/granting.ts
+-one.grantedAtMs + timeoutMs
++Infinity`,
+  LateClientUnchecked: mutant("a server answers a client at once that was silent for its whole timeout", withSessions)`
+store/service/leases.ts
+-  if (mayHaveExpired) checkSession(context, connection)`,
+  CheckOvertakesExpiry: mutant("a leader answers a check before the proposed expiries are committed", withDisturbances)`
+store/service/granting.ts
+-whenConfirmed(context, isCheck ?
++whenConfirmed(context, false ?`,
+  ProbesAwaitCommits: mutant("each lease waits for the commits of the proposed expiries", withDisturbances)`
+store/service/granting.ts
+-whenConfirmed(context, isCheck ?
++whenConfirmed(context, true ?`,
+  RepeatsWithoutBarrier: mutant("a learner that returns to its leader repeats writes that this leader can still commit", withSessions)`
 store/service/holding.ts
--  if (isSameEpoch) rejoin(context)
--  else {
-+  if (isSameEpoch) rejoin(context)
-+  {`,
-  AnswerRenewsForEver: mutant("an answer that waits for a lease renews its session again and again", withSessions)`
-store/service/gate.ts
-- && nowMs < connection.heardAtMs + 2 * leaseMsOf(connection)`,
+-!isSameEpoch || !hasWrites
++true`,
+  TailAppliedAtOnce: mutant("a server that holds its clients applies transactions that may be truncated", withDisturbances)`
+server/deliveries.ts
+-!isCommitted && isHolding()
++false`,
+  LostSyncHidesWrite: mutant("a write behind a sync whose answer was lost does not get its result", withDisturbances)`
+store/service/service.ts
+-answerSyncsBefore(context, txn)
++void txn`,
+  SendsAwayEarly: mutant("a server in trouble disconnects its clients after a quarter of their timeout", withDisturbances)`
+store/service/leaving.ts
+-troubleShare = 0.6
++troubleShare = 0.25`,
+  SendsAwayLate: mutant("a server in trouble leaves its clients no time to move", withDisturbances)`
+store/service/leaving.ts
+-troubleShare = 0.6
++troubleShare = 0.9`,
 }

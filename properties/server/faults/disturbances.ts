@@ -35,7 +35,7 @@ type Client = {
 const timeoutTicks = [2, 2, 3, 3, 5, 5, 15]
 
 /** The time in which a server answers by itself, in ms. */
-const atOnceMs = 20
+const atOnceMs = 40
 
 /** The time in which near servers serve again after a disturbance, in ms. It includes 0.2 s each for TCP, the election and an observer. */
 const recoveryMs = 1000
@@ -242,6 +242,8 @@ export const disturbanceFaults = (simulation: Simulation, { participants, tickTi
     "stalled disks while a session expires": short(async (scene, ms) => {
       const dead = await openWithNode(scene, scene.victim, 2 * tickTimeMs)
       dead?.die()
+      // The client can wake up while its expiry waits for the disks. An answer would then violate `LeasesHold`.
+      setTimeout(() => dead?.isOpen() === true && dead.ping(), 3.5 * tickTimeMs)
       await sleep(scene.random.between(1.5 * tickTimeMs, 2.5 * tickTimeMs))
       // After syncLimit without a commit, the leader would resign.
       await stallDisks(scene, scene.ensemble.members, Math.min(ms, 3 * tickTimeMs))
@@ -253,7 +255,8 @@ export const disturbanceFaults = (simulation: Simulation, { participants, tickTi
       const [from, to] = random.chance(0.5) ? [id, leader.id] : [leader.id, id]
       const end = setDirections(ensemble, (one, other) => one !== from || other !== to)
       await sleep(ms / 4)
-      ensemble.cut(id, leader.id)
+      // No firewall hides the reset from the leader, which would wait for a tick before it gives up the former connection.
+      ensemble.resetLate(id, leader.id, { lateMs: 0, resetAfterMs: 0, isStalled: false })
       await end()
     }),
     ...(participants === 5 && {

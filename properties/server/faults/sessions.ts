@@ -142,16 +142,16 @@ const lastRequests: readonly ((handle: Handle) => void)[] = [
   (handle) => void handle.ask(failingWrites[0].request),
 ]
 
-const roleChange = / - LOOKING leader=| epoch \d+ is established$/
+const roleChange = / - the connection with server \d+ has ended| epoch \d+ is established$/
 
 /**
  * Clients with ephemeral nodes die. From then on, the links between their server and the leader are reset again and again, refuse connections
- * for a moment, or are slow. A delay of the link delays the last report, the poll and its answer.
+ * for a moment, are slow, or stay cut. A delay of the link delays the last report, the poll and its answer.
  */
 const deadClients = async (scene: Scene): Promise<void> => {
   const { random, ensemble, leader, tickMs } = scene
   const victim = pick(random, scene.learners)
-  const kind = pick(random, ["reset", "reset", "refused", "slow", "slow"] as const)
+  const kind = pick(random, ["reset", "reset", "refused", "slow", "lost"] as const)
   // On a slow link, the confirmation of a short lease takes longer than the lease.
   const timeoutMaxMs = (kind === "slow" ? 4 : 10) * tickMs
   const watcher = await scene.open(leader, longTicks * tickMs)
@@ -198,8 +198,9 @@ const deadClients = async (scene: Scene): Promise<void> => {
     const pauseMaxMs = pick(random, [1, 2, 4]) * tickMs
     for (await sleep(random.skewed(2, tickMs)); !scene.isOver(); await sleep(random.between(tickMs / 4, pauseMaxMs))) {
       ensemble.cut(victim.id, leader.id)
-      if (kind !== "refused") continue
+      if (kind === "reset") continue
       setDelay(scene, leader, victim, delayMs, true)
+      if (kind === "lost") return
       await sleep(random.between(0, 2 * tickMs))
       if (!scene.isOver()) setDelay(scene, leader, victim, delayMs)
     }
