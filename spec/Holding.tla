@@ -1,29 +1,29 @@
-------------------------------- MODULE Holding -------------------------------
+------------------------------- MODULE Holding ------------------------------
 (***************************************************************************)
-(* Servers keep their connections while the leader changes. Between two    *)
-(* roles a server reads nothing and sends nothing. In the next epoch it    *)
-(* sends what it has withheld, and repeats the unanswered writes.          *)
+(* Servers keep their connections while the leader changes. In such a      *)
+(* hold, a server reads nothing and sends nothing. In its next role it     *)
+(* applies the committed transactions, sends their answers and events, and *)
+(* repeats the writes that are still unanswered.                           *)
 (*                                                                         *)
-(* The module has one session. Its client writes, watches every change,    *)
-(* and can give up a connection without the server noticing it. Zab is     *)
-(* replaced by one log for each established epoch. Every server acts as a  *)
-(* learner; a leader is a learner without delays.                          *)
+(* The module has one session, which can expire at any time. Its client    *)
+(* writes, watches every change, and can give up a connection without the  *)
+(* server noticing it. Zab is replaced by one log for each established     *)
+(* epoch. Every server acts as a learner; a leader is a learner without    *)
+(* delays.                                                                 *)
 (***************************************************************************)
-EXTENDS Histories
+EXTENDS Histories, HoldingRules
 
 CONSTANTS
     Server,
     Home,           \* the server of the client's first connection
     Nobody,         \* no server
     Recording,      \* {TRUE} if all leaders record moves; BOOLEAN if some do not, as Apache's
+    Options,        \* further steps, a subset of {"expiry", "sync", "snapshot"}
     MaxEpoch,
     MaxConnections,
     MaxWrites,      \* the maximum number of the client's writes
     MaxChanges,     \* the maximum number of other clients' writes in a log
-    MaxLeaves,      \* the maximum number of roles that end under the newest leader
-    Mutants         \* the active errors; {} for the correct protocol
-
-Mutant(name) == name \in Mutants
+    MaxLeaves       \* the maximum number of roles that end under the newest leader
 
 VARIABLES
     \* terms[e]: the leader of epoch e, with its log, the number of committed transactions, the
@@ -31,66 +31,82 @@ VARIABLES
     terms,
     \* joined[s]: the epoch of the last role of s.
     joined,
-    \* serving[s]: FALSE between two roles.
+    \* serving[s]: FALSE in a hold.
     serving,
+    \* barrier[s]: the number of commits after which the leader answers the sync of s, or NoBarrier.
+    barrier,
     \* tree[s]: the transactions that s has applied.
     tree,
     \* requests[s]: the packets on their way from s to its leader.
     requests,
     \* connection[s]: the session's connection on s.
     connection,
-    \* The number of the client's newest connection, TRUE if a server has confirmed it, and the
-    \* number of the client's last write.
+    \* The number of the client's newest connection, TRUE if a server has confirmed it, the next xid
+    \* on it, and the number of the client's last write.
     client,
     \* The number of roles that have ended under the newest leader.
     leaves,
     \* Ghost. The writes that had not taken effect when a later connection was confirmed.
     overtaken
 
-vars == <<terms, joined, serving, tree, requests, connection, client, leaves, overtaken>>
+roles == <<joined, serving, barrier, leaves>>
+vars  == <<terms, joined, serving, barrier, tree, requests, connection, client, leaves, overtaken>>
+
+NoBarrier == 99
 
 Epoch     == Len(terms)
 Committed == First(terms[Epoch].log, terms[Epoch].commits)
 Term(log, records) == [log |-> log, commits |-> Len(log), owner |-> Nobody, records |-> records]
 
-\* The kinds are "write" with its number, "change" of another client, and "move" of the session.
-Entry(kind, number, epoch) == [kind |-> kind, number |-> number, epoch |-> epoch]
+\* The kinds are "write" or its "refusal", "change" of another client, and "move" or "end" of the
+\* session. The number of a write is a ghost: servers see only its xid.
+Entry(kind, number, xid, epoch) == [kind |-> kind, number |-> number, xid |-> xid, epoch |-> epoch]
 OfKind(txns, kinds) == SelectSeq(txns, LAMBDA txn : txn.kind \in kinds)
 Range(txns) == {txns[i] : i \in 1..Len(txns)}
+HasEnded(log) == OfKind(log, {"end"}) # <<>>
 
-Request(kind, number) == [kind |-> kind, number |-> number]
-Forwarded(writes) == [i \in 1..Len(writes) |-> Request("write", writes[i])]
+Request(kind, number, xid) == [kind |-> kind, number |-> number, xid |-> xid]
 
-Connection(number, phase) ==
-    [number   |-> number,
-     phase    |-> phase,  \* CLOSED, ASKING the leader for the session, ACCEPTED by it, or OPEN
-     after    |-> 0,      \* the transactions up to this position belong to earlier connections
-     pending  |-> <<>>,   \* the forwarded writes without an answer
-     unread   |-> <<>>,   \* the writes that have arrived between two roles
-     withheld |-> <<>>,   \* the transactions whose events and answers wait for the next role
-     sent     |-> <<>>]   \* ghost: the transactions whose events and answers were sent
-Closed == Connection(0, "CLOSED")
+\* Replaces the connection c. The server remembers its unanswered writes.
+Replaced(c, number, phase) ==
+    [number    |-> number,
+     phase     |-> phase,   \* CLOSED, ASKING the leader for the session, ACCEPTED by it, or OPEN
+     after     |-> 0,       \* the transactions up to this position belong to earlier connections
+     pending   |-> <<>>,    \* the forwarded requests without an answer
+     unread    |-> <<>>,    \* the writes that have arrived in a hold
+     abandoned |-> c.abandoned \o WritesOf(c.pending),
+     withheld  |-> <<>>,    \* the transactions whose events and answers wait for the end of the hold
+     sent      |-> <<>>,    \* ghost: the transactions whose events and answers were sent
+     mistaken  |-> c.mistaken]  \* ghost: TRUE after a write has got the result of another request
+Closed(c) == Replaced(c, 0, "CLOSED")
+Unused == [abandoned |-> <<>>, pending |-> <<>>, mistaken |-> FALSE]
 
 (***************************************************************************)
 (* The effect of the transaction at a position on a connection. The record *)
 (* of a later move closes the connection. The code keeps one without       *)
-(* pending writes open for reads, and closes it at its next write.         *)
+(* pending writes open for reads, and closes it at its next write. A       *)
+(* refusal can belong to another connection with the same xid, so it       *)
+(* closes the connection, too.                                             *)
 (*                                                                         *)
-(*   WriteMadeTwice: a transaction answers no write between two roles.     *)
-(*   HeldMissesEvent: a transaction causes no event between two roles.     *)
-(*   GateStaysOpen: output is sent between two roles.                      *)
+(*   RefusalAnswers: a refusal is sent as the answer.                      *)
+(*   HeldMissesEvent: a transaction causes no event in a hold.             *)
+(*   HeldMissesEnd: the end of the session closes nothing in a hold.       *)
 (***************************************************************************)
 Applied(c, txn, position, isHeld) ==
-    LET answers == /\ txn.kind = "write" /\ c.pending # <<>> /\ Head(c.pending) = txn.number
-                   /\ ~(isHeld /\ Mutant("WriteMadeTwice"))
-        rest    == IF answers THEN [c EXCEPT !.pending = Tail(@)] ELSE c
-    IN  IF c.phase # "OPEN" \/ position <= c.after THEN c
-        ELSE IF txn.kind = "move" THEN Closed
-        ELSE IF ~isHeld \/ Mutant("GateStaysOpen") THEN [rest EXCEPT !.sent = Append(@, txn)]
-        ELSE IF Mutant("HeldMissesEvent") /\ ~answers THEN rest
-        ELSE [rest EXCEPT !.withheld = Append(@, txn)]
+    LET isAbandoned == Answers(txn, c.abandoned, TRUE, FALSE)
+        answers == ~isAbandoned /\ Answers(txn, c.pending, position > c.after, isHeld)
+        rest    == IF isAbandoned THEN [c EXCEPT !.abandoned = Tail(@)]
+                   ELSE IF answers THEN [c EXCEPT !.pending = AfterAnswer(@)] ELSE c
+        told    == [rest EXCEPT !.mistaken = @ \/ (answers /\ Head(WritesOf(c.pending)).number # txn.number)]
+    IN  IF txn.kind = "end" THEN (IF isHeld /\ Mutant("HeldMissesEnd") THEN c ELSE Closed(told))
+        ELSE IF c.phase # "OPEN" \/ position <= c.after THEN rest
+        ELSE IF txn.kind = "move" THEN Closed(c)
+        ELSE IF txn.kind = "refusal" THEN (IF answers /\ ~Mutant("RefusalAnswers") THEN Closed(rest) ELSE told)
+        ELSE IF MayOutput(isHeld) THEN [told EXCEPT !.sent = Append(@, txn)]
+        ELSE IF Mutant("HeldMissesEvent") /\ ~answers THEN told
+        ELSE [told EXCEPT !.withheld = Append(@, txn)]
 
-\* The effect of the transactions of `log` after a position, between two roles.
+\* The effect of the transactions of `log` after a position, in a hold.
 RECURSIVE Held(_, _, _)
 Held(c, log, position) ==
     IF position >= Len(log) THEN c
@@ -103,48 +119,68 @@ Held(c, log, position) ==
 Reconnect(s) ==
     LET number == client.number + 1 IN
     /\ number <= MaxConnections
-    /\ client' = [client EXCEPT !.number = number, !.confirmed = FALSE]
-    /\ connection' = [connection EXCEPT ![s] = Connection(number, "ASKING")]
-    /\ requests' = IF serving[s] THEN [requests EXCEPT ![s] = Append(@, Request("revalidate", number))] ELSE requests
-    /\ UNCHANGED <<terms, joined, serving, tree, leaves, overtaken>>
+    /\ client' = [client EXCEPT !.number = number, !.confirmed = FALSE, !.xid = 0]
+    /\ connection' = [connection EXCEPT ![s] = Replaced(@, number, "ASKING")]
+    /\ requests' = IF serving[s] THEN [requests EXCEPT ![s] = Append(@, Request("revalidate", number, 0))] ELSE requests
+    /\ UNCHANGED <<terms, roles, tree, overtaken>>
 
 IsCurrent(s) == connection[s].phase = "OPEN" /\ connection[s].number = client.number
 
-\* The response needs a lease, so a former leader cannot confirm a connection; see module Leases.
+(***************************************************************************)
+(* The response waits for a session check, which a former leader cannot    *)
+(* answer; see AnswerProbe in module Leases.                               *)
+(*                                                                         *)
+(*   ResumesWithoutCheck: the lease of the server is enough.               *)
+(***************************************************************************)
 Confirm(s) ==
-    /\ IsCurrent(s) /\ ~client.confirmed /\ serving[s] /\ joined[s] = Epoch
+    /\ IsCurrent(s) /\ ~client.confirmed /\ serving[s] /\ (joined[s] = Epoch \/ Mutant("ResumesWithoutCheck"))
     /\ client' = [client EXCEPT !.confirmed = TRUE]
     /\ overtaken' = overtaken \cup (1..client.writes \ {txn.number : txn \in Range(OfKind(Committed, {"write"}))})
-    /\ UNCHANGED <<terms, joined, serving, tree, requests, connection, leaves>>
+    /\ UNCHANGED <<terms, roles, tree, requests, connection>>
 
+\* The client sends a write, perhaps behind a sync.
 Submit(s) ==
-    LET number == client.writes + 1 IN
-    /\ IsCurrent(s) /\ client.confirmed /\ number <= MaxWrites
-    /\ client' = [client EXCEPT !.writes = number]
+    LET write == Request("write", client.writes + 1, client.xid) IN
+    /\ IsCurrent(s) /\ client.confirmed /\ write.number <= MaxWrites
+    /\ client' = [client EXCEPT !.writes = @ + 1, !.xid = @ + 1]
     /\ IF serving[s]
-       THEN /\ connection' = [connection EXCEPT ![s].pending = Append(@, number)]
-            /\ requests' = [requests EXCEPT ![s] = Append(@, Request("write", number))]
-       ELSE /\ connection' = [connection EXCEPT ![s].unread = Append(@, number)]
+       THEN /\ \E syncs \in IF "sync" \in Options THEN {<<>>, <<Request("sync", 0, 0)>>} ELSE {<<>>} :
+                   connection' = [connection EXCEPT ![s].pending = Append(@ \o syncs, write)]
+            /\ requests' = [requests EXCEPT ![s] = Append(@, write)]
+       ELSE /\ connection' = [connection EXCEPT ![s].unread = Append(@, write)]
             /\ UNCHANGED requests
-    /\ UNCHANGED <<terms, joined, serving, tree, leaves, overtaken>>
+    /\ UNCHANGED <<terms, roles, tree, overtaken>>
 -----------------------------------------------------------------------------
 IsNext(s, kind) == requests[s] # <<>> /\ Head(requests[s]).kind = kind
 
-\* A leader refuses a write from another server than the owner. If it knows no owner, the first
-\* write decides.
+(***************************************************************************)
+(* A leader refuses a write from another server than the owner. If it      *)
+(* knows no owner, the first write decides.                                *)
+(*                                                                         *)
+(*   WriteAfterEnd: it accepts writes until the end of the session is      *)
+(*     committed.                                                          *)
+(***************************************************************************)
 OrderWrite(s) ==
     /\ IsNext(s, "write") /\ joined[s] = Epoch
-    /\ terms' = IF terms[Epoch].owner \notin {s, Nobody} THEN terms
-                ELSE [terms EXCEPT ![Epoch].owner = s,
-                                   ![Epoch].log = Append(@, Entry("write", Head(requests[s]).number, Epoch))]
+    /\ LET write   == Head(requests[s])
+           refuses == \/ terms[Epoch].owner \notin {s, Nobody}
+                      \/ HasEnded(IF Mutant("WriteAfterEnd") THEN Committed ELSE terms[Epoch].log)
+           txn     == Entry(IF refuses THEN "refusal" ELSE "write", write.number, write.xid, Epoch)
+       IN  terms' = [terms EXCEPT ![Epoch].owner = IF refuses THEN @ ELSE s, ![Epoch].log = Append(@, txn)]
     /\ requests' = [requests EXCEPT ![s] = Tail(@)]
-    /\ UNCHANGED <<joined, serving, tree, connection, client, leaves, overtaken>>
+    /\ UNCHANGED <<roles, tree, connection, client, overtaken>>
 
 OrderChange ==
     LET number == Len(OfKind(terms[Epoch].log, {"change"})) + 1 IN
     /\ number <= MaxChanges
-    /\ terms' = [terms EXCEPT ![Epoch].log = Append(@, Entry("change", number, Epoch))]
-    /\ UNCHANGED <<joined, serving, tree, requests, connection, client, leaves, overtaken>>
+    /\ terms' = [terms EXCEPT ![Epoch].log = Append(@, Entry("change", number, 0, Epoch))]
+    /\ UNCHANGED <<roles, tree, requests, connection, client, overtaken>>
+
+\* The session expires. ProposeEnd in module Leases has the conditions.
+OrderEnd ==
+    /\ "expiry" \in Options /\ ~HasEnded(terms[Epoch].log)
+    /\ terms' = [terms EXCEPT ![Epoch].log = Append(@, Entry("end", 0, 0, Epoch))]
+    /\ UNCHANGED <<roles, tree, requests, connection, client, overtaken>>
 
 (***************************************************************************)
 (* A leader makes s the owner, and records that if the owner changes. Its  *)
@@ -156,26 +192,26 @@ OrderChange ==
 TakeOver(s) ==
     LET e        == joined[s]
         recorded == terms[e].owner # s /\ terms[e].records /\ ~Mutant("MovesNotRecorded")
-        log      == IF recorded THEN Append(terms[e].log, Entry("move", 0, e)) ELSE terms[e].log
-    IN  /\ IsNext(s, "revalidate") /\ (e = Epoch \/ terms[e].owner = s)
+        log      == IF recorded THEN Append(terms[e].log, Entry("move", 0, 0, e)) ELSE terms[e].log
+    IN  /\ IsNext(s, "revalidate") /\ (e = Epoch \/ terms[e].owner = s) /\ ~HasEnded(log)
         /\ terms' = [terms EXCEPT ![e].owner = s, ![e].log = log]
         /\ requests' = [requests EXCEPT ![s] = Tail(@)]
         /\ connection' = IF serving[s] /\ connection[s].number = Head(requests[s]).number
                          THEN [connection EXCEPT ![s].phase = "ACCEPTED", ![s].after = Len(log)]
                          ELSE connection
-        /\ UNCHANGED <<joined, serving, tree, client, leaves, overtaken>>
+        /\ UNCHANGED <<roles, tree, client, overtaken>>
 
 CommitNext ==
     /\ terms[Epoch].commits < Len(terms[Epoch].log)
     /\ terms' = [terms EXCEPT ![Epoch].commits = @ + 1]
-    /\ UNCHANGED <<joined, serving, tree, requests, connection, client, leaves, overtaken>>
+    /\ UNCHANGED <<roles, tree, requests, connection, client, overtaken>>
 
 \* A new leader has all commits and some of the other proposals. It knows no owner.
 Establish ==
     /\ Epoch < MaxEpoch
     /\ \E kept \in terms[Epoch].commits..Len(terms[Epoch].log), records \in Recording :
            terms' = Append(terms, Term(First(terms[Epoch].log, kept), records))
-    /\ UNCHANGED <<joined, serving, tree, requests, connection, client, leaves, overtaken>>
+    /\ UNCHANGED <<roles, tree, requests, connection, client, overtaken>>
 -----------------------------------------------------------------------------
 IsAnswered(s) == connection[s].phase = "ACCEPTED" /\ connection[s].after = Len(tree[s])
 
@@ -184,85 +220,98 @@ OpenSession(s) ==
     /\ IsAnswered(s)
     /\ connection' = [connection EXCEPT ![s].phase = "OPEN",
                          ![s].after = IF Mutant("LaterMoveIgnored") THEN Len(terms[joined[s]].log) ELSE @]
-    /\ UNCHANGED <<terms, joined, serving, tree, requests, client, leaves, overtaken>>
+    /\ UNCHANGED <<terms, roles, tree, requests, client, overtaken>>
 
-ApplyNext(s) ==
+Apply(s) ==
     LET position == Len(tree[s]) + 1
-        term     == terms[joined[s]]
-    IN  /\ serving[s] /\ position <= term.commits /\ ~IsAnswered(s)
-        /\ tree' = [tree EXCEPT ![s] = Append(@, term.log[position])]
-        /\ connection' = [connection EXCEPT ![s] = Applied(@, term.log[position], position, FALSE)]
-        /\ UNCHANGED <<terms, joined, serving, requests, client, leaves, overtaken>>
+        txn      == terms[joined[s]].log[position]
+    IN  /\ tree' = [tree EXCEPT ![s] = Append(@, txn)]
+        /\ connection' = [connection EXCEPT ![s] = Applied(@, txn, position, ~serving[s])]
+        /\ UNCHANGED <<terms, roles, requests, client, overtaken>>
+
+ApplyNext(s) == serving[s] /\ Len(tree[s]) < terms[joined[s]].commits /\ ~IsAnswered(s) /\ Apply(s)
 
 (***************************************************************************)
-(* A role ends. The server applies its whole log, committed or not. It     *)
-(* holds the connection only if its leader has recorded moves.             *)
+(* In a hold, a server applies proposals only if it is elected and must    *)
+(* send a snapshot. Its epoch can still fail.                              *)
 (*                                                                         *)
-(*   HoldsAfterAnyLeader: it holds the connection after every leader.      *)
+(*   AppliesTail: each server applies its whole log, as Apache's servers.  *)
 (***************************************************************************)
+ApplyEarly(s) ==
+    /\ "snapshot" \in Options \/ Mutant("AppliesTail")
+    /\ ~serving[s] /\ Len(tree[s]) < Len(terms[joined[s]].log) /\ Apply(s)
+
+\* A role ends. The leader can still get the packets that are on their way.
 BeginHold(s) ==
-    LET term == terms[joined[s]]
-        c    == connection[s]
-        kept == IF ~term.records /\ ~Mutant("HoldsAfterAnyLeader") THEN Closed
-                ELSE IF c.phase = "ACCEPTED" THEN Connection(c.number, "ASKING") ELSE c
-    IN  /\ serving[s]
-        /\ leaves' = (IF joined[s] = Epoch THEN leaves + 1 ELSE leaves) /\ leaves' <= MaxLeaves
-        /\ serving' = [serving EXCEPT ![s] = FALSE]
-        /\ \E logged \in Len(tree[s])..Len(term.log) :
-               /\ tree' = [tree EXCEPT ![s] = First(term.log, logged)]
-               /\ connection' = [connection EXCEPT ![s] = Held(kept, First(term.log, logged), Len(tree[s]))]
-        /\ UNCHANGED <<terms, joined, requests, client, overtaken>>
+    /\ serving[s]
+    /\ leaves' = (IF joined[s] = Epoch THEN leaves + 1 ELSE leaves) /\ leaves' <= MaxLeaves
+    /\ serving' = [serving EXCEPT ![s] = FALSE]
+    /\ connection' = [connection EXCEPT ![s] =
+           IF ~MayHold(terms[joined[s]].records) THEN Closed(@)
+           ELSE IF @.phase = "ACCEPTED" THEN Replaced(@, @.number, "ASKING") ELSE @]
+    /\ UNCHANGED <<terms, joined, barrier, tree, requests, client, overtaken>>
+
+\* The connection after s has synchronized with the newest leader.
+Synced(s) == Held(connection[s], Committed, Len(tree[s]))
+AwaitsBarrier(s) == NeedsBarrier(joined[s], Epoch, Synced(s).abandoned \o WritesOf(Synced(s).pending))
+
+\* A server returns to the same leader, which reads the former link no more, and sends a sync.
+SendBarrier(s) ==
+    /\ ~serving[s] /\ barrier[s] = NoBarrier /\ AwaitsBarrier(s)
+    /\ barrier' = [barrier EXCEPT ![s] = Len(terms[Epoch].log)]
+    /\ requests' = [requests EXCEPT ![s] = <<>>]
+    /\ UNCHANGED <<terms, joined, serving, tree, connection, client, leaves, overtaken>>
 
 (***************************************************************************)
-(* A server synchronizes with the newest leader, and serves again. It      *)
-(* closes the connection in four cases. Each has a mutant without it:      *)
+(* A server has synchronized with the newest leader, and serves again.     *)
 (*                                                                         *)
-(*   AnswersUncommitted: its log is truncated or replaced.                 *)
-(*   SkipsEpoch: there was an epoch in between, perhaps without records.   *)
-(*   RepeatsInSameEpoch: the epoch is the same, and a write is unanswered. *)
-(*   KeepsUnconfirmed: the connection is open, but has never had a lease.  *)
-(*     The leader that has accepted it may have been a former one.         *)
+(*   AnswersUncommitted: it keeps the connection although it has applied a *)
+(*     transaction that is lost.                                           *)
+(*   KeepsUnconfirmed: it keeps a resumed connection whose session check   *)
+(*     has no answer. A former leader may have accepted it.                *)
+(*   KeepsAbandoned: it still waits for the lost writes of closed          *)
+(*     connections, whose xids the client uses again.                      *)
 (***************************************************************************)
 EndHold(s) ==
-    LET synced == Held(connection[s], Committed, Len(tree[s]))
-        closes == \/ ~IsPrefix(tree[s], Committed) /\ ~Mutant("AnswersUncommitted")
-                  \/ Epoch > joined[s] + 1 /\ ~Mutant("SkipsEpoch")
-                  \/ Epoch = joined[s] /\ synced.pending # <<>> /\ ~Mutant("RepeatsInSameEpoch")
+    LET closes == \/ ~IsPrefix(tree[s], Committed) /\ ~Mutant("AnswersUncommitted")
+                  \/ ~MayContinue(joined[s], Epoch, Recording = {TRUE})
                   \/ IsCurrent(s) /\ ~client.confirmed /\ ~Mutant("KeepsUnconfirmed")
-        c      == IF closes THEN Closed ELSE synced
-        writes == c.pending \o c.unread
-    IN  /\ ~serving[s]
+        c      == IF closes THEN Closed(Synced(s)) ELSE Synced(s)
+    IN  /\ ~serving[s] /\ (AwaitsBarrier(s) => Len(Committed) >= barrier[s])
         /\ serving' = [serving EXCEPT ![s] = TRUE]
         /\ joined' = [joined EXCEPT ![s] = Epoch]
+        /\ barrier' = [barrier EXCEPT ![s] = NoBarrier]
         /\ tree' = [tree EXCEPT ![s] = Committed]
         /\ connection' = [connection EXCEPT ![s] =
-               [c EXCEPT !.pending = writes, !.unread = <<>>, !.withheld = <<>>, !.sent = @ \o c.withheld]]
+               [c EXCEPT !.pending = @ \o c.unread, !.unread = <<>>, !.withheld = <<>>, !.sent = @ \o c.withheld,
+                         !.abandoned = IF Mutant("KeepsAbandoned") THEN @ ELSE <<>>]]
         /\ requests' = [requests EXCEPT ![s] =
-               IF c.phase = "ASKING" THEN <<Request("revalidate", c.number)>> ELSE Forwarded(writes)]
+               IF c.phase = "ASKING" THEN <<Request("revalidate", c.number, 0)>> ELSE Repeated(c.pending) \o c.unread]
         /\ UNCHANGED <<terms, client, leaves, overtaken>>
 
-\* A hold lasts too long, or the server receives a snapshot.
+\* The server's trouble lasts too long for this client, or the server receives a snapshot.
 GiveUp(s) ==
-    /\ ~serving[s] /\ connection[s] # Closed
-    /\ connection' = [connection EXCEPT ![s] = Closed]
-    /\ UNCHANGED <<terms, joined, serving, tree, requests, client, leaves, overtaken>>
+    /\ ~serving[s] /\ connection[s].phase # "CLOSED"
+    /\ connection' = [connection EXCEPT ![s] = Closed(@)]
+    /\ UNCHANGED <<terms, roles, tree, requests, client, overtaken>>
 -----------------------------------------------------------------------------
 Init ==
     /\ terms = <<[Term(<<>>, TRUE) EXCEPT !.owner = Home]>>
     /\ joined = [s \in Server |-> 1]
     /\ serving = [s \in Server |-> TRUE]
+    /\ barrier = [s \in Server |-> NoBarrier]
     /\ tree = [s \in Server |-> <<>>]
     /\ requests = [s \in Server |-> <<>>]
-    /\ connection = [s \in Server |-> IF s = Home THEN Connection(1, "OPEN") ELSE Closed]
-    /\ client = [number |-> 1, confirmed |-> TRUE, writes |-> 0]
+    /\ connection = [s \in Server |-> IF s = Home THEN Replaced(Unused, 1, "OPEN") ELSE Closed(Unused)]
+    /\ client = [number |-> 1, confirmed |-> TRUE, xid |-> 0, writes |-> 0]
     /\ leaves = 0
     /\ overtaken = {}
 
 Next ==
-    \/ OrderChange \/ CommitNext \/ Establish
+    \/ OrderChange \/ OrderEnd \/ CommitNext \/ Establish
     \/ \E s \in Server :
-        \/ Reconnect(s) \/ Confirm(s) \/ Submit(s) \/ OrderWrite(s) \/ TakeOver(s)
-        \/ OpenSession(s) \/ ApplyNext(s) \/ BeginHold(s) \/ EndHold(s) \/ GiveUp(s)
+        \/ Reconnect(s) \/ Confirm(s) \/ Submit(s) \/ OrderWrite(s) \/ TakeOver(s) \/ OpenSession(s)
+        \/ ApplyNext(s) \/ ApplyEarly(s) \/ BeginHold(s) \/ SendBarrier(s) \/ EndHold(s) \/ GiveUp(s)
 
 Spec == Init /\ [][Next]_vars
 -----------------------------------------------------------------------------
@@ -283,4 +332,27 @@ OutputIsCommitted == \A s \in Server : Range(connection[s].sent) \subseteq Range
 NoEventMissed ==
     \A s \in Server : (serving[s] /\ connection[s].phase = "OPEN") =>
         connection[s].sent = OfKind(SubSeq(tree[s], connection[s].after + 1, Len(tree[s])), {"write", "change"})
+
+\* A write gets only its own result, although xids are used again.
+ResultsBelong == \A s \in Server : ~connection[s].mistaken
+
+\* Under the newest leader, each unanswered write is on its way to the leader or back.
+NoWriteForgotten ==
+    \A s \in Server : (serving[s] /\ joined[s] = Epoch) =>
+        \A write \in Range(WritesOf(connection[s].pending)) :
+            \E next \in Range(OfKind(requests[s] \o From(terms[Epoch].log, Len(tree[s]) + 1), {"write", "refusal"})) :
+                next.number = write.number
+
+EndClosesConnection == \A s \in Server : HasEnded(tree[s]) => connection[s].phase # "OPEN"
+
+\* The end of a hold closes no connection. This is promised for a session that neither moves nor
+\* expires, if all leaders record moves and need no snapshot.
+HoldKeepsClient ==
+    [][\A s \in Server : (serving'[s] /\ connection[s].phase = "OPEN") => connection'[s].phase = "OPEN"]_vars
+
+Contract == INSTANCE SessionContract
+SessionHistory ==
+    LET own == OfKind(terms[Epoch].log, {"write", "end"})
+    IN  Contract!History([i \in 1..Len(own) |-> own[i].number], Len(OfKind(Committed, {"write", "end"})))
+KeepsSessionContract == [][Contract!Step(SessionHistory, SessionHistory')]_vars
 =============================================================================

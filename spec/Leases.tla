@@ -1,12 +1,15 @@
 ------------------------------- MODULE Leases -------------------------------
 (***************************************************************************)
 (* A client believes in its session for some time after each packet. So a  *)
-(* server sends only while it has a lease: a leader has recently renewed   *)
-(* the session, and has then confirmed that it still leads.                *)
+(* server sends only while it has a lease: a leader has recently got its   *)
+(* probe, and has then confirmed that it still leads. In return, the       *)
+(* leader ends a session only after the server has confirmed the client's  *)
+(* silence, or after the lease is a whole timeout old.                     *)
 (*                                                                         *)
-(* The module has one session, and one connection to a learner. Time       *)
-(* passes in steps. Packets between servers take any time, or are lost.    *)
-(* The promise rests on these assumptions:                                 *)
+(* The module has one session, and one connection to a learner. A leader   *)
+(* treats its own clients as a learner without delays does. Time passes in *)
+(* steps. Packets between servers take any time, and are lost with their   *)
+(* link. The promise rests on these assumptions:                           *)
 (*                                                                         *)
 (*   - All clocks run at the same rate. They need not show the same time.  *)
 (*   - The client reads a packet at most Delay after the server has        *)
@@ -15,170 +18,218 @@
 (*     of clocks counts as a delay.                                        *)
 (*   - The client and all leaders use the same Timeout.                    *)
 (***************************************************************************)
-EXTENDS Naturals, Sequences
+EXTENDS LeasesRules
 
 CONSTANTS
     Timeout,        \* the timeout of the session
     Belief,         \* the time after its last packet at which a client gives up: 2/3 of Timeout
     Lease,          \* the length of a lease
     Delay,          \* the longest time that a packet needs to the client
-    MaxEpoch,
-    Mutants         \* the active errors; {} for the correct protocol
-
-Mutant(name) == name \in Mutants
+    Prompt,         \* a packet is prompt if the server has heard the client at most this long ago
+    Probe,          \* the names of the probes that can be open at the same time
+    Faults          \* faults without a limit, a subset of {"link", "leader", "close", "restart"}
 
 VARIABLES
-    \* leaders[e]: the session on the leader of epoch e. It is OPEN, CLOSING after the leader has
-    \* proposed its end, or ENDED after the commit. `idle` is the time since its last renewal.
-    leaders,
-    \* The epoch that the server follows.
-    joined,
-    \* FALSE after the server has learned of the end of the session.
-    connected,
-    \* The server's open confirmation: its stage, and the time since the renewal that it is for.
-    probe,
-    \* The time since the last renewal that a leader has confirmed.
-    leaseAge,
-    \* The ages of the packets on their way to the client.
-    packets,
-    \* The time since the client has read its last packet.
-    silence
+    \* The session is OPEN, CLOSING after the newest leader has proposed its end, or ENDED after the
+    \* commit.
+    session,
+    \* The session on the newest leader, and the time since this leader got the server's last probe.
+    tracked, granted,
+    \* TRUE while the server follows the newest leader.
+    isCurrent,
+    \* The client's connection is OPEN or CLOSED, or LOST with the process of the server.
+    connection,
+    \* The session on the server, and the time since it has sent its last answered probe.
+    served, leaseAge,
+    \* probes[p]: the stage and the age of an open probe, and TRUE if it is a session check.
+    probes,
+    \* The packets on their way to the leader.
+    link,
+    \* Ghost. The ages of the last prompt packet to the client, and of the last one that the promise
+    \* covers.
+    sent
 
-vars == <<leaders, joined, connected, probe, leaseAge, packets, silence>>
+leader == <<session, tracked, granted>>
+vars == <<session, tracked, granted, isCurrent, connection, served, leaseAge, probes, link, sent>>
 
-Epoch == Len(leaders)
+\* The process that has the client's connection, and the one after a restart.
+Holder == 1
+Successor == 2
 
-\* All times from Timeout on are alike, so the number of states is finite although time never ends.
-Older(age) == IF age < Timeout THEN age + 1 ELSE Timeout
+\* One poll is open at a time.
+Poll == 1
 
-NoProbe == [stage |-> "NONE", age |-> Timeout]
-Advance(from, to) == probe.stage = from /\ probe' = [probe EXCEPT !.stage = to]
+NoProbe == [stage |-> "NONE", age |-> Timeout, isCheck |-> FALSE]
+NoProbes == [p \in Probe |-> NoProbe]
+
+Packet(kind, number) == [kind |-> kind, number |-> number]
+IsNext(kind) == link # <<>> /\ Head(link).kind = kind
+WithReport == IF IsReported(served) THEN link ELSE Append(link, Packet("report", Holder))
+
+Forgotten == Belief + Delay
 -----------------------------------------------------------------------------
-\* The server renews the session, reports that to its leader, and asks for a confirmation.
-BeginProbe ==
-    /\ connected /\ probe = NoProbe
-    /\ probe' = [stage |-> "ASKED", age |-> 0]
-    /\ UNCHANGED <<leaders, joined, connected, leaseAge, packets, silence>>
+HearClient ==
+    /\ connection = "OPEN"
+    /\ served' = Heard(served)
+    /\ UNCHANGED <<leader, isCurrent, connection, leaseAge, probes, link, sent>>
 
-\* EventWithoutRenewal: the confirmation for a watch event renews no session.
+SendPacket ==
+    /\ connection = "OPEN" /\ MaySend(served, leaseAge, Lease)
+    /\ sent' = [prompt  |-> IF served.silence <= Prompt THEN 0 ELSE sent.prompt,
+                covered |-> IF served.silence < Timeout THEN 0 ELSE sent.covered]
+    /\ UNCHANGED <<leader, isCurrent, connection, served, leaseAge, probes, link>>
+
+\* ProbeWithoutReport: the server reports only when the leader asks.
+BeginProbe(p) ==
+    /\ connection # "LOST" /\ probes[p] = NoProbe
+    /\ \E isCheck \in BOOLEAN :
+           /\ probes' = [probes EXCEPT ![p] = [stage |-> "SENT", age |-> 0, isCheck |-> isCheck]]
+           /\ served' = Probed(IF Mutant("ProbeWithoutReport") THEN served ELSE Reported(served), p, isCheck)
+    /\ link' = Append(IF Mutant("ProbeWithoutReport") THEN link ELSE WithReport, Packet("probe", p))
+    /\ UNCHANGED <<leader, isCurrent, connection, leaseAge, sent>>
+
 Renew ==
-    /\ Advance("ASKED", "RENEWED")
-    /\ \/ leaders' = IF leaders[joined].session = "OPEN" THEN [leaders EXCEPT ![joined].idle = 0] ELSE leaders
-       \/ Mutant("EventWithoutRenewal") /\ UNCHANGED leaders
-    /\ UNCHANGED <<joined, connected, leaseAge, packets, silence>>
+    /\ IsNext("report")
+    /\ tracked' = IF isCurrent /\ session = "OPEN" THEN Renewed(tracked, Holder) ELSE tracked
+    /\ link' = Tail(link)
+    /\ UNCHANGED <<session, granted, isCurrent, connection, served, leaseAge, probes, sent>>
 
 (***************************************************************************)
-(* The leader sends a numbered PING that a quorum echoes. This is only     *)
-(* possible while no later epoch is established. If the members change     *)
-(* meanwhile, the echoes count for the quorums of the new configuration,   *)
-(* as acknowledgements do: these meet all quorums of the one before.       *)
+(* The leader notes the arrival of a probe, and sends a numbered PING that *)
+(* a quorum echoes. This is only possible while no later epoch is          *)
+(* established. If the members change meanwhile, the echoes count for the  *)
+(* quorums of the new configuration, as acknowledgements do.               *)
+(*                                                                         *)
+(* The answer to a check also waits for the commit of all proposed ends.   *)
+(* An answer behind that COMMIT finds the connection closed, so the module *)
+(* leaves it out.                                                          *)
 (*                                                                         *)
 (*   LeadNotConfirmed: the leader asks no quorum, as Apache's leaders.     *)
-(***************************************************************************)
-ConfirmLead ==
-    /\ Advance("RENEWED", "CONFIRMED")
-    /\ joined = Epoch \/ Mutant("LeadNotConfirmed")
-    /\ UNCHANGED <<leaders, joined, connected, leaseAge, packets, silence>>
-
-(***************************************************************************)
-(* The leader answers after it has committed its expiries. The answer      *)
-(* follows their COMMITs, so the server has closed the connection by then. *)
-(*                                                                         *)
-(*   ExpiryNotAwaited: the leader answers at once, as Apache's leaders.    *)
+(*   ExpiryNotAwaited: it answers a check at once, as Apache's leaders.    *)
 (***************************************************************************)
 AnswerProbe ==
-    /\ Advance("CONFIRMED", "ANSWERED")
-    /\ leaders[joined].session = "OPEN" \/ (leaders[joined].session = "CLOSING" /\ Mutant("ExpiryNotAwaited"))
-    /\ UNCHANGED <<leaders, joined, connected, leaseAge, packets, silence>>
+    /\ IsNext("probe")
+    /\ LET p     == Head(link).number
+           waits == probes[p].isCheck /\ ~Mutant("ExpiryNotAwaited")
+           isAnswered == IF isCurrent THEN session = "OPEN" \/ (session = "CLOSING" /\ ~waits)
+                         ELSE Mutant("LeadNotConfirmed")
+       IN  probes' = [probes EXCEPT ![p] = IF isAnswered THEN [@ EXCEPT !.stage = "ANSWERED"]
+                                           ELSE [NoProbe EXCEPT !.stage = "SENT"]]
+    /\ granted' = IF isCurrent /\ session = "OPEN" THEN 0 ELSE granted
+    /\ link' = Tail(link)
+    /\ UNCHANGED <<session, tracked, isCurrent, connection, served, leaseAge, sent>>
 
-\* LeaseFromAnswer: the lease begins at the end of the confirmation, not at the renewal.
-ExtendLease ==
-    /\ probe.stage = "ANSWERED"
-    /\ probe' = NoProbe
-    /\ leaseAge' = IF Mutant("LeaseFromAnswer") THEN 0 ELSE probe.age
-    /\ UNCHANGED <<leaders, joined, connected, packets, silence>>
-
-(***************************************************************************)
-(* The server sends an answer or an event. Real time has no steps, so this *)
-(* can be arbitrarily close to the end of the lease.                       *)
-(*                                                                         *)
-(*   PingWithoutRenewal: the server needs no lease.                        *)
-(***************************************************************************)
-SendPacket ==
-    /\ connected /\ (leaseAge <= Lease \/ Mutant("PingWithoutRenewal"))
-    /\ packets' = packets \cup {0}
-    /\ UNCHANGED <<leaders, joined, connected, probe, leaseAge, silence>>
-
-ReadPacket ==
-    /\ \E age \in packets : packets' = packets \ {age}
-    /\ silence' = 0
-    /\ UNCHANGED <<leaders, joined, connected, probe, leaseAge>>
+\* LeaseFromAnswer: the lease begins at the answer, not at the probe.
+ExtendLease(p) ==
+    /\ probes[p].stage = "ANSWERED"
+    /\ probes' = [probes EXCEPT ![p] = NoProbe]
+    /\ leaseAge' = IF Mutant("LeaseFromAnswer") THEN 0 ELSE Min(leaseAge, probes[p].age)
+    /\ served' = Leased(served, p, probes[p].isCheck, leaseAge)
+    /\ UNCHANGED <<leader, isCurrent, connection, link, sent>>
 -----------------------------------------------------------------------------
+(***************************************************************************)
+(* The leader sends a poll, and the server echoes it. A poll that arrives  *)
+(* late counts at most as much as one that is sent late, so this is one    *)
+(* step. The server is not cut off, so the promise now covers only its     *)
+(* prompt packets.                                                         *)
+(*                                                                         *)
+(*   EchoWithoutReport: the echo lacks the sessions that were heard.       *)
+(*   RestartUnnoticed: the leader takes the next process for the holder.   *)
+(***************************************************************************)
+EchoPoll ==
+    LET process == IF connection = "LOST" /\ ~Mutant("RestartUnnoticed") THEN Successor ELSE Holder IN
+    /\ isCurrent /\ session = "OPEN" /\ \A i \in 1..Len(link) : link[i].kind # "echo"
+    /\ tracked' = Polled(tracked, Poll) /\ Poll \in tracked'.polls
+    /\ served' = IF Mutant("EchoWithoutReport") THEN served ELSE Reported(served)
+    /\ link' = Append(IF Mutant("EchoWithoutReport") THEN link ELSE WithReport, Packet("echo", process))
+    /\ sent' = [sent EXCEPT !.covered = sent.prompt]
+    /\ UNCHANGED <<session, granted, isCurrent, connection, leaseAge, probes>>
+
+HearEcho ==
+    /\ IsNext("echo")
+    /\ tracked' = Echoed(tracked, Poll, Head(link).number)
+    /\ link' = Tail(link)
+    /\ UNCHANGED <<session, granted, isCurrent, connection, served, leaseAge, probes, sent>>
+
 \* A former leader can propose the end too, but cannot commit it.
-ProposeEnd(e) ==
-    /\ leaders[e].session = "OPEN" /\ leaders[e].idle >= Timeout
-    /\ leaders' = [leaders EXCEPT ![e].session = "CLOSING"]
-    /\ UNCHANGED <<joined, connected, probe, leaseAge, packets, silence>>
+ProposeEnd ==
+    /\ session = "OPEN" /\ MayEnd(tracked, [holder \in {Holder} |-> granted])
+    /\ session' = "CLOSING"
+    /\ tracked' = TrackedLater(Tracked(Timeout), Timeout) /\ granted' = Timeout
+    /\ UNCHANGED <<isCurrent, connection, served, leaseAge, probes, link, sent>>
 
 CommitEnd ==
-    /\ leaders[Epoch].session = "CLOSING"
-    /\ leaders' = [leaders EXCEPT ![Epoch].session = "ENDED"]
-    /\ UNCHANGED <<joined, connected, probe, leaseAge, packets, silence>>
-
-\* The server closes the connection. The client need not notice that.
-ApplyEnd ==
-    /\ connected /\ leaders[joined].session = "ENDED"
-    /\ connected' = FALSE
-    /\ UNCHANGED <<leaders, joined, probe, leaseAge, packets, silence>>
-
+    /\ session = "CLOSING"
+    /\ session' = "ENDED"
+    /\ UNCHANGED <<tracked, granted, isCurrent, connection, served, leaseAge, probes, link, sent>>
+-----------------------------------------------------------------------------
 (***************************************************************************)
-(* A new leader is established, and begins the timeout again. A proposed   *)
-(* end is now committed or lost.                                           *)
+(* A new leader is established without the end of the session, and begins  *)
+(* the timeout again.                                                      *)
 (*                                                                         *)
 (*   TimeoutBeginsEarly: the timeout has begun during the election.        *)
 (***************************************************************************)
 ChangeLeader ==
-    LET before   == leaders[Epoch].session
-        sessions == IF before = "CLOSING" THEN {"OPEN", "ENDED"} ELSE {before}
-    IN  /\ Epoch < MaxEpoch
-        /\ \E session \in sessions, idle \in IF Mutant("TimeoutBeginsEarly") THEN {0, 1} ELSE {0} :
-               leaders' = Append(leaders, [session |-> session, idle |-> idle])
-        /\ UNCHANGED <<joined, connected, probe, leaseAge, packets, silence>>
+    /\ "leader" \in Faults /\ session # "ENDED"
+    /\ session' = "OPEN"
+    /\ tracked' = TrackedLater(Tracked(Timeout), IF Mutant("TimeoutBeginsEarly") THEN 1 ELSE 0)
+    /\ granted' = Timeout
+    /\ isCurrent' = FALSE
+    /\ link' = <<>>
+    /\ UNCHANGED <<connection, served, leaseAge, probes, sent>>
 
 \* The server synchronizes with the newest leader. It keeps the connection and the lease.
 Rejoin ==
-    /\ joined' = Epoch
-    /\ probe' = NoProbe
-    /\ connected' = (connected /\ leaders[Epoch].session # "ENDED")
-    /\ UNCHANGED <<leaders, leaseAge, packets, silence>>
+    /\ ("link" \in Faults \/ ~isCurrent) /\ session # "ENDED"
+    /\ isCurrent' = TRUE
+    /\ served' = Rejoined(served, isCurrent, connection = "OPEN")
+    /\ probes' = NoProbes /\ link' = <<>>
+    /\ UNCHANGED <<leader, connection, leaseAge, sent>>
+
+\* The client need not notice the end of its connection.
+CloseConnection ==
+    /\ "close" \in Faults /\ connection = "OPEN"
+    /\ connection' = "CLOSED"
+    /\ UNCHANGED <<leader, isCurrent, served, leaseAge, probes, link, sent>>
+
+RestartServer ==
+    /\ "restart" \in Faults
+    /\ connection' = "LOST"
+    /\ served' = ServedLater(Served(Timeout), Timeout) /\ leaseAge' = Timeout
+    /\ probes' = NoProbes /\ link' = <<>>
+    /\ UNCHANGED <<leader, isCurrent, sent>>
 
 PassTime ==
-    /\ leaders' = [e \in 1..Epoch |-> [leaders[e] EXCEPT !.idle = Older(@)]]
-    /\ probe' = [probe EXCEPT !.age = Older(@)]
-    /\ leaseAge' = Older(leaseAge)
-    /\ packets' = {age + 1 : age \in packets \ {Delay}}
-    /\ silence' = Older(silence)
-    /\ UNCHANGED <<joined, connected>>
+    /\ tracked' = TrackedLater(tracked, 1) /\ granted' = Older(granted, 1, Timeout)
+    /\ served' = ServedLater(served, 1) /\ leaseAge' = Older(leaseAge, 1, Timeout)
+    /\ probes' = [p \in Probe |-> [probes[p] EXCEPT !.age = Older(@, 1, Timeout)]]
+    /\ sent' = [kind \in DOMAIN sent |-> Older(sent[kind], 1, Forgotten)]
+    /\ UNCHANGED <<session, isCurrent, connection, link>>
 -----------------------------------------------------------------------------
-\* The commit of a new session confirms its first lease.
 Init ==
-    /\ leaders = <<[session |-> "OPEN", idle |-> 0]>>
-    /\ joined = 1
-    /\ connected = TRUE
-    /\ probe = NoProbe
-    /\ leaseAge = 0
-    /\ packets = {}
-    /\ silence = Timeout
+    /\ session = "OPEN"
+    /\ tracked = Renewed(Tracked(Timeout), Holder) /\ granted = 0
+    /\ isCurrent = TRUE
+    /\ connection = "OPEN"
+    /\ served = Served(Timeout) /\ leaseAge = 0
+    /\ probes = NoProbes /\ link = <<>>
+    /\ sent = [prompt |-> 0, covered |-> 0]
 
 Next ==
-    \/ BeginProbe \/ Renew \/ ConfirmLead \/ AnswerProbe \/ ExtendLease \/ SendPacket \/ ReadPacket
-    \/ \E e \in 1..Epoch : ProposeEnd(e)
-    \/ CommitEnd \/ ApplyEnd \/ ChangeLeader \/ Rejoin \/ PassTime
+    \/ HearClient \/ SendPacket \/ Renew \/ AnswerProbe
+    \/ \E p \in Probe : BeginProbe(p) \/ ExtendLease(p)
+    \/ EchoPoll \/ HearEcho \/ ProposeEnd \/ CommitEnd
+    \/ ChangeLeader \/ Rejoin \/ CloseConnection \/ RestartServer \/ PassTime
 
 Spec == Init /\ [][Next]_vars
 -----------------------------------------------------------------------------
-Believes == silence < Belief
+\* The client believes in its session because of a prompt packet, or because of any packet of a
+\* server that had heard the client within the timeout, and has echoed no poll since then.
+Believes == sent.covered < Forgotten
 
-\* While the client believes in its session, no leader has committed its end.
-BeliefIsTrue == Believes => \A e \in 1..Epoch : leaders[e].session # "ENDED"
+BeliefIsTrue == Believes => session # "ENDED"
+
+Contract == INSTANCE SessionContract
+SessionHistory == Contract!History(IF session = "OPEN" THEN <<>> ELSE <<Contract!End>>, IF session = "ENDED" THEN 1 ELSE 0)
+KeepsSessionContract == [][Contract!Step(SessionHistory, SessionHistory')]_vars
 =============================================================================

@@ -7,23 +7,28 @@
 EXTENDS Leases
 
 \* Actions.
-NeverBeginProbe   == ~ENABLED BeginProbe
-NeverRenew        == ~ENABLED Renew
-NeverConfirmLead  == ~ENABLED ConfirmLead
-NeverAnswerProbe  == ~ENABLED AnswerProbe
-NeverExtendLease  == ~ENABLED ExtendLease
-NeverSendPacket   == ~ENABLED SendPacket
-NeverReadPacket   == ~ENABLED ReadPacket
-NeverProposeEnd   == ~ENABLED (\E e \in 1..Epoch : ProposeEnd(e))
-NeverCommitEnd    == ~ENABLED CommitEnd
-NeverApplyEnd     == ~ENABLED ApplyEnd
-NeverChangeLeader == ~ENABLED ChangeLeader
-NeverRejoin       == ~ENABLED Rejoin
-NeverPassTime     == ~ENABLED PassTime
+NeverHearClient      == ~ENABLED HearClient
+NeverSendPacket      == ~ENABLED SendPacket
+NeverBeginProbe      == ~ENABLED (\E p \in Probe : BeginProbe(p))
+NeverRenew           == ~ENABLED Renew
+NeverAnswerProbe     == ~ENABLED AnswerProbe
+NeverExtendLease     == ~ENABLED (\E p \in Probe : ExtendLease(p))
+NeverEchoPoll        == ~ENABLED EchoPoll
+NeverHearEcho        == ~ENABLED HearEcho
+NeverProposeEnd      == ~ENABLED ProposeEnd
+NeverCommitEnd       == ~ENABLED CommitEnd
+NeverChangeLeader    == ~ENABLED ChangeLeader
+NeverRejoin          == ~ENABLED Rejoin
+NeverCloseConnection == ~ENABLED CloseConnection
+NeverRestartServer   == ~ENABLED RestartServer
+NeverPassTime        == ~ENABLED PassTime
 
 \* The server has the lease of a former leader, and the client believes in its session.
-NeverLeaseOutlivesLeader == ~(joined < Epoch /\ leaseAge <= Lease /\ Believes)
+NeverLeaseOutlivesLeader == ~(~isCurrent /\ leaseAge <= Lease /\ Believes)
 
 \* The session has ended, and the server does not know it.
-NeverEndUnnoticed == ~(connected /\ joined < Epoch /\ leaders[Epoch].session = "ENDED")
+NeverEndUnnoticed == ~(connection = "OPEN" /\ ~isCurrent /\ session = "ENDED")
+
+\* The leader may end the session although its server has just sent a probe.
+NeverEndByPoll == ~(granted = 0 /\ Holder \in tracked.holders /\ ENABLED ProposeEnd)
 =============================================================================

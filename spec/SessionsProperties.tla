@@ -176,4 +176,13 @@ EndsAreOrdered ==
 (* lost, and then the next leader waits for the session's timeout again.   *)
 (***************************************************************************)
 OverMeansEnding == \A c \in Client : phase[c] = "OVER" => c \notin Outstanding.sessions
+
+\* The contract that this module shares with Holding and Leases.
+Contract == INSTANCE SessionContract
+SessionHistory(c) ==
+    LET Own(txns) == SelectSeq(txns, LAMBDA txn : txn.client = c /\ txn.type \in Writes)
+        own       == Own(log)
+    IN  Contract!History([i \in 1..Len(own) |-> IF own[i].type = "close" THEN Contract!End ELSE own[i].turn],
+                         Len(Own(SubSeq(log, 1, Committed))))
+KeepsSessionContract == [][\A c \in Client : Contract!Step(SessionHistory(c), SessionHistory(c)')]_vars
 =============================================================================
