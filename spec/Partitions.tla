@@ -177,10 +177,12 @@ Synchronize(s) ==
 (*                                                                         *)
 (*   SuccessorLacksHistory: the leader does not wait for the follower.     *)
 (***************************************************************************)
+MaySucceed(s, l) == s \in Followers(l) \ {l} /\ (history[s] = history[l] \/ Mutant("SuccessorLacksHistory"))
+
 HandOver(l) ==
     /\ l \in established /\ Spend("handOvers")
-    /\ \E successor \in Followers(l) \ {l}, lost \in SUBSET (Followers(l) \ {l}) :
-           /\ history[successor] = history[l] \/ Mutant("SuccessorLacksHistory")
+    /\ \E successor \in Voter, lost \in SUBSET (Followers(l) \ {l}) :
+           /\ MaySucceed(successor, l)
            /\ leader' = [s \in Voter |-> IF s \in Followers(l) \ lost THEN successor ELSE leader[s]]
     /\ established' = established \ {l}
     /\ UNCHANGED <<links, history>>
@@ -248,4 +250,42 @@ LeaderIfPossible == <>[]((\E s \in Voter : CanLead(s)) => HasLeader)
 
 \* This stronger promise does not hold: all servers that reach a quorum can have old histories.
 LeaderIfConnected == <>[]((\E s \in Voter : ReachesQuorum(s)) => HasLeader)
+-----------------------------------------------------------------------------
+Contract == INSTANCE PartitionsContract WITH Quorums <- Majorities
+
+HistoryOf(s) == [epoch |-> Epoch(s), zxid |-> Len(history[s])]
+
+\* The epoch in which a server has its role. A follower has it once it is synchronized.
+RoleEpoch(s) == IF leader[s] \in established /\ Epoch(s) = Epoch(leader[s]) THEN Epoch(s) ELSE 0
+
+\* The fitness of a server with a role depends only on links.
+Heartbeat(s) ==
+    [state |-> IF Looks(s) THEN "LOOKING" ELSE IF Leads(s) THEN "LEADING" ELSE "FOLLOWING",
+     epoch |-> RoleEpoch(s), history |-> HistoryOf(s), intact |-> TRUE,
+     free |-> Free(s), ready |-> Ready(s), fit |-> IF Looks(s) THEN Fit(s) ELSE ReachesQuorum(s)]
+
+View(s) ==
+    [self |-> s, leader |-> leader[s], epoch |-> RoleEpoch(s), history |-> HistoryOf(s),
+     silent |-> Voter \ links[s], learners |-> {t \in Voter \ {s} : leader[t] = s},
+     peers |-> [t \in links[s] \ {s} |-> Heartbeat(t)]]
+
+(***************************************************************************)
+(* The contract allows the decisions of this module. In an established     *)
+(* epoch it allows no others, so a server that keeps the contract deposes  *)
+(* no healthy leader.                                                      *)
+(***************************************************************************)
+ViewsAgree ==
+    \A s \in Voter :
+        LET v == View(s)
+        IN  /\ Contract!MayReport(v, Free(s), Ready(s))
+            /\ v.epoch # 0 => /\ Contract!MayBeFree(v) => Free(s)
+                              /\ Contract!MayLeave(v) => ENABLED LeaveRole(s)
+                              /\ Free(s) /\ (\E t \in links[s] : Ready(t)) => Contract!MayLeave(v)
+            /\ Looks(s) /\ Choice(s) = s =>
+                   (Contract!MayLead(v, {t \in links[s] : Looks(t) /\ VotesFor(t, s)}) <=> ENABLED Lead(s))
+            /\ \A t \in Voter \ {s} :
+                   /\ MayFollow(s, t) => Contract!MayJoin(v, t)
+                   /\ Looks(s) /\ t \in established /\ Contract!MayJoin(v, t) => MayFollow(s, t)
+                   /\ Contract!MayHandOver(v, t, IF Epoch(t) = Epoch(s) THEN Len(history[t]) ELSE 0, Len(history[s]))
+                          <=> s \in established /\ MaySucceed(t, s)
 =============================================================================

@@ -60,6 +60,9 @@ const differencesIn = (field: string, spec: unknown, recorded: unknown): readonl
   )
 }
 
+/** The variables that the modules for traces add to those of the protocol. */
+const ofTraceModules = new Set(["position", "ready", "skipped", "repeated", "repair", "successor"])
+
 const alternativesMax = 6
 
 /** Limit of examined states. The diagnosis describes the one that allows the most similar step. */
@@ -74,7 +77,8 @@ export const diagnose = async (
   event: Recorded,
   possible: readonly PlainState[],
 ): Promise<Diagnosis | null> => {
-  if (explainer === undefined) return null
+  // A decision of the fail-over depends on its view, so the steps of the election would not explain it.
+  if (explainer === undefined || "view" in event.record) return null
   const { serverIn, messagesIn, taken } = explainer
   const [module, config] = [`${specFolder}${explainer.module}.tla`, `${specFolder}traces/${explainer.config}.cfg`]
   const { oracle } = await loadFiles({ module, config, searchPath: [specFolder], constants: { ...constants, ...event.constants } })
@@ -102,7 +106,7 @@ export const diagnose = async (
   const [best] = possible
     .slice(0, statesMax)
     .map((full) => {
-      const { position: _, ready: __, skipped: ___, repeated: ____, repair: _____, ...state } = full
+      const state = Object.fromEntries(Object.entries(full).filter(([name]) => !ofTraceModules.has(name)))
       return { state, allowed: allowedIn(state) }
     })
     .toSorted((a, b) => rankOf(a.allowed[0]) - rankOf(b.allowed[0]))

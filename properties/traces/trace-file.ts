@@ -1,7 +1,7 @@
 /** Reads traces of elections: converts the header and the events to constants and records of module ElectionTrace. */
 import type { PlainData } from "../../packages/tla/src/index.ts"
 import * as Zxid from "../../src/base/zxid.ts"
-import { ownSteps, receiveActions, repairSteps } from "../../src/protocol/trace/event.ts"
+import { extendedSteps, ownSteps, receiveActions, repairSteps } from "../../src/protocol/trace/event.ts"
 import { type Renaming, renamingOf } from "./counters.ts"
 import * as Read from "./fields.ts"
 import { type EventReader, type EventRecord, type Header, headerFields, membersIn, traceFrom, type TraceFile } from "./reading.ts"
@@ -11,11 +11,21 @@ import { electionExplainer } from "./spec-event.ts"
 /** An implementation can record this name for all actions that receive a notification. */
 const receive = "Receive"
 
+/** The decisions of the fail-over, with their required fields. */
+const decisions: ReadonlyMap<string, readonly string[]> = new Map([
+  ["Report", ["view", "free", "ready"]],
+  ["LeaveRole", ["view"]],
+  ["Appoint", ["view", "leader"]],
+  ["HandOver", ["view", "leader", "logged", "proposed"]],
+  ["HearHandOver", ["leader"]],
+])
+
 const base = ["n", "at", "action"]
 const ofSteps = [...base, "server", "sent", "replaces", "after"]
 const fieldsOf: ReadonlyMap<string, ReadonlySet<string>> = new Map([
-  ...[...receiveActions, receive].map((action) => [action, new Set([...ofSteps, "from", "notification"])] as const),
-  ...[...ownSteps, ...repairSteps].map((action) => [action, new Set(ofSteps)] as const),
+  ...[...receiveActions, receive, "HearRound"].map((action) => [action, new Set([...ofSteps, "from", "notification"])] as const),
+  ...[...ownSteps, ...repairSteps, "NewRound", "Greet"].map((action) => [action, new Set(ofSteps)] as const),
+  ...[...decisions].map(([action, names]) => [action, new Set([...base, "server", "after", ...names])] as const),
   ["Establish", new Set([...base, "leader", "followers", "after"])],
   ["Join", new Set([...base, "server", "leader", "after"])],
   ["Serve", new Set([...base, "server", "after"])],
@@ -29,9 +39,11 @@ const fieldsOf: ReadonlyMap<string, ReadonlySet<string>> = new Map([
 
 const epoch: Read.Reading = (key, value) => Read.wholeIn(key, value, Read.largestEpoch)
 
-const receiptNames: ReadonlySet<string> = new Set([...receiveActions, receive])
+const receiptNames: ReadonlySet<string> = new Set([...receiveActions, receive, "HearRound"])
 
 const ofRepair: ReadonlySet<string> = new Set(["LoseDisk", "Return", ...repairSteps])
+
+const ofFailOver: ReadonlySet<string> = new Set([...decisions.keys(), ...extendedSteps])
 
 /** The zxid in the vote of a server under repair. The specification has -1 for it. */
 const withoutVote = Zxid.format(Zxid.uninitialized)
@@ -89,6 +101,15 @@ const eventReader = ({ servers, observed }: Header, renamed: Renaming): EventRea
     lastZxid: ["zxid", zxid],
     processed: zxid,
   })
+  const whole = { isComplete: true }
+  const flag = Read.booleanIn
+  const history = Read.recordOf({ epoch, zxid }, whole)
+  const heartbeat = Read.recordOf({ state, epoch, history, intact: flag, free: flag, ready: flag, fit: flag }, whole)
+  const view = Read.recordOf(
+    { silent: Read.tableOf(servers, Read.wholeIn), learners: serverSet, peers: Read.tableOf(servers, heartbeat) },
+    whole,
+  )
+  const ofDecisions = { view, leader: server, free: flag, ready: flag, logged: zxid, proposed: zxid }
   const contents: Readonly<Record<string, Read.Reading>> = { notification, sent: table, replaces: serverSet, loss: Read.lossIn, after }
 
   /** The field `server` is the server that takes the step, the receiver of a lost notification, or the smaller id of a Cut or Heal. */
@@ -114,10 +135,13 @@ const eventReader = ({ servers, observed }: Header, renamed: Renaming): EventRea
       action,
       ...partiesIn(action, fields),
       ...Read.convertedIn(fields, contents, action === "LoseDisk" ? ["loss"] : []),
+      ...(decisions.has(action) && Read.convertedIn(fields, ofDecisions, decisions.get(action))),
     }
     if (observed !== null) checkOpen(observed, action, fields, record["server"])
     else if (action === "Serve") throw new Read.FieldError("a closed trace cannot contain 'Serve'; it has Establish and Join instead")
     else if (ofRepair.has(action)) throw new Read.FieldError(`a closed trace cannot contain '${action}', because its servers lose no files`)
+    else if (ofFailOver.has(action))
+      throw new Read.FieldError(`a closed trace cannot contain '${action}', because its servers have no heartbeats`)
     return record
   }
 }

@@ -11,7 +11,7 @@
 (* them: before each event, all notifications sent by the server leave its *)
 (* wires, and the notification that the event received is put on a wire.   *)
 (***************************************************************************)
-EXTENDS Election, Integers
+EXTENDS ElectionExtensions, Integers
 
 CONSTANTS
     Trace,      \* the events, a sequence of records
@@ -27,9 +27,11 @@ VARIABLES
     skipped,
     \* The server of an open trace is "intact", or it may be new ("unproven"), or it is under repair with
     \* a "possible" or a "certain" loss, or it votes although no quorum of intact servers exists ("resumed").
-    repair
+    repair,
+    \* The server that leads next without an election, or 0.
+    successor
 
-traceVars == <<position, ready, skipped, repair>>
+traceVars == <<position, ready, skipped, repair, successor>>
 
 \* TLC evaluates a definition once, but the replacement of a constant at each use.
 Events       == Trace
@@ -42,6 +44,7 @@ TraceInit ==
     /\ ready = FALSE
     /\ skipped = 0
     /\ repair = "intact"
+    /\ successor = 0
 
 (***************************************************************************)
 (* The vote of a server for itself; it replaces InitialVote. Other servers *)
@@ -155,7 +158,7 @@ StepOfServer(s) ==
           \* Zab can also end a leader that is a quorum alone, for example when its zxids run out.
           \/ Event.action = "LeaveOffice" /\ Open /\ state[s] = "LEADING" /\ LookForLeader(s)
           \/ Event.action = "Start" /\ Start(s)
-          \/ Event.action \in {"BeginRepair", "StopWaiting"} /\ state[s] = Looking /\ LookForLeader(s)
+          \/ Event.action \in {"BeginRepair", "StopWaiting", "NewRound"} /\ NewRound(s)
        /\ SentFits(s, Everybody(s))
 
 Followers(l) ==
@@ -200,7 +203,51 @@ Return(s) ==
     /\ UnderRepair => synced[s] # 0
     /\ UNCHANGED vars
 
+(***************************************************************************)
+(* Failure detection and hand-over, in an open trace. An event has the     *)
+(* server's links and the heartbeats on them. Role, epoch, history and     *)
+(* votes come from the variables.                                          *)
+(***************************************************************************)
+Contract == INSTANCE PartitionsContract
+
+\* The limit of silence adapts to the link, but is never below this number of beats.
+SilentBeatsMin == 4
+
+View(s) ==
+    [self     |-> s,
+     leader   |-> IF state[s] = Looking THEN 0 ELSE vote[s].leader,
+     epoch    |-> synced[s],
+     history  |-> [epoch |-> epoch[s], zxid |-> processed[s]],
+     silent   |-> DOMAIN Event.view.silent,
+     learners |-> Event.view.learners,
+     peers    |-> Event.view.peers]
+
+MayAppoint(s, l) ==
+    \/ l = successor
+    \/ l = s /\ Contract!MayLead(View(s), {t \in Voter : received[s][t].leader = s})
+    \/ Contract!MayJoin(View(s), l)
+
+StepOfFailOver(s) ==
+    /\ Up(s)
+    /\ Given("view") => \A t \in View(s).silent : Event.view.silent[t] >= SilentBeatsMin
+    /\ \/ Event.action = "Appoint" /\ MayAppoint(s, Event.leader) /\ Appoint(s, Event.leader)
+       \/ Event.action = "HearRound" /\ HearRound(s, Event.from) /\ SentFits(s, Everybody(s))
+       \/ Event.action = "Greet" /\ \E d \in Server : Greet(s, d) /\ SentFits(s, {d})
+       \/ /\ \/ Event.action = "Report" /\ Contract!MayReport(View(s), Event.free, Event.ready)
+             \/ Event.action = "LeaveRole" /\ Contract!MayLeave(View(s))
+             \/ Event.action = "HandOver" /\ Contract!MayHandOver(View(s), Event.leader, Event.logged, Event.proposed)
+             \/ Event.action = "HearHandOver" /\ state[s] \in {"FOLLOWING", Observing}
+          /\ UNCHANGED vars
+
+\* A successor counts until the first event after the role. A learner that refuses its synchronization returns to its leader.
+SuccessorAfter(s) ==
+    IF Event.action \in {"HandOver", "HearHandOver"} THEN Event.leader
+    ELSE IF ~Open \/ state[s] \in {"DOWN", Looking} THEN 0
+    ELSE IF Event.action = "LeaveLeader" /\ synced[s] = 0 /\ successor = 0 THEN vote[s].leader
+    ELSE successor
+
 Happened ==
+    \/ Open /\ StepOfFailOver(Event.server)
     \/ StepOfServer(Event.server) /\ ModesFit(Event.server)
     \/ Event.action = "Serve" /\ Given("after") /\ Serve(Event.server)
     \/ Event.action = "LoseDisk" /\ ~Up(Event.server) /\ Serve(Event.server)
@@ -221,7 +268,7 @@ Deliver ==
           IF Arriving /\ d = Event.server /\ p = Event.from THEN <<Event.notification>> ELSE <<>>]]
     /\ UNCHANGED <<DiskVars, MemoryVars, faults, last, cut>>
 
-\* The repair can begin a round while the server is LOOKING. The tables are then cleared as after a role.
+\* A round can begin while the server is LOOKING. The tables are then cleared as after a role.
 ClearsTables ==
     /\ outside' = [outside EXCEPT ![Event.server] = NobodyHeard]
     /\ wire' = [p \in Server |-> [d \in Server |-> <<>>]]
@@ -243,11 +290,11 @@ Prepare ==
     /\ ~ready
     /\ IF Event.action = "Start" /\ Up(Event.server) THEN Crash(Event.server)
        ELSE IF Event.action = "Crash" /\ ~Up(Event.server) THEN Start(Event.server)
-       ELSE IF Event.action \in {"BeginRepair", "StopWaiting"} THEN ClearsTables
+       ELSE IF Event.action \in {"BeginRepair", "StopWaiting", "NewRound"} THEN ClearsTables
        ELSE Deliver
     /\ ChangesVote
     /\ ready' = TRUE
-    /\ UNCHANGED <<position, skipped>>
+    /\ UNCHANGED <<position, skipped, successor>>
 
 Take ==
     /\ Open => ready
@@ -255,6 +302,7 @@ Take ==
     /\ AfterFits(Event.server)
     /\ UnderRepair /\ Event.action # "BeginRepair" => state'[Event.server] # "LEADING"
     /\ repair' = RepairAfter
+    /\ successor' = SuccessorAfter(Event.server)
     /\ position' = position + 1
     /\ ready' = FALSE
     /\ skipped' = 0
@@ -263,7 +311,7 @@ Skip ==
     /\ skipped < Missing
     /\ Next
     /\ skipped' = skipped + 1
-    /\ UNCHANGED <<position, ready, repair>>
+    /\ UNCHANGED <<position, ready, repair, successor>>
 
 TraceNext == position <= Len(Trace) /\ (Prepare \/ Take \/ Skip)
 

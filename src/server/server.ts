@@ -104,8 +104,6 @@ export const open = Effect.fnUntraced(function* ({
   const stats = serverStats(clocksOf(clock), system.sizes)
   const updateMetrics = protocolMetrics(stats)
   const eventLog = eventLogOf(log, config, clock)
-  // A trace of elections has no events for a leader that was not elected.
-  const hasHeartbeats = keepConnections && trace === undefined
 
   // The data, the members that it names, and the files with an operator's requests.
   const database = yield* openFiles(settings, stats, log, {
@@ -171,7 +169,17 @@ export const open = Effect.fnUntraced(function* ({
       if (inbox.hasStarted()) log("INFO", "stopped")
     }),
   )
-  const peerPorts = yield* openPeerPorts({ config, hasHeartbeats, inbox, database, reconfiguration, service, stats, log, eventLog })
+  const peerPorts = yield* openPeerPorts({
+    config,
+    hasHeartbeats: keepConnections,
+    inbox,
+    database,
+    reconfiguration,
+    service,
+    stats,
+    log,
+    eventLog,
+  })
   const { zabHost, electionPort } = peerPorts
   const ensemble = { state: inbox.state, connections: zabHost.connections, okToStop: peerPorts.okToStop }
   yield* openEndpoints({
@@ -244,7 +252,7 @@ export const open = Effect.fnUntraced(function* ({
       Deferred.doneUnsafe(readyToStop, Effect.void)
     },
   })
-  if (hasHeartbeats) yield* openBeats(inbox.feed, openedAtMs)
+  if (keepConnections) yield* openBeats(inbox.feed, openedAtMs)
 
   // A shutdown begins here, while all parts still run. After an error, the server ends at once.
   yield* Effect.addFinalizer((exit) =>
@@ -253,7 +261,7 @@ export const open = Effect.fnUntraced(function* ({
       inbox.feed({ _tag: "StopRequested" })
       yield* Deferred.await(readyToStop)
       // A leader has answered its clients before it was ready.
-      if (hasHeartbeats) yield* answerAccepted(service, () => inbox.state().zab.role === "FOLLOWING")
+      if (keepConnections) yield* answerAccepted(service, () => inbox.state().zab.role === "FOLLOWING")
     }),
   )
   return {

@@ -57,7 +57,7 @@ it.each(interruptions)("a trace ends when the input $_tag interrupts an election
   const { record, result } = traced(() => [1, 2, 3])
   record({ ...first, before: undefined, input: undefined })
   const interrupted = step(first.state, input)
-  record({ ...interrupted, before: first.state, input: { _tag: "HalfTick" } })
+  record({ ...interrupted, before: first.state, input })
   const next = { _tag: "ConnectionLost", other: 2, why: "closed", isReplaced: false } as const
   record({ ...step(interrupted.state, next), before: interrupted.state, input: next })
   expect(result()).toEqual([1, ["the trace ends here, because this server has skipped or restarted an election"]])

@@ -13,7 +13,7 @@ import { openTrace } from "../../traces/trace-file.ts"
 import { openServerTrace } from "../../traces/zab/server-trace.ts"
 import type { Event } from "./events.ts"
 import { after } from "./step.ts"
-import { isApache, type World } from "./world.ts"
+import type { World } from "./world.ts"
 
 /** A trace in memory. `at` has the position in the run for each of its events. */
 class Recording implements TraceFile {
@@ -75,20 +75,26 @@ const recorded = (others: StateMachine, self: number, zab: Recording, election: 
 const isTraceable = (events: readonly Event[]): boolean =>
   !events.some(({ _tag }) => _tag === "Replace") && events.filter(({ _tag }) => _tag === "Continue").length < 2
 
-/** Compares the steps of one server in a run with the specification. Heartbeats have no steps in module Election, so they exclude its trace. */
+/** Repeats a run, and returns the traces of one server. A trace of elections needs fixed members. */
+export const tracesOf = ({ stage, parts }: World, events: readonly Event[], server: number) => {
+  const zab = new Recording()
+  const election = stage.constants.spares === undefined ? new Recording() : undefined
+  let world: World = { stage: { ...stage, machine: recorded(stage.machine, server, zab, election) }, parts }
+  for (const [position, event] of events.entries()) {
+    for (const one of [zab, election]) if (one !== undefined) one.position = position
+    ;({ world } = after(world, event))
+  }
+return { zab, election }
+}
+
+/** Compares the steps of one server in a run with the specification. */
 export const compare = async (
   { stage, parts }: World,
   events: readonly Event[],
   server = stage.constants.apache[events.length % 4] ?? (events.length % stage.count) + 1,
 ): Promise<{ readonly steps: number; readonly rejected?: Rejection<Event> & { readonly server: number } }> => {
   if (!isTraceable(events)) return { steps: 0 }
-  const zab = new Recording()
-  const election = isApache(stage, server - 1) && stage.constants.spares === undefined ? new Recording() : undefined
-  let world: World = { stage: { ...stage, machine: recorded(stage.machine, server, zab, election) }, parts }
-  for (const [position, event] of events.entries()) {
-    for (const one of [zab, election]) if (one !== undefined) one.position = position
-    ;({ world } = after(world, event))
-  }
+const { zab, election } = tracesOf({ stage, parts }, events, server)
   let allowed = 0
   for (const [recording, open] of [
     [zab, openServerTrace],

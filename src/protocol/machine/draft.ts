@@ -64,6 +64,11 @@ export const taskFinished = (step: Draft): void => {
 /** Lets the disk record that the files are complete. */
 export const clearLoss = (step: Draft): void => submit(step, { _tag: "ClearLoss" })
 
+/** Keeps a decision with the present state, for the trace. */
+export const record = (step: Draft, action: ElectionMove["action"], outputs: ElectionMove["outputs"] = []): void => {
+  ;(step.moves ??= []).push({ action, state: step.state, received: undefined, outputs })
+}
+
 /** Moves a role towards its end. */
 export const enter = (step: Draft, rolePhase: Exclude<RolePhase, { _tag: "Active" }>): void => {
   const { role } = step.state.zab
@@ -77,5 +82,7 @@ export const enter = (step: Draft, rolePhase: Exclude<RolePhase, { _tag: "Active
 
 /** Sends the present vote to a server that the election itself does not answer. */
 export const greet = (step: Draft, to: ServerId): void => {
-  step.outputs.push({ _tag: "Election", output: { _tag: "Send", to, notification: standing(step.state.election) } })
+  const output = { _tag: "Send", to, notification: standing(step.state.election) } as const
+  step.outputs.push({ _tag: "Election", output })
+  record(step, "Greet", [output])
 }

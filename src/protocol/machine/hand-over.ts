@@ -18,7 +18,7 @@ import * as Zxid from "../../base/zxid.ts"
 import { mayLead } from "../election/vote.ts"
 import { isFollowing } from "../zab/learner.ts"
 import { lastKnown } from "../zab/state.ts"
-import { type Draft, enter, update } from "./draft.ts"
+import { type Draft, enter, record, update } from "./draft.ts"
 import { extendedPing } from "./extensions.ts"
 import { hasAnnounced, isBroken, linkOf } from "./heartbeats.ts"
 import * as Roles from "./roles.ts"
@@ -82,12 +82,14 @@ const handOver = (step: Draft, wanted: ServerId | undefined): void => {
   nameSuccessor(step, successor)
   for (const to of learnersToTell(state)) step.outputs.push(sendPacket(to, extendedPing("HandOver", successor)))
   awaitLastPackets(step, `handed over to server ${successor}`)
+  record(step, "HandOver")
 }
 
 /** Lets a learner leave for the successor that its leader has named. */
 export const followSuccessor = (step: Draft, successor: ServerId): void => {
   if (step.state.zab.role !== "FOLLOWING") return
   nameSuccessor(step, successor)
+  record(step, "HearHandOver")
   leaveLeader(step, `lost its leader: the leader hands over to server ${successor}`)
 }
 

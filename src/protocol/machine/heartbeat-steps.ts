@@ -11,13 +11,14 @@ import {
   type SentStatus,
   statusFlags,
 } from "../election/notification.ts"
-import { type Draft, greet, isRemembered, update } from "./draft.ts"
+import { type Draft, greet, isRemembered, record, update } from "./draft.ts"
 import * as Links from "./heartbeats.ts"
 import { asSent, type PeerStatus } from "./peer-status.ts"
 import * as Reach from "./reach.ts"
+import { reasonToResign } from "./resignation.ts"
 import { servesInRole } from "./roles.ts"
 import type { State } from "./state.ts"
-import { checkQuorum, elect, leaveLeader, notified, startRound } from "./steps.ts"
+import { elect, leaveLeader, notified, resign, startRound } from "./steps.ts"
 import { slowBeats } from "./times.ts"
 import * as Voting from "./voting.ts"
 
@@ -80,9 +81,13 @@ const reviewElection = (step: Draft): void => {
  * status to all others.
  */
 export const review = (step: Draft): boolean => {
-  const why = step.state.zab.role === "FOLLOWING" ? Reach.reasonToLeave(step.state) : undefined
-  if (why === undefined) checkQuorum(step, { _tag: "Heartbeats" })
-  else leaveLeader(step, why)
+  const leads = step.state.zab.role === "LEADING"
+  const why = leads ? reasonToResign(step.state, { _tag: "Heartbeats" }) : Reach.reasonToLeave(step.state)
+  if (why !== undefined) {
+    record(step, "LeaveRole")
+    if (leads) resign(step, why)
+    else leaveLeader(step, why)
+  }
   reviewElection(step)
   const { state } = step
   const { heartbeats = Links.noHeartbeats } = state
@@ -95,6 +100,8 @@ export const review = (step: Draft): boolean => {
   if (!isNew && isCutOff === heartbeats.isCutOff) return false
   const stateSince = own.state === told?.state ? heartbeats.stateSince : beats
   update(step, { heartbeats: { ...heartbeats, told: asSent(own), stateSince, isCutOff } })
+  if (told !== undefined && (own.isLeaderless !== told.isFree || own.hasPreVoteQuorum !== told.isReady))
+    record(step, "Report")
   if (isNew) for (const id of partnersOf(state)) send(step, id, own, asksAll(own))
   return isNew
 }

@@ -2,7 +2,6 @@
  * Decides when a leader resigns, because it has no quorum or makes no progress. Safety does not
  * depend on this, because the specification lets a role end at any time.
  */
-import { assert } from "../../base/assert.ts"
 import { usualSizes } from "../../base/sizes.ts"
 import { isEstablished, type State as ZabState } from "../zab/state.ts"
 import { isBroken } from "./heartbeats.ts"
@@ -27,7 +26,7 @@ const hasLostQuorum = ({ lackedQuorum }: RoleEnd, leader: ZabState, isRegular: b
 /** The reason for which a leader resigns now; undefined if it stays. */
 export const reasonToResign = (state: State, occasion: Occasion): string | undefined => {
   const { zab, end, stalls } = state
-  assert(zab.role === "LEADING" && !hasEnded(state), "only a leader resigns, and only once")
+  if (zab.role !== "LEADING" || hasEnded(state)) return undefined
   // After a hand-over, the followers leave for the successor. The leader does not resign for that,
   // because a stopped server must not send votes.
   const countsConnections =

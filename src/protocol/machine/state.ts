@@ -352,6 +352,9 @@ export const actions = [...new Set([...electionActions, ...zabActions, "Start", 
 
 export type Action = (typeof actions)[number]
 
+/** The decisions of the fail-over that traces record beside the actions. They change no vote. */
+export type Decision = "Report" | "LeaveRole" | "HandOver" | "HearHandOver" | "Greet"
+
 /** The next state, and the outputs in their order. */
 export type Change = { readonly state: State; readonly outputs: readonly Output[] }
 
@@ -360,7 +363,7 @@ export type Change = { readonly state: State; readonly outputs: readonly Output[
  * outputs.
  */
 export type ElectionMove = {
-  readonly action: Action
+  readonly action: Action | Decision
   readonly state: State
   readonly received: Extract<ElectionInput, { _tag: "Received" }> | undefined
   readonly outputs: readonly ElectionOutput[]

@@ -15,7 +15,7 @@ import {
   type Output as ZabOutput,
 } from "../zab/state.ts"
 import * as Abstention from "./abstention.ts"
-import { add, clearLoss, type Draft, enter, isRemembered, nameStep, remember, update } from "./draft.ts"
+import { add, clearLoss, type Draft, enter, isRemembered, nameStep, record, remember, update } from "./draft.ts"
 import { isBroken } from "./heartbeats.ts"
 import * as Membership from "./membership.ts"
 import { isForUnelectable, reachesQuorum } from "./reach.ts"
@@ -300,7 +300,6 @@ export const leaveLeader = (step: Draft, why: string): void => {
 
 /** Makes a leader resign if it has a reason. */
 export const checkQuorum = (step: Draft, occasion: Occasion): void => {
-  if (step.state.zab.role !== "LEADING" || Roles.hasEnded(step.state)) return
   const why = reasonToResign(step.state, occasion)
   if (why !== undefined) resign(step, why)
 }
@@ -349,7 +348,7 @@ const serve = (step: Draft, members: Membership.Members | undefined): void => {
   const { zab, founding } = step.state
   assert(isEstablished(zab), "a server serves clients only in an established epoch")
   if (founding.isActive) update(step, { founding: { ...founding, isActive: false } })
-  ;(step.moves ??= []).push({ action: "RaiseEpoch", state: step.state, received: undefined, outputs: [] })
+  record(step, "RaiseEpoch")
   if (!Roles.hasEnded(step.state) && !isKeptFromClients(step.state))
     step.outputs.push({ _tag: "Serve", mode: Roles.servingMode(zab), epoch: zab.epoch })
   step.outputs.push({ _tag: "Established", members })

@@ -71,12 +71,45 @@ export const ownSteps = ["Start", "Finalize", "Resend", "LeaveLeader", "LeaveOff
  */
 export const repairSteps = ["BeginRepair", "StopWaiting"] as const
 
+/** The steps of module ElectionExtensions that send notifications. Only in traces of a single server. */
+export const extendedSteps = ["NewRound", "HearRound", "Greet"] as const
+
+/** The last heartbeat of another server, with the names of module PartitionsContract. */
+export type TracedHeartbeat = Readonly<Record<"intact" | "free" | "ready" | "fit", boolean>> & {
+  readonly state: string
+  readonly epoch: number
+  readonly history: { readonly epoch: number; readonly zxid: string }
+}
+
+/** The facts from which a server takes a decision of the fail-over. */
+export type TracedView = {
+  /** The missed beats of each link that counts as broken. */
+  readonly silent: { readonly [server: string]: number }
+  readonly learners: readonly number[]
+  readonly peers: { readonly [server: string]: TracedHeartbeat }
+}
+
+/** A decision of the fail-over. `leader` is the next leader. Only in traces of a single server. */
+export type FailOverStep = { readonly n?: number; readonly server: number } & (
+  | { readonly action: "Report"; readonly free: boolean; readonly ready: boolean; readonly view: TracedView }
+  | { readonly action: "LeaveRole"; readonly view: TracedView }
+  | { readonly action: "Appoint"; readonly leader: number; readonly view: TracedView; readonly after: TracedServer }
+  | {
+      readonly action: "HandOver"
+      readonly leader: number
+      readonly logged: string
+      readonly proposed: string
+      readonly view: TracedView
+    }
+  | { readonly action: "HearHandOver"; readonly leader: number }
+)
+
 /** A step of one server. */
 export type ServerStep = {
   /** The number of the event, for people who read the trace. */
   readonly n?: number
   readonly server: number
-  readonly action: (typeof receiveActions)[number] | (typeof ownSteps)[number] | (typeof repairSteps)[number]
+  readonly action: (typeof receiveActions | typeof ownSteps | typeof repairSteps | typeof extendedSteps)[number]
   /** The notification that was received, and its sender. */
   readonly from?: number
   readonly notification?: TracedNotification
@@ -126,7 +159,7 @@ type WorldStep =
   | { readonly n?: number; readonly action: "Lose"; readonly from: number; readonly to: number }
 
 /** A line of a trace after the header. */
-export type TraceEvent = ServerStep | WorldStep
+export type TraceEvent = ServerStep | FailOverStep | WorldStep
 
 /** One member of the ensemble. */
 export type TracedMember = {

@@ -1,22 +1,33 @@
 /** Converts the steps of a server to trace events. (Format: spec/traces/README.md.) */
-import type { ServerId } from "../../base/ensemble.ts"
+import { nobody, type ServerId } from "../../base/ensemble.ts"
 import { isPossiblyNew, isUnderRepair } from "../machine/repair.ts"
 import type { ElectionMove, Recovered, Step } from "../machine/state.ts"
 import type { TraceEvent } from "./event.ts"
+import { failOverEvent } from "./fail-over.ts"
 import { peerStateOf } from "./peer-state.ts"
 import { type Served, servedOf, serveEvent, stepEvent } from "./writing.ts"
 
+/** True if a reconfiguration or the caller names the next leader. */
+const namesLeader = ({ input, outputs, action }: Step): boolean =>
+  (input?._tag === "Appointed" && action === "Appoint") ||
+  (input?._tag === "Received" && "designatedLeader" in input.packet && input.packet.designatedLeader !== input.from) ||
+  outputs.some((one) => one._tag === "Zab" && one.output._tag === "Deliver" && one.output.successor !== undefined)
+
 /**
- * True if a server follows or leads without an election, if a reconfiguration restarts the
- * election, if a server with complete files begins a repair, or if one under repair votes. Traces
- * have no events for these steps, so the next event would not follow from the last one.
+ * True if a reconfiguration skips or restarts the election, if a server with complete files begins
+ * a repair, or if one under repair votes. Traces have no events for these steps, so the next event
+ * would not follow from the last one.
  */
-export const changesElection = ({ before, state, moves = [] }: Step): boolean =>
-  (before !== undefined && before.repair === undefined && state.repair !== undefined) ||
-  moves.some(
-    ({ action, state: { repair } }) =>
-      action === "Appoint" || action === "Configure" || (isUnderRepair(repair) && repair.fills === true),
+export const changesElection = (step: Step): boolean => {
+  const { before, state, moves = [] } = step
+  return (
+    namesLeader(step) ||
+    (before !== undefined && before.repair === undefined && state.repair !== undefined) ||
+    moves.some(
+      ({ action, state: { repair } }) => action === "Configure" || (isUnderRepair(repair) && repair.fills === true),
+    )
   )
+}
 
 /** The event with the state that a stopped server has recovered. */
 export const recoveredEvent = (server: ServerId, disk: Recovered): TraceEvent => {
@@ -24,9 +35,12 @@ export const recoveredEvent = (server: ServerId, disk: Recovered): TraceEvent =>
   return disk.loss === undefined ? serveEvent(server, after) : { action: "LoseDisk", server, loss: disk.loss, after }
 }
 
-/** All other rounds have the name of their cause, such as `Start`. */
-const actionOf = ({ action, state }: ElectionMove): string =>
-  action !== "LookForLeader" ? action : isUnderRepair(state.repair) ? "BeginRepair" : "StopWaiting"
+/** The specification has several actions for some steps of the election. */
+const actionOf = ({ action, state: { repair }, received }: ElectionMove): string => {
+  if (action === "HearProposal" && received?.notification.leader === nobody) return "HearRound"
+  if (action !== "LookForLeader") return action
+  return repair === undefined ? "NewRound" : isUnderRepair(repair) ? "BeginRepair" : "StopWaiting"
+}
 
 /**
  * The events of a step, and the last written state of Zab as text. `written` is that text before
@@ -64,7 +78,9 @@ export const eventsOf = (
       outputs,
       ...(received === undefined ? {} : { received }),
     })
-    if (action === "RaiseEpoch") serve(servedOf(after))
+    const decision = failOverEvent(move)
+    if (decision !== undefined) events.push(decision)
+    else if (action === "RaiseEpoch") serve(servedOf(after))
     else if (event !== undefined) {
       // The action can reset `synced`, the established epoch, to 0. So the trace contains the value
       // from before it.

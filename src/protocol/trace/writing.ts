@@ -5,6 +5,7 @@ import type { Output } from "../election/election.ts"
 import type { Notification, Vote } from "../election/notification.ts"
 import type { Table } from "../election/rules.ts"
 import {
+  extendedSteps,
   ownSteps,
   receiveActions,
   repairSteps,
@@ -66,7 +67,7 @@ const tracedSends = (outputs: readonly Output[]): TracedTable => {
   return sent
 }
 
-const stepNames: ReadonlySet<string> = new Set([...receiveActions, ...ownSteps, ...repairSteps])
+const stepNames: ReadonlySet<string> = new Set([...receiveActions, ...ownSteps, ...repairSteps, ...extendedSteps])
 
 const isStep = (action: string): action is ServerStep["action"] => stepNames.has(action)
 
@@ -93,7 +94,10 @@ export type StepRecord = {
  */
 export const stepEvent = ({ server, action, state, outputs, received, replaces }: StepRecord): ServerStep | undefined =>
   isStep(action) &&
-  (received === undefined || positionOf(state.election.settings.ensemble, received.from) !== undefined)
+  [
+    ...(received === undefined ? [] : [received.from]),
+    ...outputs.flatMap((output) => (output._tag === "Send" ? output.to : [])),
+  ].every((id) => positionOf(state.election.settings.ensemble, id) !== undefined)
     ? {
         server,
         action,
