@@ -2,8 +2,9 @@
 (***************************************************************************)
 (* The steps that zoocheck's servers add to ZooKeeper's election. Here     *)
 (* they can happen at any time; modules Partitions and PartitionsContract  *)
-(* say when they are useful. They cannot harm Zab, because module          *)
-(* Synchronization lets any server try to lead.                            *)
+(* say when they are useful. An appointed leader need not have the newest  *)
+(* history. It then gets no quorum, and the proof of module ZabCore        *)
+(* assumes nothing about elections.                                        *)
 (***************************************************************************)
 EXTENDS Election
 

@@ -270,9 +270,10 @@ View(s) ==
      peers |-> [t \in links[s] \ {s} |-> Heartbeat(t)]]
 
 (***************************************************************************)
-(* The contract allows the decisions of this module. In an established     *)
-(* epoch it allows no others, so a server that keeps the contract deposes  *)
-(* no healthy leader.                                                      *)
+(* The contract lets a server report, lead, follow and hand over as in     *)
+(* this module. In an established epoch, it lets a server leave only by    *)
+(* LeaveRole, so a server that keeps the contract deposes no healthy       *)
+(* leader.                                                                 *)
 (***************************************************************************)
 ViewsAgree ==
     \A s \in Voter :

@@ -86,9 +86,11 @@ describe("a trace", () => {
       expect(first).toMatchObject({ server: id, action: "Start", after: { state: "LOOKING", clock: 1 } })
       const actions = rest.map(({ action }) => action)
       expect(actions.filter((action) => action === "LeaveLeader")).toHaveLength(1)
-      expect(actions.filter((action) => action === "Finalize" || action === "HearDecision").length).toBeGreaterThanOrEqual(2)
+      expect(
+        actions.filter((action) => action === "Finalize" || action === "HearDecision" || action === "Appoint").length,
+      ).toBeGreaterThanOrEqual(2)
     }
-    const again = linesOf(file(3))
+    const again = linesOf(file(3)).filter(({ action }) => action !== "Report")
     const stopped = again.findIndex(({ action }) => action === "Crash")
     expect(stopped).toBeGreaterThan(2)
     expect(again.slice(stopped + 1, stopped + 3)).toMatchObject([
@@ -115,7 +117,11 @@ describe("a trace", () => {
     writeFileSync(file, '{"trace":"zoo')
     await one.start(1, file)
     await one.untilFollowing(1)
-    expect(linesOf(file).map(({ trace, action }) => trace ?? action)).toEqual(["zoocheck/1", "LoseDisk", "Start", "Finalize", "Return"])
+    expect(
+      linesOf(file)
+        .map(({ trace, action }) => trace ?? action)
+        .filter((name) => name !== "Report"),
+    ).toEqual(["zoocheck/1", "LoseDisk", "Start", "Finalize", "Return"])
   })
 
   it("is not written into the trace of another server or into any other file", async () => {

@@ -84,7 +84,7 @@ export const tracesOf = ({ stage, parts }: World, events: readonly Event[], serv
     for (const one of [zab, election]) if (one !== undefined) one.position = position
     ;({ world } = after(world, event))
   }
-return { zab, election }
+  return { zab, election }
 }
 
 /** Compares the steps of one server in a run with the specification. */
@@ -94,7 +94,7 @@ export const compare = async (
   server = stage.constants.apache[events.length % 4] ?? (events.length % stage.count) + 1,
 ): Promise<{ readonly steps: number; readonly rejected?: Rejection<Event> & { readonly server: number } }> => {
   if (!isTraceable(events)) return { steps: 0 }
-const { zab, election } = tracesOf({ stage, parts }, events, server)
+  const { zab, election } = tracesOf({ stage, parts }, events, server)
   let allowed = 0
   for (const [recording, open] of [
     [zab, openServerTrace],

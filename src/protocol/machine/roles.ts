@@ -75,9 +75,9 @@ export const limitsOf = ({
 export type RolePhase =
   /** Also the phase of a server without a role. */
   | { readonly _tag: "Active" }
-  /** The leader proposes nothing more, and waits for its followers. An operator has chosen `wanted`. */
+  /** The leader proposes nothing more, and waits for its followers, or only for `wanted`. */
   | { readonly _tag: "Draining"; readonly wanted?: ServerId }
-  /** The leader has named its successor, and its last packets are under way. `why` is for the log. */
+  /** The leader has named its successor, and sends its last packets. `why` is for the log. */
   | { readonly _tag: "HandingOver"; readonly why: string }
   | { readonly _tag: "Pausing" }
   /**

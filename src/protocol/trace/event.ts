@@ -71,7 +71,7 @@ export const ownSteps = ["Start", "Finalize", "Resend", "LeaveLeader", "LeaveOff
  */
 export const repairSteps = ["BeginRepair", "StopWaiting"] as const
 
-/** The steps of module ElectionExtensions that send notifications. Only in traces of a single server. */
+/** The steps of module ElectionExtensions that send notifications. Only in open traces. */
 export const extendedSteps = ["NewRound", "HearRound", "Greet"] as const
 
 /** The last heartbeat of another server, with the names of module PartitionsContract. */

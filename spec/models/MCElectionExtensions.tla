@@ -1,0 +1,3 @@
+------------------------ MODULE MCElectionExtensions ------------------------
+EXTENDS MCElection, ElectionExtensions
+=============================================================================
