@@ -43,6 +43,9 @@ const recoveryMs = 1000
 /** The number of packets, one after the other, for a connection, an election, a synchronization, a lease and a repeated write. */
 const recoveryHops = 24
 
+/** The part of these until a server has a role again. */
+const joinHops = 14
+
 const now = (): number => performance.now()
 
 const change = (path: string, version: number): Request => ({ _tag: "setData", path, data: null, version })
@@ -177,7 +180,9 @@ export const disturbanceFaults = (simulation: Simulation, { participants, tickTi
     const endedAtMs = now()
     // A session whose renewal was lost expires in this time.
     await sleep(Math.max(shortestMs, ...clients.map(({ member }) => recoveryOf(member))) + tickTimeMs)
-    for (const { name, member, handle, changes, lateEvents } of clients) {
+    for (const { name, member, handle, timeoutMs, changes, lateEvents } of clients) {
+      // A very distant server needs so long to join a leader that a short session is really at risk.
+      if (!handle.isOpen() && joinHops * latencyOf(member) > timeoutMs / 5) continue
       const report = (what: string): void =>
         found(`DisturbancesCostOnlyTime: after a disturbance until ${seconds(endedAtMs)}, ${name} ${what}`)
       if (!handle.isOpen()) report(`is disconnected at ${seconds(await handle.ended)}`)
