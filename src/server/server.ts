@@ -13,7 +13,7 @@ import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import type * as Scope from "effect/Scope"
-import { haveAllHeartbeats } from "../protocol/machine/heartbeats.ts"
+import { haveAllAnnounced } from "../protocol/machine/heartbeats.ts"
 import { idMax } from "../protocol/machine/identity.ts"
 import { rules } from "../protocol/machine/rules.ts"
 import { createServer, proposalOf } from "../protocol/machine/server.ts"
@@ -153,7 +153,7 @@ export const open = Effect.fnUntraced(function* ({
             confirmLead: () => inbox.feed({ _tag: "ConfirmationRequested" }),
             report: (sessions) => zabHost.report(sessions),
             poll: (learner) => zabHost.poll(learner),
-            allRecordMoves: () => haveAllHeartbeats(inbox.state()),
+            allRecordMoves: () => haveAllAnnounced(inbox.state()),
           }
         : undefined,
       propose: (make) => inbox.feed((state) => proposalOf(state, make)),

@@ -19,7 +19,7 @@ import type { WirePacket } from "../store/wire/quorum-packet-contents.ts"
 import type { ForwardedRequest } from "../store/wire/quorum-packet-data.ts"
 import { isFollowing } from "../protocol/zab/learner.ts"
 import type { Packet, Txn } from "../protocol/zab/packet.ts"
-import { upTo } from "../protocol/zab/state.ts"
+import { above, lastZxidOf, upTo } from "../protocol/zab/state.ts"
 import { deliveriesOf } from "./deliveries.ts"
 import type { Database, DatabaseOptions } from "./disk/database.ts"
 import { type Connections, type ConnectionsOptions, open as openConnections, type QuorumPortError } from "./quorum-port/connections.ts"
@@ -84,6 +84,12 @@ export const emptyWrite = (self: ServerId): ForwardedRequest => ({
 const lastBeforeMove = (told: Zxid.Zxid, { pending }: State["zab"]): Zxid.Zxid =>
   Zxid.equal(told, Zxid.uninitialized) ? (pending.at(-1)?.zxid ?? Zxid.zero) : told
 
+/** Adds the later ones of `recent` to transactions from the log, if both overlap. */
+const continued = (logged: readonly Txn[], recent: readonly Txn[]): readonly Txn[] => {
+  const later = above(recent, lastZxidOf(logged))
+  return later.length < recent.length ? [...logged, ...later] : logged
+}
+
 /** Opens the quorum port until the scope closes. */
 export const openZabHost = Effect.fnUntraced(function* (
   options: ZabHostOptions,
@@ -109,6 +115,8 @@ export const openZabHost = Effect.fnUntraced(function* (
     feed({ _tag: "ConnectionLost", other: peer, why: ending.detail, isReplaced: ending.reason === "replaced" })
   }
   const incoming = incomingOf({ database, state, feed, refuse: end, sizes: sizes.store })
+  /** The recent commits for each running read of the log. A busy leader's window moves on meanwhile, which would leave a gap. */
+  const collecting = new Set<Txn[]>()
   const deliveries = deliveriesOf({
     isHolding: clients.isHolding,
     apply: (txn, isCommitted) => {
@@ -117,6 +125,7 @@ export const openZabHost = Effect.fnUntraced(function* (
       const applied = database.deliver(txn, isCommitted)
       incoming.applied(bytes.length)
       options.delivered(txn, applied, isCommitted)
+      if (isCommitted && collecting.size > 0) for (const recent of collecting) recent.push(txn)
     },
   })
 
@@ -192,10 +201,13 @@ export const openZabHost = Effect.fnUntraced(function* (
     const connection = connections.with(learner)
     if (connection === undefined) return
     connection.pause()
-    const { learners, settings } = state().zab
-    const txns = await database.missingTxns(packet.lastZxid, learners[settings.ensemble.positions.get(learner) ?? -1]?.wantsTxns)
+    const { learners, settings, window } = state().zab
+    const recent = [...window]
+    collecting.add(recent)
+    const logged = await database.missingTxns(packet.lastZxid, learners[settings.ensemble.positions.get(learner) ?? -1]?.wantsTxns)
+    collecting.delete(recent)
     if (stopped || connections.with(learner) !== connection) return
-    feed({ _tag: "LogRead", learner, packet, txns })
+    feed({ _tag: "LogRead", learner, packet, txns: logged && continued(logged, recent) })
     connection.resume()
   }
 

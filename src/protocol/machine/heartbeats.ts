@@ -100,6 +100,10 @@ export const hasAnnounced = ({ peers, heartbeats }: State, id: ServerId): boolea
 export const haveAllHeartbeats = (state: State): boolean =>
   state.heartbeats !== undefined && otherVoters(state.election).every((id) => hasAnnounced(state, id) !== false)
 
+/** True if every other voter is known to send heartbeats. As a leader, each of them records the moves of sessions. */
+export const haveAllAnnounced = (state: State): boolean =>
+  otherVoters(state.election).every((id) => hasAnnounced(state, id) === true)
+
 /** The number of beats for which a link has failed in one of its directions. */
 export const missedBeats = ({ silentBeats, last }: Link): number => Math.max(silentBeats, last?.silentBeats ?? 0)
 

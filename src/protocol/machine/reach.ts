@@ -265,8 +265,10 @@ const isAlone = ({ election: { settings } }: State, own: PeerStatus): boolean =>
 const joinsEstablished = (state: State, own: PeerStatus, leader: ServerId): boolean => {
   const { ensemble, self } = state.election.settings
   // The voters do not tell an observer when they change their votes, so it takes the word of the
-  // leader of a new epoch.
-  const isNews = !isVoter(ensemble, self) && (statusOf(state, leader)?.epoch ?? 0) > state.zab.currentEpoch
+  // leader of a new epoch. So does a server that has served clients: they wait, and after lost
+  // packets TCP can delay the other votes for as long again.
+  const takesWord = !isVoter(ensemble, self) || state.knownCommit !== undefined
+  const isNews = takesWord && (statusOf(state, leader)?.epoch ?? 0) > state.zab.currentEpoch
   return isAlone(state, own) || isElectionOverdue(state) || isNews
 }
 

@@ -19,17 +19,17 @@ import {
   Unreadable,
 } from "../../store/storage/directory.ts"
 import { recordEpochs } from "../../store/storage/epoch-record.ts"
-import type { FileStep } from "../../store/storage/file-step.ts"
+import { type FileStep, inLog, truncateTo } from "../../store/storage/file-step.ts"
 import { identityIn, recordIdentity } from "../../store/storage/identity-record.ts"
 import { removeEpochs } from "../../store/storage/loss.ts"
 import { forgetLogs, recordLog } from "../../store/storage/log-record.ts"
-import { appendAll, flush, type LogSettings, logWriter, roll, defaultLogSettings } from "../../store/storage/log-writer.ts"
+import { appendAll, flush, type LogSettings, type LogWriter, logWriter, roll, defaultLogSettings } from "../../store/storage/log-writer.ts"
 import { applyChecked, type ReplayedTree, treeReplica } from "../../store/storage/replica.ts"
 import { install } from "../../store/storage/snapshot-writing.ts"
 import { type LoggedTxn, missingTxns } from "../../store/storage/window.ts"
 import { type EpochFile, writeEpoch } from "../../store/storage/number-file.ts"
 import { type Recovered as Found, recovery } from "../../store/storage/recovery.ts"
-import { recoveryRulesOf } from "../../store/storage/recovery-rules.ts"
+import { type Epochs, recoveryRulesOf } from "../../store/storage/recovery-rules.ts"
 import type { Note } from "../../store/storage/replay.ts"
 import { planTruncation, type Truncation } from "../../store/storage/truncation.ts"
 import { type Applied, emptyApplied, lastZxid } from "../../store/tree/apply.ts"
@@ -174,6 +174,18 @@ const snapshotSizeFactor = 0.33
 /** The share of `missingBytesMax` that is sent to keep a learner's clients connected. It covers some seconds of a busy ensemble. */
 const wantedShare = 1 / 8
 
+const diffBytesMax = ({ tree }: ReplayedTree, { sizes: { missingBytesMax } }: System, wantsTxns: boolean): number =>
+  Math.min(Math.max(nodeBytesOf(tree) * snapshotSizeFactor, wantsTxns ? missingBytesMax * wantedShare : 0), missingBytesMax)
+
+/**
+ * Ends the open log before a truncation that no recovery follows: marks its entries as durable, and removes the preallocated space, which
+ * clients would wait for while the log is copied.
+ */
+const endOfLog = (writer: LogWriter): readonly FileStep[] =>
+  writer.open === undefined ? [] : [truncateTo(inLog(writer.open.name), writer.open.end), ...roll(writer).steps]
+
+const removesSnapshot = (step: FileStep): boolean => step._tag === "Unlink" && snapshotsIn([step.file.name]).length > 0
+
 const windowOf = ({ recent }: Found<ReplayedTree>): readonly Txn[] => recent.map(asTxn)
 
 /** Tasks that do not come from Zab. */
@@ -246,7 +258,24 @@ const recoverFolders = async (
   }
   const identity = { ...stored, mayBeRestored: mayBeRestored(onDisk) }
   const logs = logsIn(usable?.log.names ?? []).map(({ zxid }) => zxid)
-  return { disk, names, readFiles, refusedFor, read, repair, first, recovered, identity, logs }
+
+  /** Reads the tree again after a truncation. */
+  const rebuild = async (epochs: Epochs) => {
+    const left = await read()
+    // If an epoch file is damaged, recovery can continue with an older epoch. That would be unsafe here, because this server has already
+    // sent the newer epoch to other servers.
+    if (!repair.isNeeded() && (left.epochs.accepted !== epochs.accepted || left.epochs.current !== epochs.current))
+      throw new FilesRefused(`${folders.data}: the files acceptedEpoch and currentEpoch do not contain the last written epochs`)
+    await disk.run(left.steps)
+    return { ...left, window: windowOf(left) }
+  }
+
+  const readAfter = async (learner: Zxid.Zxid, bytesMax: number): Promise<readonly Txn[] | undefined> => {
+    if (waits.stall() !== undefined || repair.hasDamagedFiles()) return undefined
+    const reading = readFiles((files) => missingTxns(files, learner, bytesMax, sizes.protocol.firstCounter))
+    return (await waits.unlessStalled(reading).catch(ignoreUnreadable))?.map(asTxn)
+  }
+  return { disk, names, readFiles, refusedFor, rebuild, readAfter, read, repair, first, recovered, identity, logs }
 }
 
 /**
@@ -354,32 +383,19 @@ export const openDatabase = async ({
     if (plan._tag === "Refused") throw refusedFor(plan)
     if (plan._tag === "Unreachable")
       throw new FilesRefused(`cannot remove the transactions after ${Zxid.format(zxid)}, which the leader does not have: ${plan.what}`)
-    const removesSnapshot = plan.steps.some((step) => step._tag === "Unlink" && snapshotsIn([step.file.name]).length > 0)
-    const window = removesSnapshot || keeper.isDemanded(epochs.accepted) ? undefined : options.dropTail?.(zxid)
+    const window = plan.steps.some(removesSnapshot) || keeper.isDemanded(epochs.accepted) ? undefined : options.dropTail?.(zxid)
     if (window === undefined) options.replacing?.()
-    // Without a recovery, nothing else would mark the last transactions of the log as durable.
-    else await rollLog()
+    else await write(endOfLog(writer))
     await keepFiles(zxid)
     await disk.run(plan.steps)
-    const left = window === undefined ? await rebuild() : { lastZxid: zxid, window }
-    writer = logWriter(left.lastZxid, logSettings, sizes)
-    snapshots.logsChanged((logs) => logs.filter((one) => Zxid.compare(one, zxid) <= 0))
-    return { _tag: "Truncated", ...left }
-  }
-
-  /** Reads the tree from the files again. */
-  const rebuild = async (): Promise<{ readonly lastZxid: Zxid.Zxid; readonly window: readonly Txn[] }> => {
     // The server serves no clients now. So the old tree can be released before the new one is read, and memory contains only one of them.
-    state = replica.empty()
-    const left = await read()
-    // If an epoch file is damaged, recovery can continue with an older epoch. That would be unsafe here, because this server has already
-    // sent the newer epoch to other servers.
-    if (!repair.isNeeded() && (left.epochs.accepted !== epochs.accepted || left.epochs.current !== epochs.current))
-      throw new FilesRefused(`${folders.data}: the files acceptedEpoch and currentEpoch do not contain the last written epochs`)
-    await disk.run(left.steps)
+    if (window === undefined) state = replica.empty()
+    const left = window === undefined ? await found.rebuild(epochs) : { state, snapshot: lastSnapshot, last: zxid, window }
     state = left.state
     lastSnapshot = left.snapshot
-    return { lastZxid: left.last, window: windowOf(left) }
+    writer = logWriter(left.last, logSettings, sizes)
+    snapshots.logsChanged((logs) => logs.filter((one) => Zxid.compare(one, zxid) <= 0))
+    return { _tag: "Truncated", lastZxid: left.last, window: left.window }
   }
 
   const installSnapshot = async (zxid: Zxid.Zxid, content: unknown): Promise<DiskResult> => {
@@ -560,14 +576,7 @@ export const openDatabase = async ({
         const planned = (plan: Truncation): void => resolve(plan._tag === "Unreachable" ? plan.what : undefined)
         if (!closed && !hasFailed) push({ _tag: "PlanTruncation", zxid, planned })
       }),
-    missingTxns: async (learner, wantsTxns = false) => {
-      const { missingBytesMax } = system.sizes
-      const worthwhile = Math.max(nodeBytesOf(state.tree) * snapshotSizeFactor, wantsTxns ? missingBytesMax * wantedShare : 0)
-      const bytesMax = Math.min(worthwhile, missingBytesMax)
-      if (waits.stall() !== undefined || repair.hasDamagedFiles()) return undefined
-      const reading = readFiles((files) => missingTxns(files, learner, bytesMax, sizes.protocol.firstCounter))
-      return (await waits.unlessStalled(reading).catch(ignoreUnreadable))?.map(asTxn)
-    },
+    missingTxns: (learner, wantsTxns = false) => found.readAfter(learner, diffBytesMax(state, system, wantsTxns)),
     clearIfEmpty: () =>
       exclusively(async () => {
         await repair.begin()

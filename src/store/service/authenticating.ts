@@ -99,6 +99,7 @@ export const authenticateSasl = (
   answer((later) => {
     if (connection.phase === "closed") return
     connection.awaitsLogin = false
+    context.gate.setTime(context.dependencies.elapsedMs())
     answerSasl(context, connection, xid, later)
     continueReading(context, connection)
   })

@@ -152,7 +152,7 @@ export type FailOver = {
   readonly report: (sessions: readonly SessionTimeout[]) => void
   /** On a leader: asks a learner for its active sessions. The answer is the service's `polled`. */
   readonly poll: (learner: number) => void
-  /** True if no voter is known that would record no moves as a leader. */
+  /** True if every voter is known to record the moves of sessions as a leader. */
   readonly allRecordMoves: () => boolean
 }
 

@@ -175,7 +175,8 @@ export const expireGlobal = (context: ServiceContext): void => {
         one.sessions.has(id) && one.reportedUntilMs < expiresAtMs && grants.tickedAtMs < one.grantedAtMs + timeoutMs,
     )
     for (const holder of covering) awaited.add(holder)
-    return covering.length === 0
+    // Behind a reconfig request, the end would be proposed later, and checks would not wait for it.
+    return covering.length === 0 && !context.memberChanges.has(id)
   })
   counters.sessionsExpired += expired.length
   for (const session of expired)

@@ -6,6 +6,7 @@ import { gzipSync } from "node:zlib"
 import { describe, expect, it, onTestFinished, vi } from "vitest"
 import { usualSizes } from "../../../src/base/sizes.ts"
 import { format, type Zxid } from "../../../src/base/zxid.ts"
+import { deliveriesOf } from "../../../src/server/deliveries.ts"
 import { openDatabase } from "../../../src/server/disk/database.ts"
 import { foldersOf } from "../../../src/server/disk/folders.ts"
 import { arrivingSnapshot, signature } from "../../../src/server/incoming.ts"
@@ -233,6 +234,26 @@ describe("the disk tasks of a database", () => {
     // The difference is the number of created nodes.
     const empty = await openIn(newFolder())
     expect(nodeCount(database.state().tree) - nodeCount(empty.state().tree)).toBe(2)
+  })
+
+  it("include a truncation of transactions that wait outside the tree, which keeps the tree", async () => {
+    const folder = newFolder()
+    const deliveries = deliveriesOf({ isHolding: () => true, apply: (one, isCommitted) => void database.deliver(one, isCommitted) })
+    const database = await openIn(folder, { dropTail: (zxid) => (deliveries.dropAfter(zxid, txn(1).zxid) ? [txn(2)] : undefined) })
+    const { tree } = database.state()
+    for (const counter of [1, 2, 3, 4]) {
+      database.submit({ _tag: "Append", txn: txn(counter) })
+      deliveries.deliver(txn(counter), counter === 1)
+    }
+    const next = createOf({ epoch: 1, counter: 3 }, "/next")
+    database.submit({ _tag: "Truncate", zxid: txn(2).zxid })
+    database.submit({ _tag: "Append", txn: next })
+    await database.results.until((results) => results.at(-2)?._tag === "Truncated")
+    deliveries.deliver(next, true)
+    expect(database.state().tree).toBe(tree)
+    await database.close()
+    const again = await openIn(folder)
+    expect([again.recovered.window, again.digest()]).toEqual([[txn(1), txn(2), next], database.digest()])
   })
 
   it("do not include a truncation if the epoch files are damaged", async () => {
