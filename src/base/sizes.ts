@@ -100,6 +100,14 @@ const service = {
   withheldBytesPaused: 64 * kibibyte,
   /** The same for all connections together. */
   allWithheldBytesPaused: 32 * mebibyte,
+  /**
+   * While the unanswered requests of a server exceed the first size, each connection may only have the second one, and one more request.
+   * A new write waits for all bytes before it, and more of them would not raise the throughput.
+   */
+  busyOutstandingBytes: 2 * mebibyte,
+  outstandingShareBytes: 64 * kibibyte,
+  /** The number of sessions and their ephemeral nodes that expire together. Other writes get their turn between these portions. */
+  expiringNodesMax: 5000,
   /** The maximum number of nodes that one tick checks for unused containers and expired TTL nodes, because a tree can have millions. */
   searchedRowsMax: 50_000,
   /** The number of response times that are kept for percentiles. */

@@ -84,6 +84,9 @@ export const lowValues: Readonly<Record<string, readonly number[]>> = {
   "tree/smallBlocksInitial": [1],
   "tree/sparsePercentMin": [1, 10],
   "service/withheldBytesPaused": [1, 200],
+  "service/busyOutstandingBytes": [100, 1000],
+  "service/outstandingShareBytes": [1, 100],
+  "service/expiringNodesMax": [1, 3],
   "service/allWithheldBytesPaused": [2000, 20_000],
   // Servers remember ended sessions for at least the longest session timeout, which has more ticks than `syncLimit` in all runs.
   "service/endedSessionsMsMin": [0, 5000],
@@ -94,6 +97,7 @@ export const lowValues: Readonly<Record<string, readonly number[]>> = {
 
 /** Sizes that get the value of another one, as they do in the stored runs. */
 export const sharedValues: Readonly<Record<string, string>> = {
+  "server/cheapWriteBytes": "server/waitingRequestBytesMax",
   "server/filePieceBytes": "server/answerPieceBytes",
   "server/traceBlockBytes": "server/packetBlockBytes",
   "server/waitingHttpBytesMax": "server/waitingRequestBytesMax",

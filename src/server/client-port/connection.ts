@@ -6,6 +6,7 @@ import type { Socket } from "node:net"
 import type { Identity } from "../../store/prepare/access.ts"
 import { opCode } from "../../store/request/request.ts"
 import type { ClientTransport } from "../../store/service/dependencies.ts"
+import { writes } from "../../store/service/ordering.ts"
 import { isTlsHandshake } from "../../store/wire/decoding.ts"
 import { jobOf, type TimeSlices } from "../../platform/time-slices.ts"
 import type { System } from "../system/system.ts"
@@ -87,10 +88,18 @@ const wordOf = (length: number): string | undefined => {
 }
 
 const lengthBytes = 4
-const pingBytes = 12
+const headerBytes = 12
 
-/** True if the data is a single ping. Answering a ping takes less time than storing it. */
-const isPing = (bytes: Uint8Array, count: number): boolean => count === pingBytes && bytes[3] === 8 && bytes[11] === opCode.ping
+/**
+ * True if the data is a single ping or small write. Handling it takes about as long as storing it. By its used time, a client that writes
+ * steadily would wait behind thousands of others with one long answer each.
+ */
+const isCheap = (bytes: Uint8Array, count: number, bytesMax: number): boolean => {
+  if (count < headerBytes || count > bytesMax) return false
+  const view = new DataView(bytes.buffer, bytes.byteOffset)
+  const type = view.getInt32(headerBytes - lengthBytes)
+  return view.getInt32(0) === count - lengthBytes && (type === opCode.ping || writes.has(type))
+}
 
 /** Creates a connection. The caller must pass the data of the socket to `receive`. */
 export const connectionOver = ({
@@ -316,7 +325,8 @@ export const connectionOver = ({
       if (isClosed || answer !== undefined) return
       if (job.isWaiting || isBlocked()) return keep(bytes, count)
       if (!slices.begin()) {
-        if (wasHeard && frames.length() === 0 && isPing(bytes, count)) client?.frame(bytes, lengthBytes, count)
+        if (wasHeard && frames.length() === 0 && isCheap(bytes, count, Math.min(sizes.cheapWriteBytes, frameBytesMax)))
+          client?.frame(bytes, lengthBytes, count)
         else keep(bytes, count)
         return
       }

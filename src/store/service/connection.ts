@@ -78,6 +78,10 @@ export type Connection = {
   touchedTick: number
   /** True while too many requests are unanswered. */
   paused: boolean
+  /** The size of the unanswered requests. */
+  outstandingBytes: number
+  /** True while the connection has more than its share of them. */
+  isOverShare: boolean
   /** The first request, until the session is confirmed. */
   greeting: ConnectRequest | undefined
   /** The last time at which the client has shown that it is alive. */
@@ -123,6 +127,8 @@ export const newConnection = (transport: ClientTransport, nowOnWallMs: number): 
   pendingFrom: 0,
   touchedTick: -1,
   paused: false,
+  outstandingBytes: 0,
+  isOverShare: false,
   greeting: undefined,
   heardAtMs: Number.NEGATIVE_INFINITY,
   leaseMs: Number.POSITIVE_INFINITY,

@@ -61,9 +61,9 @@ export type Grants = {
   holders: Holder[]
   /** The time of the last tick. Sessions expire only up to it; see `startTicks` for the reason. */
   tickedAtMs: number
-  /** The last transaction that expires a session. */
-  lastExpiry: Zxid.Zxid
-  readonly checks: CommitWaiters
+  /** The expired sessions whose end is not committed yet, and the checks that wait for them. */
+  readonly expiring: Set<bigint>
+  readonly checks: (() => void)[]
   readonly moves: CommitWaiters
 }
 
@@ -73,7 +73,7 @@ export const noGrants = (): Grants => ({
   waiting: [],
   holders: [],
   tickedAtMs: Number.NEGATIVE_INFINITY,
-  lastExpiry: Zxid.zero,
+  expiring: new Set(),
   checks: [],
   moves: [],
 })
@@ -105,7 +105,8 @@ export const leadConfirmed = (context: ServiceContext): void => {
  */
 export const answerProbe = (context: ServiceContext, isCheck: boolean, answer: () => void): void => {
   const { grants } = context
-  whenConfirmed(context, isCheck ? () => afterCommit(context, grants.checks, grants.lastExpiry, answer) : answer)
+  const afterExpiries = (): void => (grants.expiring.size > 0 ? void grants.checks.push(answer) : answer())
+  whenConfirmed(context, isCheck ? afterExpiries : answer)
 }
 
 const addHolder = ({ holders }: Grants, learner: number): Holder => {
@@ -163,30 +164,41 @@ export const holderLeft = ({ grants }: ServiceContext, learner: number): void =>
 }
 
 /**
- * Ends the global sessions whose timeout was over at the last tick, or polls their holders.
- * (Spec: ProposeEnd in module Leases, Expire in module Sessions.)
+ * Ends the next portion of the global sessions whose timeout was over at the last tick, or polls
+ * their holders. (Spec: ProposeEnd in module Leases, Expire in module Sessions.)
  */
 export const expireGlobal = (context: ServiceContext): void => {
   const { grants, sessions, counters, dependencies } = context
   const awaited = new Set<Holder>()
+  let nodesLeft = grants.expiring.size > 0 ? 0 : context.sizes.expiringNodesMax
   const expired = sessions.expireGlobal(grants.tickedAtMs, ({ id, timeoutMs, expiresAtMs }) => {
     const covering = grants.holders.filter(
       (one) =>
         one.sessions.has(id) && one.reportedUntilMs < expiresAtMs && grants.tickedAtMs < one.grantedAtMs + timeoutMs,
     )
     for (const holder of covering) awaited.add(holder)
-    // Behind a reconfig request, the end would be proposed later, and checks would not wait for it.
-    return covering.length === 0 && !context.memberChanges.has(id)
+    if (covering.length > 0 || nodesLeft <= 0) return false
+    nodesLeft -= 1 + (dependencies.tree().ephemerals.get(id)?.size ?? 0)
+    grants.expiring.add(id)
+    return true
   })
   counters.sessionsExpired += expired.length
   for (const session of expired)
     orderRequest(context, { session, cxid: 0, owner: "server", identities: [], request: { _tag: "closeSession" } })
-  if (expired.length > 0) grants.lastExpiry = context.proposed
   for (const holder of awaited) {
     if (!holder.isConnected || holder.polledAtMs !== undefined) continue
     holder.polledAtMs = dependencies.elapsedMs()
     dependencies.failOver?.poll(holder.learner)
   }
+}
+
+/** Handles the commit of a session's end. */
+export const sessionEnded = (context: ServiceContext, session: bigint): void => {
+  const { holders, expiring, checks } = context.grants
+  for (const holder of holders) holder.sessions.delete(session)
+  if (!expiring.delete(session) || expiring.size > 0) return
+  for (const answer of checks.splice(0)) answer()
+  expireGlobal(context)
 }
 
 /** Handles the answer to a poll, after the sessions in it are renewed. */

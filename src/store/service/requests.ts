@@ -20,6 +20,7 @@ import {
   addOutstanding,
   beginReply,
   closeConnection,
+  continueReading,
   countAnswer,
   ordersTransactions,
   removeOutstanding,
@@ -74,11 +75,23 @@ export const requestSession = (context: ServiceContext, session: bigint, timeout
   context.dependencies.forward({ sessionId: session, cxid: 0, opcode: opCode.createSession, request, authinfo: null })
 }
 
+/** Counts the bytes of a connection's requests, so that one with large writes slows down only itself. */
+const countShare = (context: ServiceContext, connection: Connection, bytes: number): void => {
+  const { busyOutstandingBytes, outstandingShareBytes } = context.sizes
+  connection.outstandingBytes += bytes
+  const isOver = connection.outstandingBytes > outstandingShareBytes && context.outstandingBytes > busyOutstandingBytes
+  if (isOver === connection.isOverShare) return
+  connection.isOverShare = isOver
+  if (isOver) connection.transport.pause()
+  else continueReading(context, connection)
+}
+
 /** Queues a request. If too many requests are unanswered, the connection is paused. */
 const enqueue = (context: ServiceContext, connection: Connection, pending: Pending): void => {
   connection.pending.push(pending)
   connection.stats.outstanding += 1
   addOutstanding(context, connection, pending)
+  countShare(context, connection, pending.bytes)
 }
 
 /** Removes the oldest request of a connection from the queue, to answer it. */
@@ -86,6 +99,7 @@ export const dequeue = (context: ServiceContext, connection: Connection, oldest:
   shiftPending(connection, context.sizes)
   connection.stats.outstanding -= 1
   removeOutstanding(context, oldest)
+  countShare(context, connection, -oldest.bytes)
   resumeReading(context)
 }
 

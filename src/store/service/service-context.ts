@@ -133,9 +133,9 @@ export const pauseAll = ({ connections }: ServiceContext): void => {
 /** Reads a connection again, unless another reason against it remains. */
 export const continueReading = (
   { hold, isStopping, isGateFull, sizes }: ServiceContext,
-  { phase, paused, awaitsLogin, withheld, transport }: Connection,
+  { phase, paused, isOverShare, awaitsLogin, withheld, transport }: Connection,
 ): void => {
-  if (awaitsLogin || isStopping || isGateFull) return
+  if (awaitsLogin || isStopping || isGateFull || isOverShare) return
   if (phase === "open" && hold === undefined && !paused && (withheld?.bytes ?? 0) < sizes.withheldBytesPaused)
     transport.resume()
 }

@@ -44,6 +44,7 @@ import {
   noteHolder,
   pollAnswered,
   releaseWaiters,
+  sessionEnded,
 } from "./granting.ts"
 import { beginHold, closeAll, closeUnfit, endHold } from "./holding.ts"
 import {
@@ -325,11 +326,6 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
     if (connection?.phase === "connecting" && connection.greeting?.sessionId === 0n) openSession(context, connection)
   }
 
-  const removeSession = (session: bigint): void => {
-    sessions.remove(session)
-    for (const holder of context.grants.holders) holder.sessions.delete(session)
-  }
-
   /** Answers a write, and the requests that waited for it. */
   const answer = (connection: Connection, tree: Tree, result: Applied): void => {
     const { txn } = result
@@ -391,7 +387,7 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
     if (body.type === txnType.createSession) addSession(session, body.timeOut)
     else {
       const ends = body.type === txnType.closeSession
-      if (ends) removeSession(session)
+      if (ends) sessions.remove(session)
       const wasAbandoned = context.abandoned.size > 0 && isAbandoned(context, session, txn.cxid)
       const connection = context.bySession.get(session)
       if (connection !== undefined) {
@@ -405,9 +401,9 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
     if (context.ordered !== undefined) endOwn(context, session, txn.cxid, body)
     if (body.type === txnType.closeSession && context.abandoned.size > 0) forgetAbandoned(context, session)
     if (context.memberChanges.size > 0) continueMemberChange(context, zxidOf(txn))
-    const { checks, moves } = context.grants
+    const { moves } = context.grants
     if (moves.length > 0) releaseWaiters(moves, zxidOf(txn))
-    if (checks.length > 0) releaseWaiters(checks, zxidOf(txn))
+    if (body.type === txnType.closeSession) sessionEnded(context, session)
   }
 
   /** Ends the sessions whose clients were silent for too long. */
@@ -415,7 +411,8 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
     if (context.mode === undefined) return
     // Pings may be waiting in a paused connection. Other clients can keep it paused for any time,
     // so only its own requests keep its session.
-    for (const connection of context.pausedConnections) if (!isIdle(connection)) heard(context, connection)
+    for (const connection of context.connections)
+      if ((connection.paused || connection.isOverShare) && !isIdle(connection)) heard(context, connection)
     const nowMs = dependencies.elapsedMs()
     // A client that has moved may have left its connection open, and its session can last for any
     // time. So the connection is closed after one timeout of silence.

@@ -59,7 +59,10 @@ describe("clients with more requests than a turn of the event loop has time for"
     expect(answered).toBeLessThan(40 * 8000)
   })
 
-  it("do not delay a ping, which is answered even if the turn has no time left", async () => {
+  it.each([
+    ["ping", ping],
+    ["small write", Uint8Array.of(0, 0, 0, 1, 0, 0, 0, opCode.setData, 7)],
+  ])("do not delay a %s, which is handled even if the turn has no time left", async (_, cheap) => {
     const slices = timeSlicesOf({ clock: nodeClock })
     let isFree = true
     const port = await openPort({
@@ -70,8 +73,8 @@ describe("clients with more requests than a turn of the event loop has time for"
     client.send(framed(request))
     await client.frame()
     isFree = false
-    client.send(framed(ping))
-    expect(await client.frame()).toEqual(ping)
+    client.send(framed(cheap))
+    expect(await client.frame()).toEqual(cheap)
   })
 
   it("can end their side of the connection, and still get all answers", async () => {

@@ -28,6 +28,37 @@ it("outstanding requests are limited by their size, too", () => {
   expect(service.status.outstanding()).toBe(0)
 })
 
+it("a client with large writes is paused before it delays the others much", () => {
+  const { connect, flush } = alone({ holds: true })
+  const [greedy, modest] = [connect(), connect()]
+  for (const client of [greedy, modest]) client.say(connecting())
+  flush()
+  let count = 0
+  while (!greedy.isPaused()) greedy.say(asking((count += 1), create(`/${count}`, 500_000)))
+  for (let xid = 1; xid <= 100; xid += 1) modest.say(asking(xid, create(`/small${xid}`, 100)))
+  expect([count, modest.isPaused()]).toEqual([5, false])
+  flush()
+  expect(greedy.isPaused()).toBe(false)
+})
+
+it("a write gets its turn while many ephemeral nodes expire", () => {
+  const sessionCounts: number[] = []
+  const { connect, flush, pass, tree } = alone({ holds: true, applied: () => void sessionCounts.push(tree.sessions.size) })
+  const [writer, dead] = [connect(), [connect(), connect(), connect()]]
+  writer.say(connecting({ timeOut: 40_000 }))
+  for (const [index, client] of dead.entries()) {
+    client.say(connecting({ timeOut: 4000 }))
+    flush()
+    for (let xid = 1; xid <= 3000; xid += 1) client.say(asking(xid, { ...create(`/${index}-${xid}`, 0), flags: 1 }))
+  }
+  flush()
+  sessionCounts.length = 0
+  pass(6000)
+  writer.say(asking(1, create("/a", 0)))
+  flush()
+  expect(sessionCounts).toEqual([3, 2, 2, 1])
+})
+
 it("a session does not expire while the server has paused reading from its client", () => {
   const { connect, flush, pass, tree } = alone({ holds: true, settings: { outstandingMax: 0 } })
   const client = connect()
