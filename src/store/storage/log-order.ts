@@ -123,16 +123,20 @@ export function* exceeds({ name }: LogName, from: Zxid.Zxid, to: Zxid.Zxid, left
   const bytesMax = left.bytes
   let isOutside = false
   try {
-    yield* scanEntries(input, (high, low, _, end) => {
-      left.bytes = bytesMax - input.offset - end
-      isOutside =
-        left.bytes < 0 ||
-        high < from.epoch ||
-        (high === from.epoch && low < from.counter) ||
-        high > to.epoch ||
-        (high === to.epoch && low >= to.counter)
-      return !isOutside
-    })
+    yield* scanEntries(
+      input,
+      (high, low, _, end) => {
+        left.bytes = bytesMax - input.offset - end
+        isOutside =
+          left.bytes < 0 ||
+          high < from.epoch ||
+          (high === from.epoch && low < from.counter) ||
+          high > to.epoch ||
+          (high === to.epoch && low >= to.counter)
+        return !isOutside
+      },
+      { readsPadding: false },
+    )
   } catch (error) {
     if (!(error instanceof Unreadable)) throw error
     return true

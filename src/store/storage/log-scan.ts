@@ -181,8 +181,11 @@ const whyEnded = ({ bytes, left }: Tail, offset: number, durable: number, last: 
 /** The zxid of the last valid entry, as two halves; undefined if there is none. */
 type LastZxid = { readonly high: number; readonly low: number } | undefined
 
-/** Visits the entries of a log file in order. */
-export function* scanEntries<R>(input: Input<R>, visit: Visit): Reading<LogEnd, R> {
+/**
+ * Visits the entries of a log file in order. Without `readsPadding`, zeros after the durable mark end the scan, because reading 64 MiB
+ * of them takes a tenth of a second or more. Damage behind them is then not found.
+ */
+export function* scanEntries<R>(input: Input<R>, visit: Visit, { readsPadding = true } = {}): Reading<LogEnd, R> {
   yield* input.load(0, headerBytes + 1)
   if (input.bytes.length < headerBytes || input.view.getUint32(0) !== logMagic) return withoutHeader(input.bytes, input.view)
   const mark = readMark(input.view)
@@ -194,6 +197,8 @@ export function* scanEntries<R>(input: Input<R>, visit: Visit): Reading<LogEnd, 
   const { at, records, high, low } = progress
   const offset = input.offset + at
   if (progress.isStopped) return { offset, records, mark, why: { _tag: "Stopped" } }
+  const isPadding = mark.durable > 0 && offset >= mark.durable && lastUsed(input.bytes.subarray(at, at + entryHeadBytes)) === -1
+  if (!readsPadding && isPadding) return { offset, records, mark, why: { _tag: "Padding" } }
   const tail = yield* tailAfter(input, at)
   return { offset, records, mark, why: whyEnded(tail, offset, mark.durable, records === 0 ? undefined : { high, low }) }
 }

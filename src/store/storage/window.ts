@@ -3,7 +3,7 @@ import * as Zxid from "../../base/zxid.ts"
 import { fileInput, type FileNames, type FileReading, logsAfter, logsIn, snapshotsIn } from "./directory.ts"
 import { inLog } from "./file-step.ts"
 import { adjacent, headerBytes, linkOf, readMark } from "./log-entry.ts"
-import { scanEntries } from "./log-scan.ts"
+import { scanEntries, type Visit } from "./log-scan.ts"
 
 /** A transaction as the log contains it. */
 export type LoggedTxn = { readonly zxid: Zxid.Zxid; readonly bytes: Uint8Array }
@@ -77,14 +77,15 @@ export function* missingTxns(
 
   let txns: LoggedTxn[] = []
   let bytesRead = 0
-  for (const { name } of logsAfter(learner, logsIn(log.names))) {
+  const logs = logsAfter(learner, logsIn(log.names))
+  for (const { name } of logs) {
     const input = fileInput(inLog(name))
     yield* input.load(0, headerBytes)
     // Only the link shows that a lost or damaged log contained the end of an epoch.
     const link = input.bytes.length < headerBytes ? 0 : readMark(input.view).link
     const before = txns.at(-1)?.zxid
     if (link !== 0 && before !== undefined && link !== linkOf(before)) txns = []
-    const { why } = yield* scanEntries(input, (epoch, counter, from, to, bytes) => {
+    const visit: Visit = (epoch, counter, from, to, bytes) => {
       const zxid = { epoch, counter }
       const last = txns.at(-1)?.zxid
       const isOld = Zxid.compare(zxid, learner) <= 0
@@ -96,7 +97,9 @@ export function* missingTxns(
       txns.push({ zxid, bytes: isOld ? bytes.subarray(from, to) : bytes.slice(from, to) })
       bytesRead += to - from
       return bytesRead <= bytesMax
-    })
+    }
+    // The clients of the learner wait meanwhile.
+    const { why } = yield* scanEntries(input, visit, { readsPadding: name !== logs.at(-1)?.name })
     if (bytesRead > bytesMax) return undefined
     if (why._tag === "Damaged") txns = []
   }
