@@ -46,8 +46,8 @@ const proof = "packages/tla/test/cli/prove.test.ts"
 /** These files have quick rows and slow rows, and so belong to two projects. */
 const graphs = ["test/properties/protocol/**/graph-equality.test.ts"]
 
-/** The short runs of this file are slow tests, and the long ones nightly. */
-const serverCorpus = "test/properties/server/corpus.test.ts"
+/** Slow tests that the nightly job repeats with more rows and seeds. */
+const longerAtNight = ["test/properties/server/{core-steps,corpus,losses,members,operator}.test.ts", "test/testing/package.test.ts"]
 
 /**
  * These tests change no global state, so many files can share one process with its compiled modules. Most of them take
@@ -63,7 +63,7 @@ const isolated = ["**/{log-resume,lifecycle}.test.ts", "**/differential/**", "te
  * run, but without an earlier run it only knows their sizes.
  */
 const long =
-  /\/(?:properties\/(?:invariants|corpus|simulated-code)|graph-equality|properties\/server\/(?:server|members|stored-runs|corpus)|apache\/secured|testing\/package|machine\/conformance|live\/lies|kazoo-suite|learners)\.test\.ts$/
+  /\/(?:properties\/(?:invariants|corpus|simulated-code)|graph-equality|properties\/server\/(?:server|members|losses|core-steps|stored-runs|corpus)|apache\/secured|testing\/package|machine\/conformance|live\/lies|kazoo-suite|learners)\.test\.ts$/
 
 /**
  * Vitest only keeps a process with its compiled modules if the next file belongs to the same project and is not isolated. So these files follow one
@@ -80,8 +80,8 @@ const settings = {
   // The time limits are long, so that no test fails only because the machine is busy.
   testTimeout: 300_000,
   hookTimeout: 300_000,
-  // Tests with processes and sockets wait for half of their time, so one more file than there are cores can run.
-  maxWorkers: availableParallelism() + 1,
+  // Tests with processes and sockets wait for half of their time, so more files than there are cores can run.
+  maxWorkers: availableParallelism() + 2,
   setupFiles: ["test/setup.ts"],
 }
 
@@ -95,7 +95,7 @@ const isIn = (patterns: readonly string[], file: string): boolean => patterns.so
 
 const speedsOf = (file: string): readonly string[] => {
   if (isIn(nightly, file)) return ["nightly"]
-  if (file === serverCorpus) return ["slow", "nightly"]
+  if (isIn(longerAtNight, file)) return isDeep ? ["nightly"] : ["slow", "nightly"]
   if (isIn(graphs, file)) return ["quick", "slow"]
   return isIn(slow, file) && file !== proof ? ["slow"] : ["quick"]
 }

@@ -14,6 +14,12 @@ export const quick = <Row>(...rows: readonly Row[]): readonly Row[] => (isSlow ?
 /** Rows for `npm run test:slow`, in such a file. */
 export const slow = <Row>(...rows: readonly Row[]): readonly Row[] => (isSlow ? rows : [])
 
+/** True in the projects of `npm run test:nightly`. */
+export const isNightly = process.env["ZOOCHECK_SPEED"] === "nightly"
+
+/** Rows that only the nightly job plays. The file must be in the list `longerAtNight` of vitest.config.ts. */
+export const nightly = <const Rows extends readonly unknown[]>(...rows: Rows): readonly Rows[number][] => (isNightly ? rows : [])
+
 /** All rows in the deep suite, otherwise every `step`th. */
 export const sampled = <Row>(rows: readonly Row[], step: number): readonly Row[] =>
   isDeep ? rows : rows.filter((_, index) => index % step === 0)

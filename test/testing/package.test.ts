@@ -20,7 +20,7 @@ import { fileURLToPath } from "node:url"
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest"
 import { rolldown } from "rolldown"
 import { freePort } from "../../properties/processes/real/ports.ts"
-import { deep, isDeep } from "../deep.ts"
+import { deep, isDeep, nightly } from "../deep.ts"
 
 const root = fileURLToPath(new URL("../..", import.meta.url))
 const tsc = join(root, "node_modules", "typescript", "bin", "tsc")
@@ -183,8 +183,8 @@ describe("the published package", () => {
   it.each([
     ["election.py", 1, "OfficesInOwnRound is broken after 21 steps"],
     ["lowest-id.mjs", 0, "All properties hold in every reachable state"],
-    ["follower.go", 0, "All properties hold in every reachable state"],
-  ])("gives the documented verdict for the example %s", (name, expected, text) => {
+    ...nightly(["follower.go", 0, "All properties hold in every reachable state"]),
+  ] as const)("gives the documented verdict for the example %s", (name, expected, text) => {
     const { status, output } = run(join(packageFolder, "bin", "zoocheck"), [
       "explore",
       "--subject",

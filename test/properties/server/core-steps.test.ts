@@ -1,6 +1,7 @@
 /** The steps of simulated server processes are compared with the modules ZabCore and ReconfigurationCore. */
 import { expect, it, onTestFinished } from "vitest"
 import { playerOf } from "../../../properties/server/player.ts"
+import { nightly } from "../../deep.ts"
 
 it("finds a server that loses what it has acknowledged", async () => {
   const player = playerOf("LogUnsynced")
@@ -16,8 +17,7 @@ it("finds a server that loses what it has acknowledged", async () => {
 
 it.each([
   ["AnyChange", "ChangesKeepQuorums"],
-  ["ChangesOverlap", "ChangesAfterCommit"],
-  ["CommittedOnly", "CountsLastConfiguration"],
+  ...nightly(["ChangesOverlap", "ChangesAfterCommit"], ["CommittedOnly", "CountsLastConfiguration"]),
 ] as const)("finds that the mutant %s breaks the rule %s while the members change", async (mutant, rule) => {
   const player = playerOf(mutant, rule)
   onTestFinished(() => player.close())

@@ -1,15 +1,16 @@
-/** The correct code passes the runs of simulated server processes in properties/corpus. The nightly job has the long ones. */
+/** The correct code passes the runs of simulated server processes in properties/corpus. Only the nightly job plays all. */
 import { afterAll, expect, it } from "vitest"
 import { readCorpus } from "../../../properties/server/finding.ts"
 import { playerOf } from "../../../properties/server/player.ts"
-import { isSlow } from "../../deep.ts"
+import { isNightly } from "../../deep.ts"
 
 const shortSecondsMax = 20
 
 const player = playerOf(undefined)
 afterAll(() => player.close())
 
-const runs = readCorpus().filter(({ mutant, plan }) => mutant === undefined && plan.seconds <= shortSecondsMax === isSlow)
+const all = readCorpus().filter(({ mutant }) => mutant === undefined)
+const runs = isNightly ? all : all.filter(({ plan }) => plan.seconds <= shortSecondsMax && plan.seed % 4 === 0)
 
 it.each(runs)("passes now: $what", async (finding) => {
   expect((await player.play(finding.plan)).wrong).toEqual([])

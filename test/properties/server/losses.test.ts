@@ -3,6 +3,7 @@ import { afterAll, expect, it, onTestFinished } from "vitest"
 import { playerOf } from "../../../properties/server/player.ts"
 import { shapeOf } from "../../../properties/server/shape.ts"
 import type { Condition } from "../../../properties/server/campaigns.ts"
+import { nightly } from "../../deep.ts"
 
 const player = playerOf(undefined)
 afterAll(() => player.close())
@@ -18,38 +19,37 @@ const missingWith = async (conditions: readonly Condition[], situations: readonl
   return missing
 }
 
-it.each([
-  ["three", 3],
-  ["four", 4],
-  ["five", 5],
-] as const)("%s servers repair the losses of a minority", async (size, participants) => {
-  expect(shapeOf({ seed: 1, conditions: ["losses", size] })).toMatchObject({ participants, hasLosses: true })
-  const situations = [
-    "repairs completed",
-    "starts with damaged files",
-    "starts without the newest log",
-    "losses during a repair",
-    "lose files beside lagging followers, while the leader is away",
-  ]
-  expect(await missingWith(["losses", size], situations)).toEqual([])
-})
+it.each([["three", 3], ...nightly(["four", 4], ["five", 5])] as const)(
+  "%s servers repair the losses of a minority",
+  async (size, participants) => {
+    expect(shapeOf({ seed: 1, conditions: ["losses", size] })).toMatchObject({ participants, hasLosses: true })
+    const situations = [
+      "repairs completed",
+      "starts with damaged files",
+      "starts without the newest log",
+      "losses during a repair",
+      "lose files beside lagging followers, while the leader is away",
+    ]
+    expect(await missingWith(["losses", size], situations)).toEqual([])
+  },
+)
 
 it("servers continue after the loss of a majority, and after the operator's command", async () => {
   const situations = ["losses of a majority that need no operator", "writes given up by an operator", "trees saved"]
   expect(await missingWith(["shortages"], situations)).toEqual([])
 })
 
-it.each([
-  ["DamagedLogsDeleted", "DamagedFilesStay"],
-  ["NewestLogUnrecorded", "KeepsWhatCounts"],
-] as const)("the mutant %s violates %s", async (mutant, property) => {
-  const faulty = playerOf(mutant, property)
-  onTestFinished(() => faulty.close())
-  let wrong: readonly string[] = []
-  for (let seed = 1; seed <= 100 && wrong.length === 0; seed += 1)
-    ({ wrong } = await faulty.play({ seed, seconds: 40, leftOut: [], skipsSyncs: false, conditions: ["losses"] }))
-  expect(wrong).not.toEqual([])
-})
+it.each([["DamagedLogsDeleted", "DamagedFilesStay"], ...nightly(["NewestLogUnrecorded", "KeepsWhatCounts"])] as const)(
+  "the mutant %s violates %s",
+  async (mutant, property) => {
+    const faulty = playerOf(mutant, property)
+    onTestFinished(() => faulty.close())
+    let wrong: readonly string[] = []
+    for (let seed = 1; seed <= 100 && wrong.length === 0; seed += 1)
+      ({ wrong } = await faulty.play({ seed, seconds: 40, leftOut: [], skipsSyncs: false, conditions: ["losses"] }))
+    expect(wrong).not.toEqual([])
+  },
+)
 
 it("a repair does not excuse a disk that loses what it has flushed", async () => {
   let found: string | undefined

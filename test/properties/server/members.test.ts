@@ -6,14 +6,14 @@ import { membersMutants } from "../../../properties/mutants/members.ts"
 import { endlessProblem, notificationCount } from "../../../properties/server/checks/judging.ts"
 import { simulationCampaign } from "../../../properties/server/main.ts"
 import { playerOf } from "../../../properties/server/player.ts"
-import { isDeep } from "../../deep.ts"
+import { isDeep, isNightly } from "../../deep.ts"
 
 describe("an ensemble with changing members", () => {
   const player = playerOf(undefined)
   afterAll(player.close)
 
   const play = (seed: number) => player.play({ seed, seconds: 0, leftOut: [], skipsSyncs: false, subject: "members" })
-  const seeds = Array.from({ length: isDeep ? 400 : 25 }, (_, index) => index + 1)
+  const seeds = Array.from({ length: isDeep ? 400 : isNightly ? 25 : 8 }, (_, index) => index + 1)
 
   it("loses no transaction, and elects a leader after the faults", async () => {
     let changes = 0

@@ -3,6 +3,7 @@ import { afterAll, expect, it, onTestFinished } from "vitest"
 import { procedures } from "../../../properties/server/operator/procedures.ts"
 import type { Plan } from "../../../properties/server/plan.ts"
 import { playerOf } from "../../../properties/server/player.ts"
+import { nightly } from "../../deep.ts"
 
 const player = playerOf(undefined)
 afterAll(() => player.close())
@@ -28,9 +29,11 @@ it("a run repeats itself, and can leave out a procedure", async () => {
 
 it.each([
   ["ForeignEpochDeposes", 25, /^LeaderStays: .*address of a dead member/],
-  ["ForeignVolumeVotes", 22, /^NoForeignNodes: .*files of another ensemble\)/],
-  ["EmptyTreeWins", 4, /^WritesAreServed: .*new installation/],
-  ["ReplacedFilesDeleted", 68, /^WritesAreTraceable: /],
+  ...nightly(
+    ["ForeignVolumeVotes", 22, /^NoForeignNodes: .*files of another ensemble\)/],
+    ["EmptyTreeWins", 4, /^WritesAreServed: .*new installation/],
+    ["ReplacedFilesDeleted", 68, /^WritesAreTraceable: /],
+  ),
 ] as const)("the mutant %s is found", async (mutant, first, violation) => {
   const faulty = playerOf(mutant)
   onTestFinished(() => faulty.close())

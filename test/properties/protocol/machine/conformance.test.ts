@@ -52,9 +52,9 @@ export const server = { ...correct, step: (before, input) => {
 }
 
 describe("a correct server", () => {
-  it.each(Object.entries(rareSteps))("takes only steps of the specification if %s", async (_, isRare) => {
+  it.each(Object.entries(rareSteps))("takes only steps of the specification if %s", async (_, rare) => {
     const tally = emptyTally()
-    expect(await playServers(await seedWith(isRare), tally, { validate: 1 })).toBeUndefined()
+    expect(await playServers(await seedWith(rare), tally, { validate: 1 })).toBeUndefined()
     expect(tally.validatedSteps).toBeGreaterThan(0)
   })
 

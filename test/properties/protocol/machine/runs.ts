@@ -52,21 +52,27 @@ const resigns = ({ event: { server }, before, after }: Step<World, Event>): bool
   return leads(before) && !leads(after)
 }
 
+/** The search for a step begins at a seed that is known to have it. After a change of the simulation, it can need thousands of runs more. */
+type RareStep = { readonly firstSeed: number; readonly isRare: (step: Step<World, Event>) => boolean }
+
 /** Steps that few runs have. */
-export const rareSteps: Readonly<Record<string, (step: Step<World, Event>) => boolean>> = {
-  "a learner refuses a TRUNC": ({ action }) => action === "RefuseTrunc",
-  "a leader has used all zxids of its epoch": (step) => step.event._tag === "Propose" && resigns(step),
-  "a leader resigns because a learner has promised a later epoch": (step) => {
-    const { event, before } = step
-    if (event._tag !== "Deliver" || !resigns(step)) return false
-    const [packet] = partOf(before, before.stage.layout.channel(event.other, event.server))
-    return packet !== undefined && "acceptedEpoch" in packet
+export const rareSteps: Readonly<Record<string, RareStep>> = {
+  "a learner refuses a TRUNC": { firstSeed: 2241, isRare: ({ action }) => action === "RefuseTrunc" },
+  "a leader has used all zxids of its epoch": { firstSeed: 1, isRare: (step) => step.event._tag === "Propose" && resigns(step) },
+  "a leader resigns because a learner has promised a later epoch": {
+    firstSeed: 431,
+    isRare: (step) => {
+      const { event, before } = step
+      if (event._tag !== "Deliver" || !resigns(step)) return false
+      const [packet] = partOf(before, before.stage.layout.channel(event.other, event.server))
+      return packet !== undefined && "acceptedEpoch" in packet
+    },
   },
 }
 
-/** The first seed whose run has such a step, and can be compared with the specification. */
-export const seedWith = async (isRare: (step: Step<World, Event>) => boolean): Promise<number> => {
-  for (let seed = 1; seed <= 5000; seed++) {
+/** A seed whose run has such a step, and can be compared with the specification. */
+export const seedWith = async ({ firstSeed, isRare }: RareStep): Promise<number> => {
+  for (let seed = firstSeed; seed < firstSeed + 5000; seed++) {
     let isFound = false
     const { constants } = await runSeed(machineWalk, { ...usual, only: "none" }, seed, (step) => void (isFound ||= isRare(step)))
     if (isFound && constants.apacheLeaders !== true && constants.identities !== true) return seed
