@@ -253,7 +253,7 @@ store/service/granting.ts
   LateClientUnchecked: mutant("a server answers a client at once that was silent for its whole timeout", withSessions)`
 store/service/leases.ts
 -  if (mayHaveExpired) checkSession(context, connection)`,
-  CheckOvertakesExpiry: mutant("a leader answers a check before the proposed expiries are committed", withDisturbances)`
+  CheckOvertakesExpiry: mutant("a leader answers a check before the proposed expiries are committed", withSessions)`
 store/service/granting.ts
 -whenConfirmed(context, isCheck ?
 +whenConfirmed(context, false ?`,

@@ -241,7 +241,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
   const moves = names && addressChanges(simulation, names)
   const changes = hasMemberChanges ? memberChanges(simulation, timeLimits) : undefined
   const scenes = hasSessionFaults
-    ? sessionFaults(tickTimeMs)
+    ? sessionFaults(simulation, tickTimeMs)
     : distancesMs && disturbanceFaults(simulation, { ...shape, tickTimeMs, distancesMs })
   const lose = loseOf(simulation, durability, () => repairs!)
   const losses = hasLosses && !sparesQuorum ? lossFaults({ ...shape, lose, repairs: () => repairs!, tickTimeMs, others: faults }) : []

@@ -13,8 +13,8 @@ import type { EndFault } from "../../rounds/faults.ts"
 import type { SimulatedMember, Simulation } from "../ensemble.ts"
 import { type Handle, libraries, type Library } from "../service/clients/handle.ts"
 import { seconds } from "../troubles.ts"
-import { hang, setDirections } from "./hangs.ts"
-import { expectAnswer, openWithNode, type Scene, sceneFaults, type Scenes } from "./scenes.ts"
+import { setDirections } from "./hangs.ts"
+import { expectAnswer, openWithNode, type Scene, sceneFaults, type Scenes, stallDisks } from "./scenes.ts"
 
 type Client = {
   readonly name: string
@@ -228,9 +228,6 @@ export const disturbanceFaults = (simulation: Simulation, { participants, tickTi
     await moved.ask({ _tag: "closeSession" })
   }
 
-  const stallDisks = (scene: Scene, members: readonly SimulatedMember[], ms: number) =>
-    Promise.all(members.map((member) => hang(simulation, member, scene, ms, pick(scene.random, [/./, /sync/]), /./)))
-
   const scenes: Scenes = {
     none: withClients(async (scene) => {
       await sleep(2 * scene.shortestMs)
@@ -247,8 +244,6 @@ export const disturbanceFaults = (simulation: Simulation, { participants, tickTi
     "stalled disks while a session expires": short(async (scene, ms) => {
       const dead = await openWithNode(scene, scene.victim, 2 * tickTimeMs)
       dead?.die()
-      // The client can wake up while its expiry waits for the disks. An answer would then violate `LeasesHold`.
-      setTimeout(() => dead?.isOpen() === true && dead.ping(), 3.5 * tickTimeMs)
       await sleep(scene.random.between(1.5 * tickTimeMs, 2.5 * tickTimeMs))
       // After syncLimit without a commit, the leader would resign.
       await stallDisks(scene, scene.ensemble.members, Math.min(ms, 3 * tickTimeMs))
@@ -290,5 +285,5 @@ export const disturbanceFaults = (simulation: Simulation, { participants, tickTi
       await end()
     }),
   }
-  return sceneFaults("disturbances", scenes, { tickMs: tickTimeMs, quietMs: 5000, expiryMs: 0 })
+  return sceneFaults(simulation, "disturbances", scenes, { tickMs: tickTimeMs, quietMs: 5000, expiryMs: 0 })
 }

@@ -4,18 +4,21 @@ import { Random } from "../../../src/base/random.ts"
 import { errorCode } from "../../../src/store/request/error-code.ts"
 import type { Request } from "../../../src/store/request/request.ts"
 import { type Acl, openAcl } from "../../../src/store/tree/acl.ts"
+import { pick } from "../../campaign/ensembles.ts"
 import { noFaults } from "../../rounds/ensemble.ts"
 import { type FaultsOptions, noEnd } from "../../rounds/faults.ts"
-import type { SimulatedEnsemble, SimulatedMember } from "../ensemble.ts"
+import type { SimulatedEnsemble, SimulatedMember, Simulation } from "../ensemble.ts"
 import type { Identity } from "../service/clients/connection.ts"
 import { type Answer, type Handle, type Library, openHandle } from "../service/clients/handle.ts"
 import { serveAll } from "./fail-over.ts"
 import type { SimulatedFault } from "./faults.ts"
 import { until } from "./growth.ts"
+import { hang } from "./hangs.ts"
 
 /** The surroundings of one fault. */
 export type Scene = {
   readonly random: Random
+  readonly simulation: Simulation
   readonly ensemble: SimulatedEnsemble
   readonly leader: SimulatedMember
   readonly learners: readonly SimulatedMember[]
@@ -61,6 +64,10 @@ export const setDelay = ({ ensemble }: Scene, one: SimulatedMember, other: Simul
   ensemble.setLink(other.id, one.id, { ...noFaults, delayMs, refuses })
 }
 
+/** Lets all calls of these servers' disks hang, or only the syncs. Resolves at the end. */
+export const stallDisks = (scene: Scene, members: readonly SimulatedMember[], ms: number): Promise<unknown> =>
+  Promise.all(members.map((member) => hang(scene.simulation, member, scene, ms, pick(scene.random, [/./, /sync/]), /./)))
+
 type Times = {
   readonly tickMs: number
   /** The time without faults before each fault. */
@@ -70,7 +77,7 @@ type Times = {
 }
 
 /** Creates the faults of one run. */
-export const sceneFaults = (condition: string, scenes: Scenes, { tickMs, quietMs, expiryMs }: Times) => {
+export const sceneFaults = (simulation: Simulation, condition: string, scenes: Scenes, { tickMs, quietMs, expiryMs }: Times) => {
   const wrong: string[] = []
   let paths = 0
 
@@ -87,6 +94,7 @@ export const sceneFaults = (condition: string, scenes: Scenes, { tickMs, quietMs
     let isOver = false
     const scene: Scene = {
       random,
+      simulation,
       ensemble,
       leader,
       learners: members.filter((one) => one !== leader),

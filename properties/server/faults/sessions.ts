@@ -7,13 +7,13 @@ import { setTimeout as sleep } from "node:timers/promises"
 import { errorCode } from "../../../src/store/request/error-code.ts"
 import { openAcl } from "../../../src/store/tree/acl.ts"
 import { pick } from "../../campaign/ensembles.ts"
-import type { SimulatedMember } from "../ensemble.ts"
+import type { SimulatedMember, Simulation } from "../ensemble.ts"
 import type { Identity } from "../service/clients/connection.ts"
 import type { Handle } from "../service/clients/handle.ts"
 import { idOf } from "../service/clients/users.ts"
 import { someOf } from "../shape.ts"
 import { seconds } from "../troubles.ts"
-import { ephemeral, expectAnswer, openWithNode, type Scene, sceneFaults, type Scenes, setDelay } from "./scenes.ts"
+import { ephemeral, expectAnswer, openWithNode, type Scene, sceneFaults, type Scenes, setDelay, stallDisks } from "./scenes.ts"
 
 /** The timeout of the sessions that must not expire. */
 const longTicks = 12
@@ -210,13 +210,12 @@ const deadClients = async (scene: Scene): Promise<void> => {
 }
 
 /**
- * Clients are silent for about their timeout, and then ping, while packets and commits are slow. Each must either keep its session or get no
+ * Clients are silent for about their timeout, and then ping, while packets or commits are slow. Each must either keep its session or get no
  * answer, which `LeasesHold` checks.
  */
 const lateClients = async (scene: Scene): Promise<void> => {
   const { random, ensemble, leader, learners, tickMs } = scene
   const timeoutMs = random.between(5, 10) * tickMs
-  for (const learner of learners) setDelay(scene, leader, learner, random.between(tickMs / 8, tickMs / 4))
   const client = async (): Promise<void> => {
     await sleep(random.between(0, tickMs))
     const handle = await openWithNode(scene, pick(random, ensemble.members), timeoutMs)
@@ -225,7 +224,12 @@ const lateClients = async (scene: Scene): Promise<void> => {
     if (handle?.isOpen() === true) handle.ping()
     await sleep(2 * tickMs)
   }
-  await Promise.all(Array.from({ length: 40 }, client))
+  const clients = Array.from({ length: 40 }, client)
+  // The servers still have their leases when the first pings arrive.
+  await sleep(timeoutMs - tickMs / 2)
+  if (random.chance(0.5)) await stallDisks(scene, ensemble.members, 4 * tickMs)
+  else for (const learner of learners) setDelay(scene, leader, learner, random.between(tickMs / 2, 1.25 * tickMs))
+  await Promise.all(clients)
 }
 
 const scenes: Scenes = {
@@ -237,5 +241,5 @@ const scenes: Scenes = {
 }
 
 /** Creates the faults of one run. */
-export const sessionFaults = (tickMs: number) =>
-  sceneFaults("sessions", scenes, { tickMs, quietMs: 1000, expiryMs: (longTicks + 2) * tickMs })
+export const sessionFaults = (simulation: Simulation, tickMs: number) =>
+  sceneFaults(simulation, "sessions", scenes, { tickMs, quietMs: 1000, expiryMs: (longTicks + 2) * tickMs })
