@@ -42,7 +42,7 @@ describe("complete servers", () => {
       ["write-power", 118_984],
       ["early-start-delays", 168_736],
       ["start-crash", 244_526],
-      ["pauses", 483_027],
+      ["pauses", 480_447],
       ["early-end", 846_049],
     ),
   ])("hold all properties within the bound %s", async (bound, states) => {
