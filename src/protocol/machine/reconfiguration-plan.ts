@@ -256,7 +256,10 @@ const chainFrom = (
       if (moved.id === self && moved.weight === 0) continue
       const voters = new Map([...now].filter(([id]) => id !== moved.id))
       if (moved.weight > 0) voters.set(moved.id, moved)
-      const step = ensembleOf([...voters.values(), ...others.filter(({ id }) => !voters.has(id))])
+      // A server on its way to another group stays a participant if too few others remain.
+      const stays = moved.weight === 0 && last.has(moved.id) && ensemble.voters.length <= participantsMin
+      const kept = others.filter(({ id }) => !voters.has(id))
+      const step = ensembleOf([...voters.values(), ...kept, ...(stays ? [moved] : [])])
       const text = JSON.stringify(step.members)
       if (tried.has(text) || tried.size === triesMax) continue
       tried.add(text)
