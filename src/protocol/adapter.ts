@@ -13,7 +13,9 @@ import { machineOf, take as takeAsProcess } from "./machine/server.ts"
 import * as steps from "./machine/steps.ts"
 import type {
   Input as ProcessInput,
+  Output,
   Recovered,
+  SetTimer,
   Settings as ProcessSettings,
   State as ProcessState,
   StepResult as ProcessStep,
@@ -73,11 +75,17 @@ type FormerFields = {
   readonly transfer?: { readonly to: ServerId | undefined } | undefined
 }
 
+/** @deprecated No step sets this timer. Programs that name it still compile. */
+type FormerTimer = Omit<SetTimer, "timer"> & { readonly timer: "shutdown" }
+
 /** The state of a running server. */
 export type State = ProcessState & FormerFields
 
 /** The next state of a server, its outputs in their order, and the name of the step's first action. */
-export type StepResult = Omit<ProcessStep, "state"> & { readonly state: State }
+export type StepResult = Omit<ProcessStep, "state" | "outputs"> & {
+  readonly state: State
+  readonly outputs: readonly (Output | FormerTimer)[]
+}
 
 const shutdowns = { none: "none", requested: "synchronizing", closing: "waiting", ready: "ready" } as const
 

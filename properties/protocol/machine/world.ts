@@ -200,7 +200,7 @@ export const roleSettings = {
 /** Derives the stage from the constants. */
 export const stageOf = (setting: Setting, rules: Rules): Stage => {
   const { ensemble } = setting
-  const create = setting.hasShortCuts ? createAdapted : createServer
+  const create = setting.hasShortCuts ? (createAdapted as typeof createServer) : createServer
   const server = rules.around(create(rules.server, rules.aroundZab(createZab(rules.server.zab) as Machine) as ZabMachine))
   const zab = Zab.stageOf({
     ...setting,

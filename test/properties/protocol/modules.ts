@@ -14,7 +14,7 @@ import type { Zxid } from "../../../src/base/zxid.ts"
 import * as Election from "../../../src/protocol/election/election.ts"
 import type { Answer, ElectionPart, FollowerPart, PartName, ServerPart, VisibleServer, ZabPart } from "../../../src/protocol/subject.ts"
 import { createServer, type Input as ServerInput, type State as AdaptedState } from "../../../src/protocol/adapter.ts"
-import type { Input, Output, State as ServerState, StepResult } from "../../../src/protocol/machine/state.ts"
+import type { Input, Output, Server, State as ServerState, StepResult } from "../../../src/protocol/machine/state.ts"
 import { initial, type State } from "../../../src/protocol/zab/state.ts"
 import { createZab } from "../../../src/protocol/zab/zab.ts"
 
@@ -57,7 +57,7 @@ export const strictFollowerPart = (): FollowerPart<State & { readonly hasRefused
 /** The complete server, or a mutant of it. If `hides` is true, the state shows only the required fields. */
 export const serverPart = (mutant?: ServerMutantName, hides = false): ServerPart => {
   const { around, server } = mutant === undefined ? ServerWorld.protocol : serverMutantNamed(mutant).decorate(ServerWorld.protocol)
-  const machine = around(createServer(server))
+  const machine = around(createServer(server) as Server)
   // Mutants see the end of a connection as a process reports it.
   const step = (state: ServerState, input: ServerInput): StepResult =>
     machine.step(
