@@ -28,6 +28,8 @@ type Server = {
   leader: number
   /** The end of its last role; undefined while it has a role in an established epoch, or is standalone. */
   endedAt: number | undefined
+  /** The end of its last role as leader. The answers to pings of that time can leave in its next role. */
+  ledUntil: number
   isStandalone: boolean
   /** The times at which it has last read something from other servers, by id. */
   readonly heardAt: Map<number, number>
@@ -87,6 +89,7 @@ export const claimsOf = (
     const known = servers.get(id) ?? {
       leader: 0,
       endedAt: 0,
+      ledUntil: 0,
       isStandalone: false,
       heardAt: new Map<number, number>(),
       backedAt: 0,
@@ -124,6 +127,7 @@ export const claimsOf = (
       const server = serverOf(id)
       readConnections(server, atMs, text)
       const [, role, leader] = / - (LEADING|LOOKING|FOLLOWING|OBSERVING) leader=(\w+)/.exec(text) ?? []
+      if (server.leader === id && server.endedAt === undefined) server.ledUntil = atMs
       if (role !== undefined) Object.assign(server, { leader: Number(leader), isStandalone: false })
       if (role === "LOOKING" || text.includes("neither serves nor votes")) server.endedAt ??= atMs
       else if (/ epoch \d+ is established$/.test(text)) server.endedAt = undefined
@@ -194,13 +198,13 @@ export const claimsOf = (
     const position = isHandshake ? 0 : unanswered.findIndex(({ xid }) => xid === head.readInt32BE(0))
     const [request] = position === -1 ? [] : unanswered.splice(position, 1)
     readLog()
-    const { leader, endedAt, isStandalone } = serverOf(id)
+    const { leader, endedAt, ledUntil, isStandalone } = serverOf(id)
     conversation.heardAtMs = Math.max(conversation.heardAtMs, request?.readAt ?? 0)
     const { session, timeoutMs = 0, heardAtMs } = conversation
     if (hasLeases && !isStandalone && timeoutMs > 0)
       leases.claimed(id, session, { atMs: world.now(), timeoutMs, heardAtMs }, isHandshake ? 0 : head.readInt32BE(12))
     if (request === undefined || conversation.isReadOnly || isStandalone) return
-    if (request.type === opCode.ping && position > 0 && leader !== id && endedAt === undefined)
+    if (request.type === opCode.ping && position > 0 && leader !== id && endedAt === undefined && request.sentAt > ledUntil)
       found(`PingsWait: server ${id} answers a ping at ${seconds(world.now())}, before a request of ${seconds(unanswered[0]!.sentAt)}`)
     // A refused session has the timeout 0.
     if (!isHandshake || conversation.timeoutMs !== 0 || endedAt !== undefined) found(problemOf(id, conversation, request.sentAt))

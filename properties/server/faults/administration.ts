@@ -17,6 +17,7 @@ import { readWith } from "../../../src/store/wire/input.ts"
 import { pick } from "../../campaign/ensembles.ts"
 import type { Stage } from "../../rounds/round.ts"
 import type { SimulatedEnsemble, SimulatedMember } from "../ensemble.ts"
+import { isTroubled } from "../troubles.ts"
 import type { Endpoint } from "../system/network.ts"
 import { ofServer, type SimulatedFault } from "./faults.ts"
 
@@ -142,7 +143,7 @@ export const operatorOf = (random: Random, question: (ensemble: SimulatedEnsembl
     return undefined
   }
 
-  const read = async (member: SimulatedMember): Promise<void> => {
+  const read = async (member: SimulatedMember, { troubles }: SimulatedEnsemble): Promise<void> => {
     if (random.chance(0.3)) {
       const backup = await readBackup(member, { reading: random })
       if (backup !== undefined) backups.push(backup)
@@ -150,8 +151,11 @@ export const operatorOf = (random: Random, question: (ensemble: SimulatedEnsembl
     }
     if (random.chance(0.3)) return void (await ask(member.clientPort, pick(random, words)))
     const path = pick(random, [...paths, "/metrics", "/commands/snapshot?streaming=false"])
+    const askedAtMs = performance.now()
     const answer = await send(member, path, { port: path === "/metrics" ? metricsPort : adminPort, reading: random })
     if (answer?.status === 503 && errorIn(answer)?.includes("read-only") === true) return
+    // This status reports a disk that hangs.
+    if (answer?.status === 503 && path.endsWith("/ruok") && isTroubled(troubles.all, [member.id], askedAtMs, performance.now())) return
     if (answer === undefined || (answer.status === 200 && (path === "/metrics" || errorIn(answer)?.startsWith("invalid JSON") !== true)))
       return
     wrong.push(`server ${member.id} answers ${path} with ${answer.status}: ${answer.body.toString().trim()}`)
@@ -231,7 +235,7 @@ export const operatorOf = (random: Random, question: (ensemble: SimulatedEnsembl
     const { members } = ensemble
     // A request does not wait for the one before, which may have gone to a paused server.
     for (; now.isReading; await sleep(random.skewed(1, pauseMaxMs))) {
-      void read(pick(random, members))
+      void read(pick(random, members), ensemble)
       void question(ensemble, pick(random, members))
     }
   }

@@ -159,21 +159,28 @@ export const disturbanceFaults = (simulation: Simulation, { participants, tickTi
   const latencyOf = ({ id }: SimulatedMember): number => Math.max(...distancesMs.slice(0, participants), distancesMs[id - 1] ?? 0)
   const recoveryOf = (member: SimulatedMember): number => recoveryMs + recoveryHops * latencyOf(member)
 
+  let wasDisturbed = false
+  /** Earlier delays lengthen the limit of silence up to syncLimit, which must stay below a third of the timeouts in a long cut. */
+  const leastTicksOfCut = (): number => (wasDisturbed ? 16 : 0)
+
   /** Lets the clients work without a fault first, and closes their sessions at the end. */
-  const withClients = (play: (scene: Busy) => Promise<void>) => async (scene: Scene) => {
-    const { random, ensemble, leader, learners } = scene
-    const shortestMs = pick(random, timeoutTicks) * tickTimeMs
-    let isActive = true
-    const clients = (await Promise.all(ensemble.members.map((member) => clientsAt(scene, member, shortestMs, () => isActive)))).flat()
-    await sleep(random.between(shortestMs / 4, shortestMs))
-    checkReads(scene, clients)
-    await play({ ...scene, clients, shortestMs, victim: random.chance(0.5) ? leader : pick(random, learners) })
-    isActive = false
-    // The writers must have their answers before the watched nodes disappear.
-    await sleep(recoveryMs)
-    for (const { handle } of clients) void handle.ask({ _tag: "closeSession" })
-    await sleep(recoveryMs)
-  }
+  const withClients =
+    (play: (scene: Busy) => Promise<void>, leastTicks = () => 0) =>
+    async (scene: Scene) => {
+      const { random, ensemble, leader, learners } = scene
+      const shortestMs = Math.max(pick(random, timeoutTicks), leastTicks()) * tickTimeMs
+      let isActive = true
+      const clients = (await Promise.all(ensemble.members.map((member) => clientsAt(scene, member, shortestMs, () => isActive)))).flat()
+      await sleep(random.between(shortestMs / 4, shortestMs))
+      checkReads(scene, clients)
+      await play({ ...scene, clients, shortestMs, victim: random.chance(0.5) ? leader : pick(random, learners) })
+      isActive = false
+      wasDisturbed = true
+      // The writers must have their answers before the watched nodes disappear.
+      await sleep(recoveryMs)
+      for (const { handle } of clients) void handle.ask({ _tag: "closeSession" })
+      await sleep(recoveryMs)
+    }
 
   /** Checks `DisturbancesCostOnlyTime` for a disturbance that ends now. */
   const checkRecovery = async ({ found, shortestMs }: Busy, clients: readonly Client[]): Promise<void> => {
@@ -283,7 +290,7 @@ export const disturbanceFaults = (simulation: Simulation, { participants, tickTi
         ),
       ])
       await end()
-    }),
+    }, leastTicksOfCut),
   }
   return sceneFaults(simulation, "disturbances", scenes, { tickMs: tickTimeMs, quietMs: 5000, expiryMs: 0 })
 }
