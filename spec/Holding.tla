@@ -232,8 +232,9 @@ Apply(s) ==
 ApplyNext(s) == serving[s] /\ Len(tree[s]) < terms[joined[s]].commits /\ ~IsAnswered(s) /\ Apply(s)
 
 (***************************************************************************)
-(* In a hold, a server applies proposals only if it is elected and must    *)
-(* send a snapshot. Its epoch can still fail.                              *)
+(* In a hold, a server applies proposals only during a synchronization: as *)
+(* a leader that sends a snapshot, or up to the point of a truncation.     *)
+(* That epoch can still fail.                                              *)
 (*                                                                         *)
 (*   AppliesTail: each server applies its whole log, as Apache's servers.  *)
 (***************************************************************************)
@@ -346,7 +347,7 @@ NoWriteForgotten ==
 EndClosesConnection == \A s \in Server : HasEnded(tree[s]) => connection[s].phase # "OPEN"
 
 \* The end of a hold closes no connection. This is promised for a session that neither moves nor
-\* expires, if all leaders record moves and need no snapshot.
+\* expires, if all leaders record moves and no server applies proposals early.
 HoldKeepsClient ==
     [][\A s \in Server : (serving'[s] /\ connection[s].phase = "OPEN") => connection'[s].phase = "OPEN"]_vars
 

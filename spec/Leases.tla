@@ -103,16 +103,11 @@ Renew ==
 (* The answer to a check also waits for the commit of all proposed ends.   *)
 (* An answer behind that COMMIT finds the connection closed, so the module *)
 (* leaves it out.                                                          *)
-(*                                                                         *)
-(*   LeadNotConfirmed: the leader asks no quorum, as Apache's leaders.     *)
-(*   ExpiryNotAwaited: it answers a check at once, as Apache's leaders.    *)
 (***************************************************************************)
 AnswerProbe ==
     /\ IsNext("probe")
-    /\ LET p     == Head(link).number
-           waits == probes[p].isCheck /\ ~Mutant("ExpiryNotAwaited")
-           isAnswered == IF isCurrent THEN session = "OPEN" \/ (session = "CLOSING" /\ ~waits)
-                         ELSE Mutant("LeadNotConfirmed")
+    /\ LET p == Head(link).number
+           isAnswered == session # "ENDED" /\ MayAnswer(isCurrent, probes[p].isCheck, session = "CLOSING")
        IN  probes' = [probes EXCEPT ![p] = IF isAnswered THEN [@ EXCEPT !.stage = "ANSWERED"]
                                            ELSE [NoProbe EXCEPT !.stage = "SENT"]]
     /\ granted' = IF isCurrent /\ session = "OPEN" THEN 0 ELSE granted

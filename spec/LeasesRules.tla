@@ -107,6 +107,17 @@ IsDue(t) == t.idle >= t.timeout
 
 Renewed(t, holder) == [Tracked(t.timeout) EXCEPT !.holders = t.holders \cup {holder}]
 
+(***************************************************************************)
+(* The leader may answer a probe. `isConfirmed` is TRUE if a quorum has    *)
+(* followed this leader after the probe arrived.                           *)
+(*                                                                         *)
+(*   LeadNotConfirmed: the leader asks no quorum, as Apache's leaders.     *)
+(*   ExpiryNotAwaited: it answers a check at once, as Apache's leaders.    *)
+(***************************************************************************)
+MayAnswer(isConfirmed, isCheck, isClosing) ==
+    /\ isConfirmed \/ Mutant("LeadNotConfirmed")
+    /\ ~(isCheck /\ isClosing) \/ Mutant("ExpiryNotAwaited")
+
 \* EarlyPollCounts: a poll counts although it was sent before the session was due.
 Polled(t, poll) == IF IsDue(t) \/ Mutant("EarlyPollCounts") THEN [t EXCEPT !.polls = @ \cup {poll}] ELSE t
 

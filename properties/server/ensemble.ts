@@ -5,7 +5,7 @@ import * as Exit from "effect/Exit"
 import { type ServerOptions, startServer } from "../../src/cli/zk-server/start.ts"
 import type { System } from "../../src/server/system/system.ts"
 import { type Ensemble, type EnsembleOptions, type Member, noFaults, type Proxy, type ServerProcess } from "../rounds/ensemble.ts"
-import { traceFileIn } from "./checks/core-steps.ts"
+import { failOverTraceFileIn, traceFileIn } from "./checks/core-steps.ts"
 import { lastStep, tlsLines, writeStores } from "./faults/tls-steps.ts"
 import { phases } from "./system/event-queue.ts"
 import type { FileTree } from "./system/file-tree.ts"
@@ -185,7 +185,7 @@ export const serverProcessOf = (
       stop = () => over("SIGTERM")
       const own = world.spawn(machine, () => {
         stop = startProgram(
-          { config, trace: null, traceZab: traceFileIn(world) },
+          { config, trace: null, traceZab: traceFileIn(world), traceFailOver: failOverTraceFileIn(world) },
           system,
           (text) => {
             isLoaded = true

@@ -25,6 +25,8 @@ export type Plan = {
   readonly tickTimeMs?: number
   /** True to return the log, the packets and the histories of the run, even if nothing is wrong. */
   readonly isRecorded?: boolean
+  /** True to start the servers with `--trace-failover`. */
+  readonly tracesFailOver?: boolean
 }
 
 /** The result of a run. */
@@ -42,6 +44,8 @@ export type Outcome = Omit<Round, "counts" | "kept"> & {
   readonly packets?: readonly PacketEvent[]
   /** The replies and events of all clients, if the plan asks for them. */
   readonly histories?: readonly History[]
+  /** The trace of leases and holds of each process, if the plan asks for them. */
+  readonly failOverTraces?: readonly string[]
 }
 
 /** The result of a run that has no other result than this problem. */

@@ -12,7 +12,7 @@ import { aimsOf } from "./faults/aims.ts"
 import { isTroubled } from "./troubles.ts"
 import { claimsOf } from "./checks/claims.ts"
 import { clientSizesOf, serverSizesOf, setSocketBytes } from "./system/constants.ts"
-import { compareWithCore } from "./checks/core-steps.ts"
+import { compareWithCore, keepFailOverTraces } from "./checks/core-steps.ts"
 import { credentialsOf } from "./faults/credentials.ts"
 import {
   folderOf,
@@ -124,6 +124,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
   const { world, runUntil } = beginRun(seed, signs, () => ensemble?.members ?? [])
   // ZabCore has no steps for a member that writes in standalone mode, or whose files an operator removes.
   const wrongSteps = standalone === "shrunk" ? () => [] : compareWithCore(world, seed, { ...shape, hasLosses })
+  const failOverTraces = plan.tracesFailOver === true ? keepFailOverTraces(world) : undefined
   const tree = fileTree()
   const durability = durabilityOf(tree, (path) => ensemble?.members.find(({ folder }) => folder === path)?.logFolder ?? path)
   const traffic = quorumTraffic({
@@ -388,6 +389,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     steps: world.events(),
     simulatedMs: Math.round(world.now()),
     log: wrong.length === 0 && recorded === undefined ? [] : log.map(lineOf),
+    ...(failOverTraces === undefined ? {} : { failOverTraces: failOverTraces() }),
     ...(recorded === undefined ? {} : { packets: recorded.events, histories: population?.histories() ?? [] }),
   }
 }

@@ -4,6 +4,7 @@ import { TlaError } from "../../packages/tla/src/index.ts"
 import { flag, helpOf, integer, readWords, runWithHelp, someOf, UsageError } from "../options.ts"
 import { diagnose } from "./diagnosis.ts"
 import { checkEmbedded } from "./embedded.ts"
+import { openFailOverTrace } from "./fail-over.ts"
 import { linesOf, readBytes, TraceError } from "./lines.ts"
 import type { Recorded, TraceFile } from "./reading.ts"
 import { openSessionTrace } from "./sessions/trace-file.ts"
@@ -91,13 +92,14 @@ const withTlc = async (trace: TraceFile, missing: number): Promise<Result> => {
   return { verdict: "rejected", events: outcome.events, line: event?.line ?? null, event: event?.text ?? null }
 }
 
-const titles = { election: "elections", zab: "Zab", sessions: "sessions" } as const
+const titles = { election: "elections", zab: "Zab", sessions: "sessions", failover: "leases and holds" } as const
 
 /** Opens a trace of the protocol that its header names. */
 const open = (file: string): TraceFile => {
   const bytes = readBytes(file)
   const header = linesOf(bytes).next().value?.text ?? ""
-  const [, protocol] = /"protocol"\s*:\s*"(zab|sessions)"/.exec(header) ?? []
+  const [, protocol] = /"protocol"\s*:\s*"(zab|sessions|failover)"/.exec(header) ?? []
+  if (protocol === "failover") return openFailOverTrace(file, bytes)
   if (protocol === "zab" && header.includes('"observed"')) return openServerTrace(file, bytes)
   return (protocol === "zab" ? openZabTrace : protocol === "sessions" ? openSessionTrace : openTrace)(file, bytes)
 }

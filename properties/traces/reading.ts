@@ -20,7 +20,7 @@ export type Recorded = {
 }
 
 export type Header = {
-  readonly protocol: "election" | "zab" | "sessions"
+  readonly protocol: "election" | "zab" | "sessions" | "failover"
   /**
    * The module that defines allowed traces, its configuration, and the number of events in a part of a trace. A compiled specification never
    * frees its values, so each part of a long trace gets a new one.

@@ -125,6 +125,8 @@ type ServiceOptions = {
   /** The value of the key `leaderServes`. If it is false, the server accepts no clients while it leads. */
   readonly leaderServes: boolean
   readonly dependencies: Omit<ServiceDependencies, "wallClockMs" | "elapsedMs">
+  /** Replaces `serviceOf` while the service is traced. */
+  readonly create?: typeof serviceOf | undefined
 }
 
 /**
@@ -163,11 +165,12 @@ export const openService = Effect.fnUntraced(function* ({
   settings,
   leaderServes,
   dependencies,
+  create = serviceOf,
 }: ServiceOptions): Effect.fn.Return<Service, never, SystemClock | Sizes | Scope.Scope> {
   const clock = yield* SystemClock
   const sizes = yield* Sizes
   const clocks = clocksOf(clock)
-  const service = serviceOf(settings, { ...dependencies, wallClockMs: clocks.wallMs, elapsedMs: clocks.elapsedMs }, sizes.store)
+  const service = create(settings, { ...dependencies, wallClockMs: clocks.wallMs, elapsedMs: clocks.elapsedMs }, sizes.store)
   yield* Effect.acquireRelease(
     Effect.sync(() => ({
       endTicks: startTicks(service.tick, settings.tickTimeMs, clock),

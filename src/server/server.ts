@@ -30,6 +30,7 @@ import type { ElectionPort } from "./election-port/election-port.ts"
 import { openEndpoints } from "./endpoints.ts"
 import { eventLogOf } from "./event-log.ts"
 import { type DiskError, openFiles } from "./files.ts"
+import { beginFailOverTrace } from "./fail-over-tracing.ts"
 import { openHandOver } from "./hand-over.ts"
 import { hostOf } from "./host.ts"
 import { newInbox } from "./inbox.ts"
@@ -53,6 +54,8 @@ export type ServerOptions = {
   readonly traceFile: string | null
   /** The same for the trace of Zab. */
   readonly zabTraceFile?: string | null
+  /** The same for the trace of leases and holds. */
+  readonly failOverTraceFile?: string | null
   /** Called for each step before its outputs are executed. */
   readonly onStep?: (step: Step) => void
   /** The highest counter of a zxid. Tests set a low one, to reach the end of an epoch. */
@@ -82,6 +85,7 @@ export const open = Effect.fnUntraced(function* ({
   log,
   traceFile,
   zabTraceFile = null,
+  failOverTraceFile = null,
   onStep = () => undefined,
   lastCounter,
 }: ServerOptions): Effect.fn.Return<Server, ServerError, Services | Scope.Scope> {
@@ -143,6 +147,7 @@ export const open = Effect.fnUntraced(function* ({
   const service = yield* openService({
     settings: serviceSettingsOf(settings.service, settings.tickTimeMs, reconfiguration.reconfigure, log, own.id, system),
     leaderServes,
+    create: failOverTraceFile === null ? undefined : yield* beginFailOverTrace(yield* openTraceFile(failOverTraceFile, log), own.id),
     dependencies: {
       tree,
       authentication: yield* openAuthentication(settings, keyNodeIn(tree), log),

@@ -4,6 +4,7 @@ import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type { TraceEvent, TraceHeader, ZabEvent, ZabTraceHeader } from "../protocol/trace/event.ts"
 import { traceLine } from "../protocol/trace/writing.ts"
+import type { FailOverEvent, FailOverTraceHeader } from "./fail-over-event.ts"
 import type { Log } from "./log/log.ts"
 import { Files, Sizes } from "./system/services.ts"
 import type { System } from "./system/system.ts"
@@ -19,8 +20,8 @@ export class TraceFileError extends Data.TaggedError("TraceFileError")<{
   }
 }
 
-type Header = TraceHeader | ZabTraceHeader
-type Event = TraceEvent | ZabEvent
+type Header = TraceHeader | ZabTraceHeader | FailOverTraceHeader
+type Event = TraceEvent | ZabEvent | FailOverEvent
 
 /** The events at the beginning of a new trace, and those with which a server continues a trace after a restart. */
 type Beginning = { readonly first: readonly Event[]; readonly again: readonly Event[] }

@@ -11,9 +11,12 @@ import type { Shape } from "../shape.ts"
 import type { Machine, World } from "../system/world.ts"
 
 const traceDevice = "/dev/zab-trace"
+const failOverDevice = "/dev/failover-trace"
 
 /** Simulated files have descriptors above 1000. */
 const device = 999
+const secondDevice = 998
+const devices: ReadonlySet<string | number> = new Set([traceDevice, device, failOverDevice, secondDevice])
 
 type Files = ReturnType<typeof filesOf>
 
@@ -48,7 +51,19 @@ export const compareWithCore = (
 /** The file for `--trace-zab`; null if the steps are not compared. */
 export const traceFileIn = (world: World): string | null => (comparisons.has(world) ? traceDevice : null)
 
-/** Adds the device to the files of a world. It always seems to be an empty file. */
+const failOverTraces = new WeakMap<World, Map<Machine, string>>()
+
+/** Keeps the traces of leases and holds, on a second device. Returns a function that returns the text of each process. */
+export const keepFailOverTraces = (world: World): (() => readonly string[]) => {
+  const traces = new Map<Machine, string>()
+  failOverTraces.set(world, traces)
+  return () => [...traces.values()].flatMap((text) => text.split(/^(?=\{"trace")/m))
+}
+
+/** The file for `--trace-failover`; null if these traces are not kept. */
+export const failOverTraceFileIn = (world: World): string | null => (failOverTraces.has(world) ? failOverDevice : null)
+
+/** Adds the devices to the files of a world. They always seem to be empty files. */
 export const withTraceDevice = (world: World, files: Files): Omit<Files, "sync"> & { readonly sync: Readonly<Record<string, unknown>> } => {
   const { sync } = files
   const servers = new Map<Machine, ReturnType<typeof coreOfServer>>()
@@ -67,10 +82,16 @@ export const withTraceDevice = (world: World, files: Files): Omit<Files, "sync">
     }
     return bytes.length
   }
+  const keep = (bytes: Buffer): number => {
+    const traces = failOverTraces.get(world)!
+    const { machine } = world.current()!
+    traces.set(machine, (traces.get(machine) ?? "") + bytes.toString("latin1"))
+    return bytes.length
+  }
   const forDevice =
-    (ofDevice: (bytes: Buffer) => unknown, ofFiles: (...args: never[]) => unknown) =>
+    (ofDevice: (target: string | number, bytes: Buffer) => unknown, ofFiles: (...args: never[]) => unknown) =>
     (target: string | number, ...rest: unknown[]): unknown =>
-      target === device || target === traceDevice ? ofDevice(rest[0] as Buffer) : Reflect.apply(ofFiles, undefined, [target, ...rest])
+      devices.has(target) ? ofDevice(target, rest[0] as Buffer) : Reflect.apply(ofFiles, undefined, [target, ...rest])
   const notSimulated = (): never => {
     throw new Error("fs.ftruncateSync is not simulated")
   }
@@ -79,11 +100,11 @@ export const withTraceDevice = (world: World, files: Files): Omit<Files, "sync">
     ...files,
     sync: {
       ...sync,
-      openSync: forDevice(() => device, sync.openSync),
+      openSync: forDevice((path) => (path === traceDevice ? device : secondDevice), sync.openSync),
       fstatSync: forDevice(() => ({ size: 0, isFile: () => true }), sync.fstatSync),
       readSync: forDevice(nothing, sync.readSync),
       ftruncateSync: forDevice(nothing, notSimulated),
-      writeSync: forDevice(judge, sync.writeSync),
+      writeSync: forDevice((fd, bytes) => (fd === device ? judge : keep)(bytes), sync.writeSync),
       closeSync: forDevice(nothing, sync.closeSync),
     },
   }

@@ -38,6 +38,10 @@ const foregroundParameters = {
     Flag.withDescription("Append each step of discovery, synchronization and broadcast to this file, as one JSON object per line"),
     Flag.optional,
   ),
+  traceFailOver: Flag.String("trace-failover").pipe(
+    Flag.withDescription("Append each step of leases and held connections to this file, as one JSON object per line"),
+    Flag.optional,
+  ),
 }
 
 const successor = Flag.Int("to").pipe(
@@ -136,10 +140,15 @@ export const serverCommand = (context: CommandContext, finish: (exitCode: number
       "Succeeds if the other voters that are intact and up to date are a quorum. Exit codes: 0 yes, 1 no or not yet, 2 unknown",
     ),
   )
-  const foreground = Command.make("start-foreground", foregroundParameters, ({ config: named, trace, traceZab }) =>
+  const foreground = Command.make("start-foreground", foregroundParameters, ({ config: named, trace, traceZab, traceFailOver }) =>
     Effect.map(
       startServer(
-        { config: Option.getOrNull(named), trace: Option.getOrNull(trace), traceZab: Option.getOrNull(traceZab) },
+        {
+          config: Option.getOrNull(named),
+          trace: Option.getOrNull(trace),
+          traceZab: Option.getOrNull(traceZab),
+          traceFailOver: Option.getOrNull(traceFailOver),
+        },
         context,
         context.environment,
       ).pipe(Effect.provide(nodeLayer)),

@@ -7,7 +7,7 @@ import { nodeLayer } from "../../server/system/services.ts"
 import { runProcess } from "../process.ts"
 import { processStreams, type ServerOptions, serverStopPolicy, startServer } from "./start.ts"
 
-/** The options in `server start-foreground [FILE] [--trace FILE] [--trace-zab FILE]`; undefined for any other command line. */
+/** The options in `server start-foreground [FILE]` with the flags of traces; undefined for any other command line. */
 export const fastStartOptions = (args: readonly string[]): ServerOptions | undefined => {
   const [server, start, ...rest] = args
   if (server !== "server" || start !== "start-foreground") return undefined
@@ -20,6 +20,7 @@ export const fastStartOptions = (args: readonly string[]): ServerOptions | undef
     if (value === undefined || value.startsWith("-")) return undefined
     if (flag === "--trace" && options.trace === null) options = { ...options, trace: value }
     else if (flag === "--trace-zab" && options.traceZab === undefined) options = { ...options, traceZab: value }
+    else if (flag === "--trace-failover" && options.traceFailOver === undefined) options = { ...options, traceFailOver: value }
     else return undefined
   }
   return options

@@ -47,6 +47,8 @@ export type ServerOptions = {
   readonly trace: string | null
   /** The file to which each step of Zab is appended; null for none. */
   readonly traceZab?: string | null
+  /** The file to which each step of leases and holds is appended; null for none. */
+  readonly traceFailOver?: string | null
 }
 
 /** Once the parent process has sent a message, the server ends when the parent ends. */
@@ -64,7 +66,7 @@ const notifyParent = (): void => {
  * the exit code.
  */
 export const startServer = Effect.fnUntraced(function* (
-  { config: named, trace, traceZab = null }: ServerOptions,
+  { config: named, trace, traceZab = null, traceFailOver: failOverTraceFile = null }: ServerOptions,
   { out, err, console = { write: out, flush: async () => undefined } }: Streams,
   environment: Environment,
 ): Effect.fn.Return<number, never, Services> {
@@ -87,7 +89,7 @@ export const startServer = Effect.fnUntraced(function* (
             for (const warning of [...config.warnings, ...warnings]) log("WARN", warning, "Configuration")
             const stopLogging = logSignals(log, system.machine)
             const server: Effect.Effect<Pick<Server, "defect"> & Partial<Pick<Server, "moved">>, ServerError, Services | Scope.Scope> =
-              config.own === null ? openStandalone({ config, log }) : open({ config, log, traceFile, zabTraceFile })
+              config.own === null ? openStandalone({ config, log }) : open({ config, log, traceFile, zabTraceFile, failOverTraceFile })
             // The reason is the last line, also if the log and the errors go to the same file.
             const failLast = (code: number, line: string) => Effect.andThen(Effect.promise(flush), fail(code, [line]))
             return server.pipe(

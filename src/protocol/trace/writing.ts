@@ -18,8 +18,6 @@ import {
   type TraceEvent,
   traceFormat,
   type TraceHeader,
-  type ZabEvent,
-  type ZabTraceHeader,
 } from "./event.ts"
 import type { Disk, PeerState } from "./peer-state.ts"
 
@@ -169,5 +167,4 @@ export const traceHeader = ({ ensemble, observed, disks, ...rest }: HeaderConten
 })
 
 /** Formats a header or an event as a line of the file, including the line break. */
-export const traceLine = (line: TraceHeader | TraceEvent | ZabTraceHeader | ZabEvent): string =>
-  `${JSON.stringify(line)}\n`
+export const traceLine = (line: object): string => `${JSON.stringify(line)}\n`

@@ -44,6 +44,8 @@ export const openSession = (context: ServiceContext, connection: Connection): vo
   const { session, stats } = connection
   stats.lastOperation = "SESS"
   connection.greeting = undefined
+  if (!connection.isLocal)
+    connection.transport.opened?.({ sessionId: session, timeoutMs: stats.timeoutMs }, connection.after)
   heard(context, connection)
   respond(context, connection, session, stats.timeoutMs, passwordOf(session))
   continueReading(context, connection)

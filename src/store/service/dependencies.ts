@@ -100,6 +100,11 @@ export type ClientTransport = {
   /** Stops reading until `resume`, so that TCP slows the client down. */
   readonly pause: () => void
   readonly resume: () => void
+  /**
+   * Called when the connection has got a global session, for traces. The transactions up to `after`
+   * belong to earlier connections.
+   */
+  readonly opened?: (session: SessionTimeout, after: Zxid) => void
 }
 
 /**
