@@ -90,7 +90,7 @@ store/service/gate.ts
 store/service/service.ts
 -    sendEvents(context, result)
 +    if (context.hold === undefined) sendEvents(context, result)`,
-  PingWithoutRenewal: mutant("a server answers without a lease", withDisturbances)`
+  PingWithoutRenewal: mutant("a server answers without a lease", { conditions: ["hangs"] })`
 store/service/gate.ts
 - && nowMs - lease.beganAtMs < leaseMs`,
   ReadsLeftBehind: mutant("a read that has waited for a write is answered only when the next write is answered")`

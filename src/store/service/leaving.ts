@@ -31,11 +31,12 @@ const acceptsMinMs = 1000
 
 /**
  * The time without a sign that the sessions reach a leader, in ms. Commits are such a sign, unless
- * heartbeats show that the link works in only one direction.
+ * heartbeats have shown since the last lease that the link works in only one direction. The
+ * heartbeats of such a link end before its commits do.
  */
-const troubleMsOf = ({ hold, lease, isCutOff, contactAtMs, dependencies }: ServiceContext): number => {
+const troubleMsOf = ({ hold, lease, cutOffUntilMs, contactAtMs, dependencies }: ServiceContext): number => {
   const nowMs = dependencies.elapsedMs()
-  const silentMs = nowMs - (isCutOff ? lease.beganAtMs : contactAtMs)
+  const silentMs = nowMs - (lease.beganAtMs < cutOffUntilMs ? lease.beganAtMs : contactAtMs)
   // After a pause of this process the silence is long, but the next probe may end it at once. So a
   // client stays until the server has really waited for a third of its timeout.
   const waitedMs = nowMs - (hold?.sinceMs ?? awaitedSinceMs(lease))

@@ -33,8 +33,8 @@ export type ServiceContext = {
   hold: Hold | undefined
   /** True if the process is about to end, and reads no more requests. */
   isStopping: boolean
-  /** True if heartbeats have shown that this server has no working leader. */
-  isCutOff: boolean
+  /** The time until which heartbeats have shown no working leader; infinite while they do so. */
+  cutOffUntilMs: number
   /** The time of the last sign that a leader works with this server; see leaving.ts. */
   contactAtMs: number
   /** True if the leader of this role is known to record the moves of sessions. */

@@ -243,7 +243,7 @@ const contextOf = (
     epoch: 0,
     hold: undefined,
     isStopping: false,
-    isCutOff: false,
+    cutOffUntilMs: Number.NEGATIVE_INFINITY,
     contactAtMs: 0,
     recordsMoves: false,
     gate: gateOf({
@@ -484,7 +484,7 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
       closeUnfit(context, mode, epoch)
       context.mode = mode
       context.epoch = epoch
-      context.isCutOff = false
+      context.cutOffUntilMs = Number.NEGATIVE_INFINITY
       context.contactAtMs = dependencies.elapsedMs()
       // A learner knows for sure only after its first check.
       context.recordsMoves =
@@ -512,7 +512,7 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
     stopReading: () => stopReading(context),
     owesAnswers: () => owesAnswers(context),
     cutOff: (isCutOff) => {
-      context.isCutOff = isCutOff
+      context.cutOffUntilMs = isCutOff ? Number.POSITIVE_INFINITY : dependencies.elapsedMs()
     },
     isHolding: () => context.hold !== undefined,
     treeReplaced: () => (context.hold === undefined ? undefined : closeAll(context)),

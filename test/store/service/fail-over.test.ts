@@ -154,11 +154,13 @@ describe("a follower without answers to its probes", () => {
   })
 
   it.each([
-    [false, undefined],
-    [true, "leader_silent"],
-  ])("keeps its clients while commits arrive, unless it is cut off: %s", (isCutOff, closed) => {
+    [[], undefined],
+    [[true], "leader_silent"],
+    [[true, false], "leader_silent"],
+  ])("keeps its clients while commits arrive, unless it was cut off since its lease: %j", (signals, closed) => {
     const { client, run, service, apply } = follower()
-    service.cutOff(isCutOff)
+    run(250)
+    for (const isCutOff of signals) service.cutOff(isCutOff)
     for (let xid = 1; xid <= 10; xid += 1) {
       apply(7n, xid, created(`/${xid}`))
       run(1000, { isAnswered: false })
