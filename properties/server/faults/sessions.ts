@@ -146,7 +146,8 @@ const roleChange = / - the connection with server \d+ has ended| epoch \d+ is es
 
 /**
  * Clients with ephemeral nodes die. From then on, the links between their server and the leader are reset again and again, refuse connections
- * for a moment, are slow, or stay cut. A delay of the link delays the last report, the poll and its answer.
+ * for a moment, are slow, or stay cut. A delay of the link delays the last report, and two polls with their answers:
+ * a leader sends a poll only after the answer to the one before.
  */
 const deadClients = async (scene: Scene): Promise<void> => {
   const { random, ensemble, leader, tickMs } = scene
@@ -181,7 +182,7 @@ const deadClients = async (scene: Scene): Promise<void> => {
     sendLast(handle)
     handle.die()
     // A server repeats an unconfirmed report when it returns. The leader then needs its answer to a poll, or the end of its lease.
-    const lapseMs = timeoutMs + 2 * tickMs + 3 * delayMs
+    const lapseMs = timeoutMs + 2 * tickMs + 5 * delayMs
     const reportedAtMs = await untilSteady(lapseMs)
     await sleep(Math.max(0, reportedAtMs + lapseMs - performance.now()))
     await untilSteady(lapseMs)
