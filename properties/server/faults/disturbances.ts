@@ -190,6 +190,10 @@ export const disturbanceFaults = (simulation: Simulation, { participants, tickTi
     for (const { name, member, handle, timeoutMs, changes, lateEvents } of clients) {
       // A very distant server needs so long to join a leader that a short session is really at risk.
       if (!handle.isOpen() && joinHops * latencyOf(member) > timeoutMs / 5) continue
+      // A delayed event can postpone the ping of node-zookeeper-client beyond its timeout.
+      const sentAtMs = handle.waits.map(({ fromMs }) => fromMs)
+      const closedAtMs = handle.isOpen() ? undefined : await handle.ended
+      if (closedAtMs !== undefined && sentAtMs.some((atMs, index) => (sentAtMs[index + 1] ?? closedAtMs) - atMs >= timeoutMs)) continue
       const report = (what: string): void =>
         found(`DisturbancesCostOnlyTime: after a disturbance until ${seconds(endedAtMs)}, ${name} ${what}`)
       if (!handle.isOpen()) report(`is disconnected at ${seconds(await handle.ended)}`)
