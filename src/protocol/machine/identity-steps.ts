@@ -71,6 +71,8 @@ export const acceptsNotification = (step: Draft, input: Extract<Input, { _tag: "
     })
   }
   const isIgnored = refusal !== undefined || Identity.isOutsider(step.state, from)
+  // The known history is that of the sender's former files, and a leader would resign for it.
+  if (isIgnored) remember(step, from, { history: undefined })
   // The answer tells the sender why it is ignored. Only a server with a role answers, so two
   // servers never answer each other endlessly.
   if (isIgnored && notification.state === "LOOKING" && step.state.election.state !== "LOOKING") greet(step, from)
