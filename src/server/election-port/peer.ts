@@ -95,7 +95,7 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
   /** The heartbeat that waits until the system has taken the last message. */
   let heartbeat: Heartbeat | null = null
   /** The heartbeats since the last one of the peer. */
-  let unanswered: { readonly count: number; readonly sinceMs: number } | null = null
+  let unanswered: { readonly count: number; readonly sinceMs: number; readonly isLeading: boolean } | null = null
   let closed = false
 
   /** Encodes a notification when it is sent, because a repeated one needs the present origin. */
@@ -342,7 +342,7 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
     sendHeartbeat: (next) => {
       if (connection === null) return
       const nowMs = clock.now()
-      unanswered = { count: (unanswered?.count ?? 0) + 1, sinceMs: unanswered?.sinceMs ?? nowMs }
+      unanswered = { count: (unanswered?.count ?? 0) + 1, sinceMs: unanswered?.sinceMs ?? nowMs, isLeading: next.state === "LEADING" }
       if (unanswered.count > unansweredMax.count && nowMs - unanswered.sinceMs > unansweredMax.ms) return disconnect()
       heartbeat = next
       flush()
@@ -352,6 +352,9 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
     connectBack,
     lookingAgain: () => {
       unansweredSinceMs = null
+      // A cut-off leader learns of its end when the network works again. TCP's next attempt on this connection can take as long as the
+      // outage, while the clients of this server wait. Its vote opens a new one at once.
+      if (unanswered?.isLeading === true && unanswered.count > unansweredMax.count) disconnect()
     },
     established: (standing) => {
       // A connection without a notification would get no heartbeats.

@@ -268,6 +268,21 @@ describe("a connection whose messages are not answered", () => {
     expect(port.counters.dialed).toBe(1)
   })
 
+  it.each([
+    ["LEADING", 4, 2],
+    ["LEADING", 3, 1],
+    ["FOLLOWING", 4, 1],
+  ])("is replaced only for a leader that was cut off: %s, %i heartbeats", async (state, count, dialed) => {
+    const two = await openRawServer()
+    const port = await openPort({ self: 5, members: [member(5), member(2, two.port)] })
+    port.send(2, note(1))
+    await (await two.accepted()).handshake()
+    for (let sent = 0; sent < count; sent += 1) port.sendHeartbeat(2, { state } as Parameters<typeof port.sendHeartbeat>[1])
+    port.lookingAgain()
+    port.send(2, note(2))
+    expect(port.counters.dialed).toBe(dialed)
+  })
+
   it("stays if the last message was answered", async () => {
     let nowMs = 0
     vi.spyOn(performance, "now").mockImplementation(() => nowMs)
