@@ -18,7 +18,7 @@ import * as Reach from "./reach.ts"
 import { reasonToResign } from "./resignation.ts"
 import { servesInRole } from "./roles.ts"
 import type { State } from "./state.ts"
-import { elect, leaveLeader, notified, resign, startRound } from "./steps.ts"
+import { elect, isKeptFromClients, leaveLeader, notified, resign, startRound } from "./steps.ts"
 import { slowBeats } from "./times.ts"
 import * as Voting from "./voting.ts"
 
@@ -93,7 +93,9 @@ export const review = (step: Draft): boolean => {
   const { heartbeats = Links.noHeartbeats } = state
   const { beats, told } = heartbeats
   const own = Reach.ownStatus(state)
-  const isCutOff = servesInRole(state) && own.isLeaderless
+  // After a hand-over, the followers leave on purpose.
+  const hasHandedOver = state.zab.role === "LEADING" && state.end.successor !== undefined
+  const isCutOff = servesInRole(state) && own.isLeaderless && !isKeptFromClients(state) && !hasHandedOver
   // `Serve` clears the service's flag, so send `false` only within a role.
   if (isCutOff !== heartbeats.isCutOff && servesInRole(state)) step.outputs.push({ _tag: "CutOff", isCutOff })
   const isNew = !isSame(asSent(own), told)
