@@ -260,12 +260,15 @@ const recoverFolders = async (
   const logs = logsIn(usable?.log.names ?? []).map(({ zxid }) => zxid)
 
   /** Reads the tree again after a truncation. */
-  const rebuild = async (epochs: Epochs) => {
+  const rebuild = async (epochs: Epochs, zxid: Zxid.Zxid) => {
     const left = await read()
     // If an epoch file is damaged, recovery can continue with an older epoch. That would be unsafe here, because this server has already
     // sent the newer epoch to other servers.
     if (!repair.isNeeded() && (left.epochs.accepted !== epochs.accepted || left.epochs.current !== epochs.current))
       throw new FilesRefused(`${folders.data}: the files acceptedEpoch and currentEpoch do not contain the last written epochs`)
+    // A log can be damaged after the plan. The leader's next transactions would then follow a gap.
+    if (!Zxid.isMarker(zxid) && Zxid.compare(left.last, zxid) < 0)
+      throw new FilesRefused(`${folders.log}: the logs end before ${Zxid.format(zxid)} after their truncation; check the disk`)
     await disk.run(left.steps)
     return { ...left, window: windowOf(left) }
   }
@@ -390,7 +393,7 @@ export const openDatabase = async ({
     await disk.run(plan.steps)
     // The server serves no clients now. So the old tree can be released before the new one is read, and memory contains only one of them.
     if (window === undefined) state = replica.empty()
-    const left = window === undefined ? await found.rebuild(epochs) : { state, snapshot: lastSnapshot, last: zxid, window }
+    const left = window === undefined ? await found.rebuild(epochs, zxid) : { state, snapshot: lastSnapshot, last: zxid, window }
     state = left.state
     lastSnapshot = left.snapshot
     writer = logWriter(left.last, logSettings, sizes)
