@@ -245,6 +245,7 @@ const leads = (other: PeerStatus | undefined): boolean => other?.state === "LEAD
  */
 const choiceOf = (state: State): ServerId | undefined =>
   otherVoters(state.election)
+    .filter((id) => mayLead(state.election.settings.ensemble, id))
     .flatMap((id) => {
       const other = statusOf(state, id)
       const isCandidate =
