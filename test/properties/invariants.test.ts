@@ -37,6 +37,10 @@ describe("the code", () => {
   })
 })
 
+it("the storage gets no lower epoch from a server that crashes under repair", async () => {
+  expect((await check("RecoveryIsPrefix", { seed: 2_027_938_553, path: "1:7", runs: 1 })).report).toBeUndefined()
+})
+
 describe("a mutant", () => {
   // The search ends at the first violation. The limit is at least twenty times the usual number of runs.
   it.each<[InvariantName, string, RegExp]>([

@@ -46,8 +46,19 @@ const changesBetween = (was: Disk, is: Disk): readonly Operation[] => {
     for (const epoch of epochs) operations.push({ _tag: "Append", count: 1, epoch })
     if (is.flushed > was.flushed) operations.push({ _tag: "Flush" })
   }
-  if (is.current !== was.current) operations.push({ _tag: "Adopt" })
+  if (is.current > was.current) operations.push({ _tag: "Adopt" })
   return operations
+}
+
+/** A server under repair keeps its epochs only in memory, and forgets them in a crash. It never writes a lower one. */
+const withRisingEpochs = (operations: readonly Operation[]): readonly Operation[] => {
+  let highest = 0
+  return operations.filter((operation) => {
+    if (operation._tag !== "Accept" || operation.epoch === undefined) return true
+    const isHigher = operation.epoch > highest
+    highest = Math.max(highest, operation.epoch)
+    return isHigher
+  })
 }
 
 const removesHistory = (operation: Operation): boolean => "back" in operation && operation.back > 0
@@ -63,7 +74,7 @@ export const operationsOf = (
     const changes = steps.flatMap(({ before, after }) =>
       diskIn(before) === diskIn(after) ? [] : changesBetween(diskIn(before), diskIn(after)),
     )
-    return [...changesBetween(emptyDisk, diskIn(first)), ...changes]
+    return withRisingEpochs([...changesBetween(emptyDisk, diskIn(first)), ...changes])
   })
   const rare = all.filter((operations) => operations.some(removesHistory))
   const chosen = rare.length > 0 ? rare : all
