@@ -163,7 +163,7 @@ export class Course {
     }
     if (event.isLate) return
     const isCalm = isSettled(before)
-    this.#settledSinceMs = isCalm && isComplete(before) ? (this.#settledSinceMs ?? nowMs) : undefined
+    this.#settledSinceMs = isCalm && isComplete(before) && this.handOvers.size === 0 ? (this.#settledSinceMs ?? nowMs) : undefined
     if (!isCalm) return
     if (this.#delayedSinceMs !== undefined) this.addedMs = Math.max(this.addedMs, 3 * (nowMs - this.#delayedSinceMs + 600))
     this.#delayedSinceMs = undefined

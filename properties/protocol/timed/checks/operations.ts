@@ -1,5 +1,5 @@
 /** The properties of lost and foreign files, and of changes of the members. */
-import { type Ensemble, ensembleOf } from "../../../../src/base/ensemble.ts"
+import { type Ensemble, ensembleOf, quorumsMeet } from "../../../../src/base/ensemble.ts"
 import { noId } from "../../../../src/protocol/election/notification.ts"
 import type { Output } from "../../../../src/protocol/machine/state.ts"
 import { refusalTexts, shortageText } from "../../../../src/protocol/machine/step-text.ts"
@@ -136,6 +136,12 @@ const changesComplete: Property = {
     const hasGroups = [...voters, ...Is.membersOf(before).members].some(({ group }) => group !== 0)
     const suffice = hasGroups ? voters.every(({ id }) => following.includes(id - 1)) : Is.isQuorumIn(ensembleOf(event.members), following)
     if (voters.length < participantsMin || !suffice) return true
+    // A step of a chain can depend on a follower whose failure the leader has not noticed yet.
+    const { learners, settings } = serverAt(before, leader).peer!.zab
+    const countsOnFailed = settings.ensemble.members.some(
+      ({ id, role }, position) => role === "participant" && learners[position]?.progress === "SERVING" && !following.includes(id - 1),
+    )
+    if (countsOnFailed && !quorumsMeet(Is.membersOf(before), ensembleOf(event.members))) return true
     return JSON.stringify(Is.membersOf(world).members) === JSON.stringify(event.members)
   },
 }
