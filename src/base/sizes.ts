@@ -21,7 +21,7 @@ const protocol = {
 
 const wire = {
   /** Buffers up to this size are kept for the next incomplete packet. */
-  keptBufferBytes: 4 * kibibyte,
+  keptBufferBytes: 512 * kibibyte,
 }
 
 const tree = {

@@ -101,7 +101,7 @@ export const conversationOf = (liar: () => Liar, memory: Memory, { toServer, toC
         hasAsked = true
         return toServer(frame)
       }
-      const reader = Jute.readerOf(frame, lengthBytes)
+      const reader = Jute.readerOf(new Uint8Array(frame), lengthBytes)
       const xid = Jute.readInt(reader, "xid")
       const request = readRequest(reader, Jute.readInt(reader, "type"))
       const isKnown = request !== undefined && !Jute.isMalformed(request)

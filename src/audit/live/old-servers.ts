@@ -111,7 +111,7 @@ export const forOldServers = (place: Transport, unknown: ReadonlySet<ReplacedReq
         isFirstRequest = false
         return place.send(frame)
       }
-      const reader = Jute.readerOf(frame, lengthBytes)
+      const reader = Jute.readerOf(new Uint8Array(frame), lengthBytes)
       const xid = Jute.readInt(reader, "xid")
       const request = readRequest(reader, Jute.readInt(reader, "type"))
       if (request === undefined || Jute.isMalformed(request)) return place.send(frame)

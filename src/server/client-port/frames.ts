@@ -30,6 +30,9 @@ export type Frames = {
 const lengthBytes = 4
 const noBytes = new Uint8Array(0)
 
+/** Memory that is not filled with zeros, which would take longer than the copy into it. It is no Buffer, whose `slice` makes no copy. */
+const allocated = (bytes: number): Uint8Array => new Uint8Array(Buffer.allocUnsafeSlow(bytes).buffer)
+
 /** Creates a splitter without stored data. */
 export const framesOf = ({ bytesMax, isHeld, frame, refused }: FramesOptions): Frames => {
   // The stored bytes are in `space`, from `start` up to `end`.
@@ -79,7 +82,7 @@ export const framesOf = ({ bytesMax, isHeld, frame, refused }: FramesOptions): F
     const waiting = end - start
     if (end + count > space.length) {
       // The size doubles, so that a long frame that arrives in many small parts is not copied for each part.
-      const grown = new Uint8Array(waiting === 0 ? count : 2 * (waiting + count))
+      const grown = allocated(waiting === 0 ? count : 2 * (waiting + count))
       grown.set(space.subarray(start, end))
       space = grown
       unfinished = Math.max(unfinished - start, 0)
@@ -113,7 +116,7 @@ export const framesOf = ({ bytesMax, isHeld, frame, refused }: FramesOptions): F
       }
       const at = handleFrames(bytes, 0, count)
       if (at === count) return
-      space = new Uint8Array(count - at)
+      space = allocated(count - at)
       space.set(bytes.subarray(at, count))
       end = space.length
     },

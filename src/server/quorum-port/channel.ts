@@ -62,12 +62,13 @@ export type Channel = {
 const last: { packet: WirePacket | undefined; bytes: Uint8Array } = { packet: undefined, bytes: new Uint8Array(0) }
 const encoded = writerOf(1024)
 
-/** Encodes a packet. The result is valid until the next call. */
-const bytesOf = (packet: WirePacket): Uint8Array => {
+/** Encodes a packet. A result that is smaller than a block is only valid until the next call. */
+const bytesOf = (packet: WirePacket, blockBytes: number): Uint8Array => {
   if (packet !== last.packet) {
     last.bytes = encodePacket(packet, encoded)
     last.packet = packet
   }
+  if (last.bytes.length >= blockBytes && last.bytes.buffer === encoded.bytes.buffer) last.bytes = Buffer.from(last.bytes)
   return last.bytes
 }
 
@@ -226,7 +227,7 @@ export const channelOver = ({
     send: (packet) => {
       assert(isSentBy(speaker, packet._tag), `a ${speaker} cannot send ${packet._tag}`)
       if (closed) return
-      const bytes = bytesOf(packet)
+      const bytes = bytesOf(packet, sizes.packetBlockBytes)
       queue.put(bytes)
       counters.packetsSent += 1
       traffic.packetsSent += 1

@@ -22,7 +22,7 @@ export type SendQueueOptions = {
 }
 
 export type SendQueue = {
-  /** Adds a copy of the bytes to the queue. */
+  /** Adds a copy of the bytes to the queue. Bytes that fill a block are not copied, and must not change. */
   readonly put: (bytes: Uint8Array) => void
   /** Adds a snapshot to the queue. The queue later reads all pieces, or calls `pieces.return` if it is closed first. */
   readonly putSnapshot: (pieces: SnapshotPieces) => void
@@ -115,7 +115,7 @@ export const sendQueue = ({ system: { clock, sizes }, socket, progressed, failed
       if (closed) return
       waiting += bytes.length
       if (filled + bytes.length > blockBytes) endBlock()
-      if (bytes.length >= blockBytes) items.push({ _tag: "Bytes", bytes: bytes.slice() })
+      if (bytes.length >= blockBytes) items.push({ _tag: "Bytes", bytes })
       else {
         if (filled + bytes.length > block.length) {
           const isFirst = !sending && items.length === 0 && filled + bytes.length <= firstBlockBytes

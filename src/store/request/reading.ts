@@ -28,7 +28,7 @@ const acl = (reader: Jute.Reader): readonly Acl[] | null =>
 const created = (reader: Jute.Reader, _tag: CreateOp): Extract<Operation, { readonly _tag: CreateOp }> => ({
   _tag,
   path: path(reader),
-  data: Jute.readBuffer(reader, "data"),
+  data: Jute.readView(reader, "data"),
   acl: acl(reader),
   flags: Jute.readInt(reader, "flags"),
   ttl: _tag === "createTTL" ? Jute.readLong(reader, "ttl") : -1n,
@@ -48,7 +48,7 @@ const operation = (reader: Jute.Reader, type: number): Exclude<Operation, { read
     case opCode.delete:
       return { _tag: "delete", path: path(reader), version: version(reader) }
     case opCode.setData:
-      return { _tag: "setData", path: path(reader), data: Jute.readBuffer(reader, "data"), version: version(reader) }
+      return { _tag: "setData", path: path(reader), data: Jute.readView(reader, "data"), version: version(reader) }
     default:
       return undefined
   }
@@ -149,7 +149,8 @@ const body = (reader: Jute.Reader, type: number): Request | undefined => {
 /**
  * Reads the body of a request of this type. If the body is invalid, returns the reason; the client then receives MARSHALLINGERROR.
  * Returns undefined for an unknown operation, and also for check and deleteContainer. Since ZooKeeper 3.8.5, check is only valid in a
- * multi. Only the leader uses deleteContainer. Like Apache, ignores bytes after the last field.
+ * multi. Only the leader uses deleteContainer. Like Apache, ignores bytes after the last field. The data of nodes is a view of
+ * the reader's bytes, so these must not change while the request is used.
  */
 export const readRequest = (reader: Jute.Reader, type: number): Request | Jute.Malformed | undefined => {
   const request = body(reader, type)

@@ -27,8 +27,8 @@ export type Pending = {
   /** The length of the request without its header. */
   readonly bytes: number
   /**
-   * The reader of a copy of the request, which begins at `from`. Only for requests that are parsed
-   * or repeated later.
+   * The reader of a copy of the request, which begins at `from`. Undefined for a ping, and for a
+   * request that is answered at once.
    */
   readonly copy: Reader | undefined
   readonly from: number

@@ -104,44 +104,41 @@ export const dequeue = (context: ServiceContext, connection: Connection, oldest:
 }
 
 /** Sends a request to the leader. */
-const forward = (
-  { dependencies }: ServiceContext,
-  { session }: Connection,
-  { xid, type, identities }: Pending,
-  reader: Jute.Reader,
-): void =>
+const forward = ({ dependencies }: ServiceContext, { session }: Connection, pending: Pending): void => {
+  const { bytes, at, end } = readerOfCopy(pending)
   dependencies.forward({
     sessionId: session,
-    cxid: xid,
-    opcode: type,
-    request: reader.bytes.slice(reader.at, reader.end),
-    authinfo: identities,
+    cxid: pending.xid,
+    opcode: pending.type,
+    request: bytes.subarray(at, end),
+    authinfo: pending.identities,
   })
+}
 
 /** Asks for the transaction of a queued write. */
-const submit = (context: ServiceContext, connection: Connection, pending: Pending, reader: Jute.Reader): void => {
-  if (!ordersTransactions(context)) return forward(context, connection, pending, reader)
+const submit = (context: ServiceContext, connection: Connection, pending: Pending): void => {
+  if (!ordersTransactions(context)) return forward(context, connection, pending)
   orderRequest(context, {
     session: connection.session,
     cxid: pending.xid,
     owner: context.settings.serverId,
     identities: pending.identities,
-    request: parseWrite(reader, pending.type),
+    request: parseWrite(readerOfCopy(pending), pending.type),
   })
 }
 
-const write = (context: ServiceContext, connection: Connection, pending: Pending, reader: Jute.Reader): void => {
+const write = (context: ServiceContext, connection: Connection, pending: Pending): void => {
   if (connection.hasMoved) return closeConnection(context, connection, "session_moved")
   if (
     connection.isLocal &&
-    createsEphemeral(parseWrite({ ...reader }, pending.type)) &&
+    createsEphemeral(parseWrite(readerOfCopy(pending), pending.type)) &&
     !upgrade(context, connection)
   ) {
     enqueue(context, connection, { ...pending, awaits: "turn" })
     return answerReady(context, connection)
   }
   enqueue(context, connection, pending)
-  submit(context, connection, pending, reader)
+  submit(context, connection, pending)
 }
 
 /** Handles the answer to the oldest sync. */
@@ -154,14 +151,14 @@ export const synced = (context: ServiceContext): void => {
  * Asks the leader to answer a queued sync. Without an answer, the request waits for the next role.
  * A leader asks its quorum, because a short pause is enough to depose it.
  */
-const forwardSync = (context: ServiceContext, connection: Connection, pending: Pending, reader: Jute.Reader): void => {
+const forwardSync = (context: ServiceContext, connection: Connection, pending: Pending): void => {
   context.syncs.push((isAnswered) => {
     if (!isAnswered) return
     pending.awaits = "turn"
     if (connection.phase === "open") answerReady(context, connection)
   })
   if (ordersTransactions(context)) whenConfirmed(context, () => synced(context))
-  else forward(context, connection, pending, reader)
+  else forward(context, connection, pending)
 }
 
 /**
@@ -186,8 +183,8 @@ export const answerSyncsBefore = (context: ServiceContext, txn: Uint8Array): voi
  */
 export const repeatRequests = (context: ServiceContext, connection: Connection): void => {
   for (const pending of connection.pending.slice(connection.pendingFrom)) {
-    if (pending.awaits === "commit") submit(context, connection, pending, readerOfCopy(pending))
-    else if (pending.awaits === "sync") forwardSync(context, connection, pending, readerOfCopy(pending))
+    if (pending.awaits === "commit") submit(context, connection, pending)
+    else if (pending.awaits === "sync") forwardSync(context, connection, pending)
   }
   answerReady(context, connection)
 }
@@ -316,11 +313,7 @@ export const receiveRequest = (
       { xid, type, receivedAtMs, identities, awaits: waitsFor, bytes, copy: undefined, from: 0, create2Parts: noParts },
       reader,
     )
-  const isWrite = waitsFor === "commit"
-  // The audit log needs the request of a write after its transaction is applied, and the next
-  // leader may need it again. Without both, a write needs no copy.
-  const { audit, failOver } = context.dependencies
-  const copy = isWrite && audit === undefined && failOver === undefined ? undefined : context.copyRequest(reader)
+  const copy = context.copyRequest(reader)
   const parts = type === opCode.multi ? create2Parts(reader) : noParts
   const pending: Pending = {
     xid,
@@ -330,10 +323,10 @@ export const receiveRequest = (
     awaits: waitsFor,
     bytes,
     copy,
-    from: copy?.at ?? 0,
+    from: copy.at,
     create2Parts: parts,
   }
-  if (isWrite) return write(context, connection, pending, reader)
+  if (waitsFor === "commit") return write(context, connection, pending)
   enqueue(context, connection, pending)
-  if (waitsFor === "sync") forwardSync(context, connection, pending, reader)
+  if (waitsFor === "sync") forwardSync(context, connection, pending)
 }

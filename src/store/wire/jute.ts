@@ -177,6 +177,12 @@ export const readBuffer = (reader: Reader, field: string): Uint8Array | null => 
   return length === -1 ? null : reader.bytes.slice(reader.at - length, reader.at)
 }
 
+/** Reads a buffer without a copy. */
+export const readView = (reader: Reader, field: string): Uint8Array | null => {
+  const length = skipBuffer(reader, field)
+  return length === -1 ? null : reader.bytes.subarray(reader.at - length, reader.at)
+}
+
 /**
  * Reads a string. Null and the empty string are distinct. Invalid UTF-8 fails, because a replacement character would change the text. A
  * character above U+FFFF can be encoded as two surrogates, as Apache's servers write it.

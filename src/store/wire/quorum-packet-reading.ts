@@ -2,7 +2,7 @@
 import { assert } from "../../base/assert.ts"
 import { intAt } from "../../base/int-bytes.ts"
 import { isTlsHandshake, tlsRefusal } from "./decoding.ts"
-import { finished, isMalformed, type Reader, readerOf, readInt, readPresentText, readVector, readZxid, skipBuffer } from "./jute.ts"
+import { finished, isMalformed, type Reader, readerOf, readInt, readPresentText, readVector, readView, readZxid } from "./jute.ts"
 import {
   absent,
   type Credential,
@@ -106,12 +106,6 @@ const readCredential = (reader: Reader): Credential => ({ scheme: readPresentTex
 /** The same bytes as a plain Uint8Array, whose `slice` returns a copy. The `slice` of a Node.js Buffer returns a view. */
 export const plain = (bytes: Uint8Array): Uint8Array => new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength)
 
-/** Reads the data of a packet as a view. */
-const readData = (reader: Reader): Uint8Array | null => {
-  const length = skipBuffer(reader, "data")
-  return length === -1 ? null : reader.bytes.subarray(reader.at - length, reader.at)
-}
-
 /** Reads a complete packet, whose extent is known. Its data is a view of the bytes, because `readContents` copies what it returns. */
 export const readRawPacket = (bytes: Uint8Array): RawPacket | Violated => {
   const reader = readerOf(plain(bytes), 0, bytes.length, Number.MAX_SAFE_INTEGER)
@@ -120,7 +114,7 @@ export const readRawPacket = (bytes: Uint8Array): RawPacket | Violated => {
   const packet = finished(reader, "packet", {
     type,
     zxid: readZxid(reader, "zxid"),
-    data: readData(reader),
+    data: readView(reader, "data"),
     authinfo: readVector(reader, "authinfo", 2 * lengthBytes, readCredential),
   })
   if (!isMalformed(packet)) return packet

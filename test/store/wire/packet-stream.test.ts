@@ -138,7 +138,7 @@ describe("the limits of a stream", () => {
 
 describe("the memory of a stream", () => {
   it("grows with the received bytes, not with the announced length", () => {
-    const stream = packetStream({ from: "learner", ...defaultLimits })
+    const stream = packetStream({ from: "learner", ...defaultLimits }, { keptBufferBytes: 4096 })
     const body = { sessionId: 1n, cxid: 1, opcode: 1, request: new Uint8Array(200_000), authinfo: null }
     const packet = encodePacket({ _tag: "REQUEST", body })
     const bufferSizes = new Set<number>()

@@ -255,7 +255,7 @@ export const recordingOf = (transport: Transport, common: Common): Recording => 
   const sent = (frame: Uint8Array): void => {
     // The first frame of a connection is the connect request, which is not recorded.
     if (isGreeting) return
-    const reader = Jute.readerOf(frame, lengthBytes)
+    const reader = Jute.readerOf(new Uint8Array(frame), lengthBytes)
     const xid = Jute.readInt(reader, "xid")
     const read = readRequest(reader, Jute.readInt(reader, "type"))
     if (read === undefined || Jute.isMalformed(read)) return wrong("the client sends a request that cannot be read")
