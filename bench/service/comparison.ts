@@ -15,6 +15,8 @@ const ratiosOf = (compared: ComparedRow): readonly number[] =>
 const cellsOf = (compared: ComparedRow): readonly string[] => {
   const ratios = ratiosOf(compared)
   const spread = ratios.length < 2 ? "" : ` (${shown(Math.min(...ratios))}–${shown(Math.max(...ratios))})`
+  // A count that is usually 0 has no ratio, and its median would hide a single bad round.
+  if (compared.row.unit === "number") return [nameOf(compared.row), compared.zoocheck.join(", "), compared.apache.join(", "), "–"]
   return [nameOf(compared.row), shown(median(compared.zoocheck)), shown(median(compared.apache)), `${shown(median(ratios))}${spread}`]
 }
 

@@ -57,7 +57,12 @@ const connectFrame = framed((writer) =>
   }),
 )
 
+/** The xid of pings. */
+export const pingXid = -2
+
 const lengthBytes = 4
+/** The length prefix and the header of an answer. */
+const headBytes = 20
 /** The position of the session id in the answer to a connect request, including the length prefix. */
 const sessionIdOffset = 12
 
@@ -75,15 +80,21 @@ const sender = (socket: Socket): ((bytes: Uint8Array) => void) => {
   }
 }
 
-/** Calls `take` for each complete frame, with its position in the received bytes. */
+/** Calls `take` for each complete frame, with the position of its header. The body of a long frame is skipped, so that this client stays quick. */
 const readFrames = (socket: Socket, take: (bytes: Buffer, from: number) => void): void => {
   let rest: Buffer = Buffer.alloc(0)
+  /** The bytes that the frame in `rest` lacks. */
+  let missing = 0
   socket.on("data", (piece) => {
-    const bytes = rest.length === 0 ? piece : Buffer.concat([rest, piece])
-    let at = 0
+    const isInBody = rest.length >= headBytes
+    const bytes = rest.length === 0 || isInBody ? piece : Buffer.concat([rest, piece])
+    let at = isInBody ? missing : 0
+    if (at > bytes.length) return void (missing -= bytes.length)
+    if (isInBody) take(rest, 0)
     while (bytes.length - at >= lengthBytes) {
       const end = at + lengthBytes + bytes.readInt32BE(at)
-      if (end > bytes.length) break
+      missing = end - bytes.length
+      if (missing > 0) break
       take(bytes, at)
       at = end
     }

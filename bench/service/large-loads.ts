@@ -6,6 +6,7 @@ import { type Cluster, type Reconfigure, startCluster, startMixed } from "./clus
 import { sendWord } from "./connection.ts"
 import { latencies, measure, prepare } from "./load.ts"
 import { type Measured, measureLoads, whileRunning } from "./measured.ts"
+import { expiringTimeoutMs, measureBeside } from "./neighbours.ts"
 import type { Product } from "./product.ts"
 import type { Figures, LargePart } from "./rows.ts"
 import { dataWith } from "./snapshots.ts"
@@ -144,5 +145,10 @@ export const measureLargePart = async (part: LargePart, product: Product, reques
       return whileRunning(startWithAbsent(product, await dataWith(sized(1_000_000), 1000)), measureCatchUp)
     case "tree":
       return whileRunning(startLarge(product, sized(10_000_000)), measureTree)
+    default: {
+      const limited = withConfigs((text) => `${text}maxSessionTimeout=${expiringTimeoutMs}\n`)
+      const starting = startMixed([product, product, product], undefined, part === "mass-expiry" ? limited : undefined)
+      return whileRunning(starting, (cluster) => measureBeside(cluster, part, share))
+    }
   }
 }

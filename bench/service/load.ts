@@ -7,7 +7,7 @@ import { openAcl } from "../../src/store/tree/acl.ts"
 import type { Request } from "../../src/store/request/request.ts"
 import { findComparedApache } from "../apache.ts"
 import type { Cluster } from "./cluster.ts"
-import { closeSession, frameOf, openSession, openSessions, type Session, tryToOpenSession } from "./connection.ts"
+import { closeSession, frameOf, openSession, openSessions, pingXid, type Session, tryToOpenSession } from "./connection.ts"
 
 const data = new Uint8Array(100).fill(120)
 const largeData = new Uint8Array(100_000).fill(120)
@@ -31,11 +31,14 @@ export const loads: Readonly<Record<Load, RequestFactory>> = {
 }
 
 /** Sends a request, and returns the time until the answer in ms. @throws an error if the request fails */
-const request = (session: Session, content: Request): Promise<number> =>
+export const request = (session: Session, content: Request): Promise<number> =>
   new Promise((resolve, reject) => {
     const frame = frameOf(1, content)
     const began = performance.now()
-    session.onAnswer = (_xid, err) => (err === 0 ? resolve(performance.now() - began) : reject(new Error(`error ${err}`)))
+    session.onAnswer = (xid, err) => {
+      if (err !== 0) reject(new Error(`error ${err}`))
+      else if (xid !== pingXid) resolve(performance.now() - began)
+    }
     session.onEnd = () => reject(new Error("the connection has ended"))
     session.send(frame)
   })

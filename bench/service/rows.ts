@@ -25,6 +25,16 @@ export type Limits = {
   readonly apacheHeapMiB?: number
 }
 
+/** The parts in which another application overloads the servers. */
+const neighbourParts = {
+  herd: { minutes: 3, diskGB: 1, memoryGB: 6 },
+  "long-lists": { minutes: 2, diskGB: 1, memoryGB: 6 },
+  "flood-large": { minutes: 2, diskGB: 20, memoryGB: 6 },
+  "mass-expiry": { minutes: 3, diskGB: 2, memoryGB: 6 },
+} as const
+
+export type Neighbour = keyof typeof neighbourParts
+
 /** The parts with large loads, and their limits. */
 export const largeParts = {
   pings: { minutes: 3, diskGB: 1, memoryGB: 4 },
@@ -32,6 +42,7 @@ export const largeParts = {
   values: { minutes: 3, diskGB: 4, memoryGB: 4 },
   "catch-up": { minutes: 6, diskGB: 10, memoryGB: 12, apacheHeapMiB: 4000 },
   tree: { minutes: 8, diskGB: 8, memoryGB: 14, apacheHeapMiB: 10_000 },
+  ...neighbourParts,
 } as const satisfies Readonly<Record<string, Limits>>
 
 export type LargePart = keyof typeof largeParts
@@ -45,7 +56,8 @@ export const serviceParts: readonly ServicePart[] = [
 ]
 
 /** The table with the figures of a part. */
-export const pageTableOf = (part: ServicePart): string => (part === "tls" ? "tls" : part in largeParts ? "loads" : "service")
+export const pageTableOf = (part: ServicePart): string =>
+  part === "tls" ? "tls" : part in neighbourParts ? "neighbours" : part in largeParts ? "loads" : "service"
 
 export const limitsOf = (part: ServicePart): Limits | undefined => (part in largeParts ? largeParts[part as LargePart] : undefined)
 
@@ -65,6 +77,8 @@ const loadRows = (where: string): readonly Row[] => [
   ]),
   ...singleRows(where),
 ]
+
+const neighbourRows = (part: Neighbour): readonly Row[] => [row(`${part}: longest pause`, "ms"), row(`${part}: disconnections`, "number")]
 
 /** The figures of each part, in the order of the report. */
 export const rowsOf: Readonly<Record<ServicePart, readonly Row[]>> = {
@@ -113,4 +127,8 @@ export const rowsOf: Readonly<Record<ServicePart, readonly Row[]>> = {
     row("writes during the snapshot, p99", "ms"),
     row("writes during the snapshot, longest", "ms"),
   ],
+  herd: neighbourRows("herd"),
+  "long-lists": neighbourRows("long-lists"),
+  "flood-large": neighbourRows("flood-large"),
+  "mass-expiry": neighbourRows("mass-expiry"),
 }

@@ -1,6 +1,6 @@
 /** Clients that send requests at fixed intervals, as applications do, instead of as many as possible. */
 import type { Cluster } from "./cluster.ts"
-import { frameOf, openSession, openSessions, type Session } from "./connection.ts"
+import { frameOf, openSession, openSessions, pingXid, type Session } from "./connection.ts"
 import { loads } from "./load.ts"
 
 /** The time between two turns in which sessions send, in ms. */
@@ -67,9 +67,6 @@ export const steadyWrites = async (ports: readonly number[], end: Promise<unknow
   const sessions = await Promise.all(Array.from({ length: 10 }, (_, client) => openSession(ports[client % ports.length] as number)))
   return sendSteadily(sessions, (client) => frameOf(1, loads.set(client, 0)), 20, end)
 }
-
-/** The xid of pings. */
-const pingXid = -2
 
 /** Figures of sessions that only ping. */
 export type Pings = {
