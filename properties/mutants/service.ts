@@ -5,6 +5,7 @@ import { mutant, type SourceMutants } from "./edit.ts"
 const withoutLeases = { conditions: ["settings"] } as const
 
 const withSessions = { conditions: ["sessions"] } as const
+const withNeighbours = { conditions: ["neighbours"] } as const
 const withDisturbances = { conditions: ["disturbances"] } as const
 
 export const serviceMutants: SourceMutants = {
@@ -281,4 +282,16 @@ store/service/leaving.ts
 store/service/leaving.ts
 -troubleShare = 0.6
 +troubleShare = 0.9`,
+  NoShareOfWrites: mutant("a connection may have any amount of unanswered writes", withNeighbours)`
+store/service/requests.ts
+-connection.outstandingBytes > outstandingShareBytes
++false`,
+  ExpiresAllAtOnce: mutant("a leader ends all expired sessions before the next write", withNeighbours)`
+store/service/granting.ts
+-nodesLeft <= 0
++false`,
+  EndlessTurns: mutant("a server answers all waiting reads before it handles packets of other servers", withNeighbours)`
+platform/time-slices.ts
+-turnMs = 10,
++turnMs = Infinity,`,
 }

@@ -28,6 +28,7 @@ const conditions = {
   failover: "single failures of a leader or a link, in which clients must stay connected and wait only briefly",
   sessions: "clients reuse the numbers of requests, add identities late, close or pass on their sessions, and die",
   disturbances: "distant servers have short disturbances, long cuts or no fault, while clients ping like the real libraries",
+  neighbours: "other applications send large writes or many reads, or lose many sessions at once, while ordinary writers must not wait",
   names: "servers have host names; leaders fail while the name service does, and servers return with new addresses",
   successors: "leaders are asked to hand over while the KDC or a firewall keeps servers from the successor",
   changes: "the members change while followers are frozen, or before the leader freezes",
@@ -81,6 +82,7 @@ const available: Readonly<Record<CampaignName, readonly Condition[]>> = {
     "kerberos",
     "sessions",
     "disturbances",
+    "neighbours",
     "outages",
     "scrubbing",
     "losses",
@@ -125,6 +127,7 @@ const shares: Readonly<Record<Exclude<Condition, (typeof sizeConditions)[number]
   operator: 0.06,
   sessions: 0.05,
   disturbances: 0.06,
+  neighbours: 0.02,
   changes: 0.12,
   failover: 0.07,
   names: 0.02,
@@ -161,7 +164,7 @@ export const failOverConditions: readonly Condition[] = ["failover", "names", "s
 /** Each condition on the left excludes all others on the right. The number of voters combines with everything. */
 const exclusions: readonly (readonly [readonly Condition[], readonly Condition[]])[] = [
   // These have their own clients or faults, and know the right answers only without others.
-  [["operator", "sessions", "disturbances", "changes"], allExcept()],
+  [["operator", "sessions", "disturbances", "neighbours", "changes"], allExcept()],
   // The limits of a fail-over hold for one failure at a time, ordinary settings and sizes, and fast links.
   [failOverConditions, allExcept("acl", "tls", "scrubbing", "losses", "shortages")],
   // No server fails or restarts, and no epoch ends.

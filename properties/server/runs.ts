@@ -40,6 +40,7 @@ import { loseOf, lossFaults } from "./faults/losses.ts"
 import { memberChanges } from "./faults/member-changes.ts"
 import { memberFault } from "./faults/member-faults.ts"
 import { minorityFaults } from "./faults/minority-faults.ts"
+import { answerCostMs, neighbourFaults } from "./faults/neighbours.ts"
 import { nameOf, simulatedNames } from "./system/names.ts"
 import { addressChanges, rowsOfSuccessors, rowsWithoutNames } from "./faults/outside.ts"
 import { idOf, networkOf } from "./system/network.ts"
@@ -99,6 +100,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     hasFailOvers = false,
     hasSessionFaults = false,
     distancesMs,
+    hasNeighbours = false,
     hasNames = false,
     hasMemberChanges = false,
     certainFault,
@@ -180,6 +182,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
       if (endpoint.local.address === visitorHost || endpoint.remote.address === visitorHost) return bytes
       claims.sent(endpoint, bytes)
       operator?.sent(endpoint, bytes)
+      if (hasNeighbours && endpoint.remote.address === "clients") world.block(answerCostMs(bytes.length))
       if (isElectionPort(endpoint)) {
         notifications.sent(world.now())
         packets.notified(endpoint, bytes)
@@ -243,7 +246,9 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
   const changes = hasMemberChanges ? memberChanges(simulation, timeLimits) : undefined
   const scenes = hasSessionFaults
     ? sessionFaults(simulation, tickTimeMs)
-    : distancesMs && disturbanceFaults(simulation, { ...shape, tickTimeMs, distancesMs })
+    : hasNeighbours
+      ? neighbourFaults(simulation, tickTimeMs)
+      : distancesMs && disturbanceFaults(simulation, { ...shape, tickTimeMs, distancesMs })
   const lose = loseOf(simulation, durability, () => repairs!)
   const losses = hasLosses && !sparesQuorum ? lossFaults({ ...shape, lose, repairs: () => repairs!, tickTimeMs, others: faults }) : []
   const shortages = hasShortages ? shortagesOf(simulation, { ...shape, lose, continues: packets.acceptLostCommits }) : undefined

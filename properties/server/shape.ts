@@ -6,6 +6,7 @@ import type { ServiceHabits } from "./service/population.ts"
 import { settingsOfUsers } from "./service/clients/users.ts"
 import { ttlMaxMs } from "./service/clients/workload.ts"
 import { type Constants, lowConstantsIn } from "./system/constants.ts"
+import { neighbourConstants } from "./faults/neighbours.ts"
 import type { Plan } from "./plan.ts"
 import { type Drawn, drawSettings, furtherChoices, linesOf, loginLine, usualChoices } from "./settings.ts"
 import { type Condition, excludeEachOther, failOverConditions, sizeConditions, type CampaignName } from "./campaigns.ts"
@@ -33,6 +34,8 @@ export type Shape = Required<
   readonly hasSessionFaults?: boolean
   /** The latency of each server's links, by position. If it is defined, the only faults are those of disturbances.ts. */
   readonly distancesMs?: readonly number[]
+  /** True if the only faults are those of neighbours.ts instead. */
+  readonly hasNeighbours?: boolean
   /** True if the `server.N` lines have host names. */
   readonly hasNames?: boolean
   /** True if the only faults are those of member-changes.ts. */
@@ -396,6 +399,18 @@ const disturbancesShape = ({ conditions = [], ...plan }: Drawing): Shape => {
   }
 }
 
+/** The latency of the links lets the writes of the condition `neighbours` queue up. */
+const neighboursShape = (plan: Drawing): Shape => {
+  const shape = disturbancesShape(plan)
+  return {
+    ...shape,
+    hasNeighbours: true,
+    distancesMs: Array.from({ length: shape.participants + shape.observers }, () => 15),
+    constants: neighbourConstants,
+    settings: [...shape.settings, "maxClientCnxns=0"],
+  }
+}
+
 /** The faults of the condition `changes` need heartbeats and leases, and a tick that is much longer than a fail-over. */
 const changesShape = (plan: Drawing): Shape => ({
   ...firstShapeOf({ ...plan, tickTimeMs: defaultTickMs, conditions: [] }),
@@ -412,6 +427,7 @@ export const shapeOf = (plan: Drawing): Shape => {
   if (plan.conditions?.includes("changes") === true) return changesShape(plan)
   if (plan.conditions?.includes("sessions") === true) return sessionsShape(plan)
   if (plan.conditions?.includes("disturbances") === true) return disturbancesShape(plan)
+  if (plan.conditions?.includes("neighbours") === true) return neighboursShape(plan)
   const shape = withReplacements(firstShapeOf(plan), plan.seed, plan.conditions ?? [])
   return plan.conditions?.includes("kerberos") === true ? withKerberos(shape) : shape
 }

@@ -40,6 +40,7 @@ const general = {
   ReadsDoNotWait: /, although it needs no other server$/,
   DisturbancesCostOnlyTime: /^after a disturbance /,
   ClientsMoveInTime: /^after a cut /,
+  WritesAreFair: /^among many clients, /,
   MainThreadIsFree: /waits in its main thread/,
   QuorumCommits: /^no write was acknowledged/,
   StalledFollowersLeave: /still follows, but has acknowledged nothing/,

@@ -103,10 +103,13 @@ export const worldOf = ({ seed, failed }: WorldOptions) => {
     created += 1
     return created
   }
+  const overtaken = new WeakSet<ProcessEvent>()
   /** Lets a delayed event happen later. Delayed events of the same phase keep their order, except for arrivals, whose order is random. */
   const postpone = (event: ProcessEvent, at: number): void => {
     event.at = at
-    event.number = newNumber()
+    // A chain of busy immediates would otherwise overtake the others for ever.
+    if (!overtaken.has(event)) event.number = newNumber()
+    if (event.phase === phases.immediate) overtaken.add(event)
     queue.add(event)
   }
   const timeOf = (process: SimulatedProcess | undefined): number => Math.max(now, process?.busyUntil ?? 0)

@@ -60,11 +60,14 @@ describe("a simulated run", () => {
     expect(outcome.counts["servers restarted for TLS"]).toBeGreaterThan(1)
   })
 
-  it.each(["sessions", "disturbances"] as const)("with the clients of the condition %s finds nothing wrong", async (condition) => {
-    const outcome = await players[0].play({ ...plan, seed: 1, seconds: 8, subject: "service", conditions: [condition] })
-    expect(outcome.wrong).toEqual([])
-    expect(Object.keys(outcome.counts)).toContainEqual(expect.stringMatching(`^${condition}: `))
-  })
+  it.each(["sessions", "disturbances", "neighbours"] as const)(
+    "with the clients of the condition %s finds nothing wrong",
+    async (condition) => {
+      const outcome = await players[0].play({ ...plan, seed: 1, seconds: 8, subject: "service", conditions: [condition] })
+      expect(outcome.wrong).toEqual([])
+      expect(Object.keys(outcome.counts)).toContainEqual(expect.stringMatching(`^${condition}: `))
+    },
+  )
 
   it.each([
     ["amounts", 301, "snapshots written"],
