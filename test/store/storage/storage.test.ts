@@ -1,4 +1,5 @@
 /** Checksums, file names and the scan of logs, with recorded and damaged files. */
+import { deflateSync } from "node:zlib"
 import { adler32 } from "../../../src/store/storage/adler32.ts"
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
@@ -33,6 +34,16 @@ describe("adler32", () => {
       b = (b + a) % 65521
     }
     expect(adler32(long, 0, long.length)).toBe(b * 65536 + a)
+  })
+
+  it("agrees with zlib for each length and position", () => {
+    const bytes = Uint8Array.from({ length: 1300 }, (_, at) => Math.imul(at * at, 0x9e37_79b1) >>> 24).subarray(3)
+    for (let to = 8; to < bytes.length; to++)
+      expect(adler32(bytes, to % 7, to)).toBe(
+        deflateSync(bytes.subarray(to % 7, to))
+          .subarray(-4)
+          .readUInt32BE(),
+      )
   })
 })
 
