@@ -251,8 +251,8 @@ const mayWait = ({ stage, parts }: World): boolean => {
   return !canContinue(reader, stage) || intact.length === 1
 }
 
-/** Limit of the steps in a phase without faults. Ensembles need up to a few hundred. */
-const settlingMax = 2_000
+/** Limit of the steps in a phase without faults. Most ensembles need a few hundred. Six servers, of which three are lost, can need 2,300. */
+const settlingMaxOf = ({ stage }: World): number => (stage.count > 5 ? 10_000 : 2_000)
 
 /** The steps in which only safety is checked, while an ensemble may wait. */
 const waitingMax = 300
@@ -290,6 +290,7 @@ export const machineWalk: Walk<World, Event, Bound, RunOptions, ReturnType<typeo
   step: after,
   judges: (first, only) => () => judgeFrom(first, only === undefined ? propertyNames : [only]),
   settle: (phase) => {
+    const settlingMax = settlingMaxOf(phase.world)
     const hasWaited = (world: World): boolean => phase.steps >= waitingMax && mayWait(world)
     const isSettled =
       phase.until((world) => serves(world) || hasWaited(world), settlingMax) || (phase.steps === settlingMax && awaitsElection(phase.world))
