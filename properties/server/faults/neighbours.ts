@@ -9,22 +9,12 @@ import { errorCode } from "../../../src/store/request/error-code.ts"
 import type { Request } from "../../../src/store/request/request.ts"
 import type { SimulatedMember, Simulation } from "../ensemble.ts"
 import type { Handle } from "../service/clients/handle.ts"
+import { largeValueBytes } from "../system/constants.ts"
 import { seconds } from "../troubles.ts"
 import { expectAnswer, openWithNode, type Scene, sceneFaults, type Scenes } from "./scenes.ts"
 
-const valueBytes = 300
-
-/** With these sizes, a value of `valueBytes` is large, and five sessions with a node each are many. */
-export const neighbourConstants = {
-  "service/busyOutstandingBytes": 4 * valueBytes,
-  "service/outstandingShareBytes": valueBytes / 2,
-  "service/expiringNodesMax": 10,
-  "server/smallAnswerBytes": valueBytes / 3,
-  "server/largeAnswerBytes": valueBytes,
-}
-
 /** The processor time of a server for bytes that it sends to a client, in ms. A large value stands for a long list. */
-export const answerCostMs = (bytes: number): number => (bytes > valueBytes ? 4 : 0)
+export const answerCostMs = (bytes: number): number => (bytes > largeValueBytes ? 4 : 0)
 
 /** The limits for one write. Each neighbour asks for several times as much. */
 const transactionsPerServerMax = 25
@@ -107,10 +97,10 @@ const readMuch = flood(40, ({ path }) => ({ _tag: "getData", path, watch: false 
 const scenes: Scenes = {
   "large writes": beside(
     3,
-    flood(40, (client) => change(client, valueBytes)),
+    flood(40, (client) => change(client, largeValueBytes)),
   ),
   "long answers": beside(10, async (scene, client) => {
-    await ask(scene, client, change(client, valueBytes))
+    await ask(scene, client, change(client, largeValueBytes))
     await readMuch(scene, client)
   }),
   "sessions that expire together": beside(60, (_, { handle }) => {

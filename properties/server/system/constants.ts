@@ -129,6 +129,18 @@ export const notLowered: Readonly<Record<string, RegExp>> = {
 /** The values of a run that differ from those in the code, by key. */
 export type Constants = Readonly<Record<string, number>>
 
+/** The size of a large value with the condition `neighbours`. */
+export const largeValueBytes = 300
+
+/** With these sizes, such a value is large, and five sessions with a node each are many. */
+export const neighbourConstants = {
+  "service/busyOutstandingBytes": 4 * largeValueBytes,
+  "service/outstandingShareBytes": largeValueBytes / 2,
+  "service/expiringNodesMax": 10,
+  "server/smallAnswerBytes": largeValueBytes / 3,
+  "server/largeAnswerBytes": largeValueBytes,
+}
+
 /** Draws a low value for each constant. */
 export const lowConstantsIn = (random: Random): Constants =>
   Object.fromEntries(Object.entries(lowValues).map(([key, values]) => [key, pick(random, values)]))
