@@ -8,7 +8,18 @@ import { Agenda } from "./due.ts"
 import { type Disturbance, isDisturbance } from "./events.ts"
 import { isComplete, isHealthy, isSettled, needsNoOperator, workingLeader } from "./situation.ts"
 import { backup, standalone } from "./step.ts"
-import { bitsOf, ghostsOf, type Moment, type Position, positionsOf, serverAt, surroundingsOf, type World } from "./world.ts"
+import {
+  alarms,
+  bitsOf,
+  ghostsOf,
+  type Moment,
+  type Position,
+  positionsOf,
+  processAt,
+  serverAt,
+  surroundingsOf,
+  type World,
+} from "./world.ts"
 
 /** The time after which a settled ensemble is at rest: its roles count as stable, and all heartbeats are up to date. */
 export const restMs = 1100
@@ -56,6 +67,10 @@ export const leavesProofs = ({ event: { _tag }, after: { stage, parts }, taken }
   taken.some(({ outputs }) => outputs.some((output) => output._tag === "StartAnew")) ||
   (_tag === "Continue" && taken.some(({ outputs }) => outputs.length > 0)) ||
   (stage.losses !== undefined && taken.length > 0 && isBeyondProof(readerOf(parts), stage))
+
+/** True while a server still tries to reach a successor, also after its leader has refused the hand-over. */
+const hasTrial = (world: World): boolean =>
+  positionsOf(world.stage).some((at) => Number.isFinite(processAt(world, at).deadlines[alarms.indexOf("trial")]))
 
 export class Course {
   /** The time of the last disturbance or delay. */
@@ -163,7 +178,7 @@ export class Course {
     }
     if (event.isLate) return
     const isCalm = isSettled(before)
-    this.#settledSinceMs = isCalm && isComplete(before) && this.handOvers.size === 0 ? (this.#settledSinceMs ?? nowMs) : undefined
+    this.#settledSinceMs = isCalm && isComplete(before) && !hasTrial(before) ? (this.#settledSinceMs ?? nowMs) : undefined
     if (!isCalm) return
     if (this.#delayedSinceMs !== undefined) this.addedMs = Math.max(this.addedMs, 3 * (nowMs - this.#delayedSinceMs + 600))
     this.#delayedSinceMs = undefined
