@@ -163,6 +163,6 @@ export const afterMessage = (link: Link, heartbeat?: Heartbeat): Link => {
 
 /**
  * A link after its connection has ended. The next one may lead to another process, so only the
- * length of the silence is kept.
+ * length of the silence is kept, also if only the other end has noticed it.
  */
-export const afterDisconnection = (link: Link): Link => ({ ...unused, silentBeats: link.silentBeats })
+export const afterDisconnection = (link: Link): Link => ({ ...unused, silentBeats: missedBeats(link) })
