@@ -121,6 +121,7 @@ export const beat = (step: Draft, busyMs: number): void => {
   )
   update(step, { heartbeats: { ...heartbeats, links, beats, busyMs } })
   if (isSlow && Reach.isVoterMisled(step.state)) startRound(step, "LookForLeader")
+  if (isSlow && Reach.awaitsBootstrap(step.state)) step.outputs.push(Voting.askUnheard(step.state))
   const hasSent = review(step)
   const own = Links.toldStatus(step.state)
   if (own !== undefined && !hasSent && (isSlow || asksAll(own)))

@@ -27,7 +27,7 @@ import { isOwn } from "./identity.ts"
 import type { PeerStatus } from "./peer-status.ts"
 import { hasEnded, servesInRole } from "./roles.ts"
 import type { State } from "./state.ts"
-import { appointedBeatsMax, lookingBeatsMax, usualBeats } from "./times.ts"
+import { appointedBeatsMax, beatMs, lookingBeatsMax, startingMs, usualBeats } from "./times.ts"
 import { mustAsk, otherVoters, peerOf } from "./voting.ts"
 
 /** True if this server and the other voters for which `has` is true are a quorum. */
@@ -220,7 +220,7 @@ export const isVoterMisled = (state: State): boolean =>
  */
 const hasSilentQuorum = (state: State): boolean => {
   const { vote, received, waiting, settings } = state.election
-  if (!filtersCandidates(state) || waiting || vote.leader !== settings.self || mustAsk(state)) return false
+  if (!filtersCandidates(state) || waiting || vote.leader !== settings.self) return false
   const votesForThis = (id: ServerId): boolean =>
     received[settings.ensemble.positions.get(id) ?? -1]?.leader === settings.self
   const wouldFollow = (id: ServerId): boolean => {
@@ -299,6 +299,10 @@ const missedSuccessor = (state: State, own: PeerStatus): ServerId | undefined =>
 const appointsItself = (state: State, own: PeerStatus): boolean =>
   own.hasPreVoteQuorum && own.isElectable && hasSilentQuorum(state)
 
+/** True if rule 4 only waits for the checks of the first election; see `Bootstrap` in voting.ts. */
+export const awaitsBootstrap = (state: State): boolean =>
+  mustAsk(state) && beatsInState(state) * beatMs >= startingMs && appointsItself(state, ownStatus(state))
+
 /**
  * The leader that this server takes without a quorum of votes; undefined if there is none.
  * (Spec: MayFollow and Lead in module Partitions.)
@@ -309,5 +313,5 @@ export const appointedLeader = (state: State, own: PeerStatus): ServerId | undef
   const established = voterWith(state, (other) => leads(other) && other.epoch > 0)
   if (established !== undefined) return joinsEstablished(state, own, established) ? established : undefined
   const other = leadingChoice(state, own) ?? missedSuccessor(state, own)
-  return other ?? (appointsItself(state, own) ? election.settings.self : undefined)
+  return other ?? (appointsItself(state, own) && !mustAsk(state) ? election.settings.self : undefined)
 }

@@ -6,6 +6,7 @@ import { handOverTimerEnded } from "./hand-over.ts"
 import * as Ids from "./identity-steps.ts"
 import * as Membership from "./membership.ts"
 import { poll } from "./repair-steps.ts"
+import { awaitsBootstrap } from "./reach.ts"
 import * as Repair from "./repair.ts"
 import * as Roles from "./roles.ts"
 import * as Stalls from "./stalls.ts"
@@ -70,11 +71,13 @@ export const electionTimerEnded = (step: Draft): void => {
 
 /** Continues the first election with the zxids of the standalone members. */
 export const standaloneFound = (step: Draft, zxids: Voting.Bootstrap["newer"]): void => {
+  const lacksVotes = awaitsBootstrap(step.state)
   // A notification has arrived in the meantime, and the timer of the election runs again. Its end
   // repeats the checks.
-  if (!step.state.founding.isDue) return
+  if (!step.state.founding.isDue && !lacksVotes) return
   const waits = Voting.answered(step.state, zxids)
-  return waits === undefined ? elect(step, { _tag: "TimerEnded" }) : add(step, waits)
+  if (waits !== undefined) return add(step, waits)
+  elect(step, lacksVotes ? { _tag: "Appointed", leader: step.state.election.settings.self } : { _tag: "TimerEnded" })
 }
 
 const roleTimerEnded = (step: Draft): void => {

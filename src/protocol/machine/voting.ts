@@ -401,16 +401,22 @@ const awaitStandalone = (state: State): Change | undefined => {
   }
 }
 
+/** The question to the voters that may run in standalone mode. */
+export const askUnheard = ({ peers, election }: State, withinMs = askBrieflyMs): Output => ({
+  _tag: "AskStandalone",
+  servers: unheard(peers, election),
+  withinMs,
+})
+
 /** Handles the end of the election's timer while `isDeciding` returns true. */
 export const decisionDue = (state: State): Change => {
   const now = { ...state, founding: { ...state.founding, isDue: true } }
   const hasNoData = isBootstrapping(state)
   if (hasNoData && state.founding.starting === "now") return { state: now, outputs: [] }
-  const servers = unheard(state.peers, state.election)
   return (
     awaitStandalone(now) ?? {
       state: now,
-      outputs: [{ _tag: "AskStandalone", servers, withinMs: hasNoData ? askEveryMs : askBrieflyMs }],
+      outputs: [askUnheard(state, hasNoData ? askEveryMs : askBrieflyMs)],
     }
   )
 }
