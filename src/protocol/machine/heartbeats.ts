@@ -33,6 +33,11 @@ export type Link = {
   readonly silentBeats: number
   /** The last heartbeat on the present connection. */
   readonly last: Heartbeat | undefined
+  /**
+   * The silence that the other end has reported on an earlier connection. It counts until the next
+   * heartbeat, because other messages prove only one direction.
+   */
+  readonly reportedBeats?: number
   /** False if `last` is older than a beat in which this server has not watched the link. */
   readonly isFresh: boolean
   /**
@@ -104,8 +109,10 @@ export const haveAllHeartbeats = (state: State): boolean =>
 export const haveAllAnnounced = (state: State): boolean =>
   otherVoters(state.election).every((id) => hasAnnounced(state, id) === true)
 
+const reportedBeatsOf = ({ last, reportedBeats = 0 }: Link): number => last?.silentBeats ?? reportedBeats
+
 /** The number of beats for which a link has failed in one of its directions. */
-export const missedBeats = ({ silentBeats, last }: Link): number => Math.max(silentBeats, last?.silentBeats ?? 0)
+export const missedBeats = (link: Link): number => Math.max(link.silentBeats, reportedBeatsOf(link))
 
 /**
  * True if a link has failed for longer than its limit. The link to a server without heartbeats
@@ -165,4 +172,8 @@ export const afterMessage = (link: Link, heartbeat?: Heartbeat): Link => {
  * A link after its connection has ended. The next one may lead to another process, so only the
  * length of the silence is kept, also if only the other end has noticed it.
  */
-export const afterDisconnection = (link: Link): Link => ({ ...unused, silentBeats: missedBeats(link) })
+export const afterDisconnection = (link: Link): Link => ({
+  ...unused,
+  silentBeats: link.silentBeats,
+  reportedBeats: reportedBeatsOf(link),
+})

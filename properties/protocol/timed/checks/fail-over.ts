@@ -228,9 +228,6 @@ const heartbeatsAreTrue: Property = {
       if (status.isLeaderless && status.isElectable && !Is.isQuorumIn(Is.membersOf(world), linked)) return false
       const leader = Is.workingLeader(world)
       const hasLeader = leader !== undefined && (leader === at || Is.learnersOf(world, leader).includes(at))
-      // Only heartbeats tell a learner that its leader does not hear it. They end with their connection, and then syncLimit applies.
-      const followed = state.zab.leader - 1
-      if (state.zab.role === "FOLLOWING" && linked.includes(followed) && processAt(world, at).links[followed]!.state !== "open") return true
       return hasLeader ? !status.isLeaderless : status.isLeaderless || state.zab.phase !== "BROADCAST"
     },
   },
