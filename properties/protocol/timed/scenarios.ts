@@ -294,6 +294,19 @@ function* migration(present: () => World, seed: number): Generator<Event> {
   yield* run(scene, { ms: pick(scene.random, [500, 4000, 8000]) })
 }
 
+/** One server keeps all its links, and another one has a fault. Those that count on the faulty one may believe that they reach a quorum. */
+function* falseQuorum(present: () => World, seed: number): Generator<Event> {
+  const scene = { present, random: new Random(seed) }
+  const { random } = scene
+  yield* random.chance(0.5) ? ending(present, seed) : starts(scene)
+  const faulty = victimOf(scene, pick(random, ["leader", "any"]), undefined)
+  const centre = anyOther(scene, faulty)
+  yield* block(pairsOf(scene).flatMap((pair) => (pair.includes(centre) || random.chance(0.4) ? [] : both(...pair))))
+  yield* acts[pick<Act>(random, ["hung disk", "lost files", "lost files", "kill", "pause"])](scene, faulty)
+  yield* load(scene, 1)
+  if (canCommunicate(present())) yield* run(scene, { ms: progressMs(present().stage) + 100, until: "available" })
+}
+
 const times = <T>(count: number, value: T): readonly T[] => Array.from({ length: count }, () => value)
 
 const failures: readonly Act[] = [
@@ -456,6 +469,15 @@ const longEpochs = { lastCounter: 2 ** 20 - 1 }
 /** The same, and runs with long epochs: for many transactions at a time, and for reconfigurations with many steps. */
 export const allScenarios: fc.Arbitrary<Scenario<World, Event, Constants>> = fc.oneof(
   { weight: 12, arbitrary: timedScenarios },
+  {
+    weight: 1,
+    arbitrary: scenariosWith(
+      among(4, 5).chain((voters) => withIds({ voters, losses: "minority" })),
+      [],
+      0,
+      falseQuorum,
+    ),
+  },
   {
     weight: 4,
     arbitrary: scenariosWith(

@@ -63,6 +63,17 @@ const historyOf = ({ zab }: State): History =>
     ? { peerEpoch: 0, zxid: Zxid.zero }
     : { peerEpoch: zab.currentEpoch, zxid: zab.processed }
 
+const leads = (other: PeerStatus | undefined): boolean => other?.state === "LEADING" && !other.isLeaderless
+
+/** True if another server can be a part of this one's quorum. */
+const mayJoin = (state: State, other: PeerStatus): boolean => {
+  // A server whose disk hangs stays in a role that has ended.
+  if (other.state !== "LOOKING" && other.isLeaderless && other.epoch === 0) return false
+  if (other.isIntact) return compareHistories(other, historyOf(state)) <= 0
+  // A server under repair fills no quorum while another server has one without it.
+  return voterWith(state, (one) => one.hasPreVoteQuorum || leads(one)) === undefined
+}
+
 /**
  * True if this server reaches a quorum in which no intact server has a newer history. (Spec: Fit in
  * module Partitions.)
@@ -70,7 +81,7 @@ const historyOf = ({ zab }: State): History =>
 const isElectable = (state: State): boolean =>
   isQuorumWith(state, (id) => {
     const other = isElectionOverdue(state) ? statusOf(state, id) : undefined
-    return !isBroken(state, id) && !(other?.isIntact === true && compareHistories(other, historyOf(state)) > 0)
+    return !isBroken(state, id) && (other === undefined || mayJoin(state, other))
   })
 
 /** True if a server cannot lead this one. */
@@ -236,8 +247,6 @@ const hasSilentQuorum = (state: State): boolean => {
     otherVoters(state.election).some(wouldFollow) && isQuorumWith(state, (id) => wouldFollow(id) || votesForThis(id))
   )
 }
-
-const leads = (other: PeerStatus | undefined): boolean => other?.state === "LEADING" && !other.isLeaderless
 
 /**
  * The best candidate that an unelectable server reaches. If each followed the first one that leads,
