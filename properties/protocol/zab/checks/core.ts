@@ -174,9 +174,13 @@ export class CoreRun {
   /** The first rule that one server breaks by changing from `was` to `is`. */
   brokenBy(at: Position, was: Simulated, is: Simulated): CoreRule | RepairRule | undefined {
     const { peer } = is
-    this.#takeRole(at, peer)
+    // The last disk task of a role can end in the step in which the next role begins.
+    const changesRole =
+      peer !== undefined && was.peer !== undefined && was.peer.role !== "LOOKING" && ![0, peer.epoch].includes(was.peer.epoch)
+    if (!changesRole) this.#takeRole(at, peer)
     this.#ofLearners(at, was.peer, peer)
     const ofDisk = is.isLost === true || this.servers[at]!.isLost ? this.#ofLost(at, was, is) : this.#ofDisk(at, is)
+    if (changesRole) this.#takeRole(at, peer)
     return ofDisk ?? this.#ofLeader(at, was.peer, peer) ?? this.#ofTree(at, is)
   }
 
