@@ -243,6 +243,8 @@ const hasSilentQuorum = (state: State): boolean => {
       compareHistories(other, historyOf(state)) <= 0
     )
   }
+  // After an outdated better vote, only another notification makes the election count again.
+  if (isElectionOverdue(state) && isQuorumWith(state, () => false)) return true
   return (
     otherVoters(state.election).some(wouldFollow) && isQuorumWith(state, (id) => wouldFollow(id) || votesForThis(id))
   )
