@@ -13,7 +13,7 @@
  * - A server whose tree has always been empty has nothing to defend. It *starts anew* for a member
  *   with other data, such as a backup.
  */
-import { type Ensemble, isQuorumOf, type ServerId } from "../../base/ensemble.ts"
+import { type Ensemble, isQuorumOf, type Member, type ServerId } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
 import { noId, type Notification, type Origin } from "../election/notification.ts"
 import type { State } from "./state.ts"
@@ -225,5 +225,11 @@ export const idToTake = (state: State, { newId }: Identity): number => {
   const learners = new Map(learnersWithIds(state))
   const known = [...learners.values()].find((id) => id !== noId)
   const { ensemble, self } = state.zab.settings
-  return known ?? (votersOf(ensemble).every((id) => id === self || learners.has(id)) ? newId : noId)
+  const hasVoters = votersOf(ensemble).every((id) => id === self || learners.has(id))
+  const follows = ({ id }: Member): boolean =>
+    id === self || state.zab.learners[ensemble.positions.get(id) ?? -1]?.progress === "SERVING"
+  // After a reconfiguration, an observer can be the former leader that has drawn an id.
+  const hasOthers =
+    state.members === undefined || (state.next ?? state.election.settings).ensemble.members.every(follows)
+  return known ?? (hasVoters && hasOthers ? newId : noId)
 }
