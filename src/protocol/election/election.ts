@@ -225,7 +225,7 @@ const discard = (state: State, from: ServerId, arrived: Notification): StepResul
  * same round or an earlier one. Otherwise two servers that ignore each other's votes would reply to
  * each other endlessly, as Apache's do. For the same reason, a guest that proposes nobody does not
  * answer a vote: its sender may be a voter in another configuration, and would reply in
- * `hearUnawareVoter`.
+ * `hearUnawareVoter`. Nor does it answer another guest, which differs from an observer by its epoch.
  */
 const answersNonVoter = (
   { settings: { ensemble, self }, state, clock, vote }: State,
@@ -234,7 +234,7 @@ const answersNonVoter = (
 ): boolean => {
   if (arrived.state !== "LOOKING") return false
   if (state !== "LOOKING") return true
-  if (vote.leader === nobody && arrived.leader !== nobody) return false
+  if (vote.leader === nobody && (arrived.leader !== nobody || arrived.peerEpoch >= 0)) return false
   return isVoter(ensemble, self) && ensemble.positions.has(from) && arrived.electionEpoch <= clock
 }
 
