@@ -2,13 +2,15 @@
  * Decides when a leader resigns, because it has no quorum or makes no progress. Safety does not
  * depend on this, because the specification lets a role end at any time.
  */
+import type { ServerId } from "../../base/ensemble.ts"
 import { usualSizes } from "../../base/sizes.ts"
 import { isEstablished, type State as ZabState } from "../zab/state.ts"
-import { isBroken } from "./heartbeats.ts"
+import { isBroken, statusOf } from "./heartbeats.ts"
 import { lacksIntactVoters, reasonToLeave } from "./reach.ts"
+import { isWithoutVote } from "./repair.ts"
 import { hasEnded, lacksQuorum, limitsOf, type RoleEnd } from "./roles.ts"
 import type { State } from "./state.ts"
-import { isAbandoned } from "./voting.ts"
+import { isAbandoned, peerOf } from "./voting.ts"
 
 /** The event at which a leader checks its quorum. */
 export type Occasion =
@@ -22,6 +24,12 @@ export type Occasion =
  */
 const hasLostQuorum = ({ lackedQuorum }: RoleEnd, leader: ZabState, isRegular: boolean): boolean =>
   lacksQuorum(leader) && (leader.phase === "BROADCAST" || (isRegular && lackedQuorum))
+
+/** True for a server under repair that fills no quorum. It joins only an established epoch. */
+const awaitsEpoch = (state: State, id: ServerId): boolean => {
+  const { last } = peerOf(state.peers, id)
+  return last !== undefined && isWithoutVote(last) && statusOf(state, id)?.isIntact === false
+}
 
 /** The reason for which a leader resigns now; undefined if it stays. */
 export const reasonToResign = (state: State, occasion: Occasion): string | undefined => {
@@ -41,7 +49,7 @@ export const reasonToResign = (state: State, occasion: Occasion): string | undef
       // notification. So a successor does not resign for their votes.
       return zab.phase === "DISCOVERY" &&
         !state.isSuccessor &&
-        isAbandoned(state.peers, state.election, (id) => isBroken(state, id))
+        isAbandoned(state.peers, state.election, (id) => isBroken(state, id) || awaitsEpoch(state, id))
         ? "lost its quorum: other voters look for a leader again"
         : undefined
     case "TimerEnded":
