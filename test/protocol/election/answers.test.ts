@@ -81,7 +81,8 @@ describe("a voter that does not know yet that it may vote", () => {
   it("does not answer the vote of a server that it takes for an observer, because that server would answer again", () => {
     const guest = looking(1, undefined, withGuest(three, 1, "participant"))
     expect(sent(hear(guest, 4, says("LOOKING", voteFor(4), 1)).outputs)).toEqual([])
-    expect(sent(hear(guest, 4, asks(1)).outputs)).toEqual([[4, standing(guest)]])
+    expect(sent(hear(guest, 4, asks(1)).outputs)).toEqual([])
+    expect(sent(hear(guest, 4, says("LOOKING", noVote, 1)).outputs)).toEqual([[4, standing(guest)]])
   })
 
   it("gets no reply from another such server", () => {
