@@ -31,9 +31,9 @@ store/service/connecting.ts
 -  if (former !== undefined) closeConnection(context, former, "client_reconnect")
 +  if (former !== undefined) former.isFormer = true
 store/service/requests.ts
--  if (isWrite) return write(context, connection, pending, reader)
+-  if (waitsFor === "commit") return write(context, connection, pending)
 +  if (connection.isFormer) return void (beginReply(context, context.dependencies.tree(), xid, errorCode.badVersion), send(context, connection))
-+  if (isWrite) return write(context, connection, pending, reader)`,
++  if (waitsFor === "commit") return write(context, connection, pending)`,
   NewerClientAccepted: deviation("sessions/ahead", "a client that has seen a later zxid gets a session")`
 store/service/connecting.ts
 -if (isClientAhead(context, request))

@@ -157,7 +157,7 @@ server/client-port/write-buffer.ts
 +    finish: () => {`,
   RestDropped: mutant("the beginning of a request is lost if the rest arrives later")`
 server/client-port/frames.ts
--      space = new Uint8Array(count - at)
+-      space = allocated(count - at)
 -      space.set(bytes.subarray(at, count))
 -      end = space.length
 +      end = 0`,

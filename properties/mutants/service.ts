@@ -70,9 +70,9 @@ store/prepare/changing.ts
   AnswersProposals: mutant("a leader answers its clients before the commit")`
 store/service/requests.ts
 -  enqueue(context, connection, pending)
--  submit(context, connection, pending, reader)
+-  submit(context, connection, pending)
 +  enqueue(context, connection, pending)
-+  submit(context, connection, pending, reader)
++  submit(context, connection, pending)
 +  if (!ordersTransactions(context) || pending.type !== opCode.delete || firstPending(connection) !== pending) return
 +  dequeue(context, connection, pending)
 +  writeReplyHeader(beginFrame(context), pending.xid, context.proposed.epoch, context.proposed.counter, errorCode.ok)
@@ -166,8 +166,8 @@ store/prepare/changing.ts
 +  if (!isPermitted(draft, node.acl, permission.delete)) return errorCode.noAuth`,
   IdentitiesNotForwarded: mutant("a learner forwards writes without the identities of the client")`
 store/service/requests.ts
--    authinfo: identities,
-+    authinfo: identities.slice(-1),`,
+-    authinfo: pending.identities,
++    authinfo: pending.identities.slice(-1),`,
   EventsForAll: mutant("clients receive watch events of nodes that they may not read")`
 store/service/watching.ts
 -    if (!hasPermission(acl, permission.read, connection.identities, context.settings.prepare)) return
@@ -218,8 +218,8 @@ store/service/holding.ts
 -context.abandoned.size > 0 || `,
   RepeatsWithLaterIdentities: mutant("a repeated write has the identities that the client has added after it", withSessions)`
 store/service/requests.ts
--if (pending.awaits === "commit") submit(context, connection, pending,
-+if (pending.awaits === "commit") submit(context, connection, { ...pending, identities: connection.identities },`,
+-if (pending.awaits === "commit") submit(context, connection, pending)
++if (pending.awaits === "commit") submit(context, connection, { ...pending, identities: connection.identities })`,
   ReadsWithLaterIdentities: mutant("a read that has waited has the identities that the client has added after it", withSessions)`
 store/service/requests.ts
 -xid, type, reader, identities)
