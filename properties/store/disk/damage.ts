@@ -251,11 +251,11 @@ async function* cases(enterWorld: EnterWorld, { script, seed, stride }: DamageAt
       const others = filesIn(before).filter(({ name }) => name !== done.name)
       const other = others[random.between(0, others.length - 1)]
       if (how === "in another file" && other === undefined) return
-      what = `"${text}" ${how === "lost" ? "had no effect" : "wrote its bytes to a wrong place"}`
       undo(root, before, done.folder, done.name)
       const target = how === "shifted" ? done : other
       const file = target && fileIn(root, target.folder, target.name)
       const offset = done.offset + (how === "shifted" ? sectorBytes * random.between(1, 4) : 0)
+      what = `"${text}" ${how === "lost" ? "had no effect" : `wrote its bytes to a wrong place, at ${offset} of ${target?.name}`}`
       if (how !== "lost" && file !== undefined) write(file, offset, done.bytes, 0)
       const firstLog = logsIn(directoriesOf(before).log.names)[0]?.name
       replacesFirstLog = how === "in another file" && other?.name === firstLog && offset === headerBytes
