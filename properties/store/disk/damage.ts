@@ -197,7 +197,8 @@ export type DamageAttempt = {
   readonly stride: number
 }
 
-const astray = ["lost", "shifted", "in another file"] as const
+/** The wrong effect of a write: none, a later offset, or the same offset in another file. */
+type WrongWrite = "lost" | "shifted" | Named
 
 /** The result of a check. The server may violate the properties in `unseeable`, because it cannot detect this damage. */
 type Case = Pick<DamagedFile, "what" | "unseeable"> & { readonly damage: Damage; readonly verdict: Verdict }
@@ -243,22 +244,19 @@ async function* cases(enterWorld: EnterWorld, { script, seed, stride }: DamageAt
   }
 
   /** Repeats the script with a wrong effect of one write, if this is possible. */
-  async function* withWrongWrite(place: number, how: (typeof astray)[number]): Cases {
+  async function* withWrongWrite(place: number, how: WrongWrite): Cases {
     let what: string | undefined
     let replacesFirstLog = false
     const { moments, last, violation } = await run(empty, 0, nothing, (number, { text, write: done }, before) => {
       if (number !== place || done === undefined) return
-      const others = filesIn(before).filter(({ name }) => name !== done.name)
-      const other = others[random.between(0, others.length - 1)]
-      if (how === "in another file" && other === undefined) return
       undo(root, before, done.folder, done.name)
-      const target = how === "shifted" ? done : other
-      const file = target && fileIn(root, target.folder, target.name)
+      const target = typeof how === "string" ? done : how
+      const file = fileIn(root, target.folder, target.name)
       const offset = done.offset + (how === "shifted" ? sectorBytes * random.between(1, 4) : 0)
-      what = `"${text}" ${how === "lost" ? "had no effect" : `wrote its bytes to a wrong place, at ${offset} of ${target?.name}`}`
+      what = `"${text}" ${how === "lost" ? "had no effect" : `wrote its bytes to a wrong place, at ${offset} of ${target.name}`}`
       if (how !== "lost" && file !== undefined) write(file, offset, done.bytes, 0)
       const firstLog = logsIn(directoriesOf(before).log.names)[0]?.name
-      replacesFirstLog = how === "in another file" && other?.name === firstLog && offset === headerBytes
+      replacesFirstLog = target !== done && target.name === firstLog && offset === headerBytes
     })
     if (what === undefined) return
     const name = moments[place]?.next?.write?.name ?? ""
@@ -315,8 +313,12 @@ async function* cases(enterWorld: EnterWorld, { script, seed, stride }: DamageAt
     for await (const one of withDamagedFiles([...moments.slice(0, index), ...after.moments], neverRot))
       if (one.damage !== "bit rot") yield one
   }
-  for (const [place, { next }] of moments.entries())
-    if (next?.write !== undefined) for (const how of astray) yield* withWrongWrite(place, how)
+  for (const [place, { image, next }] of moments.entries()) {
+    const written = next?.write?.name
+    if (written === undefined) continue
+    const others = filesIn(image).filter(({ name }) => name !== written)
+    for (const how of ["lost", "shifted", ...others] as const) yield* withWrongWrite(place, how)
+  }
   for (const code of ["EIO", "ENOSPC"] as const) for (let call = 0; yield* withError(code, call); call += 1);
 }
 

@@ -24,6 +24,10 @@ describe("a damaged file", () => {
     expect(tried["disk error"].unseen).toBe(0)
   })
 
+  it("brings no transaction back after a truncation", async () => {
+    expect((await damaged("shortened", 194701)).failure).toBeUndefined()
+  })
+
   /**
    * Sequences that once failed. 5262 and 5514: a truncation replaced epoch files that it could not read. 19132982: the last batch needs three
    * writes, and the loss of the first is as undetectable as that of the last. 1028579872: a write replaced the log before its own.
