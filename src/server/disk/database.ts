@@ -266,9 +266,9 @@ const recoverFolders = async (
     // sent the newer epoch to other servers.
     if (!repair.isNeeded() && (left.epochs.accepted !== epochs.accepted || left.epochs.current !== epochs.current))
       throw new FilesRefused(`${folders.data}: the files acceptedEpoch and currentEpoch do not contain the last written epochs`)
-    // A log can be damaged after the plan. The leader's next transactions would then follow a gap, or a removed transaction.
-    if (Zxid.isMarker(zxid) ? Zxid.compare(left.last, zxid) > 0 : !Zxid.equal(left.last, zxid))
-      throw new FilesRefused(`${folders.log}: the logs do not end at ${Zxid.format(zxid)} after their truncation; check the disk`)
+    // A file can be damaged after the plan. The leader's next transactions would then follow a gap, or a removed transaction.
+    if (Zxid.compare(left.reach, zxid) > 0 || (!Zxid.isMarker(zxid) && Zxid.compare(left.last, zxid) < 0))
+      throw new FilesRefused(`${folders.log}: the history does not end at ${Zxid.format(zxid)} after its truncation; check the disk`)
     await disk.run(left.steps)
     return { ...left, window: windowOf(left) }
   }

@@ -66,6 +66,7 @@ export const usableData = (found: Found, sizes: Sizes): Recovered<ReplayedTree> 
         _tag: "Recovered",
         state: treeReplica({ sizes }).empty(),
         last: Zxid.zero,
+        reach: Zxid.zero,
         snapshot: undefined,
         recent: [],
         epochs: { accepted: 0, current: 0 },

@@ -124,6 +124,8 @@ export type Recovered<S> = {
   readonly state: S
   /** The zxid of the last transaction in the state, or of the snapshot if no transaction follows it. */
   readonly last: Zxid.Zxid
+  /** The last transaction of which the state can contain changes. It is after `last` if the snapshot is ahead of the log. */
+  readonly reach: Zxid.Zxid
   /**
    * The zxid of the snapshot from which the state was loaded; undefined if there was none. If the log of a standalone server lacks changes
    * of this snapshot, this is the zxid of the new snapshot that `steps` write.
@@ -303,6 +305,7 @@ function* fromFiles<S>(
     _tag: "Recovered",
     state,
     last,
+    reach,
     snapshot: isRelabelled ? reach : snapshot?.zxid,
     recent: isRelabelled ? [] : base.recent,
     // Without its newest log, the server may lack the history of its currentEpoch. If an operator lets it vote, it must not win with that epoch.
