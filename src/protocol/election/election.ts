@@ -223,18 +223,18 @@ const discard = (state: State, from: ServerId, arrived: Notification): StepResul
  * True if this server answers a sender that does not vote. The sender must be looking for a leader.
  * If this server is LOOKING as well, it must be a voter, and the sender must be a member in the
  * same round or an earlier one. Otherwise two servers that ignore each other's votes would reply to
- * each other endlessly, as Apache's do. For the same reason, a guest that proposes nobody does not
- * answer a vote: its sender may be a voter in another configuration, and would reply in
- * `hearUnawareVoter`. Nor does it answer another guest, which differs from an observer by its epoch.
+ * each other endlessly, as Apache's do. For the same reason, a guest does not answer a vote: its
+ * sender may be a voter in another configuration, and would reply. Nor does it answer another
+ * guest, which differs from an observer by its epoch.
  */
 const answersNonVoter = (
-  { settings: { ensemble, self }, state, clock, vote }: State,
+  { settings: { ensemble, self }, state, clock }: State,
   from: ServerId,
   arrived: Notification,
 ): boolean => {
   if (arrived.state !== "LOOKING") return false
   if (state !== "LOOKING") return true
-  if (vote.leader === nobody && (arrived.leader !== nobody || arrived.peerEpoch >= 0)) return false
+  if (ensemble.guest === self && (arrived.leader !== nobody || arrived.peerEpoch >= 0)) return false
   return isVoter(ensemble, self) && ensemble.positions.has(from) && arrived.electionEpoch <= clock
 }
 

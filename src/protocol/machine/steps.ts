@@ -121,14 +121,15 @@ export const hearConfiguration = (step: Draft, from: ServerId, notification: Not
 
 /**
  * True if this server and the sender take each other for observers. Within a round, each would
- * answer the other's answers.
+ * answer the other's answers. The sender can vote although its configuration lists it as an
+ * observer, because it keeps its role until that configuration is committed.
  */
 const isIgnoredBySender = ({ election, reader }: State, from: ServerId, notification: Notification): boolean => {
   const { ensemble, self } = election.settings
   if (election.state !== "LOOKING" || notification.electionEpoch !== election.clock || isVoter(ensemble, from))
     return false
   const senders = reader?.inText(notification.configuration)
-  return senders !== undefined && isVoter(senders.ensemble, from) && !isVoter(senders.ensemble, self)
+  return senders !== undefined && notification.leader !== nobody && !isVoter(senders.ensemble, self)
 }
 
 /**

@@ -82,6 +82,8 @@ describe("a voter that does not know yet that it may vote", () => {
     const guest = looking(1, undefined, withGuest(three, 1, "participant"))
     expect(sent(hear(guest, 4, says("LOOKING", voteFor(4), 1)).outputs)).toEqual([])
     expect(sent(hear(guest, 4, asks(1)).outputs)).toEqual([])
+    const convinced = after(guest, [2, says("LOOKING", voteFor(2), 1)])
+    expect(sent(hear(convinced, 4, says("LOOKING", voteFor(4), 1)).outputs)).toEqual([])
     expect(sent(hear(guest, 4, says("LOOKING", noVote, 1)).outputs)).toEqual([[4, standing(guest)]])
   })
 
