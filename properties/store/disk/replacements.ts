@@ -1,5 +1,6 @@
 /** Checks the files that a server sets aside before a leader's history replaces its own, and its warning. */
 import { posix } from "node:path"
+import { isDeepStrictEqual } from "node:util"
 import * as Zxid from "../../../src/base/zxid.ts"
 import type { SetAside } from "../../../src/server/disk/setting-aside.ts"
 import { directoryOf, oneDirectory, readFiles } from "../../../src/store/storage/directory.ts"
@@ -58,7 +59,10 @@ export const judgeWarning = (
   const isOfEndedEpoch = (zxid: Zxid.Zxid): boolean => zxid.epoch < (removed.at(-1)?.epoch ?? 0)
   const wasSeen = (zxid: Zxid.Zxid): boolean => Zxid.compare(zxid, committed) <= 0 && zxid.epoch !== epoch
   const nodes = nodesAfter(history)
-  const lost = nodes.filter(({ stat }) => stat.ephemeralOwner === 0n && isRemoved(stat.mzxid))
+  const later = nodesAfter(next)
+  // After the fork, a script can give both histories the same transaction.
+  const remains = ({ path, stat }: Znode): boolean => later.some((one) => one.path === path && isDeepStrictEqual(one.stat, stat))
+  const lost = nodes.filter((node) => node.stat.ephemeralOwner === 0n && isRemoved(node.stat.mzxid) && !remains(node))
   if (report === undefined && lost[0] !== undefined && !isFaulty)
     return { property: "KeepsReplacedHistory", what: `the server has set no files aside, and has lost a change of ${lost[0].path}` }
 
@@ -73,7 +77,6 @@ export const judgeWarning = (
   const last = history.at(-1)?.zxid ?? Zxid.zero
   const isTail = !removed.some((zxid) => wasSeen(zxid) || isOfEndedEpoch(zxid))
   const isContinued = next.slice(history.length - removed.length).every(({ zxid }) => Zxid.compare(zxid, last) > 0)
-  const later = nodesAfter(next)
   const isRelated = nodes.some(({ stat }) => later.some((one) => Zxid.equal(one.stat.czxid, stat.czxid)))
   return isTail && isContinued && isRelated && !mayWarn ? { property: "WarnsOfLoss", what: `a needless warning: ${report.why}` } : undefined
 }

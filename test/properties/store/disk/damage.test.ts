@@ -33,7 +33,7 @@ describe("a damaged file", () => {
    * Sequences that once failed. 5262: a truncation replaced epoch files that it could not read. 19132982: the last batch needs three
    * writes, and the loss of the first is as undetectable as that of the last. 1028579872: a write replaced the log before its own.
    */
-  const kept = [5262, 19132982, 1028579872, ...deep(32, 79, 714, 788)]
+  const kept = [5262, 19132982, 1028579872, ...deep(32, 79, 117, 714, 788)]
 
   it("of random sequences is refused, or leads to all flushed transactions", async () => {
     const seeds = [...kept, ...deep(...Array.from({ length: 12 }, (_, index) => index + 1))]
