@@ -67,8 +67,10 @@ const leads = (other: PeerStatus | undefined): boolean => other?.state === "LEAD
 
 /** True if another server can be a part of this one's quorum. */
 const mayJoin = (state: State, other: PeerStatus): boolean => {
-  // A server whose disk hangs stays in a role that has ended.
-  if (other.state !== "LOOKING" && other.isLeaderless && other.epoch === 0) return false
+  // A server whose disk hangs stays in a role that has ended. A healthy follower of a dead leader
+  // looks the same until it notices the silence, so it gets more time than an election.
+  const isBetweenRoles = other.state !== "LOOKING" && other.isLeaderless && other.epoch === 0
+  if (isBetweenRoles && beatsInState(state) >= 2 * lookingBeatsMax) return false
   if (other.isIntact) return compareHistories(other, historyOf(state)) <= 0
   // A server under repair fills no quorum while another server has one without it.
   return voterWith(state, (one) => one.hasPreVoteQuorum || leads(one)) === undefined
