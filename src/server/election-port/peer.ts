@@ -275,6 +275,12 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
     checkUnused()
   }
 
+  /**
+   * True if the peer has connected during this server's call, so that a handshake would only make it connect again. A call with TLS goes on:
+   * the peer may still check the certificate, and would log the end of the connection as a failure.
+   */
+  const isNeedless = (): boolean => id > self && connection !== null && (settings.security?.dial ?? null) === null
+
   /** Uses a new connection. `handshake` is empty if it was already sent. */
   const begin = (socket: Socket, handshake: Uint8Array): void => {
     dialing = null
@@ -282,9 +288,8 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
       onEvent({ _tag: "DialFailed", peer: id, why: `${current.remote}: TLS handshake: ${why}`, isMistake: true }),
     )
     if (id > self) {
-      // If the peer has connected in the meantime, a handshake would only make it connect again.
-      if (connection === null) askForCall(current, handshake)
-      else current.close()
+      if (isNeedless()) current.close()
+      else askForCall(current, handshake)
     } else {
       // With TLS, even an empty write can cause a `data` event, for which no phase has begun yet.
       if (handshake.length > 0) current.write(handshake, flush)
@@ -295,7 +300,7 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
   const answered = (socket: Socket, host: string): void => {
     const handshake = encodeHandshake({ layout: "V1", sid: self, addresses: [ownAddress()] })
     const logIn = settings.security?.logIn ?? null
-    if (logIn === null || (id > self && connection !== null)) return begin(socket, handshake)
+    if (logIn === null || isNeedless()) return begin(socket, handshake)
     dialing = { cancel: () => socket.destroy() }
     socket.write(handshake)
     logIn(socket, host, settings.connectTimeoutMs, (wrong) => {

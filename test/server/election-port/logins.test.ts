@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs"
 import type { AddressInfo } from "node:net"
 import { createServer } from "node:tls"
-import { describe, expect, it, onTestFinished } from "vitest"
+import { describe, expect, it, onTestFinished, vi } from "vitest"
 import type { AcceptorStep } from "../../../src/platform/kerberos/exchange.ts"
 import { encodeLoginPacket } from "../../../src/server/peer-security/login.ts"
 import { peerSecurityOf } from "../../../src/server/peer-security/peer-security.ts"
@@ -81,7 +81,6 @@ describe("a server with TLS 1.3 that refuses the caller after the handshake", ()
 })
 
 describe("two ports with TLS and logins", () => {
-  it("deliver a notification that waits for the end of the login", async () => {
     const keys = { key: pem, cert: pem, ca: pem }
     const security = peerSecurityOf(
       {
@@ -97,6 +96,8 @@ describe("two ports with TLS and logins", () => {
       },
       nodeSystem,
     )
+
+  it("deliver a notification that waits for the end of the login", async () => {
     const members = [member(1, await freePort()), member(2, await freePort())]
     const one = await openPort({ self: 1, members, settings: { security } })
     const two = await openPort({ self: 2, members, settings: { security } })
@@ -106,5 +107,22 @@ describe("two ports with TLS and logins", () => {
     two.send(1, note(2))
     await one.untilEvent("Received")
     expect(two.counters).toMatchObject({ accepted: 1, dialed: 1, connected: 1 })
+  })
+
+  it("report no failed login if their calls cross", async () => {
+    const crossed = Promise.withResolvers<void>()
+    const late: typeof security = { ...security, dial: (...given) => void crossed.promise.then(() => security.dial!(...given)) }
+    const members = [member(1, await freePort()), member(2, await freePort())]
+    const one = await openPort({ self: 1, members, settings: { security: late } })
+    const two = await openPort({ self: 2, members, settings: { security } })
+    one.send(2, note(1))
+    two.send(1, note(2))
+    await two.untilEvent("Received")
+    crossed.resolve()
+    const rejections = () => two.events.entries.filter(({ _tag }) => _tag === "Rejected")
+    await vi.waitUntil(() => rejections().length > 0 || two.counters.dialed === 2, 60_000)
+    expect(rejections()).toEqual([])
+    two.send(1, note(3))
+    await expect.poll(() => one.receivedFrom(2).at(-1), { timeout: 60_000 }).toEqual(note(3))
   })
 })
