@@ -16,7 +16,7 @@ import * as Links from "./heartbeats.ts"
 import { asSent, type PeerStatus } from "./peer-status.ts"
 import * as Reach from "./reach.ts"
 import { reasonToResign } from "./resignation.ts"
-import { servesInRole } from "./roles.ts"
+import { awaitsDisk, servesInRole } from "./roles.ts"
 import type { State } from "./state.ts"
 import { elect, isKeptFromClients, leaveLeader, notified, resign, startRound } from "./steps.ts"
 import { slowBeats } from "./times.ts"
@@ -119,7 +119,8 @@ export const beat = (step: Draft, busyMs: number): void => {
   const links = Object.fromEntries(
     partners.map((id) => [id, Links.afterBeat(Links.linkOf(heartbeats, id), isWatched(id))]),
   )
-  update(step, { heartbeats: { ...heartbeats, links, beats, busyMs } })
+  const diskBeats = awaitsDisk(step.state) ? (heartbeats.diskBeats ?? 0) + 1 : 0
+  update(step, { heartbeats: { ...heartbeats, links, beats, busyMs, diskBeats } })
   if (isSlow && Reach.isVoterMisled(step.state)) startRound(step, "LookForLeader")
   if (isSlow && Reach.awaitsBootstrap(step.state)) step.outputs.push(Voting.askUnheard(step.state))
   const hasSent = review(step)

@@ -62,6 +62,8 @@ export type Heartbeats = {
   readonly told: SentStatus | undefined
   /** The beat at which `told.state` has last changed. */
   readonly stateSince: number
+  /** The beats for which this server has waited for its disk after the end of its role. */
+  readonly diskBeats?: number
   /** True while this server serves in a role, and is leaderless. */
   readonly isCutOff: boolean
 }
@@ -73,6 +75,7 @@ export const noHeartbeats: Heartbeats = {
   busyMs: 0,
   told: undefined,
   stateSince: 0,
+  diskBeats: 0,
   isCutOff: false,
 }
 

@@ -25,7 +25,7 @@ import { isEstablished } from "../zab/state.ts"
 import { ensembleIdOf, hasAnnounced, haveAllHeartbeats, isBroken, linkOf, missedBeats, statusOf } from "./heartbeats.ts"
 import { isOwn } from "./identity.ts"
 import type { PeerStatus } from "./peer-status.ts"
-import { hasEnded, servesInRole } from "./roles.ts"
+import { awaitsDisk, hasEnded, servesInRole } from "./roles.ts"
 import type { State } from "./state.ts"
 import { appointedBeatsMax, beatMs, lookingBeatsMax, startingMs, usualBeats } from "./times.ts"
 import { mustAsk, otherVoters, peerOf } from "./voting.ts"
@@ -67,12 +67,8 @@ const leads = (other: PeerStatus | undefined): boolean => other?.state === "LEAD
 
 /** True if another server can be a part of this one's quorum. */
 const mayJoin = (state: State, other: PeerStatus): boolean => {
-  // A server whose disk hangs stays in a role that has ended. A healthy follower of a dead leader
-  // looks the same until it notices the silence, so it gets more time than an election.
-  const isBetweenRoles = other.state !== "LOOKING" && other.isLeaderless && other.epoch === 0
-  if (isBetweenRoles && beatsInState(state) >= 2 * lookingBeatsMax) return false
   if (other.isIntact) return compareHistories(other, historyOf(state)) <= 0
-  // A server under repair fills no quorum while another server has one without it.
+  // A server that is not intact fills no quorum while another server has one without it.
   return voterWith(state, (one) => one.hasPreVoteQuorum || leads(one)) === undefined
 }
 
@@ -130,8 +126,11 @@ const isLeaderless = (state: State): boolean => {
   return !isQuorumOf(ensemble, (id) => id === self || (isConnected(id) && !isBroken(state, id)))
 }
 
-/** True if this server has forgotten nothing, and is not about to end. */
-const isIntact = ({ repair, stop }: State): boolean => repair === undefined && stop === "none"
+/** True if the disk keeps this server in a role that has ended, for longer than an election. */
+const isHung = (state: State): boolean => awaitsDisk(state) && (state.heartbeats?.diskBeats ?? 0) >= lookingBeatsMax
+
+/** True if this server has forgotten nothing, is not about to end, and does not hang. */
+const isIntact = (state: State): boolean => state.repair === undefined && state.stop === "none" && !isHung(state)
 
 /** True if a learner has missed heartbeats of its leader. Apache's leaders send none. */
 const missesLeader = (state: State): boolean =>

@@ -25,7 +25,7 @@ type Finding = { readonly kind: (typeof kinds)[number]; readonly server: ServerI
 
 const defectTexts: Readonly<Record<Defect, string>> = {
   behind: `has not logged a new transaction within ${upToDateMs / 1000} s; it lags, has just failed, or its disk hangs`,
-  "not intact": "is under repair, or about to stop",
+  "not intact": "is under repair, or about to stop, or has a disk that hangs",
   synchronizing: "is still getting the leader's data",
   absent: "is not connected to the leader",
 }

@@ -4,7 +4,7 @@ import { afterBeat, afterMessage, linkOf } from "../../../src/protocol/machine/h
 import { type Heartbeat, heartbeatVersion } from "../../../src/protocol/election/notification.ts"
 import type { Input, State } from "../../../src/protocol/machine/state.ts"
 import { says, voteFor } from "../election/conversation.ts"
-import { heartbeat, leading, looking, run, tags, vote as voteOf } from "./leading.ts"
+import { heartbeat, leading, logged, looking, propose, type Run, run, tags, vote as voteOf } from "./leading.ts"
 
 const beat: Input = { _tag: "Beat", busyMs: 0 }
 const beats = (count: number): readonly Input[] => Array.from({ length: count }, () => beat)
@@ -80,4 +80,22 @@ it("a server that is elected by outdated votes resigns when another one serves a
   const { state } = run(looking, beat, voteOf(2, 1), voteOf(3, 1))
   expect(tags(run(state, heartbeat(2, { epoch: 2 })))).not.toContain("RoleEnds")
   expect(tags(run(state, heartbeat(2, { epoch: 3 })))).toContain("RoleEnds")
+})
+
+const lastSent = ({ outputs }: Run) => outputs.findLast((output) => output._tag === "Heartbeat")?.heartbeat
+
+it("a server stays electable however long a healthy follower waits for a dead leader", () => {
+  const waits = Array.from({ length: 30 }, () => [beat, agrees]).flat()
+  expect(lastSent(run(looking, beat, ofLeader({ isFree: true }), ...waits))).toMatchObject({ state: "LOOKING", isFit: true })
+})
+
+it("a server whose role has ended is not intact while its disk hangs", () => {
+  const notification = { ...says("FOLLOWING", voteFor(1), 1), version: heartbeatVersion }
+  const announces: Input = { _tag: "Notified", notification: { _tag: "Received", from: 3, notification } }
+  const { state } = run(leading, beat, announces, propose, { _tag: "ConnectionLost", other: 2, why: "closed", isReplaced: false })
+  const asks = heartbeat(3, { asks: true })
+  expect(lastSent(run(state, ...beats(2), asks))).toMatchObject({ state: "LEADING", isIntact: true })
+  const hung = run(state, ...beats(4), asks)
+  expect(lastSent(hung)).toMatchObject({ state: "LEADING", isIntact: false })
+  expect(lastSent(run(hung.state, logged({ epoch: 3, counter: 1 })))).toMatchObject({ state: "LOOKING", isIntact: true })
 })

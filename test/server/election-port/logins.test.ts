@@ -81,21 +81,21 @@ describe("a server with TLS 1.3 that refuses the caller after the handshake", ()
 })
 
 describe("two ports with TLS and logins", () => {
-    const keys = { key: pem, cert: pem, ca: pem }
-    const security = peerSecurityOf(
-      {
-        tls: {
-          server: { ...keys, requestCert: true },
-          client: keys,
-          acceptsPlain: false,
-          names: { ofServers: "address", ofCallers: "address" },
-          detectionTimeoutMs: 5000,
-        },
-        logins: { users: new Map([["peer", "secret"]]), isRequired: true },
-        own: { username: "peer", password: "secret" },
+  const keys = { key: pem, cert: pem, ca: pem }
+  const security = peerSecurityOf(
+    {
+      tls: {
+        server: { ...keys, requestCert: true },
+        client: keys,
+        acceptsPlain: false,
+        names: { ofServers: "address", ofCallers: "address" },
+        detectionTimeoutMs: 5000,
       },
-      nodeSystem,
-    )
+      logins: { users: new Map([["peer", "secret"]]), isRequired: true },
+      own: { username: "peer", password: "secret" },
+    },
+    nodeSystem,
+  )
 
   it("deliver a notification that waits for the end of the login", async () => {
     const members = [member(1, await freePort()), member(2, await freePort())]

@@ -210,7 +210,8 @@ const heartbeatsAreTrue: Property = {
       const { failure, addedMs, rests } = course
       const status = statusIn(heartbeat)
       const isIntact = state.repair === undefined && (processAt(world, at).end ?? "anew") === "anew"
-      if (status.isIntact !== isIntact && state.stop !== "ready") return false
+      const mayHang = state.rolePhase._tag === "AwaitingDisk" && !status.isIntact
+      if (status.isIntact !== isIntact && state.stop !== "ready" && !mayHang) return false
       if (world.stage.constants.spares !== undefined) return true
       if (rests)
         return (
