@@ -14,8 +14,14 @@ export type Outcome =
 /** Limit of simultaneously possible states. A trace that allows more has too few recorded fields. */
 const statesMax = 20_000
 
-/** A parsed specification, and the last one that was compiled from it, with the number of events that it was used for. */
-type Parsed = { readonly spec: Spec; last?: { readonly key: string; readonly spec: Spec; readonly events: number } }
+/**
+ * A parsed specification, and those that were compiled from it, each with the number of events that it was used for. The key has the
+ * constants that are a part of the compiled code.
+ */
+type Parsed = { readonly spec: Spec; readonly recent: Map<string, { readonly spec: Spec; readonly events: number }> }
+
+/** Enough for the traces of each server of a large ensemble. */
+const recentMax = 8
 
 const parsed = new Map<string, Promise<Parsed>>()
 
@@ -27,18 +33,21 @@ const compilerOf = async (trace: TraceFile, missing: number): Promise<(events: r
   const [module, config, chunkSize] = trace.specification
   const all = protocol === "election" ? { ...constants, Open: observed !== null, Missing: missing } : constants
   const files = { module: `${specFolder}traces/${module}.tla`, config: `${specFolder}traces/${config}.cfg`, searchPath: [specFolder] }
-  const loading = parsed.get(module) ?? loadFiles({ ...files, constants: { ...all, Trace: [] } }).then((spec): Parsed => ({ spec }))
+  const loading =
+    parsed.get(module) ?? loadFiles({ ...files, constants: { ...all, Trace: [] } }).then((spec): Parsed => ({ spec, recent: new Map() }))
   parsed.set(module, loading)
   const loaded = await loading
   return (events) => {
     const own = { ...all, ...events[0]?.constants }
     const withTrace = { ...own, Trace: events.map(({ record }) => record) }
-    const key = JSON.stringify(own)
-    const { spec, last } = loaded
+    const key = JSON.stringify(Object.entries(own).filter(([, value]) => typeof value !== "object"))
+    const { spec, recent } = loaded
+    const last = recent.get(key)
     // The compiled specification is used again, because compilation takes longer than the check of a short trace.
-    const isReusable = last !== undefined && last.key === key && last.events + events.length <= chunkSize
+    const isReusable = last !== undefined && last.events + events.length <= chunkSize
     const compiled = isReusable ? last.spec.withSimilarConstants(withTrace) : spec.withConstants(withTrace)
-    loaded.last = { key, spec: compiled, events: (isReusable ? last.events : 0) + events.length }
+    if (last === undefined && recent.size === recentMax) recent.clear()
+    recent.set(key, { spec: compiled, events: (isReusable ? last.events : 0) + events.length })
     return { oracle: compiled.oracle, position: compiled.variables.indexOf("position") }
   }
 }

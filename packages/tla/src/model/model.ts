@@ -45,12 +45,15 @@ export class Model {
   readonly #storedUpdate: StoredUpdate
   /** The values of constants in addition to those of the configuration. */
   readonly #constants: ConstantValues
+  /** The compiled inspections, which the models with the same compiled program share. */
+  readonly #shared: { inspected?: ReturnType<Model["compileInspections"]> }
 
   /** `compiled` is another model of the same specification. The new model uses the compiled program and the value table of that model. */
   constructor(spec: ResolvedSpec, config: Config, constants: ConstantValues = {}, compiled?: Model, host: Host | null = null) {
     this.spec = spec
     this.config = config
     this.#constants = constants
+    this.#shared = compiled === undefined ? {} : compiled.#shared
     this.valueTable = compiled?.valueTable ?? new ValueTable()
     this.#storedUpdate = compiled === undefined ? cachedUpdates(this.valueTable) : compiled.#storedUpdate
     this.context = compiled?.context ?? new ModelContext(this.valueTable, host)
@@ -147,8 +150,10 @@ export class Model {
    * An invariant that is a conjunction gets one entry for each conjunct.
    */
   compileInspections(): { readonly program: Program; readonly inspections: readonly Inspection[] } {
+    const { inspected } = this.#shared
+    if (inspected !== undefined) return { ...inspected, program: inspected.program.withConstants(this.#binding.values) }
     const { program, selected } = this.#compile((builder) => inspectionsOf(this.spec, this.config, builder), [], true)
-    return { program, inspections: selected.inspections }
+    return (this.#shared.inspected = { program, inspections: selected.inspections })
   }
 
   #compile<T extends { readonly entries: Entries }>(

@@ -84,15 +84,13 @@ const withoutSteps = {
   config: "INIT Stopped\nNEXT Stopped",
 }
 
-const ofOneInvariant = new Map<string, Template>()
+const ofOneInvariant = new Map<string, Promise<Spec>>()
 
 /**
- * Loads the specification with one invariant, for ensembles with these members. The other constants are always the same, because each set of
- * constants is compiled anew. So the invariant must not depend on them.
+ * Loads the specification with one invariant, for ensembles with these members. The other constants are always the same, because other
+ * numbers would need a new compilation. So the invariant must not depend on them.
  */
-export const specificationFor = ({ ensemble }: Stage, invariant: string): Promise<Spec> => {
-  const template = ofOneInvariant.get(invariant) ?? { ...withoutSteps, checks: { invariants: [invariant], properties: [] } }
-  ofOneInvariant.set(invariant, template)
+export const specificationFor = async ({ ensemble }: Stage, invariant: string): Promise<Spec> => {
   const others = {
     initialHistory: [],
     initialEpoch: 0,
@@ -102,7 +100,11 @@ export const specificationFor = ({ ensemble }: Stage, invariant: string): Promis
     splitFlush: false,
     commitThread: false,
   }
-  return loadWith(template, constantsOf({ ensemble, ...others }))
+  const constants = constantsOf({ ensemble, ...others })
+  const first =
+    ofOneInvariant.get(invariant) ?? loadWith({ ...withoutSteps, checks: { invariants: [invariant], properties: [] } }, constants)
+  ofOneInvariant.set(invariant, first)
+  return (await first).withSimilarConstants(constants)
 }
 
 /** A state as these formulas read it. */
