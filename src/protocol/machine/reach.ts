@@ -232,7 +232,10 @@ export const isVoterMisled = (state: State): boolean =>
  */
 const hasSilentQuorum = (state: State): boolean => {
   const { vote, received, waiting, settings } = state.election
-  if (!filtersCandidates(state) || waiting || vote.leader !== settings.self) return false
+  if (waiting || vote.leader !== settings.self) return false
+  // After an outdated better vote, only another notification makes the election count again.
+  if (isElectionOverdue(state) && isQuorumWith(state, () => false)) return true
+  if (!filtersCandidates(state)) return false
   const votesForThis = (id: ServerId): boolean =>
     received[settings.ensemble.positions.get(id) ?? -1]?.leader === settings.self
   const wouldFollow = (id: ServerId): boolean => {
@@ -244,8 +247,6 @@ const hasSilentQuorum = (state: State): boolean => {
       compareHistories(other, historyOf(state)) <= 0
     )
   }
-  // After an outdated better vote, only another notification makes the election count again.
-  if (isElectionOverdue(state) && isQuorumWith(state, () => false)) return true
   return (
     otherVoters(state.election).some(wouldFollow) && isQuorumWith(state, (id) => wouldFollow(id) || votesForThis(id))
   )
