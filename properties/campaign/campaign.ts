@@ -116,6 +116,8 @@ export type Campaign<Options extends CampaignOptions, Tally extends Basics, Find
   readonly progressOf: (tally: Tally, seconds: number) => readonly string[]
   /** The expected actions, faults and situations that never occurred. */
   readonly missingIn: (tally: Tally, options: Options) => readonly (string | { readonly kind: string; readonly name: string })[]
+  /** The processor time after which a missing situation is a failure, if the usual one is too short. */
+  readonly neededSeconds?: number
   /** Handles options that replace the search, such as `--pairs`, and returns the exit code. Returns undefined if there are none. */
   readonly instead?: (options: Options) => Promise<number> | undefined
   /** Repeats the run of `--replay`; undefined without this option. */
@@ -286,7 +288,14 @@ const runCampaign = async <Options extends CampaignOptions, Tally extends Basics
         ...campaign.progressOf(sum, seconds),
       ].join("  "),
   })
-  const judgement = judgementOf(campaign.missingIn(found.tally, options), found.tally, found.findings.length, mutant, options.subject)
+  const judgement = judgementOf(
+    campaign.missingIn(found.tally, options),
+    found.tally,
+    found.findings.length,
+    mutant,
+    options.subject,
+    campaign.neededSeconds,
+  )
   const { tables } = campaign.summaryOf(found.tally, found.seconds, options)
   const hasZeros = Object.values(tables).some((rows) => [...rows].some(([, times]) => times === 0))
   const isComplete = judgement.exitCode === 0 && mutant === undefined && options.subject === undefined

@@ -16,13 +16,14 @@ export const judgementOf = <Missing>(
   violations: number,
   mutant: string | undefined,
   subject?: string,
+  neededSeconds = minCpuSeconds,
 ): Judgement<Missing> => {
   const missing = mutant === undefined && subject === undefined ? expected : []
   if (violations > 0) return { exitCode: 1, sentence: "a property is violated", missing }
   if (mutant !== undefined) return { exitCode: 0, sentence: `no property is violated: ${mutant} survives`, missing }
   if (subject !== undefined) return { exitCode: 0, sentence: `no property is violated by ${subject}`, missing }
   if (missing.length === 0) return { exitCode: 0, sentence: "no property is violated, and all expected situations occurred", missing }
-  if (cpuMs < 1000 * minCpuSeconds)
-    return { exitCode: 2, sentence: `not enough time to decide: ${minCpuSeconds} s of processor time are needed`, missing }
+  if (cpuMs < 1000 * neededSeconds)
+    return { exitCode: 2, sentence: `not enough time to decide: ${neededSeconds} s of processor time are needed`, missing }
   return { exitCode: 1, sentence: "some expected situations never occurred", missing }
 }
