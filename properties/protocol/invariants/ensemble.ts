@@ -63,8 +63,8 @@ export type Ensemble = {
   readonly run: (scenario: AnyScenario) => Promise<EnsembleRun>
 }
 
-/** One of this number of runs is compared with Next. The specification is compiled for each number of servers, so three are cheapest. */
-const validateShare = ({ stage }: World, constants: Bound): number => (stage.count !== 3 ? 100 : hasClock(constants) ? 3 : 20)
+/** One of this number of runs is compared with Next. A run with a clock has the trace of only one server, and three servers are cheapest. */
+const validateShare = ({ stage }: World, constants: Bound): number => (stage.count === 3 ? 3 : 8) * (hasClock(constants) ? 1 : 12)
 
 /** The error for a property that is false after a step. */
 export const violatedAt = (property: string, run: EnsembleRun, { events }: EnsembleRun["steps"][number]): Violated<EnsembleRun> =>

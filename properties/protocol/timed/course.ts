@@ -112,7 +112,7 @@ export class Course {
   ensembleId: number | undefined
   readonly savers = new Set<Position>()
   readonly conducts = new Map<number, Conduct>()
-  readonly probed = new Set<string>()
+  readonly probed = new Map<string, readonly string[]>()
   #settledSinceMs: number | undefined
   #delayedSinceMs: number | undefined
 

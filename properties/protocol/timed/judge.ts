@@ -2,16 +2,33 @@
 import { judgeFrom as untimedJudge, propertyNames as untimedNames } from "../machine/campaign/walk.ts"
 import { ofServers } from "../machine/invariants.ts"
 import type { InvariantName } from "../zab/checks/invariants.ts"
+import { ofElections } from "./checks/elections.ts"
 import { ofFailOver } from "./checks/fail-over.ts"
+import { ofHeartbeats } from "./checks/heartbeats.ts"
+import { ofLog } from "./checks/log.ts"
 import { ofOperations } from "./checks/operations.ts"
 import { ofOutputs } from "./checks/outputs.ts"
 import { ofProbes } from "./checks/probes.ts"
+import { ofRareInputs } from "./checks/rare-inputs.ts"
+import { ofRecords } from "./checks/records.ts"
+import { ofRoles } from "./checks/roles.ts"
 import { Course } from "./course.ts"
 import { workingLeader } from "./situation.ts"
 import { stepsAtOnceMax } from "./step.ts"
 import { type Moment, type World } from "./world.ts"
 
-const timedProperties = { ...ofFailOver, ...ofOutputs, ...ofOperations, ...ofProbes }
+const timedProperties = {
+  ...ofFailOver,
+  ...ofOutputs,
+  ...ofOperations,
+  ...ofProbes,
+  ...ofRareInputs,
+  ...ofHeartbeats,
+  ...ofElections,
+  ...ofRoles,
+  ...ofRecords,
+  ...ofLog,
+}
 
 /** The property that servers violate if they answer each other without end. */
 const fallsSilent = "FallsSilent"

@@ -470,7 +470,7 @@ const longEpochs = { lastCounter: 2 ** 20 - 1 }
 export const allScenarios: fc.Arbitrary<Scenario<World, Event, Constants>> = fc.oneof(
   { weight: 12, arbitrary: timedScenarios },
   {
-    weight: 1,
+    weight: 2,
     arbitrary: scenariosWith(
       among(4, 5).chain((voters) => withIds({ voters, losses: "minority" })),
       [],

@@ -71,9 +71,13 @@ const recorded = (others: StateMachine, self: number, zab: Recording, election: 
   }
 }
 
-/** Traces have no event for files that an operator replaces, and their epochs end before a second `continue`. */
-const isTraceable = (events: readonly Event[]): boolean =>
-  !events.some(({ _tag }) => _tag === "Replace") && events.filter(({ _tag }) => _tag === "Continue").length < 2
+/** The beginning of a run that a trace can have. It has no event for files that an operator replaces, and its epochs end before a second `continue`. */
+const traceable = (events: readonly Event[]): readonly Event[] => {
+  // An operator gives the command to several servers at once.
+  const [, second] = events.filter(({ _tag }, at) => _tag === "Continue" && events[at - 1]?._tag !== "Continue")
+  const end = events.findIndex((event) => event === second || event._tag === "Replace")
+  return end < 0 ? events : events.slice(0, end)
+}
 
 /** Repeats a run, and returns the traces of one server. A trace of elections needs fixed members. */
 export const tracesOf = ({ stage, parts }: World, events: readonly Event[], server: number) => {
@@ -87,14 +91,19 @@ export const tracesOf = ({ stage, parts }: World, events: readonly Event[], serv
   return { zab, election }
 }
 
+/** Chooses the traced server. One that loses its files has the rarest steps. */
+const tracedIn = ({ constants, count }: World["stage"], events: readonly Event[]): number => {
+  const lost = events.flatMap((event) => (event._tag === "LoseDisk" ? event.server + 1 : []))
+  return [...lost, ...lost, ...constants.apache][events.length % 3] ?? (events.length % count) + 1
+}
+
 /** Compares the steps of one server in a run with the specification. */
 export const compare = async (
   { stage, parts }: World,
   events: readonly Event[],
-  server = stage.constants.apache[events.length % 4] ?? (events.length % stage.count) + 1,
+  server = tracedIn(stage, events),
 ): Promise<{ readonly steps: number; readonly rejected?: Rejection<Event> & { readonly server: number } }> => {
-  if (!isTraceable(events)) return { steps: 0 }
-  const { zab, election } = tracesOf({ stage, parts }, events, server)
+  const { zab, election } = tracesOf({ stage, parts }, traceable(events), server)
   let allowed = 0
   for (const [recording, open] of [
     [zab, openServerTrace],

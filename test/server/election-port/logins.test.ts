@@ -1,4 +1,5 @@
 /** Logins at the election port, and callers that do not log in to a port that accepts logins but does not require them. */
+import { EventEmitter, once } from "node:events"
 import { readFileSync } from "node:fs"
 import type { AddressInfo } from "node:net"
 import { createServer } from "node:tls"
@@ -110,15 +111,16 @@ describe("two ports with TLS and logins", () => {
   })
 
   it("report no failed login if their calls cross", async () => {
-    const crossed = Promise.withResolvers<void>()
-    const late: typeof security = { ...security, dial: (...given) => void crossed.promise.then(() => security.dial!(...given)) }
+    const crossed = new EventEmitter()
+    const hasCrossed = once(crossed, "now")
+    const late: typeof security = { ...security, dial: (...given) => void hasCrossed.then(() => security.dial!(...given)) }
     const members = [member(1, await freePort()), member(2, await freePort())]
     const one = await openPort({ self: 1, members, settings: { security: late } })
     const two = await openPort({ self: 2, members, settings: { security } })
     one.send(2, note(1))
     two.send(1, note(2))
     await two.untilEvent("Received")
-    crossed.resolve()
+    crossed.emit("now")
     const rejections = () => two.events.entries.filter(({ _tag }) => _tag === "Rejected")
     await vi.waitUntil(() => rejections().length > 0 || two.counters.dialed === 2, 60_000)
     expect(rejections()).toEqual([])

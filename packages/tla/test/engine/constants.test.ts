@@ -9,6 +9,7 @@ VARIABLE x
 Twice(n) == 2 * n
 Init == x = 0
 Next == x < Len(Steps) /\\ x + 1 <= Top /\\ x' = x + 1 /\\ Steps[x + 1].by = Op(1)
+Inside == x <= Len(Steps)
 Labels == [i \\in 1..Len(Steps) |-> Steps[i].name]
 ====`
 
@@ -44,6 +45,12 @@ describe("constants passed as JavaScript data", () => {
     expect(spec.evaluate("Labels")).toEqual(["a", "b", "c"])
     expect(spec.check().distinct).toBe(4)
     expect(() => spec.withSimilarConstants({ Steps: steps, Top: 4 })).toThrow("the constant 'Top' cannot change from 5")
+  })
+
+  it("also change for an inspector that shares its compiled code", async () => {
+    const spec = await load({ Steps: steps, Top: 5 }, "INIT Init NEXT Next CONSTANT Op <- Twice INVARIANT Inside")
+    const holdsAtTwo = ({ inspector }: Spec) => inspector.inspect(inspector.inspections[0]!, () => 2).holds
+    expect([spec, spec.withSimilarConstants({ Steps: [], Top: 5 }), spec].map(holdsAtTwo)).toEqual([true, false, true])
   })
 
   it("can contain a model value that only the configuration declares", async () => {

@@ -147,7 +147,8 @@ const failOverIsBrief: Property = {
     if (leader === undefined) return false
     const epochs = ghostsOf(world).initial.length - ghostsOf(before).initial.length
     if (event._tag === "HandOver") return epochs === 1 && leader !== failure.leader && (event.other < 0 || leader === event.other)
-    return !endsOnlyLeader(failure, world) || epochs === 1
+    const needsNobody = event._tag === "Block" && Is.isQuorumIn(Is.membersOf(world), [failure.leader])
+    return !endsOnlyLeader(failure, world) || epochs === (needsNobody ? 0 : 1)
   },
 }
 
@@ -218,7 +219,8 @@ const heartbeatsAreTrue: Property = {
           !status.suspectsLeader &&
           !status.isLeaderless &&
           !status.hasPreVoteQuorum &&
-          status.isElectable &&
+          // A learner notices the end of a silence only with the next regular heartbeat.
+          (status.isElectable || state.zab.role === "FOLLOWING") &&
           status.epoch === state.zab.epoch
         )
       const passedMs = surroundingsOf(world).nowMs - (failure?.atMs ?? 0)

@@ -22,8 +22,9 @@ const meetingMs = 3000
 const warnsOnlyOfLoss: Property = {
   ofOutput: {
     Repair: ({ output: { task } }, _, { isProved }) => task._tag !== "SaveTree" || !isProved,
-    AwaitIntact: ({ at, step: { state } }, { after }, { calmSinceMs }) => {
-      const text = shortageText(state) ?? ""
+    AwaitIntact: ({ at, step: { before, state } }, { after }, { calmSinceMs }) => {
+      // With this poll, an observer can forget the last voter under repair. The process then logs nothing.
+      const text = shortageText(state) ?? shortageText(before!) ?? ""
       if (!/: servers? \d.* under repair.*; start .*continue` on servers? \d/.test(text)) return false
       if (surroundingsOf(after).nowMs - calmSinceMs <= meetingMs || Is.hasFaults(after)) return true
       if (!Is.membersOf(after).positions.has(at + 1)) return true

@@ -1,10 +1,8 @@
 /** The duties of the state machine towards its process: answers to its requests, and outputs in their order. */
 import { isVoter } from "../../../../src/base/ensemble.ts"
 import * as Zxid from "../../../../src/base/zxid.ts"
-import { isUnderRepair } from "../../../../src/protocol/machine/repair.ts"
-import { hasEnded, isWithdrawn } from "../../../../src/protocol/machine/roles.ts"
+import { isWithdrawn } from "../../../../src/protocol/machine/roles.ts"
 import type { Output, Step } from "../../../../src/protocol/machine/state.ts"
-import { stepText } from "../../../../src/protocol/machine/step-text.ts"
 import { sameTxn } from "../../zab/world/world.ts"
 import type { Conduct } from "../course.ts"
 import * as Is from "../situation.ts"
@@ -180,30 +178,6 @@ const restIsQuiet: Property = {
     step.outputs.every((output) => isRoutine(output, step, leader! + 1)),
 }
 
-/** The lines of the log that an operator relies on, each with the steps that must have it. */
-const logged: readonly (readonly [line: RegExp, isDue: (step: Step, has: (tag: Output["_tag"]) => boolean) => boolean | undefined])[] = [
-  [/^LEADING leader=\d round=\d/, (_, puts) => puts("AcceptLearners")],
-  [/^(?:FOLLOWING|OBSERVING) leader=\d round=\d/, (_, puts) => puts("Connect")],
-  [/^LOOKING leader=/, ({ before, state }, puts) => before === undefined || (puts("Disconnect") && !isWithdrawn(state))],
-  [/^epoch \d+ is established/, ({ state }, puts) => puts("Established") && (!hasEnded(state) || undefined)],
-  [/synchronizes this server by (?:DIFF|TRUNC|SNAP)$/, ({ action }) => ["HearDiff", "HearTrunc", "HearSnap"].includes(action)],
-  [/and is cut off/, ({ outputs }) => outputs.some((output) => output._tag === "CutOff" && output.isCutOff)],
-  [/neither serves nor votes/, ({ state }, puts) => puts("Disconnect") && isWithdrawn(state)],
-  [/counts for no quorum/, ({ before, state }) => isUnderRepair(state.repair) && !isUnderRepair(before?.repair)],
-  [/counts for quorums|votes, although/, ({ before, state }) => !isUnderRepair(state.repair) && isUnderRepair(before?.repair)],
-]
-
-const logTellsChanges: Property = {
-  ofStep: (step) => {
-    if (step.input?._tag === "HeartbeatReceived" && step.outputs.length <= 1 && step.moves === undefined) return true
-    const { lines } = stepText(step, "a reason")
-    const puts = (tag: Output["_tag"]): boolean => step.outputs.some(({ _tag }) => _tag === tag)
-    if (lines.length === 0 && step.action === "Ignore" && !puts("CutOff") && !puts("Disconnect")) return true
-    const tells = (line: RegExp): boolean => lines.some((one) => line.test(one))
-    return !tells(/undefined/) && logged.every(([line, isDue]) => (isDue(step, puts) ?? tells(line)) === tells(line))
-  },
-}
-
 export const ofOutputs: Properties = {
   RequestsAreAnswered: requestsAreAnswered,
   StopLosesNothing: stopLosesNothing,
@@ -213,5 +187,4 @@ export const ofOutputs: Properties = {
   DeliversCommitted: deliversCommitted,
   OutputsAreInOrder: outputsAreInOrder,
   RestIsQuiet: restIsQuiet,
-  LogTellsChanges: logTellsChanges,
 }

@@ -5,15 +5,17 @@
 import { isVoter } from "../../../../src/base/ensemble.ts"
 import * as Zxid from "../../../../src/base/zxid.ts"
 import { standing } from "../../../../src/protocol/election/election.ts"
+import { isBroken } from "../../../../src/protocol/machine/heartbeats.ts"
 import { awaitsDisk, isRetiring } from "../../../../src/protocol/machine/roles.ts"
 import { type Input, type Server as StateMachine, type State, timerNames } from "../../../../src/protocol/machine/state.ts"
 import { learnerVersion, type Packet, protocolVersion } from "../../../../src/protocol/zab/packet.ts"
 import type { LearnerProgress } from "../../../../src/protocol/zab/state.ts"
+import type { Course } from "../course.ts"
 import type { Properties, Property } from "./property.ts"
 
 const txnAt = (epoch: number, counter: number) => ({ zxid: { epoch, counter }, payload: 1 })
 
-const introduction = (_tag: "FOLLOWERINFO" | "OBSERVERINFO", serverId: number, acceptedEpoch = 0): Packet => ({
+export const introduction = (_tag: "FOLLOWERINFO" | "OBSERVERINFO", serverId: number, acceptedEpoch = 0): Packet => ({
   _tag,
   acceptedEpoch,
   serverId,
@@ -78,7 +80,7 @@ const wrongForLeader = ({ zab }: State, from: number, progress: LearnerProgress)
   ]
 }
 
-const learnersOf = ({ zab: { settings, learners } }: State) =>
+export const learnersOf = ({ zab: { settings, learners } }: State) =>
   settings.ensemble.members.flatMap(({ id }, position) =>
     learners[position] === undefined ? [] : [[id, learners[position].progress] as const],
   )
@@ -98,7 +100,7 @@ const refuses = (machine: StateMachine, state: State, input: Input): boolean => 
 }
 
 /** The id of a server that is in no configuration. */
-const stranger = 99
+export const stranger = 99
 
 /** Inputs that belong to another role, or to no member. A process can have them in its queue when the role changes. */
 const staleInputs = (state: State): readonly Input[] => {
@@ -123,6 +125,10 @@ const staleInputs = (state: State): readonly Input[] => {
     ...when(zab.role !== "LOOKING", timer("readOnly"), timer("repair"), { _tag: "ContinueRequested" }),
     ...when(zab.role !== "LOOKING", { _tag: "Appointed", leader: zab.settings.self }, { _tag: "StandaloneFound", zxids: {} }),
     ...when(zab.phase === "BROADCAST", timer("calls")),
+    ...when(state.stop !== "none", { _tag: "StopRequested" }),
+    ...when(zab.role === "LEADING", { _tag: "Received", from: stranger, packet: { _tag: "ACK", zxid: zab.processed } }),
+    ...when(repair?._tag === "UnderRepair", { _tag: "Appointed", leader: zab.settings.self }, timer("readOnly")),
+    ...when(repair?._tag === "UnderRepair" && repair.clearing !== undefined, timer("repair"), { _tag: "ContinueRequested" }),
     ...when(repair === undefined, timer("repair"), { _tag: "ContinueRequested" }),
     ...when(leads && !isRetiring(state) && trial === undefined, timer("role")),
     ...when(trial === undefined && (zab.role !== "FOLLOWING" || leaving), { _tag: "SuccessorTried", successor: 1, why: "late" }),
@@ -147,9 +153,16 @@ const stageOf = (state: State): string => {
     acceptedEpoch === epoch,
     currentEpoch === epoch,
     pending.length === 0,
+    state.trial === undefined,
     isVoter(settings.ensemble, settings.self),
   ]
-  const ends = [state.rolePhase._tag, state.stop, state.repair?._tag, state.held?.proposed.length]
+  const ends = [
+    state.rolePhase._tag,
+    state.stop,
+    state.repair?._tag,
+    state.repair?._tag === "UnderRepair" && state.repair.clearing,
+    state.held?.proposed.length,
+  ]
   return [
     role,
     phase,
@@ -164,18 +177,32 @@ const stageOf = (state: State): string => {
   ].join()
 }
 
-const probing = (name: string, inputsOf: (state: State) => readonly Input[], reacts: typeof refuses): Property => ({
+/** The last result, which all probes of a state share. */
+let last: { readonly state: State; readonly stage: string } | undefined
+
+/** A property that judges the first state of each stage in a run. */
+export const inEachStage = (name: string, holds: (machine: StateMachine, state: State, course: Course) => boolean): Property => ({
   ofStep: ({ before, state, action }, { after }, course) => {
-    if (action === "Ignore" && before?.held === state.held && before?.rolePhase === state.rolePhase && before.end === state.end) return true
-    const stage = `${name} ${stageOf(state)}`
-    if (course.probed.has(stage)) return true
-    course.probed.add(stage)
-    const input = inputsOf(state).find((one) => !reacts(after.stage.machine, state, one))
+    const isSame = before?.rolePhase === state.rolePhase && before.held === state.held && before.end === state.end
+    if (action === "Ignore" && isSame && before.trial === state.trial && before.stop === state.stop && before.repair === state.repair)
+      return true
+    if (last?.state !== state) last = { state, stage: stageOf(state) }
+    const names = course.probed.get(last.stage) ?? []
+    if (names.includes(name)) return true
+    // Any message ends a silence, which has consequences of its own.
+    if (isBroken(state, state.zab.leader) || learnersOf(state).some(([id]) => isBroken(state, id))) return true
+    course.probed.set(last.stage, [...names, name])
+    return holds(after.stage.machine, state, course)
+  },
+})
+
+const probing = (name: string, inputsOf: (state: State) => readonly Input[], reacts: typeof refuses): Property =>
+  inEachStage(name, (machine, state, course) => {
+    const input = inputsOf(state).find((one) => !reacts(machine, state, one))
     if (input !== undefined)
       course.remark = `the input to which server ${state.zab.settings.self} would react wrongly: ${JSON.stringify(input)}`
     return input === undefined
-  },
-})
+  })
 
 export const ofProbes: Properties = {
   RefusesWrongPackets: probing("wrong", wrongPackets, refuses),

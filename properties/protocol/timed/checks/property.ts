@@ -1,8 +1,9 @@
 /**
- * The form of the properties of runs with a clock. spec/properties.md has their promises. They judge by the faults and the outputs, so that they do
- * not repeat the decisions that they check.
+ * The form of the properties of runs with a clock. spec/properties.md has their promises. Those about the ensemble judge by the faults and the
+ * outputs. Those about a single step state the grounds that a decision needs, because a timeout often makes up for a wrong one.
  */
-import type { Output, Step } from "../../../../src/protocol/machine/state.ts"
+import { type Ensemble, isQuorumOf } from "../../../../src/base/ensemble.ts"
+import type { Output, State, Step } from "../../../../src/protocol/machine/state.ts"
 import type { Course } from "../course.ts"
 import type { Moment, Position, World } from "../world.ts"
 
@@ -23,3 +24,28 @@ export type Property = {
 }
 
 export type Properties = Readonly<Record<string, Property>>
+
+/** True if all statements hold. The report quotes the first one that does not. */
+export const allHold = (course: Course, statements: Readonly<Record<string, boolean>>): boolean => {
+  for (const statement in statements)
+    if (!statements[statement]) {
+      course.remark = `this statement is false: ${statement}`
+      return false
+    }
+  return true
+}
+
+/** The outputs of a step with this tag. */
+export const outputsOf = <Tag extends Output["_tag"]>({ outputs }: Pick<Step, "outputs">, tag: Tag) =>
+  outputs.filter((output): output is Extract<Output, { _tag: Tag }> => output._tag === tag)
+
+/** The packets that a step sends on the quorum port. */
+export const packetsOf = (step: Pick<Step, "outputs">) =>
+  outputsOf(step, "Zab").flatMap(({ output }) => (output._tag === "Send" ? output : []))
+
+/** True if a server is a quorum with the others that pass a test. */
+export const isQuorumWith = ({ ensemble, self }: { readonly ensemble: Ensemble; readonly self: number }, passes: (id: number) => boolean) =>
+  isQuorumOf(ensemble, (id) => id === self || passes(id))
+
+/** A leader's record of a learner; undefined if it is not connected. */
+export const learnerOf = ({ zab }: State, id: number) => zab.learners[zab.settings.ensemble.positions.get(id) ?? -1]

@@ -101,10 +101,10 @@ export const specificationFor = async ({ ensemble }: Stage, invariant: string): 
     commitThread: false,
   }
   const constants = constantsOf({ ensemble, ...others })
-  const first =
+  const compiled =
     ofOneInvariant.get(invariant) ?? loadWith({ ...withoutSteps, checks: { invariants: [invariant], properties: [] } }, constants)
-  ofOneInvariant.set(invariant, first)
-  return (await first).withSimilarConstants(constants)
+  ofOneInvariant.set(invariant, compiled)
+  return (await compiled).withSimilarConstants(constants)
 }
 
 /** A state as these formulas read it. */

@@ -1,0 +1,232 @@
+/** Probes with inputs that need a reaction, and that few runs have: the end of a long wait, a foreign server, and the inputs of `zoocheck/protocol`. */
+import { isVoter, weightOf } from "../../../../src/base/ensemble.ts"
+import * as Zxid from "../../../../src/base/zxid.ts"
+import * as Exported from "../../../../src/protocol/adapter.ts"
+import { standing } from "../../../../src/protocol/election/election.ts"
+import { noId, type Notification, type Origin } from "../../../../src/protocol/election/notification.ts"
+import { extendedPing } from "../../../../src/protocol/machine/extensions.ts"
+import { statusOf } from "../../../../src/protocol/machine/heartbeats.ts"
+import { hasEnded, senderOfClientTraffic } from "../../../../src/protocol/machine/roles.ts"
+import { rules } from "../../../../src/protocol/machine/rules.ts"
+import { server } from "../../../../src/protocol/machine/server.ts"
+import type { Input, Output, State, StepResult } from "../../../../src/protocol/machine/state.ts"
+import { otherVoters, peerOf } from "../../../../src/protocol/machine/voting.ts"
+import type { Packet } from "../../../../src/protocol/zab/packet.ts"
+import { inEachStage, introduction, learnersOf, stranger } from "./probes.ts"
+import { allHold, learnerOf, outputsOf, packetsOf, type Properties } from "./property.ts"
+
+const puts = ({ outputs }: { readonly outputs: readonly { readonly _tag: string }[] }, tag: Output["_tag"]): boolean =>
+  outputs.some(({ _tag }) => _tag === tag)
+
+const isRefusal = (result: StepResult): boolean => outputsOf(result, "Zab").some(({ output }) => output._tag === "Violation")
+
+const received = (from: number, packet: Packet): Input => ({ _tag: "Received", from, packet })
+
+/** The notification of a server that proposes itself. */
+const proposal = ({ election }: State, from: number, fields: Partial<Notification>, origin?: Origin): Input => ({
+  _tag: "Notified",
+  notification: { _tag: "Received", from, notification: { ...standing(election), state: "LOOKING", leader: from, ...fields } },
+  origin,
+})
+
+const isServing = (state: State): boolean => state.zab.phase === "BROADCAST" && !hasEnded(state)
+
+const limitsEndWaits = inEachStage("limits", (machine, state, course) => {
+  const { zab, trial, stop, rolePhase } = state
+  if (zab.role !== "LEADING" || hasEnded(state)) return true
+  const result = machine.step(state, { _tag: "TimePassed", timer: "role" })
+  const next = result.state
+  return allHold(course, {
+    "a leader without an epoch resigns at its limit": zab.phase === "BROADCAST" || puts(result, "RoleEnds"),
+    "a trial fails at its limit, and the leader stays":
+      trial === undefined || (puts(result, "HandOverRefused") && next.rolePhase === rolePhase),
+    "a stop goes on at its limit": next.stop !== "requested",
+    "a hand-over goes on at its limit": rolePhase._tag === "Active" || next.rolePhase._tag !== rolePhase._tag,
+    "a stopped leader does not vote": stop === "none" || zab.phase !== "BROADCAST" || !puts(result, "RoleEnds"),
+  })
+})
+
+const refusesForeigners = inEachStage("foreign", (machine, state, course) => {
+  const { identity, election, heartbeats, zab } = state
+  const from = otherVoters(election).find((id) => peerOf(state.peers, id).connection === "open")
+  if (identity === undefined || identity.id === noId || identity.startsAnew || from === undefined || state.members !== undefined)
+    return true
+  const ensembleId = identity.id + 1
+  const origin: Origin = { id: ensembleId, isEmpty: false, files: "intact", restored: undefined, voters: [] }
+  const better = { peerEpoch: zab.acceptedEpoch + 1, zxid: zab.processed, electionEpoch: election.clock + 9 }
+  const [foreign, copied, unknown] = [
+    proposal(state, from, better, origin),
+    proposal(state, from, better, { ...origin, id: noId, files: "unrecorded" }),
+    proposal(state, stranger, better, origin),
+  ].map((input) => machine.step(state, input)) as [StepResult, StepResult, StepResult]
+  const counts = (result: StepResult): boolean => result.state.election.clock >= better.electionEpoch
+  const heartbeat = heartbeats?.told && { ...heartbeats.told, asks: false, silentBeats: 0, busyMs: 0, ensembleId }
+  const [learner] = learnersOf(state).find(([id, progress]) => progress === "CONNECTED" && isVoter(zab.settings.ensemble, id)) ?? []
+  return allHold(course, {
+    "a vote from another ensemble does not count": !counts(foreign) && peerOf(foreign.state.peers, from).last === undefined,
+    "a server with a role answers it": zab.role === "LOOKING" || puts(foreign, "Election"),
+    "the vote of a copy does not count": !counts(copied) || !identity.voters.includes(from),
+    "nothing is kept about a stranger": !(stranger in { ...unknown.state.identity!.refused, ...unknown.state.identity!.origins }),
+    "a heartbeat from another ensemble does not count":
+      heartbeat === undefined || statusOf(machine.step(state, { _tag: "HeartbeatReceived", from, heartbeat }).state, from) === undefined,
+    "the later epoch of a server without the id ends no role":
+      heartbeat === undefined ||
+      heartbeat.doubts ||
+      from === zab.leader ||
+      !isServing(state) ||
+      !puts(
+        machine.step(state, { _tag: "HeartbeatReceived", from, heartbeat: { ...heartbeat, ensembleId: noId, epoch: zab.epoch + 1 } }),
+        "RoleEnds",
+      ),
+    "a learner from another ensemble is refused":
+      learner === undefined ||
+      hasEnded(state) ||
+      isRefusal(machine.step(state, received(learner, { ...introduction("FOLLOWERINFO", learner), ensembleId } as Packet))),
+  })
+})
+
+const startsAnewRightly = inEachStage("anew", (machine, state, course) => {
+  const { identity, election, zab, repair } = state
+  const [first, ...rest] = otherVoters(election)
+  if (identity === undefined || identity.id === noId || identity.startsAnew || first === undefined || rest.length === 0) return true
+  if (zab.role !== "LOOKING" || state.members !== undefined) return true
+  const own: Origin = { id: identity.id, isEmpty: false, files: "intact", restored: undefined, voters: identity.voters }
+  const [empty, foreign] = [
+    { ...own, isEmpty: true },
+    { ...own, id: identity.id + 1 },
+  ]
+  const backup: Origin = { ...own, id: noId, files: "lost", restored: { peerEpoch: 1, zxid: { epoch: 1, counter: 1 } } }
+  const hear = (one: State, from: number, origin: Origin, isEmpty: boolean, fields: Partial<Notification> = {}): StepResult =>
+    machine.step(machine.step(one, { _tag: "PeerConnected", peer: from }).state, {
+      ...proposal(one, from, { electionEpoch: 0, peerEpoch: 0, zxid: Zxid.zero, ...fields }, origin),
+      isEmpty,
+    } as Input)
+  const among = (origin: Origin, fields?: Partial<Notification>): State =>
+    rest.reduce((one, id) => hear(one, id, origin, false, fields).state, state)
+  const startsAnew = (one: State, origin: Origin, isEmpty = true): boolean => puts(hear(one, first, origin, isEmpty), "StartAnew")
+  const amongEmpty = among(empty)
+  const mayGiveUp = repair?._tag !== "UnderRepair" || repair.loss !== "certain"
+  return allHold(course, {
+    "empty servers start anew for other data, unless their files are damaged": [backup, foreign].every(
+      (one) => startsAnew(amongEmpty, one) === mayGiveUp,
+    ),
+    "a server with nodes stays": !startsAnew(amongEmpty, backup, false),
+    "neither its own ensemble nor an empty one is a reason": ![own, { ...foreign, isEmpty: true }].some((one) =>
+      startsAnew(amongEmpty, one),
+    ),
+    "the data of another voter is a reason to stay": !startsAnew(among(own), backup),
+    "so are its damaged files": !startsAnew(among(empty, { peerEpoch: -1, zxid: Zxid.uninitialized }), backup),
+  })
+})
+
+const resignsForPromise = inEachStage("promise", (machine, state, course) => {
+  const { zab } = state
+  const { ensemble } = zab.settings
+  const [id] = learnersOf(state).find(([one, progress]) => progress === "CONNECTED" && isVoter(ensemble, one)) ?? []
+  if (id === undefined || !isServing(state) || state.members !== undefined || state.identity?.startsAnew === true) return true
+  const { version } = peerOf(state.peers, id).last ?? standing(state.election)
+  const after = (history: number, promise: number): StepResult => {
+    const voted = machine.step(state, proposal(state, id, { peerEpoch: zab.epoch + history, zxid: zab.processed, version })).state
+    return machine.step(voted, received(id, introduction("FOLLOWERINFO", id, zab.epoch + promise)))
+  }
+  const resigns = (result: StepResult): boolean => outputsOf(result, "RoleEnds").some(({ why }) => why.includes("has promised"))
+  const [far, ahead] = [after(0, ensemble.members.length + 1), after(1, 1)]
+  return allHold(course, {
+    "a leader resigns for a member that has promised a later epoch": resigns(after(0, 1)) && resigns(after(0, ensemble.members.length)),
+    "it stays for its own epoch, and for one that the members cannot have reached": !resigns(after(0, 0)) && !resigns(far),
+    "it stays for a newer history that could win": resigns(ahead) === (weightOf(ensemble, id) === 0),
+    "a reported history counts once": peerOf(far.state.peers, id).history === undefined,
+  })
+})
+
+const acceptsRarePackets = inEachStage("rare", (machine, state, course) => {
+  const { zab } = state
+  if (zab.role === "LOOKING" || hasEnded(state) || state.identity?.startsAnew === true) return true
+  if (zab.role === "FOLLOWING") {
+    const polled = machine.step(state, received(zab.leader, extendedPing("Poll", 0)))
+    return allHold(course, {
+      "a learner answers a poll exactly in an established epoch":
+        !isRefusal(polled) && packetsOf(polled).some(({ packet }) => packet._tag === "PING") === isServing(state),
+      "the same holds for packets about clients": senderOfClientTraffic(state, zab.leader) === (isServing(state) ? "leader" : undefined),
+    })
+  }
+  const zxid = zab.pending.at(-1)?.zxid
+  return learnersOf(state).every(([id, progress]) => {
+    const acknowledged = (one: State, last: Zxid.Zxid) => machine.step(one, received(id, { _tag: "ACK", zxid: last })).state
+    const marker = { epoch: zab.epoch, counter: 0 }
+    // Two threads of Apache's learners send these acknowledgements.
+    const [early, late] =
+      progress === "SYNCING" &&
+      zxid !== undefined &&
+      state.rolePhase._tag === "Active" &&
+      state.stop === "none" &&
+      state.members === undefined
+        ? [acknowledged(acknowledged(state, zxid), marker), acknowledged(acknowledged(state, marker), zxid)]
+        : [state, state]
+    return allHold(course, {
+      "the ACK of a proposal may overtake that of NEWLEADER":
+        Zxid.equal(early.zab.processed, late.zab.processed) && learnerOf(early, id)?.told === learnerOf(late, id)?.told,
+      "exactly the learners that are up to date speak for clients":
+        senderOfClientTraffic(state, id) === (progress === "SERVING" ? "learner" : undefined),
+    })
+  })
+})
+
+const exported = Exported.createServer(rules)
+
+const tagsOf = ({ outputs }: Pick<Exported.StepResult, "outputs">): string => outputs.map(({ _tag }) => _tag).join()
+
+const exportsAgree = inEachStage("exports", (_, state, course) => {
+  // The exports differ only in the ends of roles, so a few stages are enough.
+  const { zab, rolePhase, stop } = state
+  if (zab.phase === "SYNCHRONIZATION" || zab.pending.length > 0) return true
+  const agree = (former: Exported.Input, present: Input | undefined): boolean =>
+    tagsOf(exported.step(state, former)) === (present === undefined ? "" : tagsOf(server.step(state, present)))
+  const lost = (other: number): Input => ({ _tag: "ConnectionLost", other, why: "closed", isReplaced: false })
+  const [leads, [learner = zab.leader] = []] = [zab.role === "LEADING", learnersOf(state)[0]]
+  const named = exported.step(state, { _tag: "SuccessorNamed", leader: stranger }).state
+  const isWaiting = rolePhase._tag === "Draining" || rolePhase._tag === "HandingOver"
+  const withSettings = (more: Partial<Exported.RoleSettings>): State => ({
+    ...state,
+    end: { ...state.end, settings: { ...state.end.settings, ...more } },
+  })
+  const resigns = (lastRound: number): boolean =>
+    outputsOf(exported.step(withSettings({ lastRound }), { _tag: "QuorumLost", why: "told" }) as StepResult, "RoleEnds").some(
+      ({ why }) => why === "told",
+    )
+  const [voter = stranger] = otherVoters(state.election)
+  const forgetful = { ...withSettings({ remembersVotes: false }), heartbeats: undefined }
+  const forgotten = exported.step(forgetful, proposal(state, voter, { electionEpoch: 0, zxid: Zxid.zero, peerEpoch: 0 }))
+  return allHold(course, {
+    "LeaderLost is the end of the connection to a leader": agree(
+      { _tag: "LeaderLost" },
+      zab.role === "FOLLOWING" ? lost(zab.leader) : undefined,
+    ),
+    "LearnerLost is that to a learner": agree({ _tag: "LearnerLost", learner }, leads ? lost(learner) : undefined),
+    "the timer of a shutdown is that of an established leader": agree(
+      { _tag: "TimePassed", timer: "shutdown" },
+      leads && isServing(state) ? { _tag: "TimePassed", timer: "role" } : undefined,
+    ),
+    "only a role has a successor": (named.end.successor === stranger) === (zab.role !== "LOOKING"),
+    "the former fields describe the end of a role":
+      named.end.isPausing === (rolePhase._tag === "Pausing") &&
+      named.end.isHandingOver === (rolePhase._tag === "HandingOver") &&
+      named.end.isHandingOver === (named.shutdown === "handingOver") &&
+      (named.shutdown === "none") === (stop === "none" && !isWaiting) &&
+      (named.transfer !== undefined) === (stop === "none" && isWaiting),
+    "a leader resigns only before the last round":
+      !leads || hasEnded(state) || (resigns(state.election.clock + 1) && !resigns(state.election.clock)),
+    "a server that forgets votes keeps nothing about its peers":
+      forgotten.state.peers === state.peers && !puts(exported.step(forgetful, { _tag: "PeerDisconnected", peer: voter }), "Call"),
+    "it still answers them": !isServing(state) || puts(forgotten, "Election"),
+  })
+})
+
+export const ofRareInputs: Properties = {
+  LimitsEndWaits: limitsEndWaits,
+  RefusesForeigners: refusesForeigners,
+  StartsAnewRightly: startsAnewRightly,
+  ResignsForPromise: resignsForPromise,
+  AcceptsRarePackets: acceptsRarePackets,
+  ExportsAgree: exportsAgree,
+}
