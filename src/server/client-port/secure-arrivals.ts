@@ -40,6 +40,8 @@ export type SecureOptions = {
    * passed to `arrived`; undefined if it is already closed.
    */
   readonly secured: (socket: TLSSocket, certificate: X509Certificate | undefined, accepted: Socket | undefined) => void
+  /** Called when a trusted certificate has arrived, and the checks of its names or revocation begin. They can take long. */
+  readonly checking?: (socket: TLSSocket) => void
   /** Called for a client without TLS, with its first bytes; null if the port requires TLS. */
   readonly plain: ((socket: Socket, first: Buffer) => void) | null
   /** Closes a connection whose handshake has failed. */
@@ -83,6 +85,7 @@ export const secureArrivals = ({
   handshakeTimeoutMs,
   detectionTimeoutMs,
   secured,
+  checking,
   plain,
   refuse,
   counters = newCounters(),
@@ -121,6 +124,7 @@ export const secureArrivals = ({
     if (certificate !== undefined && !socket.authorized) return refuse(socket, "certificate", refusalOf(socket))
     if (certificate === undefined && tls.rejectUnauthorized === true) return refuse(socket, "certificate", "has sent no certificate")
     if (certificate === undefined || (checkNames === null && checkRevocation === null)) return secured(socket, certificate, accepted)
+    checking?.(socket)
     // Until the check has ended, nothing reads from the socket.
     const ignore = (): void => undefined
     socket.on("error", ignore)

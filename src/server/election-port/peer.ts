@@ -275,12 +275,6 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
     checkUnused()
   }
 
-  /**
-   * True if the peer has connected during this server's call, so that a handshake would only make it connect again. A call with TLS goes on:
-   * the peer may still check the certificate, and would log the end of the connection as a failure.
-   */
-  const isNeedless = (): boolean => id > self && connection !== null && (settings.security?.dial ?? null) === null
-
   /** Uses a new connection. `handshake` is empty if it was already sent. */
   const begin = (socket: Socket, handshake: Uint8Array): void => {
     dialing = null
@@ -288,8 +282,11 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
       onEvent({ _tag: "DialFailed", peer: id, why: `${current.remote}: TLS handshake: ${why}`, isMistake: true }),
     )
     if (id > self) {
-      if (isNeedless()) current.close()
-      else askForCall(current, handshake)
+      // If the peer has connected in the meantime, a handshake would only make it connect again.
+      if (connection === null) askForCall(current, handshake)
+      // An abrupt end would drop the last message of the TLS handshake, and the peer would log a failure.
+      else if (settings.security?.dial) current.write(new Uint8Array(0), current.close)
+      else current.close()
     } else {
       // With TLS, even an empty write can cause a `data` event, for which no phase has begun yet.
       if (handshake.length > 0) current.write(handshake, flush)
@@ -300,7 +297,7 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
   const answered = (socket: Socket, host: string): void => {
     const handshake = encodeHandshake({ layout: "V1", sid: self, addresses: [ownAddress()] })
     const logIn = settings.security?.logIn ?? null
-    if (logIn === null || isNeedless()) return begin(socket, handshake)
+    if (logIn === null || (id > self && connection !== null)) return begin(socket, handshake)
     dialing = { cancel: () => socket.destroy() }
     socket.write(handshake)
     logIn(socket, host, settings.connectTimeoutMs, (wrong) => {

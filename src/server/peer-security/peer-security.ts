@@ -124,7 +124,7 @@ const dialer =
 const acceptTls = (
   { server, renewals, checkRevocation = null, acceptsPlain, names, members, detectionTimeoutMs }: TlsOfPeers,
   handshakeTimeoutMs: number,
-  accepted: (socket: Socket) => void,
+  { accepted, checking }: Readonly<Record<"accepted" | "checking", (socket: Socket) => void>>,
   refuse: (remote: string, why: string) => void,
   system: System,
 ): SecureArrivals =>
@@ -137,6 +137,7 @@ const acceptTls = (
     handshakeTimeoutMs,
     detectionTimeoutMs,
     secured: accepted,
+    checking,
     plain: acceptsPlain
       ? (socket, first) => {
           socket.pause()
@@ -179,7 +180,13 @@ export const peerSecurityOf = ({ tls, logins, own }: PeerSecurityOptions, system
       if (logins === null || !beginsWithLogin) return finish(socket, remote)
       acceptLogin(socket, logins, handshakeTimeoutMs, (wrong) => (wrong === null ? finish(socket, remote) : refuse(remote, wrong)), system)
     }
-    const arrivals = tls === null ? null : acceptTls(tls, handshakeTimeoutMs, secured, refuse, system)
+    /** The callers that have done their part, and wait for this server's check of their certificates. */
+    const waiting = new WeakSet<Socket>()
+    const checking = (socket: Socket): void => {
+      const original = pending.get(remoteOf(socket))
+      if (original !== undefined && (logins === null || !beginsWithLogin)) waiting.add(original)
+    }
+    const arrivals = tls === null ? null : acceptTls(tls, handshakeTimeoutMs, { accepted: secured, checking }, refuse, system)
     return {
       arrived: (socket) => {
         const [oldest] = pending.keys()
@@ -189,8 +196,8 @@ export const peerSecurityOf = ({ tls, logins, own }: PeerSecurityOptions, system
         pending.set(remote, socket)
         socket.once("close", () => {
           if (pending.get(remote) !== socket) return
-          // Monitoring programs connect and send nothing.
-          if (socket.bytesRead === 0) pending.delete(remote)
+          // Monitoring programs connect and send nothing. A server gives up its call if this one has called it meanwhile.
+          if (socket.bytesRead === 0 || waiting.has(socket)) pending.delete(remote)
           else refuse(remote, "the caller has closed the connection during the TLS handshake or the SASL login")
         })
         socket.on("error", ignore)

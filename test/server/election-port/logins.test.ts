@@ -1,9 +1,9 @@
 /** Logins at the election port, and callers that do not log in to a port that accepts logins but does not require them. */
 import { EventEmitter, once } from "node:events"
 import { readFileSync } from "node:fs"
-import type { AddressInfo } from "node:net"
-import { createServer } from "node:tls"
-import { describe, expect, it, onTestFinished, vi } from "vitest"
+import { type AddressInfo, createServer as createPlainServer } from "node:net"
+import { connect, createServer } from "node:tls"
+import { describe, expect, it, onTestFinished } from "vitest"
 import type { AcceptorStep } from "../../../src/platform/kerberos/exchange.ts"
 import { encodeLoginPacket } from "../../../src/server/peer-security/login.ts"
 import { peerSecurityOf } from "../../../src/server/peer-security/peer-security.ts"
@@ -121,10 +121,41 @@ describe("two ports with TLS and logins", () => {
     two.send(1, note(2))
     await two.untilEvent("Received")
     crossed.emit("now")
-    const rejections = () => two.events.entries.filter(({ _tag }) => _tag === "Rejected")
-    await vi.waitUntil(() => rejections().length > 0 || two.counters.dialed === 2, 60_000)
-    expect(rejections()).toEqual([])
+    await two.untilEvent("Rejected")
+    expect(two.events.entries.filter(({ _tag }) => _tag === "Rejected")).toMatchObject([{ reason: "handshake-missing" }])
+    expect(two.counters).toMatchObject({ dialed: 1, connected: 1 })
     two.send(1, note(3))
     await expect.poll(() => one.receivedFrom(2).at(-1), { timeout: 60_000 }).toEqual(note(3))
   })
+})
+
+it("a caller that leaves during a slow check of its certificate is not reported", async () => {
+  const check = new EventEmitter()
+  const checkRevocation = () => new Promise<undefined>(() => void check.emit("begun"))
+  const keys = { key: pem, cert: pem, ca: pem }
+  const names = { ofServers: undefined, ofCallers: undefined }
+  const tls = {
+    server: { ...keys, requestCert: true },
+    client: keys,
+    acceptsPlain: false,
+    names,
+    detectionTimeoutMs: 60_000,
+    checkRevocation,
+  }
+  const reasons: string[] = []
+  const { arrived, close } = peerSecurityOf({ tls, logins: null, own: null }, nodeSystem).accept({
+    handshakeTimeoutMs: 60_000,
+    pendingMax: 10,
+    beginsWithLogin: false,
+    accepted: () => reasons.push("accepted"),
+    refused: (_, why) => reasons.push(why),
+  })
+  const server = createPlainServer(arrived).listen(0, "127.0.0.1")
+  onTestFinished(() => void server.close(close))
+  await once(server, "listening")
+  const caller = connect({ ...keys, host: "127.0.0.1", port: (server.address() as AddressInfo).port })
+  const [[socket]] = await Promise.all([once(server, "connection"), once(check, "begun")])
+  caller.destroy()
+  await new Promise((resolve) => void socket.once("close", resolve))
+  expect(reasons).toEqual([])
 })
