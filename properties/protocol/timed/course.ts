@@ -113,6 +113,8 @@ export class Course {
   readonly savers = new Set<Position>()
   readonly conducts = new Map<number, Conduct>()
   readonly probed = new Map<string, readonly string[]>()
+  /** For each id, the beats for which the server has waited for its disk after a role. */
+  readonly diskBeats: number[] = []
   #settledSinceMs: number | undefined
   #delayedSinceMs: number | undefined
 

@@ -294,14 +294,20 @@ function* migration(present: () => World, seed: number): Generator<Event> {
   yield* run(scene, { ms: pick(scene.random, [500, 4000, 8000]) })
 }
 
-/** One server keeps all its links, and another one has a fault. Those that count on the faulty one may believe that they reach a quorum. */
+/** One or two servers keep their links, and another one has a fault. Those that count on the faulty one may believe that they reach a quorum. */
 function* falseQuorum(present: () => World, seed: number): Generator<Event> {
   const scene = { present, random: new Random(seed) }
   const { random } = scene
   yield* random.chance(0.5) ? ending(present, seed) : starts(scene)
   const faulty = victimOf(scene, pick(random, ["leader", "any"]), undefined)
   const centre = anyOther(scene, faulty)
-  yield* block(pairsOf(scene).flatMap((pair) => (pair.includes(centre) || random.chance(0.4) ? [] : both(...pair))))
+  // Two of six servers can each reach a quorum without hearing each other.
+  const rival = everybody(scene).length > 5 ? pick(random, othersThan(scene, faulty)) : centre
+  const stays = (pair: readonly Position[]): boolean =>
+    rival === centre
+      ? pair.includes(centre) || random.chance(0.4)
+      : random.chance(pair.includes(centre) === pair.includes(rival) ? 0.1 : 0.8)
+  yield* block(pairsOf(scene).flatMap((pair) => (stays(pair) ? [] : both(...pair))))
   yield* acts[pick<Act>(random, ["hung disk", "lost files", "lost files", "kill", "pause"])](scene, faulty)
   yield* load(scene, 1)
   if (canCommunicate(present())) yield* run(scene, { ms: progressMs(present().stage) + 100, until: "available" })
@@ -472,7 +478,7 @@ export const allScenarios: fc.Arbitrary<Scenario<World, Event, Constants>> = fc.
   {
     weight: 2,
     arbitrary: scenariosWith(
-      among(4, 5).chain((voters) => withIds({ voters, losses: "minority" })),
+      among(4, 5, 6).chain((voters) => withIds({ voters, losses: "minority" })),
       [],
       0,
       falseQuorum,

@@ -1,5 +1,5 @@
 /** The effects of events in runs with a clock. */
-import { isVoter, type Member } from "../../../src/base/ensemble.ts"
+import { isVoter } from "../../../src/base/ensemble.ts"
 import { Random } from "../../../src/base/random.ts"
 import { noId } from "../../../src/protocol/election/notification.ts"
 import { awaitsDisk } from "../../../src/protocol/machine/roles.ts"
@@ -166,10 +166,12 @@ const takeDue = (change: Change, world: World, event: Due): void => {
  * False if only removed servers would know the id of the ensemble. The others then draw a second one, and refuse these servers: a limit that
  * docs/decisions.md explains.
  */
-const keepsId = (world: World, members: readonly Member[]): boolean => {
+const keepsId = (world: World, { members, server }: Extract<Event, { _tag: "Reconfigure" }>): boolean => {
   const hasStored = (at: Position): boolean => (serverAt(world, at).identity?.id ?? noId) !== noId
   const knows = (at: Position): boolean => hasStored(at) || (serverAt(world, at).peer?.identity?.id ?? noId) !== noId
-  return !positionsOf(world.stage).some(knows) || members.some(({ id }) => hasStored(id - 1))
+  const mayDraw = (at: Position): boolean =>
+    at !== server && serverAt(world, at).serving === "leader" && !members.some(({ id }) => id === at + 1)
+  return !positionsOf(world.stage).some((at) => knows(at) || mayDraw(at)) || members.some(({ id }) => hasStored(id - 1))
 }
 
 /** Takes one step. Returns false if the event is impossible. */
@@ -225,7 +227,7 @@ const take = (change: Change, world: World, event: Exclude<Event, Run>): boolean
     case "Confirm":
       return server.serving === "leader" && change.turn(at, (turn) => turn.feed({ _tag: "ConfirmationRequested" }))
     case "Reconfigure":
-      return keepsId(world, event.members) && change.turn(at, (turn) => turn.reconfigure(event))
+      return keepsId(world, event) && change.turn(at, (turn) => turn.reconfigure(event))
     case "Continue":
       return change.turn(at, (turn) => {
         turn.change({ awaitsOperator: false })

@@ -101,7 +101,8 @@ export const review = (step: Draft): boolean => {
   const isNew = !isSame(asSent(own), told)
   if (!isNew && isCutOff === heartbeats.isCutOff) return false
   const stateSince = own.state === told?.state ? heartbeats.stateSince : beats
-  update(step, { heartbeats: { ...heartbeats, told: asSent(own), stateSince, isCutOff } })
+  const diskBeats = awaitsDisk(state) ? (heartbeats.diskBeats ?? 0) : 0
+  update(step, { heartbeats: { ...heartbeats, told: asSent(own), stateSince, isCutOff, diskBeats } })
   if (told !== undefined && (own.isLeaderless !== told.isFree || own.hasPreVoteQuorum !== told.isReady))
     record(step, "Report")
   if (isNew) for (const id of partnersOf(state)) send(step, id, own, asksAll(own))

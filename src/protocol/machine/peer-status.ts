@@ -9,7 +9,10 @@ export type PeerStatus = Pick<Vote, "zxid" | "peerEpoch"> & {
   readonly state: ServerState
   /** The established epoch in which the server has its role; otherwise 0. */
   readonly epoch: number
-  /** True if the server has forgotten nothing, is not about to end, and its disk does not hang. */
+  /**
+   * True if the server has forgotten nothing, is not about to end, and is not kept in an ended role
+   * by its disk.
+   */
   readonly isIntact: boolean
   /**
    * True if the server is leaderless, or the heartbeats of its leader are late. It then asks all

@@ -25,9 +25,10 @@ import { isEstablished } from "../zab/state.ts"
 import { ensembleIdOf, hasAnnounced, haveAllHeartbeats, isBroken, linkOf, missedBeats, statusOf } from "./heartbeats.ts"
 import { isOwn } from "./identity.ts"
 import type { PeerStatus } from "./peer-status.ts"
+import { isWithoutVote } from "./repair.ts"
 import { awaitsDisk, hasEnded, servesInRole } from "./roles.ts"
 import type { State } from "./state.ts"
-import { appointedBeatsMax, beatMs, lookingBeatsMax, startingMs, usualBeats } from "./times.ts"
+import { appointedBeatsMax, beatMs, hungBeats, lookingBeatsMax, startingMs, usualBeats } from "./times.ts"
 import { mustAsk, otherVoters, peerOf } from "./voting.ts"
 
 /** True if this server and the other voters for which `has` is true are a quorum. */
@@ -65,10 +66,19 @@ const historyOf = ({ zab }: State): History =>
 
 const leads = (other: PeerStatus | undefined): boolean => other?.state === "LEADING" && !other.isLeaderless
 
+/** True if another voter can be elected by intact servers alone. */
+export const hearsReadyCandidate = (state: State): boolean =>
+  voterWith(state, (one) => one.hasPreVoteQuorum && one.isElectable) !== undefined
+
 /** True if another server can be a part of this one's quorum. */
-const mayJoin = (state: State, other: PeerStatus): boolean => {
+const mayJoin = (state: State, id: ServerId, other: PeerStatus): boolean => {
   if (other.isIntact) return compareHistories(other, historyOf(state)) <= 0
-  // A server that is not intact fills no quorum while another server has one without it.
+  // A server whose disk hangs stays in a role that has ended.
+  if (other.state !== "LOOKING" && other.isLeaderless) return false
+  // A server under repair votes if it fills a quorum. For that, it must hear enough intact servers.
+  const { last } = peerOf(state.peers, id)
+  if (last !== undefined && isWithoutVote(last)) return false
+  // It is not needed while another server has a quorum without it.
   return voterWith(state, (one) => one.hasPreVoteQuorum || leads(one)) === undefined
 }
 
@@ -79,7 +89,7 @@ const mayJoin = (state: State, other: PeerStatus): boolean => {
 const isElectable = (state: State): boolean =>
   isQuorumWith(state, (id) => {
     const other = isElectionOverdue(state) ? statusOf(state, id) : undefined
-    return !isBroken(state, id) && (other === undefined || mayJoin(state, other))
+    return !isBroken(state, id) && (other === undefined || mayJoin(state, id, other))
   })
 
 /** True if a server cannot lead this one. */
@@ -126,10 +136,10 @@ const isLeaderless = (state: State): boolean => {
   return !isQuorumOf(ensemble, (id) => id === self || (isConnected(id) && !isBroken(state, id)))
 }
 
-/** True if the disk keeps this server in a role that has ended, for longer than an election. */
-const isHung = (state: State): boolean => awaitsDisk(state) && (state.heartbeats?.diskBeats ?? 0) >= lookingBeatsMax
+/** True if the disk has long kept this server in a role that has ended. */
+const isHung = (state: State): boolean => awaitsDisk(state) && (state.heartbeats?.diskBeats ?? 0) >= hungBeats
 
-/** True if this server has forgotten nothing, is not about to end, and does not hang. */
+/** True if this server has forgotten nothing, is not about to end, and is not hung. */
 const isIntact = (state: State): boolean => state.repair === undefined && state.stop === "none" && !isHung(state)
 
 /** True if a learner has missed heartbeats of its leader. Apache's leaders send none. */
@@ -165,7 +175,8 @@ export const ownStatus = (state: State): PeerStatus => {
 /**
  * True for a leader that waits in vain. Servers under repair join only an established epoch, or
  * fill the quorum of an election. So none of them comes to an appointed leader. Any leader can have
- * counted a filler that has withdrawn since, or a learner that has lost its files.
+ * counted a filler that has withdrawn since, or a learner that has lost its files. A hung server
+ * does not come either.
  */
 export const lacksIntactVoters = (state: State): boolean => {
   const awaitsFirstLearners = state.isSuccessor && state.zab.epoch === 0

@@ -2,6 +2,7 @@
 import type { Packet } from "../zab/packet.ts"
 import { clearLoss, type Draft, taskFinished, update } from "./draft.ts"
 import * as Membership from "./membership.ts"
+import { hearsReadyCandidate } from "./reach.ts"
 import * as Repair from "./repair.ts"
 import * as Roles from "./roles.ts"
 import { setTimer } from "./state.ts"
@@ -44,7 +45,8 @@ export const poll = (step: Draft): void => {
   // Only a filler follows when its timer ends. Any other server must go on asking for the leader.
   if (repair.fills === true && Voting.nextLeader(election) !== undefined)
     return void step.outputs.push(setTimer("repair", pollMs))
-  const fills = shortage?.fillers.includes(self) ?? false
+  // The vote of a needless filler could keep the voters of a ready candidate with another one.
+  const fills = (shortage?.fillers.includes(self) ?? false) && !hearsReadyCandidate(step.state)
   if (fills !== (repair.fills ?? false)) {
     update(step, { repair: { ...repair, fills } })
     return startRound(step, "LookForLeader")

@@ -94,6 +94,12 @@ export const settledPolls = 3
 
 // The end of a role
 
+/**
+ * The beats for which a server waits for its disk after the end of its role, before it tells the
+ * others not to count on it.
+ */
+export const hungBeats = 8
+
 /** The usual pauses of a learner whose roles end early; see `RoleSettings`. */
 export const pauses = { firstPauseMs: 10, longestPauseMs: 1000, settledMs: 1000 }
 

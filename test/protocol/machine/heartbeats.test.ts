@@ -94,8 +94,8 @@ it("a server whose role has ended is not intact while its disk hangs", () => {
   const announces: Input = { _tag: "Notified", notification: { _tag: "Received", from: 3, notification } }
   const { state } = run(leading, beat, announces, propose, { _tag: "ConnectionLost", other: 2, why: "closed", isReplaced: false })
   const asks = heartbeat(3, { asks: true })
-  expect(lastSent(run(state, ...beats(2), asks))).toMatchObject({ state: "LEADING", isIntact: true })
-  const hung = run(state, ...beats(4), asks)
+  expect(lastSent(run(state, ...beats(7), asks))).toMatchObject({ state: "LEADING", isIntact: true })
+  const hung = run(state, ...beats(8), asks)
   expect(lastSent(hung)).toMatchObject({ state: "LEADING", isIntact: false })
   expect(lastSent(run(hung.state, logged({ epoch: 3, counter: 1 })))).toMatchObject({ state: "LOOKING", isIntact: true })
 })

@@ -43,6 +43,8 @@ const waitsOnlyForVotes: Property = {
     }
     if (delayMs === undefined) return true
     const { from } = input.notification
+    // The new vote can release one that has waited, which sets the timer again.
+    if (moves.some(({ received }) => received?.from !== from)) return true
     const isBehind = (id: number): boolean => !election.waiting && voteOf(id)?.state === "LOOKING" && outranks(election.vote, voteOf(id)!)
     const behind = otherVoters(election).filter(isBehind)
     return allHold(course, {
@@ -126,6 +128,12 @@ const missesNoRole = (step: Step, own: PeerStatus, allBeat: boolean, course: Cou
   return allHold(course, {
     "a server that lacks votes follows its choice": isAlone || !isOverdue(state) || !leads(statusOf(state, election.vote.leader)),
     "a server follows the successor of its leader": isAlone || isOverdue(state) || !acceptable.some((one) => one.isAppointed),
+    "a server with the weight of a quorum needs no votes":
+      !isOverdue(state) ||
+      election.waiting ||
+      election.vote.leader !== self ||
+      mustAsk(state) ||
+      !isQuorumWith(election.settings, () => false),
     "an unfit server follows a leader that has no rival": !isAlone || hasRival || acceptable.length === 0,
     "a server leads for a quorum that cannot vote for it, after the checks of a first election":
       !couldLead ||
@@ -244,7 +252,7 @@ const callsAreDue: Property = {
         input?._tag !== "Beat" ||
         allHold(course, {
           "a server with a role calls only for heartbeats": state.zab.role !== "LOOKING" && !after.stage.constants.apache.includes(peer),
-          "it calls a lost server at once, and a gone one seldom":
+          "a server calls a lost server at once, and a gone one seldom":
             connection === "lost" || (connection === "gone" && state.heartbeats!.beats % Times.slowBeats === 0),
         })
       )
@@ -270,7 +278,7 @@ const firstElectionAsks: Property = {
         input?._tag !== "TimerEnded" || state.zab.role === "LOOKING" || unheard.length === 0,
       "exactly the unheard voters are asked": asked.every(({ servers }) => servers.length > 0 && servers.join() === unheard.join()),
       "only an ensemble without data waits for its members, and only once": !waits || (isEmpty && before.founding.starting === "later"),
-      "it asks after that wait": asked.length === 0 || !isEmpty || state.founding.starting === "over",
+      "an ensemble without data asks after its wait": asked.length === 0 || !isEmpty || state.founding.starting === "over",
       "an ensemble with data asks briefly": asked.every(({ withinMs }) => withinMs === (isEmpty ? Times.askEveryMs : Times.askBrieflyMs)),
     })
   },

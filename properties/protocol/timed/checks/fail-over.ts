@@ -220,7 +220,8 @@ const heartbeatsAreTrue: Property = {
           !status.isLeaderless &&
           !status.hasPreVoteQuorum &&
           // A learner notices the end of a silence only with the next regular heartbeat.
-          (status.isElectable || state.zab.role === "FOLLOWING") &&
+          (status.isElectable ||
+            (state.zab.role === "FOLLOWING" && surroundingsOf(world).nowMs - course.calmSinceMs <= progressMs(world.stage))) &&
           status.epoch === state.zab.epoch
         )
       const passedMs = surroundingsOf(world).nowMs - (failure?.atMs ?? 0)

@@ -5,6 +5,7 @@ import * as Zxid from "../../../../src/base/zxid.ts"
 import { heartbeatVersion } from "../../../../src/protocol/election/notification.ts"
 import { isBroken, linkOf, missedBeats, statusOf, toldStatus } from "../../../../src/protocol/machine/heartbeats.ts"
 import type { PeerStatus } from "../../../../src/protocol/machine/peer-status.ts"
+import { isWithoutVote } from "../../../../src/protocol/machine/repair.ts"
 import { hasEnded } from "../../../../src/protocol/machine/roles.ts"
 import type { State, Step } from "../../../../src/protocol/machine/state.ts"
 import * as Times from "../../../../src/protocol/machine/times.ts"
@@ -58,12 +59,16 @@ const isFreeRightly = (state: State, { isLeaderless, suspectsLeader, isElectable
 /** (Spec: Ready and Fit.) */
 const isFitRightly = (state: State, own: PeerStatus, course: Course): boolean => {
   const { settings } = state.election
-  const reaches = (passes: (other: PeerStatus | undefined) => boolean): boolean =>
-    isQuorumWith(settings, (id) => !isBroken(state, id) && passes(statusOf(state, id)))
+  const reaches = (passes: (other: PeerStatus | undefined, id: number) => boolean): boolean =>
+    isQuorumWith(settings, (id) => !isBroken(state, id) && passes(statusOf(state, id), id))
   const mayStand = own.isLeaderless && own.isIntact && weightOf(settings.ensemble, settings.self) > 0
   const hasRival = heardBy(state).some((other) => other.hasPreVoteQuorum || leads(other))
-  const accepts = (other: PeerStatus | undefined): boolean =>
-    other === undefined || !isOverdue(state) || (other.isIntact ? compareHistories(other, own) <= 0 : !hasRival)
+  const fills = (other: PeerStatus, id: number): boolean => {
+    const last = state.peers[id]?.last
+    return (other.state === "LOOKING" || !other.isLeaderless) && (last === undefined || !isWithoutVote(last))
+  }
+  const accepts = (other: PeerStatus | undefined, id: number): boolean =>
+    other === undefined || !isOverdue(state) || (other.isIntact ? compareHistories(other, own) <= 0 : !hasRival && fills(other, id))
   return allHold(course, {
     "a candidate is ready exactly with a quorum of free, intact servers":
       own.hasPreVoteQuorum === (mayStand && reaches((other) => other?.isLeaderless === true && other.isIntact)),
@@ -73,11 +78,14 @@ const isFitRightly = (state: State, own: PeerStatus, course: Course): boolean =>
 
 const statusIsTrue: Property = {
   ofStep: ({ before, state, input }, _, course) => {
+    const { self } = state.zab.settings
+    const waits = state.rolePhase._tag === "AwaitingDisk" && before?.rolePhase._tag === "AwaitingDisk"
+    const waited = (course.diskBeats[self] = waits ? course.diskBeats[self]! + Number(input?._tag === "Beat") : 0)
     const isDue =
       input?._tag === "Beat" || before?.election !== state.election || before.stop !== state.stop || before.repair !== state.repair
     const own = isDue || before.heartbeats?.told !== state.heartbeats?.told ? toldStatus(state) : undefined
     if (own === undefined) return true
-    const { zab, election, repair, stop, rolePhase } = state
+    const { zab, election, repair, stop } = state
     const mayBeElected = zab.role !== "FOLLOWING" && zab.phase !== "BROADCAST"
     const history = mayBeElected ? { peerEpoch: zab.currentEpoch, zxid: zab.processed } : { peerEpoch: 0, zxid: Zxid.zero }
     return (
@@ -85,8 +93,8 @@ const statusIsTrue: Property = {
         "the status has the present role": own.state === election.state,
         "the status has an epoch exactly while it is served": own.epoch === (zab.phase === "BROADCAST" && !hasEnded(state) ? zab.epoch : 0),
         "only a possible leader reports its history": compareHistories(own, history) === 0,
-        "a repair and a stop are reported at once":
-          own.isIntact === (repair === undefined && stop === "none") || rolePhase._tag === "AwaitingDisk",
+        "a repair, a stop and a hung disk are reported":
+          own.isIntact === (repair === undefined && stop === "none" && waited < Times.hungBeats),
         "a server without a role is not appointed": !own.isAppointed || zab.role !== "LOOKING",
       }) &&
       isFreeRightly(state, own, course) &&
@@ -128,7 +136,7 @@ const heartbeatsAreDue: Property = {
       "an old status is sent only at its time": told !== former || isRegular || sent.length === 0,
       "no status is sent twice": told === former || new Set(sent.map((one) => JSON.stringify(one))).size === sent.length,
       "Apache's servers get no heartbeats": sent.every(({ to }) => !isApache(stage, to - 1)),
-      "observers exchange none":
+      "observers exchange no heartbeats":
         stage.constants.spares !== undefined || sent.every(({ to }) => isVoter(ensemble, to) || isVoter(ensemble, self)),
       "a heartbeat has the id of the ensemble": sent.every(({ heartbeat }) => heartbeat.ensembleId === state.identity?.id),
     })

@@ -79,7 +79,7 @@ const logTellsChanges: Property = {
   },
 }
 
-const refusalIsNews: Property = {
+const refusalIsLoggedOnce: Property = {
   ofStep: (step, _, course) => {
     const { before, state, input } = step
     if (input?._tag !== "Notified") return true
@@ -104,15 +104,15 @@ const explains = (state: State, { lost, missing, best }: Shortage, course: Cours
   )
   return allHold(course, {
     "the warning names the servers under repair": listIn(text, /servers? ([\d, ]+) \w+ under repair/) === lost.join(),
-    "it names the absent ones":
+    "the warning names the absent servers":
       listIn(text, /servers? ([\d, ]+) \w+ missing/) === absent && listIn(text, /start servers? ([\d, ]*\d)(?:, or| and)/) === absent,
-    "it names those that take no part":
+    "the warning names the servers that take no part":
       listIn(text, /servers? ([\d, ]+) runs?,/) === running && listIn(text, /start servers? ([\d, ]+) again/) === running,
-    "it asks for the files if nobody is missing": text.includes("complete files") === (missing.length === 0),
-    "it says what is given up": text.includes(
+    "the warning asks for the files if nobody is missing": text.includes("complete files") === (missing.length === 0),
+    "the warning says what is given up": text.includes(
       `without ${["the lost files", "it"][missing.length] ?? "them"}, ${best === undefined ? "all" : "the"} writes`,
     ),
-    "its sentences are whole": !/server \d (?:are|run,)|, \d (?:is|runs)|server \d, \d|servers \d |servers? [ ,]/.test(text),
+    "the sentences of the warning are whole": !/server \d (?:are|run,)|, \d (?:is|runs)|server \d, \d|servers \d |servers? [ ,]/.test(text),
   })
 }
 
@@ -196,7 +196,7 @@ const traceGoesOn: Property = {
 
 export const ofLog: Properties = {
   LogTellsChanges: logTellsChanges,
-  RefusalIsNews: refusalIsNews,
+  RefusalIsLoggedOnce: refusalIsLoggedOnce,
   ShortageIsReal: shortageIsReal,
   TraceGoesOn: traceGoesOn,
 }

@@ -64,7 +64,7 @@ const refusesForeigners = inEachStage("foreign", (machine, state, course) => {
   const [learner] = learnersOf(state).find(([id, progress]) => progress === "CONNECTED" && isVoter(zab.settings.ensemble, id)) ?? []
   return allHold(course, {
     "a vote from another ensemble does not count": !counts(foreign) && peerOf(foreign.state.peers, from).last === undefined,
-    "a server with a role answers it": zab.role === "LOOKING" || puts(foreign, "Election"),
+    "a server with a role answers a foreign vote": zab.role === "LOOKING" || puts(foreign, "Election"),
     "the vote of a copy does not count": !counts(copied) || !identity.voters.includes(from),
     "nothing is kept about a stranger": !(stranger in { ...unknown.state.identity!.refused, ...unknown.state.identity!.origins }),
     "a heartbeat from another ensemble does not count":
@@ -111,11 +111,14 @@ const startsAnewRightly = inEachStage("anew", (machine, state, course) => {
       (one) => startsAnew(amongEmpty, one) === mayGiveUp,
     ),
     "a server with nodes stays": !startsAnew(amongEmpty, backup, false),
-    "neither its own ensemble nor an empty one is a reason": ![own, { ...foreign, isEmpty: true }].some((one) =>
+    "no server starts anew for its own ensemble, or for an empty one": ![own, { ...foreign, isEmpty: true }].some((one) =>
       startsAnew(amongEmpty, one),
     ),
     "the data of another voter is a reason to stay": !startsAnew(among(own), backup),
-    "so are its damaged files": !startsAnew(among(empty, { peerEpoch: -1, zxid: Zxid.uninitialized }), backup),
+    "the damaged files of another voter are a reason to stay": !startsAnew(
+      among(empty, { peerEpoch: -1, zxid: Zxid.uninitialized }),
+      backup,
+    ),
   })
 })
 
@@ -133,8 +136,8 @@ const resignsForPromise = inEachStage("promise", (machine, state, course) => {
   const [far, ahead] = [after(0, ensemble.members.length + 1), after(1, 1)]
   return allHold(course, {
     "a leader resigns for a member that has promised a later epoch": resigns(after(0, 1)) && resigns(after(0, ensemble.members.length)),
-    "it stays for its own epoch, and for one that the members cannot have reached": !resigns(after(0, 0)) && !resigns(far),
-    "it stays for a newer history that could win": resigns(ahead) === (weightOf(ensemble, id) === 0),
+    "a leader stays for its own epoch, and for one that the members cannot have reached": !resigns(after(0, 0)) && !resigns(far),
+    "a leader stays for a newer history that could win": resigns(ahead) === (weightOf(ensemble, id) === 0),
     "a reported history counts once": peerOf(far.state.peers, id).history === undefined,
   })
 })
@@ -147,7 +150,8 @@ const acceptsRarePackets = inEachStage("rare", (machine, state, course) => {
     return allHold(course, {
       "a learner answers a poll exactly in an established epoch":
         !isRefusal(polled) && packetsOf(polled).some(({ packet }) => packet._tag === "PING") === isServing(state),
-      "the same holds for packets about clients": senderOfClientTraffic(state, zab.leader) === (isServing(state) ? "leader" : undefined),
+      "a learner takes packets about clients exactly in an established epoch":
+        senderOfClientTraffic(state, zab.leader) === (isServing(state) ? "leader" : undefined),
     })
   }
   const zxid = zab.pending.at(-1)?.zxid
@@ -202,7 +206,7 @@ const exportsAgree = inEachStage("exports", (_, state, course) => {
       { _tag: "LeaderLost" },
       zab.role === "FOLLOWING" ? lost(zab.leader) : undefined,
     ),
-    "LearnerLost is that to a learner": agree({ _tag: "LearnerLost", learner }, leads ? lost(learner) : undefined),
+    "LearnerLost is the end of the connection to a learner": agree({ _tag: "LearnerLost", learner }, leads ? lost(learner) : undefined),
     "the timer of a shutdown is that of an established leader": agree(
       { _tag: "TimePassed", timer: "shutdown" },
       leads && isServing(state) ? { _tag: "TimePassed", timer: "role" } : undefined,
@@ -218,7 +222,7 @@ const exportsAgree = inEachStage("exports", (_, state, course) => {
       !leads || hasEnded(state) || (resigns(state.election.clock + 1) && !resigns(state.election.clock)),
     "a server that forgets votes keeps nothing about its peers":
       forgotten.state.peers === state.peers && !puts(exported.step(forgetful, { _tag: "PeerDisconnected", peer: voter }), "Call"),
-    "it still answers them": !isServing(state) || puts(forgotten, "Election"),
+    "a server that forgets votes still answers them": !isServing(state) || puts(forgotten, "Election"),
   })
 })
 

@@ -29,7 +29,7 @@ const repairGoesOn: Property = {
     const isShort = isPoll && shortageOf(before!)?.fillers.length === 0
     return allHold(course, {
       "a loss is cleared once": clears === (was.clearing === undefined && repair.clearing !== undefined),
-      "no proposal is acknowledged before that": acknowledged.every(Zxid.isMarker),
+      "no proposal is acknowledged under repair": acknowledged.every(Zxid.isMarker),
       "a participant asks an idle leader for a transaction, and repeats that":
         hasEnded(state) ||
         outputsOf(step, "RequestTransaction").length > 0 === (isOccasion && isIdle && isVoter(zab.settings.ensemble, zab.settings.self)),
@@ -92,8 +92,8 @@ const knowsItsMembers: Property = {
     return allHold(course, {
       "a server borrows members only without a leader, and not in a pause":
         borrowed === undefined || (zab.role === "LOOKING" && !isPausing),
-      "it borrows only other members": !isNew || input?._tag !== "Notified" || borrowed.ensemble !== last.ensemble,
-      "it postpones them only in a pause": postponed === undefined || isPausing,
+      "a server borrows only other members": !isNew || input?._tag !== "Notified" || borrowed.ensemble !== last.ensemble,
+      "a server postpones other members only in a pause": postponed === undefined || isPausing,
       "each attempt and each pause ends": (borrowed === undefined && !isPausing) || isTimed,
       "each attempt gets its time, and a longer pause follows":
         (!isNew || timer?.afterMs === attemptMs) &&

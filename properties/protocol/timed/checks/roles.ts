@@ -9,7 +9,7 @@ import { peerOf } from "../../../../src/protocol/machine/voting.ts"
 import { lastKnown } from "../../../../src/protocol/zab/state.ts"
 import { isConnected } from "../due.ts"
 import { alarms, isApache, type Moment, processAt, serverAt, surroundingsOf } from "../world.ts"
-import { heardBy } from "./heartbeats.ts"
+import { heardBy, leads } from "./heartbeats.ts"
 import { allHold, isQuorumWith, learnerOf, outputsOf, packetsOf, type Properties, type Property } from "./property.ts"
 
 // The end of a role
@@ -35,7 +35,11 @@ const reasons: readonly (readonly [RegExp, (ending: Ending) => boolean])[] = [
   [/^lost its quorum|^resigned|^handed over|too few followers/, ({ ended }) => ended.zab.role === "LEADING"],
   [/is in a later epoch/, ({ ended, id }) => (statusOf(ended, id)?.epoch ?? 0) > ended.zab.epoch],
   [/does not answer/, ({ ended, id }) => id === ended.zab.leader && isBroken(ended, id)],
-  [/reaches too few servers/, ({ ended, id }) => ended.zab.role === "FOLLOWING" && !isBroken(ended, id)],
+  [
+    /reaches too few servers/,
+    ({ ended, id }) =>
+      id === ended.zab.leader && statusOf(ended, id) !== undefined && !(leads(statusOf(ended, id)) && statusOf(ended, id)!.isElectable),
+  ],
   [
     /a quorum agrees/,
     ({ ended }) =>
@@ -88,14 +92,14 @@ const rolesEndRightly: Property = {
     if (zab.role === "LOOKING" || input?._tag === "HeartbeatReceived" || input?._tag === "Received") return true
     const own = input?._tag === "Beat" && before?.election === state.election ? toldStatus(state) : undefined
     const isActive = !hasEnded(state) && rolePhase._tag !== "HandingOver" && stop !== "ready"
-    const leads = zab.role === "LEADING" && isActive
+    const isLeader = zab.role === "LEADING" && isActive
     const isHeard = input?._tag === "Notified" && step.moves !== undefined && before?.zab === zab && state.members === undefined
     const mayCome = (id: number): boolean =>
       peerOf(state.peers, id).isLearner || isComing({ ended: state, step }, id) || peerOf(state.peers, id).last?.zxid.epoch === -1
     const waits =
       trial !== undefined ||
       stop === "requested" ||
-      (leads && zab.phase !== "BROADCAST") ||
+      (isLeader && zab.phase !== "BROADCAST") ||
       !["Active", "AwaitingDisk"].includes(rolePhase._tag)
     return allHold(course, {
       "a leaderless server leaves when an election can succeed":
@@ -103,18 +107,18 @@ const rolesEndRightly: Property = {
       "an established leader resigns with the loss of its quorum":
         input?._tag !== "ConnectionLost" ||
         input.isReplaced ||
-        !leads ||
+        !isLeader ||
         zab.phase !== "BROADCAST" ||
         hasQuorum(state, (id) => learnerOf(state, id) !== undefined),
       "an elected leader resigns when its voters have gone on":
-        !isHeard || !leads || zab.phase !== "DISCOVERY" || state.isSuccessor || hasQuorum(state, mayCome),
+        !isHeard || !isLeader || zab.phase !== "DISCOVERY" || state.isSuccessor || hasQuorum(state, mayCome),
       "each wait in a role has a time limit":
         !waits || Number.isFinite(processAt(after, zab.settings.self - 1).deadlines[alarms.indexOf("role")]),
     })
   },
 }
 
-const pausesAreEarned: Property = {
+const pausesHaveGrounds: Property = {
   ofStep: (step, { after }, course) => {
     const { before, state } = step
     if (before === undefined || (before.end === state.end && before.zab.role === state.zab.role)) return true
@@ -257,7 +261,7 @@ const syncIsCheap: Property = {
 
 export const ofRoles: Properties = {
   RolesEndRightly: rolesEndRightly,
-  PausesAreEarned: pausesAreEarned,
+  PausesHaveGrounds: pausesHaveGrounds,
   StallsAreReal: stallsAreReal,
   SuccessorIsReady: successorIsReady,
   SyncIsCheap: syncIsCheap,
