@@ -106,7 +106,10 @@ const hear = (step: Draft, from: ServerId, packet: Packet): ZabAction => {
     })
     return "Ignore"
   }
-  if ((packet._tag === "TRUNC" || packet._tag === "SNAP") && awaitsSynchronization(zab)) {
+  // For a learner that has asked for a snapshot, a DIFF stands for an empty one.
+  const discards =
+    packet._tag === "TRUNC" || packet._tag === "SNAP" || (packet._tag === "DIFF" && zab.barred === zab.epoch)
+  if (discards && awaitsSynchronization(zab)) {
     const why = Repair.reasonToSave(step.state, packet.zxid)
     if (why !== undefined) step.outputs.push({ _tag: "Repair", task: { _tag: "SaveTree", why } })
   }
