@@ -175,14 +175,20 @@ function* withoutFilledRoles(events: Iterable<Recorded>): Generator<Recorded> {
   let isFilled = false
   let isUnderRepair = false
   let snapshot: PlainData = 0
+  /** The epoch in which the server reports no history until it has a snapshot. A start would forget that. */
+  let barred: PlainData | undefined
   for (const event of events) {
     const { action, server, loss, disk: atStart, after: now } = event.record as EventRecord & Partial<Record<"disk" | "after", EventRecord>>
     if (action === "Start") [isUnderRepair, snapshot] = [loss === "certain", atStart!["base"]!]
     else if (action === "BeginRepair" || action === "StopWaiting" || action === "Return") isUnderRepair = action === "BeginRepair"
     else if (action === "InstallSnapshot") snapshot = now?.["logged"] ?? snapshot
-    isFilled ||= event.text.includes('"fills"')
+    const fills = event.text.includes('"fills"')
+    if (action === "RefuseTrunc" || (action === "HearLeaderInfo" && fills)) barred = now?.["epoch"]
+    else if (action === "Start" || action === "InstallSnapshot") barred = undefined
+    const awaitsSnapshot = barred !== undefined && barred === now?.["accepted"]
+    isFilled ||= fills
     if (!isFilled) yield event
-    else if (action === "Start" || action === "LeaveLeader" || action === "LeaveOffice") {
+    else if (action === "Start" || (action === "LeaveLeader" && !awaitsSnapshot) || action === "LeaveOffice") {
       isFilled = false
       const files = atStart ?? {
         accepted: now?.["accepted"] ?? 0,
