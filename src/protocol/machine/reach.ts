@@ -264,7 +264,7 @@ const hasSilentQuorum = (state: State): boolean => {
 }
 
 /**
- * The best candidate that an unelectable server reaches. If each followed the first one that leads,
+ * The best candidate that a server reaches. If each followed the first one that leads,
  * two candidates could split their quorums for ever. (Spec: Choice in module Partitions.)
  */
 const choiceOf = (state: State): ServerId | undefined =>
@@ -299,12 +299,15 @@ const joinsEstablished = (state: State, own: PeerStatus, leader: ServerId): bool
 
 /** Rule 2: a server that sees no quorum of votes follows its own choice, once that one leads. */
 const leadingChoice = (state: State, own: PeerStatus): ServerId | undefined => {
-  const choice = isAlone(state, own)
-    ? choiceOf(state)
-    : isElectionOverdue(state)
-      ? state.election.vote.leader
-      : undefined
-  return choice !== undefined && leads(statusOf(state, choice)) ? choice : undefined
+  if (!isAlone(state, own) && !isElectionOverdue(state)) return undefined
+  const { vote, settings } = state.election
+  if (!isAlone(state, own) && leads(statusOf(state, vote.leader))) return vote.leader
+  // A new round can take back the vote for a leader, which then proposes itself no more.
+  const choice = choiceOf(state) ?? nobody
+  const other = statusOf(state, choice)
+  if (other === undefined || !leads(other)) return undefined
+  const isBetter = (compareHistories(other, own) || choice - settings.self) > 0
+  return isAlone(state, own) || (isBetter && isVoter(settings.ensemble, settings.self)) ? choice : undefined
 }
 
 /**
