@@ -156,6 +156,9 @@ export const notified = (step: Draft, from: ServerId, notification: Notification
       return startElectionTimer(step, state.election.settings.finalizeWaitMs)
     }
   }
+  // The sender can have been removed while its vote waited.
+  else if (Voting.peerOf(state.peers, from).isWaiting)
+    update(step, { peers: Voting.withPeer(state.peers, from, { isWaiting: false }) })
   if (isIgnoredBySender(state, from, notification)) return
   // A withdrawn server stays silent: an answer would name a leader, and other servers would wait
   // for it until initLimit.
