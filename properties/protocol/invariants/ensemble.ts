@@ -64,7 +64,10 @@ export type Ensemble = {
 }
 
 /** One of this number of runs is compared with Next. A run with a clock has the trace of only one server, and three servers are cheapest. */
-const validateShare = ({ stage }: World, constants: Bound): number => (stage.count === 3 ? 3 : 8) * (hasClock(constants) ? 1 : 12)
+const validateShare = ({ stage }: World, constants: Bound): number => {
+  const [ofThree, ofOthers] = hasClock(constants) ? [3, 8] : [20, 96]
+  return stage.count === 3 ? ofThree : ofOthers
+}
 
 /** The error for a property that is false after a step. */
 export const violatedAt = (property: string, run: EnsembleRun, { events }: EnsembleRun["steps"][number]): Violated<EnsembleRun> =>

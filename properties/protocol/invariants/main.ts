@@ -56,7 +56,7 @@ the log, recovery from snapshot and log, and progress. The supporting invariants
   counters,
   progressOf: () => [],
   missingIn: ({ sometimes }, { names }) => situationsOf(names).filter((name) => sometimes[name] === 0),
-  // A fault at a truncation is in about one of a hundred runs, and a slow machine plays six in a second.
+  // These runs are long, so the usual time has too few of them for the rarest situations.
   neededSeconds: 180,
   replay: (given, tally) => (given.replay === undefined ? undefined : repeat(given, given.replay, tally)),
   // The corpus has runs of state machines. The seed repeats a run of the storage.
