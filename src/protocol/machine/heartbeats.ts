@@ -166,7 +166,8 @@ export const afterBeat = (link: Link, isWatched: boolean): Link => {
 export const afterMessage = (link: Link, heartbeat?: Heartbeat): Link => {
   const heard: Link = { ...link, silentBeats: 0, ...(heartbeat && { last: heartbeat, isFresh: true }) }
   if (missedBeats(heard) > usualBeats) return heard
-  const isOutage = missedBeats(link) + link.unwatchedBeats >= outageBeats
+  // The other end counts its silence only while it watches the link, so its report can be too low.
+  const isOutage = Math.max(missedBeats(link), link.lateBeats) + link.unwatchedBeats >= outageBeats
   const delayMs = link.last === undefined || isOutage ? 0 : link.lateBeats * beatMs
   return { ...heard, lateBeats: 0, unwatchedBeats: 0, addedMs: Math.max(link.addedMs, delayFactor * delayMs) }
 }

@@ -176,8 +176,8 @@ const silenceIsCounted: Property = {
     const [was, now] = linksTo(from)
     if ((missedBeats(was) <= 1 && now.addedMs === was.addedMs && now.silentBeats === 0) || !partnersOf(state).includes(from)) return true
     const [late, isOver] = [was.silentBeats - Times.usualBeats, missedBeats(now) <= Times.usualBeats]
-    const isDelay =
-      was.last !== undefined && missedBeats(was) > Times.usualBeats && missedBeats(was) + was.unwatchedBeats < Times.outageBeats
+    const isShort = [missedBeats(was), was.lateBeats].every((beats) => beats + was.unwatchedBeats < Times.outageBeats)
+    const isDelay = was.last !== undefined && missedBeats(was) > Times.usualBeats && isShort
     return allHold(course, {
       "each message ends a silence": now.silentBeats === 0,
       "only a delay that is over raises the limit": now.addedMs === was.addedMs || (isDelay && isOver),
