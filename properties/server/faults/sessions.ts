@@ -167,6 +167,7 @@ const deadClients = async (scene: Scene): Promise<void> => {
   const delayMs = kind === "slow" ? random.between(tickMs / 2, (3 * tickMs) / 4) : random.between(0, tickMs / 20)
   const [diedAtMs, firstLine] = [performance.now(), ensemble.entries.length]
   setDelay(scene, leader, victim, delayMs)
+  if (kind === "slow") scene.simulation.network.widenDelayedLinks()
   /** Waits until the victim has had its leader for a whole probe, or has had none for `awayMs`. Returns the beginning of this time. */
   const untilSteady = async (awayMs: number): Promise<number> => {
     for (; ; await sleep(10)) {

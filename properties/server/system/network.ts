@@ -64,7 +64,7 @@ export class Endpoint {
   lastArrivalMs = 0
   /** Sent bytes that the other process has not read, and their limit. */
   unread = 0
-  readonly unreadMax: number
+  unreadMax: number
   hasMore = false
   /** Arrived at this side, and not passed to the process yet. */
   readonly arrived: Item[] = []
@@ -259,6 +259,11 @@ export const networkOf = (
       link.state = state
       // TCP repeats lost packets only after a pause, so the waiting deliveries continue after a random delay.
       for (const goOn of link.waiting.splice(0)) world.schedule(undefined, random.fraction() * 200, phases.arrival, goOn)
+    },
+    /** Gives the connections of delayed links a usual window. With a tiny one, their queues grow, and add to the delay. */
+    widenDelayedLinks: (): void => {
+      for (const link of links.values())
+        if (link.state.delayMs > 0) for (const endpoint of link.endpoints) endpoint.unreadMax = Math.max(endpoint.unreadMax, pieceBytes)
     },
     cut: (name: string): void => {
       // A reset often reaches only one side. The other side notices the end when it sends something, or after a long silence if a firewall drops
