@@ -76,6 +76,12 @@ it("an outage does not raise the limit of a link that was watched only at its be
   expect(addedMsAfter(40)).toBe(0)
 })
 
+it("an outage does not raise the limit if the other end has stopped counting its silence", () => {
+  const outage = beats(34).flatMap((one) => [ofLeader({ silentBeats: 4 }), one])
+  const { state } = run(healthy, ...outage, ofLeader())
+  expect(linkOf(state.heartbeats, healthy.zab.leader).addedMs).toBe(0)
+})
+
 it("a server that is elected by outdated votes resigns when another one serves an epoch that it has not promised", () => {
   const { state } = run(looking, beat, voteOf(2, 1), voteOf(3, 1))
   expect(tags(run(state, heartbeat(2, { epoch: 2 })))).not.toContain("RoleEnds")
