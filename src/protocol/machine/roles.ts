@@ -221,7 +221,8 @@ export const synchronizedLast = (
   action: ZabAction,
 ): readonly ServerId[] => {
   if (action === "Propose") return noLearners
-  if (action !== "HearAckEpoch" && action !== "WriteCurrentEpoch") return learners
+  // The synchronization of a filler begins when the intact servers have acknowledged NEWLEADER.
+  if (action !== "HearAckEpoch" && action !== "WriteCurrentEpoch" && action !== "HearNewLeaderAck") return learners
   const begins = (position: number): boolean =>
     after.learners[position]?.progress === "SYNCING" && before.learners[position]?.progress !== "SYNCING"
   const begun = after.settings.ensemble.members.flatMap(({ id }, position) => (begins(position) ? [id] : []))

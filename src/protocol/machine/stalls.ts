@@ -57,9 +57,7 @@ export const afterHalfTick = (state: State): Stalls => {
     if (learner === undefined || role !== "participant") return []
     const isServing = learner.progress === "SERVING"
     if (!isServing && !awaited.includes(id)) return []
-    // A follower need not acknowledge the transactions that were committed during its
-    // synchronization. So the wait begins with the next proposal.
-    const before = stalls.followers[id] ?? { zxid: isServing ? last : Zxid.zero, ms: 0 }
+    const before = stalls.followers[id] ?? none
     const waits = awaited.includes(id) || Zxid.compare(before.zxid, last) < 0
     return [[id, next(before, isServing ? learner.told : Zxid.zero, waits)]]
   })
@@ -69,6 +67,19 @@ export const afterHalfTick = (state: State): Stalls => {
     log: next(stalls.log, zab.lastLogged, state.unfinishedTasks > 0),
     quorumMs: hasSynchronizedQuorum(zab) ? 0 : stalls.quorumMs + halfTickMs,
   }
+}
+
+/**
+ * Begins to watch the followers that have just got UPTODATE. They need not acknowledge the
+ * transactions that were committed during their synchronization, so the wait begins with the next
+ * proposal.
+ */
+export const withNewFollowers = (stalls: Stalls, leader: ZabState): Stalls => {
+  const followers = { ...stalls.followers }
+  for (const [position, { id, role }] of leader.settings.ensemble.members.entries())
+    if (role === "participant" && leader.learners[position]?.progress === "SERVING")
+      followers[id] ??= { zxid: lastKnown(leader), ms: 0 }
+  return { ...stalls, followers }
 }
 
 /** Forgets a follower, because acknowledgements belong to a connection. */

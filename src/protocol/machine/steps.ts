@@ -389,6 +389,7 @@ export const runZab = (step: Draft, input: ZabInput): ZabAction => {
     unfinishedTasks,
     end: Roles.afterStep(state.end, before, after, action),
     synchronizedLast: Roles.synchronizedLast(state.synchronizedLast, before, after, action),
+    stalls: action === "HearNewLeaderAck" ? Stalls.withNewFollowers(state.stalls, after) : state.stalls,
   }
   const events = members && reader ? Membership.eventsOfZab(reader, members, input, result, isServing) : noEvents
   const known =

@@ -48,6 +48,12 @@ describe("a leader", () => {
     expect(withoutPings(run(waiting.state, ack(3, at(3, 1)), ...halfTicks(30)))).toEqual([])
   })
 
+  it("also waits for a proposal that follows a synchronization before the next half tick", () => {
+    const { state } = run(leading, ...joins(3), ack(3, at(3, 0)), propose, logged(at(3, 1)), ack(2, at(3, 1)))
+    expect(withoutPings(run(state, ...halfTicks(10)))).toEqual([])
+    expect(run(state, ...halfTicks(11)).outputs.at(-1)).toMatchObject({ _tag: "DropFollower", follower: 3 })
+  })
+
   it("keeps a follower that is behind, but makes progress", () => {
     const behind = run(withBoth, propose, propose, propose, logged(at(3, 3)), ack(2, at(3, 3))).state
     const slow = run(behind, ...[1, 2, 3].flatMap((counter) => [...halfTicks(9), ack(3, at(3, counter))]))

@@ -5,11 +5,13 @@ import { extensionOf } from "../../../../src/protocol/machine/extensions.ts"
 import { isBroken, linkOf, statusOf, toldStatus } from "../../../../src/protocol/machine/heartbeats.ts"
 import { hasEnded, participantsBehind } from "../../../../src/protocol/machine/roles.ts"
 import type { State, Step } from "../../../../src/protocol/machine/state.ts"
+import { lookingBeatsMax } from "../../../../src/protocol/machine/times.ts"
 import { peerOf } from "../../../../src/protocol/machine/voting.ts"
 import { lastKnown } from "../../../../src/protocol/zab/state.ts"
 import { isConnected } from "../due.ts"
+import { isIntact, learnersOf } from "../situation.ts"
 import { alarms, isApache, type Moment, processAt, serverAt, surroundingsOf } from "../world.ts"
-import { heardBy, leads } from "./heartbeats.ts"
+import { beatsInState, heardBy, leads } from "./heartbeats.ts"
 import { allHold, isQuorumWith, learnerOf, outputsOf, packetsOf, type Properties, type Property } from "./property.ts"
 
 // The end of a role
@@ -112,6 +114,17 @@ const rolesEndRightly: Property = {
         hasQuorum(state, (id) => learnerOf(state, id) !== undefined),
       "an elected leader resigns when its voters have gone on":
         !isHeard || !isLeader || zab.phase !== "DISCOVERY" || state.isSuccessor || hasQuorum(state, mayCome),
+      "a leader without a synchronized quorum resigns after a tick":
+        input?._tag !== "HalfTick" || !isLeader || state.stalls.quorumMs <= after.stage.role.tickMs,
+      "a new leader does not wait for voters under repair":
+        own === undefined ||
+        !isLeader ||
+        zab.phase === "BROADCAST" ||
+        state.members !== undefined ||
+        (beatsInState(state) < lookingBeatsMax && !(state.isSuccessor && zab.epoch === 0)) ||
+        hasQuorum(state, (id) => statusOf(state, id)?.isIntact !== false || statusOf(state, id)?.state !== "LOOKING"),
+      "a server that can stop at once sets no timer":
+        input?._tag !== "StopRequested" || stop !== "ready" || step.moves !== undefined || outputsOf(step, "SetTimer").length === 0,
       "each wait in a role has a time limit":
         !waits || Number.isFinite(processAt(after, zab.settings.self - 1).deadlines[alarms.indexOf("role")]),
     })
@@ -139,7 +152,18 @@ const pausesHaveGrounds: Property = {
   },
 }
 
+const hasProposed = ({ zab }: State): boolean => Zxid.compare(lastKnown(zab), { epoch: zab.epoch, counter: 0 }) > 0
+
 const stallsAreReal: Property = {
+  whenQuiet: ({ world, leader }, course) =>
+    leader === undefined ||
+    // A follower does not acknowledge a write that was committed during its synchronization.
+    (course.writtenMs <= course.joinedMs && hasProposed(serverAt(world, leader).peer!)) ||
+    allHold(course, {
+      "a healthy follower that has nothing to do is not behind": participantsBehind(serverAt(world, leader).peer!).every(
+        (id) => !learnersOf(world, leader).includes(id - 1) || !isIntact(world, id - 1),
+      ),
+    }),
   ofStep: (step, { after }, course) => {
     const { before, state, input } = step
     const { zab, stalls } = state
@@ -182,6 +206,12 @@ const successorIsReady: Property = {
     const isComplete = rolePhase._tag === "Draining" && state.zab.pending.length === 0 && participantsBehind(state).length === 0
     if (isComplete && (rolePhase.wanted === undefined || before?.trial !== undefined))
       return allHold(course, { "a leader hands over as soon as all have its log": false })
+    if (input?._tag === "SuccessorTried" && state.zab.role === "FOLLOWING" && state.zab.phase === "BROADCAST" && !hasEnded(state))
+      return allHold(course, {
+        "a learner reports the true result of its trial": receiversOf(step, input.why === undefined ? "Trial" : "TrialFailed").includes(
+          state.zab.leader,
+        ),
+      })
     const named = moves?.find(({ action }) => action === "HandOver")?.state
     if (before?.zab.role !== "LEADING" || (named === undefined && before.trial === state.trial && before.stop === state.stop)) return true
     const leader = named ?? state
@@ -197,11 +227,18 @@ const successorIsReady: Property = {
     const hasLog = (id: number): boolean =>
       !isConnected(after, self - 1, id - 1) || Zxid.compare(serverAt(after, id - 1).peer!.zab.lastLogged, lastKnown(leader.zab)) >= 0
     const [tried, from] = [before.trial, input?._tag === "Received" ? input.from : self]
+    const mayChoose = input?._tag === "HandOverRequested" && input.to === undefined && successor !== undefined
+    const isBehind = (id: number): boolean => participantsBehind(leader).includes(id)
     const hasPassed = tried !== undefined && state.trial === undefined && outputsOf(step, "HandOverRefused").length === 0
     return allHold(course, {
       "a successor is intact, and may lead": successor === undefined || (intact.includes(successor) && weightOf(ensemble, successor) > 0),
       "a successor has a quorum that knows of it":
         successor === undefined || isQuorumWith({ ensemble, self: leader.stop === "none" ? self : successor }, (id) => intact.includes(id)),
+      "a leader prefers a successor that needs no pause of the writes":
+        !mayChoose ||
+        !isBehind(successor) ||
+        intact.every((id) => isBehind(id) || weightOf(ensemble, id) === 0 || (leader.stalls.followers[id]?.ms ?? 0) > 0),
+      "a stalled follower gets no trial": (state.stalls.followers[state.trial?.successor ?? self]?.ms ?? 0) < after.stage.role.tickMs,
       "a named successor has the whole log": named === undefined || hasLog(successor!),
       "the learners that understand it hear the name":
         named === undefined || (told.every((id) => reached.includes(id)) && intact.every((id) => told.includes(id))),
