@@ -146,7 +146,7 @@ export const openInvariants = ({ mutant, only }: Tested, tallyOf: () => Tally) =
 }
 
 /** The runs that a property takes from a seed. Those of recovery take longest. A formula that a user adds gets the usual number. */
-const runsOfSeed: Readonly<Partial<Record<InvariantName, number>>> = { RecoveryIsPrefix: 3, Progress: 20 }
+const runsOfSeed: Readonly<Partial<Record<InvariantName, number>>> = { RecoveryIsPrefix: 3, Progress: 70 }
 const usualRuns = 16
 
 /** Checks the properties `names` in turns, until the time is over or one is violated. */

@@ -1,5 +1,6 @@
 /** Validates runs with a clock by the traces that a process writes with `--trace-zab` and `--trace`. */
 import * as Effect from "effect/Effect"
+import { assert } from "../../../src/base/assert.ts"
 import { rules } from "../../../src/protocol/machine/rules.ts"
 import { createServer } from "../../../src/protocol/machine/server.ts"
 import type { Server as StateMachine, Step } from "../../../src/protocol/machine/state.ts"
@@ -13,7 +14,7 @@ import { openTrace } from "../../traces/trace-file.ts"
 import { openServerTrace } from "../../traces/zab/server-trace.ts"
 import type { Event } from "./events.ts"
 import { after } from "./step.ts"
-import type { World } from "./world.ts"
+import { serverAt, type World } from "./world.ts"
 
 /** A trace in memory. `at` has the position in the run for each of its events. */
 class Recording implements TraceFile {
@@ -88,6 +89,10 @@ export const tracesOf = ({ stage, parts }: World, events: readonly Event[], serv
     for (const one of [zab, election]) if (one !== undefined) one.position = position
     ;({ world } = after(world, event))
   }
+  // The specification allows any trace that ends early.
+  const last = serverAt(world, server - 1).peer?.zab
+  const isComplete = last?.phase !== "BROADCAST" || zab.lines.some((line) => line.includes(`"phase":"BROADCAST","epoch":${last.epoch},`))
+  assert(isComplete, "a trace of Zab reaches the last epoch of its server")
   return { zab, election }
 }
 

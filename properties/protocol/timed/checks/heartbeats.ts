@@ -138,6 +138,7 @@ const heartbeatsAreDue: Property = {
       "Apache's servers get no heartbeats": sent.every(({ to }) => !isApache(stage, to - 1)),
       "observers exchange no heartbeats":
         stage.constants.spares !== undefined || sent.every(({ to }) => isVoter(ensemble, to) || isVoter(ensemble, self)),
+      "a server does not wait for its own heartbeats": !(self in state.heartbeats!.links),
       "a heartbeat has the id of the ensemble": sent.every(({ heartbeat }) => heartbeat.ensembleId === state.identity?.id),
     })
   },

@@ -65,7 +65,7 @@ const logTellsChanges: Property = {
   ofStep: (step, _, course) => {
     const { before, state, input, moves } = step
     if (input?._tag === "HeartbeatReceived" && step.outputs.length <= 1 && moves === undefined) return true
-    const text = stepText(step, "a reason").lines.join("\n")
+    const text = stepText(step, "a reason").lines.map(String).join("\n")
     const puts = (tag: Output["_tag"]): boolean => step.outputs.some(({ _tag }) => _tag === tag)
     const isSame =
       before?.stop === state.stop &&

@@ -13,7 +13,7 @@ import type { Input, Output, State, StepResult } from "../../../../src/protocol/
 import { otherVoters, peerOf } from "../../../../src/protocol/machine/voting.ts"
 import type { Packet } from "../../../../src/protocol/zab/packet.ts"
 import { inEachStage, introduction, learnersOf, stranger } from "./probes.ts"
-import { allHold, learnerOf, outputsOf, packetsOf, type Properties } from "./property.ts"
+import { allHold, learnerOf, outputsOf, packetsOf, type Properties, type Property } from "./property.ts"
 
 const puts = ({ outputs }: { readonly outputs: readonly { readonly _tag: string }[] }, tag: Output["_tag"]): boolean =>
   outputs.some(({ _tag }) => _tag === tag)
@@ -176,6 +176,32 @@ const acceptsRarePackets = inEachStage("rare", (machine, state, course) => {
   })
 })
 
+const joinsOnlyAgreedLeader: Property = {
+  ofStep: ({ before, state }, { after: { stage } }, course) => {
+    if (before !== undefined) return true
+    const { election, zab, repair, members } = state
+    const [leader, ...followers] = otherVoters(election)
+    const isPlain = repair === undefined && members === undefined && stage.constants.weighting === "even"
+    if (!isPlain || leader === undefined || followers.length === 0 || !isVoter(zab.settings.ensemble, zab.settings.self)) return true
+    const vote = { leader, peerEpoch: zab.acceptedEpoch + 1, zxid: zab.processed, electionEpoch: election.clock + 5 }
+    const joins = (ofFollowers: Partial<Notification>, ofLeader: Partial<Notification> = {}): boolean =>
+      [
+        ...followers.map((id) => proposal(state, id, { ...vote, state: "FOLLOWING", ...ofFollowers })),
+        proposal(state, leader, { ...vote, state: "LEADING", ...ofLeader }),
+      ].reduce((one, input) => stage.machine.step(one, input).state, state).zab.role === "FOLLOWING"
+    const [otherEpoch, oldest, inRound] = [{ peerEpoch: vote.peerEpoch + 1 }, { version: 0 }, { electionEpoch: election.clock }]
+    return allHold(course, {
+      "a server joins the leader of a quorum, from whatever round": joins({}) && joins({ electionEpoch: vote.electionEpoch + 1 }),
+      "the followers of another epoch do not count": !joins(otherEpoch) && !joins({ ...otherEpoch, ...oldest }, oldest),
+      "the followers of another leader do not count": [{}, oldest].every((one) => !joins({ ...one, leader: followers[0]! })),
+      "observers do not count": !joins({ state: "OBSERVING" }),
+      "a leader must say that it leads": !joins({}, { state: "FOLLOWING" }),
+      "the oldest format does not tell the epoch": joins({ ...otherEpoch, ...oldest }),
+      "within a round, a leader may have raised its epoch": joins(inRound, { ...inRound, ...otherEpoch }),
+    })
+  },
+}
+
 const exported = Exported.createServer(rules)
 
 const tagsOf = ({ outputs }: Pick<Exported.StepResult, "outputs">): string => outputs.map(({ _tag }) => _tag).join()
@@ -232,5 +258,6 @@ export const ofRareInputs: Properties = {
   StartsAnewRightly: startsAnewRightly,
   ResignsForPromise: resignsForPromise,
   AcceptsRarePackets: acceptsRarePackets,
+  JoinsOnlyAgreedLeader: joinsOnlyAgreedLeader,
   ExportsAgree: exportsAgree,
 }

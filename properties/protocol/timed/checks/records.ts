@@ -9,6 +9,7 @@ import { hasEnded } from "../../../../src/protocol/machine/roles.ts"
 import { attemptMs, settledPolls } from "../../../../src/protocol/machine/times.ts"
 import { historyOf } from "../../zab/world/world.ts"
 import { alarms, isApache, processAt, serverAt } from "../world.ts"
+import { heardBy } from "./heartbeats.ts"
 import { allHold, learnerOf, outputsOf, packetsOf, type Properties, type Property } from "./property.ts"
 
 const repairGoesOn: Property = {
@@ -26,13 +27,23 @@ const repairGoesOn: Property = {
     const isOccasion = packet?._tag === "UPTODATE" || (packet?._tag === "PING" && packet.zxid.epoch >= 0)
     const isIdle = repair.clearing === undefined && zab.phase === "BROADCAST" && Zxid.equal(zab.heard, repair.freshAfter ?? zab.heard)
     const isPoll = input?._tag === "TimePassed" && input.timer === "repair" && before!.zab.role === "LOOKING" && was.clearing === undefined
-    const isShort = isPoll && shortageOf(before!)?.fillers.length === 0
+    const fillers = isPoll ? shortageOf(before!)?.fillers : undefined
+    const [isShort, isFiller] = [fillers?.length === 0, fillers?.includes(zab.settings.self) === true]
     return allHold(course, {
       "a loss is cleared once": clears === (was.clearing === undefined && repair.clearing !== undefined),
       "no proposal is acknowledged under repair": acknowledged.every(Zxid.isMarker),
       "a participant asks an idle leader for a transaction, and repeats that":
         hasEnded(state) ||
         outputsOf(step, "RequestTransaction").length > 0 === (isOccasion && isIdle && isVoter(zab.settings.ensemble, zab.settings.self)),
+      "a server fills a quorum only if it is needed": !isPoll || repair.fills !== true || isFiller || before!.election.waiting,
+      "a needed filler votes, unless a candidate is ready without it":
+        !isFiller || repair.fills === true || heardBy(before!).some((one) => one.hasPreVoteQuorum && one.isElectable),
+      "a poll keeps the round of a filler that stays":
+        !isPoll ||
+        was.fills !== true ||
+        repair.fills !== true ||
+        before!.election.waiting ||
+        state.election.clock === before!.election.clock,
       "each poll has a next one": !isPoll || outputsOf(step, "SetTimer").some(({ timer }) => timer === "repair"),
       "the polls count a shortage without a break": !isPoll || repair.shortPolls === (isShort ? was.shortPolls + 1 : 0),
       "the operator hears of a shortage that lasts":

@@ -1,0 +1,210 @@
+/** Schedules that each lead straight to the situation for which one mechanism exists. The seed chooses the servers, the times and the order of steps. */
+import { Random } from "../../../src/base/random.ts"
+import { pick } from "../../campaign/ensembles.ts"
+import { losses } from "../machine/loss.ts"
+import {
+  type Act,
+  acts,
+  anyOther,
+  block,
+  both,
+  ending,
+  everybody,
+  load,
+  othersThan,
+  pairsOf,
+  recovery,
+  rest,
+  run,
+  type Scene,
+  starts,
+  victimOf,
+} from "./acts.ts"
+import { type Aim } from "./aims.ts"
+import type { Event } from "./events.ts"
+import { progressMs } from "./checks/fail-over.ts"
+import { canCommunicate } from "./situation.ts"
+import { backup, copy, foreignBackup, foreignVolume, standalone } from "./step.ts"
+import { type Position, unloggedMax, type World } from "./world.ts"
+
+/** An operator gives one server other files, in an ensemble that works. */
+export function* mixUp(present: () => World, seed: number): Generator<Event> {
+  const scene = { present, random: new Random(seed) }
+  yield* ending(present, seed)
+  yield* rest(scene)
+  const server = pick(scene.random, everybody(scene))
+  yield { _tag: "Replace", server, other: pick(scene.random, [foreignVolume, copy, foreignBackup]) }
+  yield* starts(scene)
+  yield* run(scene, { ms: 3200 })
+  // The foreign history would win this election.
+  yield* acts.restart(scene, victimOf(scene, "leader"))
+  yield* run(scene, { ms: 1000 })
+}
+
+/** Too few servers are intact, and one is missing. An operator continues without it, and it returns later. */
+export function* shortage(present: () => World, seed: number): Generator<Event> {
+  const scene = { present, random: new Random(seed) }
+  yield* ending(present, seed)
+  const missing = victimOf(scene, "leader")
+  const lost = anyOther(scene, missing)
+  const lagging = othersThan(scene, missing).filter((at) => at !== lost)
+  yield* block(lagging.flatMap((at) => both(missing, at)))
+  yield* load(scene, 1)
+  yield* run(scene, { ms: 10 })
+  yield* pick(scene.random, [acts.kill, acts.isolation])(scene, missing)
+  yield { _tag: "LoseDisk", server: lost, other: scene.random.between(0, losses.length - 1) }
+  yield { _tag: "Start", server: lost, other: 0 }
+  yield* run(scene, { ms: 8000, until: "settled" })
+  yield* acts.continue(scene)
+  yield* run(scene, { ms: progressMs(present().stage) + 100, until: "available" })
+  yield* load(scene, 2)
+}
+
+/** Half of the voters or more lose their files at once, and all servers start again. */
+export function* commonLoss(present: () => World, seed: number): Generator<Event> {
+  const scene = { present, random: new Random(seed) }
+  yield* ending(present, seed)
+  const { length } = everybody(scene)
+  const [first, count] = [scene.random.between(0, length - 1), scene.random.between(Math.ceil(length / 2), length - 1)]
+  const kind = pick(scene.random, [undefined, 1, 2])
+  for (let at = first; at < first + count; at++)
+    yield { _tag: "LoseDisk", server: at % length, other: kind ?? scene.random.between(0, losses.length - 1) }
+}
+
+/** A new ensemble gets the data of one server: that of a standalone server, or a backup. The others may have run before. */
+export function* migration(present: () => World, seed: number): Generator<Event> {
+  const scene = { present, random: new Random(seed) }
+  const [server, other] = [pick(scene.random, everybody(scene)), pick(scene.random, [backup, backup, standalone])]
+  if (other === backup && scene.random.chance(0.7)) {
+    yield* recovery(scene)
+    yield* run(scene, { ms: 1100 })
+    for (const at of everybody(scene)) yield { _tag: "Crash", server: at, other: 0 }
+  }
+  yield { _tag: "Replace", server, other }
+  if (other === backup) return
+  for (const at of othersThan(scene, server)) yield { _tag: "Start", server: at, other: 0 }
+  yield* run(scene, { ms: pick(scene.random, [500, 4000, 8000]) })
+}
+
+/** One or two servers keep their links, and another one has a fault. Those that count on the faulty one may believe that they reach a quorum. */
+export function* falseQuorum(present: () => World, seed: number): Generator<Event> {
+  const scene = { present, random: new Random(seed) }
+  const { random } = scene
+  yield* random.chance(0.5) ? ending(present, seed) : starts(scene)
+  const faulty = victimOf(scene, pick(random, ["leader", "any"]))
+  const centre = anyOther(scene, faulty)
+  // Two of six servers can each reach a quorum without hearing each other.
+  const rival = everybody(scene).length > 5 ? pick(random, othersThan(scene, faulty)) : centre
+  const stays = (pair: readonly Position[]): boolean =>
+    rival === centre
+      ? pair.includes(centre) || random.chance(0.4)
+      : random.chance(pair.includes(centre) === pair.includes(rival) ? 0.1 : 0.8)
+  yield* block(pairsOf(scene).flatMap((pair) => (stays(pair) ? [] : both(...pair))))
+  yield* acts[pick<Act>(random, ["hung disk", "lost files", "lost files", "kill", "pause"])](scene, faulty)
+  yield* load(scene, 1)
+  if (canCommunicate(present())) yield* run(scene, { ms: progressMs(present().stage) + 100, until: "available" })
+}
+
+/** Lets the present faults last until a leader works, if one can. */
+function* failOver(scene: Scene): Generator<Event> {
+  const { present } = scene
+  yield* run(scene, canCommunicate(present()) ? { ms: progressMs(present().stage) + 100, until: "available" } : { ms: 1500 })
+  yield* load(scene, 1)
+}
+
+/** The leader of an ensemble at rest fails, or loses some of its links. Only such a failure has the tight limits of `FailOverIsBrief`. */
+export function* singleFailure(present: () => World, seed: number): Generator<Event> {
+  const scene = { present, random: new Random(seed) }
+  const { random } = scene
+  yield* rest(scene)
+  yield* load(scene, random.between(0, 2))
+  const leader = victimOf(scene, "leader")
+  const act = pick<Act>(random, ["kill", "stop", "pause", "isolation", "deafness", "muteness", "one link", "one neighbour", "star"])
+  yield* acts[act](scene, act === "star" ? anyOther(scene, leader) : leader)
+  yield* run(scene, { ms: pick(random, [300, 1300, 3200]) })
+  yield* failOver(scene)
+}
+
+/** An operator moves the leader: first at rest, and then while a follower is behind, joins or fails. */
+export function* handOvers(present: () => World, seed: number): Generator<Event> {
+  const scene = { present, random: new Random(seed) }
+  const { random } = scene
+  yield* rest(scene)
+  yield* load(scene, random.between(0, 2))
+  yield* acts["hand-over"](scene, victimOf(scene, "leader"))
+  yield* run(scene, { ms: 100 })
+  yield* recovery(scene)
+  const leader = victimOf(scene, "leader")
+  const follower = anyOther(scene, leader)
+  if (random.chance(0.3)) {
+    yield* acts.restart(scene, follower)
+    yield* run(scene, { ms: 1000, until: "a promise" })
+  }
+  yield* acts[pick<Act>(random, ["hung disk", "hung disk", "muteness", "heal"])](scene, follower)
+  yield* load(scene, 2)
+  yield* run(scene, { ms: pick(random, [1, 1, 1000]) })
+  yield* acts[pick<Act>(random, ["hand-over", "stop"])](scene, leader)
+  yield* run(scene, { ms: 100, until: "a hand-over", skipped: random.between(0, 1) })
+  yield* acts[pick<Act>(random, ["stop", "stop", "hand-over", "reset", "start"])](scene, pick(random, [leader, leader, follower]))
+  yield* run(scene, { ms: pick(random, [100, 700, 3200]) })
+}
+
+/** Disks hang for longer than `syncLimit`: that of the leader, that of a follower, or both. */
+export function* stall(present: () => World, seed: number): Generator<Event> {
+  const scene = { present, random: new Random(seed) }
+  const { random } = scene
+  const { syncLimitMs, tickMs } = present().stage.role
+  yield* ending(present, seed)
+  const leader = victimOf(scene, "leader")
+  const follower = anyOther(scene, leader)
+  for (const at of pick(random, [[leader], [leader], [follower], [leader, follower]])) yield* acts["hung disk"](scene, at)
+  if (random.chance(0.3)) yield* acts[pick<Act>(random, ["kill", "restart"])](scene, anyOther(scene, leader))
+  yield* load(scene, unloggedMax + pick(random, [0, 1, 1]))
+  yield* run(scene, { ms: syncLimitMs + 3 * tickMs })
+}
+
+/** A fault begins while the servers establish an epoch, and lasts. */
+function* interruption(scene: Scene): Generator<Event> {
+  const { random } = scene
+  const until = pick<Aim>(random, ["a new role", "a new role", "a promise", "NEWLEADER"])
+  yield* run(scene, { ms: 3000, until, skipped: random.between(0, 2) })
+  const act = pick<Act>(random, ["kill", "restart", "stop", "pause", "hung disk", "isolation", "reset", "lost files", "lost files"])
+  yield* acts[act](scene, victimOf(scene, pick(random, ["leader", "actor", "any"])))
+  yield* failOver(scene)
+}
+
+/** A second fault falls into a fail-over. */
+export function* secondFailure(present: () => World, seed: number): Generator<Event> {
+  const scene = { present, random: new Random(seed) }
+  yield* ending(present, seed)
+  yield* load(scene, scene.random.between(0, 2))
+  yield* acts[pick<Act>(scene.random, ["restart", "kill", "stop", "hand-over"])](scene, victimOf(scene, "leader"))
+  yield* interruption(scene)
+}
+
+/** Exactly half of the voters lose their files. The others have every write, but need fillers for a quorum. */
+export function* halfLost(present: () => World, seed: number): Generator<Event> {
+  const scene = { present, random: new Random(seed) }
+  const { random } = scene
+  yield* ending(present, seed)
+  const { length } = everybody(scene)
+  const first = random.between(0, length - 1)
+  for (let at = first; at < first + length / 2; at++)
+    yield { _tag: "LoseDisk", server: at % length, other: random.between(0, losses.length - 1) }
+  yield* starts(scene)
+  if (random.chance(0.5)) yield* interruption(scene)
+}
+
+/** Several changes of the members follow each other without a fault. A request can arrive between the steps of the one before. */
+export function* changes(present: () => World, seed: number): Generator<Event> {
+  const scene = { present, random: new Random(seed) }
+  for (let left = 4; left > 0; left--) {
+    yield* ending(present, seed)
+    yield* acts.reconfig(scene, victimOf(scene, "leader"))
+    if (scene.random.chance(0.3)) {
+      yield* run(scene, { ms: 10, until: "a change of members", skipped: scene.random.between(0, 6) })
+      yield* acts.reconfig(scene, victimOf(scene, "leader"))
+    }
+    yield* run(scene, { ms: 10 })
+  }
+}
