@@ -250,7 +250,9 @@ const drill = (change: fc.Arbitrary<Partial<Constants>>, script: Drill) =>
 const shortDrills = fc.oneof(
   { weight: 4, arbitrary: drill(ofSizes({}, 3, 3, 3, 5), Drills.singleFailure) },
   { weight: 4, arbitrary: drill(fc.oneof(ofSizes({}, 3), ofSizes({}, 3), ofSizes({ observers: 1 }, 3)), Drills.handOvers) },
-  { weight: 2, arbitrary: drill(ofSizes({}, 3), Drills.stall) },
+  { weight: 1, arbitrary: drill(ofSizes({}, 3), Drills.stall) },
+  { weight: 1, arbitrary: drill(ofSizes({ observers: 1 }, 3), Drills.stall) },
+  { weight: 2, arbitrary: drill(ofSizes({}, 3), Drills.mixUp) },
   { weight: 5, arbitrary: drill(ofSizes({ losses: "minority" }, 3), Drills.secondFailure) },
   { weight: 3, arbitrary: drill(ofSizes({ losses: "any" }, 2, 2, 4), Drills.halfLost) },
   { weight: 1, arbitrary: drill(ofSizes({ losses: "any" }, 3), Drills.shortage) },

@@ -71,7 +71,16 @@ const votesCount: Property = {
     const hasWaited = moves.some((move) => move.state.election.waiting)
     const filters = haveAllHeartbeats(after)
     return (
-      allHold(course, { "no server supports an unfit one": !filters || !isOther(vote.leader) || !isUnfit(state, vote.leader) }) &&
+      allHold(course, {
+        "no server supports an unfit one": !filters || !isOther(vote.leader) || !isUnfit(state, vote.leader),
+        "the proposal that ends the finalize wait is heard": moves.every(
+          ({ action, received: one }, at) =>
+            action !== "Reconsider" ||
+            one!.notification.state !== "LOOKING" ||
+            one!.notification.zxid.epoch < 0 ||
+            moves[at + 1]?.received === one,
+        ),
+      }) &&
       otherVoters(election).every((id) => {
         const { last, isWaiting, connection } = peerOf(peers, id)
         if (last?.state !== "LOOKING") return allHold(course, { "only proposals wait": !isWaiting })

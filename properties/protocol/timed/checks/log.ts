@@ -185,7 +185,22 @@ const shortageIsReal: Property = {
 const traceGoesOn: Property = {
   ofStep: (step, _, course) => {
     const { before, state, input, moves } = step
-    if (state.members !== undefined || (moves === undefined && input?._tag !== "Received")) return true
+    const [was, now] = [before?.heartbeats?.told, state.heartbeats?.told]
+    if (
+      was !== undefined &&
+      (was.isFree !== now?.isFree || was.isReady !== now.isReady) &&
+      !moves?.some(({ action }) => action === "Report")
+    )
+      return allHold(course, { "a trace has each change of the failure detector": false })
+    if (moves === undefined && input?._tag !== "Received") return true
+    if (state.members !== undefined) {
+      const isNamed = input?._tag === "Received" && "designatedLeader" in input.packet && input.packet.designatedLeader !== input.from
+      const names = outputsOf(step, "Zab").some(({ output }) => output._tag === "Deliver" && output.successor !== undefined)
+      const restarts = moves?.some(({ action }) => action === "Configure") === true
+      return allHold(course, {
+        "a trace ends when a change of the members skips or restarts an election": !(isNamed || names || restarts) || changesElection(step),
+      })
+    }
     const isCopy = before !== undefined && before.repair === undefined && state.repair !== undefined
     const isUntraced = moves !== undefined && (isCopy || input?._tag === "Appointed" || moves.some((move) => fills(move.state)))
     return allHold(course, {

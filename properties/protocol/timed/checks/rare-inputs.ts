@@ -65,6 +65,13 @@ const refusesForeigners = inEachStage("foreign", (machine, state, course) => {
   return allHold(course, {
     "a vote from another ensemble does not count": !counts(foreign) && peerOf(foreign.state.peers, from).last === undefined,
     "a server with a role answers a foreign vote": zab.role === "LOOKING" || puts(foreign, "Election"),
+    "a vote for a foreign server does not count, whoever passes it on": otherVoters(election).every(
+      (id) => id === from || !counts(machine.step(foreign.state, proposal(state, id, { ...better, leader: from }))),
+    ),
+    "only an established learner takes an id":
+      (zab.role === "FOLLOWING" && zab.phase === "BROADCAST") ||
+      machine.step(state, received(zab.role === "FOLLOWING" ? zab.leader : from, extendedPing("EnsembleId", ensembleId))).state.identity!
+        .id === identity.id,
     "the vote of a copy does not count": !counts(copied) || !identity.voters.includes(from),
     "nothing is kept about a stranger": !(stranger in { ...unknown.state.identity!.refused, ...unknown.state.identity!.origins }),
     "a heartbeat from another ensemble does not count":

@@ -4,11 +4,12 @@ import * as Zxid from "../../../../src/base/zxid.ts"
 import { noId } from "../../../../src/protocol/election/notification.ts"
 import { extensionOf } from "../../../../src/protocol/machine/extensions.ts"
 import { originOf } from "../../../../src/protocol/machine/identity.ts"
+import { isInitial } from "../../../../src/protocol/machine/membership.ts"
 import { isUnderRepair, shortageOf } from "../../../../src/protocol/machine/repair.ts"
 import { hasEnded } from "../../../../src/protocol/machine/roles.ts"
 import { attemptMs, settledPolls } from "../../../../src/protocol/machine/times.ts"
 import { historyOf } from "../../zab/world/world.ts"
-import { alarms, isApache, processAt, serverAt } from "../world.ts"
+import { alarms, isApache, positionsOf, processAt, serverAt } from "../world.ts"
 import { heardBy } from "./heartbeats.ts"
 import { allHold, learnerOf, outputsOf, packetsOf, type Properties, type Property } from "./property.ts"
 
@@ -30,6 +31,11 @@ const repairGoesOn: Property = {
     const fillers = isPoll ? shortageOf(before!)?.fillers : undefined
     const [isShort, isFiller] = [fillers?.length === 0, fillers?.includes(zab.settings.self) === true]
     return allHold(course, {
+      "files without an id are replaced, and not continued":
+        (step.action !== "HearDiff" && step.action !== "HearTrunc") ||
+        before!.identity?.id !== noId ||
+        Zxid.equal(before!.zab.processed, Zxid.zero) ||
+        zab.barred === zab.epoch,
       "a loss is cleared once": clears === (was.clearing === undefined && repair.clearing !== undefined),
       "no proposal is acknowledged under repair": acknowledged.every(Zxid.isMarker),
       "a participant asks an idle leader for a transaction, and repeats that":
@@ -75,7 +81,17 @@ const idIsRecorded: Property = {
     const isChanged = identity.id !== before.identity!.id || identity.voters.join() !== before.identity!.voters.join()
     const spreads = action === "HearNewLeaderAck" && zab.phase === "BROADCAST" && identity.id !== noId && identity.id === onDisk
     const serving = ensemble.members.filter(({ id }) => learnerOf(state, id)?.progress === "SERVING" && !isApache(after.stage, id - 1))
+    const known = serving.map(({ id }) => before.identity!.learners[id] ?? noId)
+    const takesId = zab.role === "LEADING" && identity.id !== before.identity!.id
+    const mayKnow = ensemble.members.filter(({ id, weight }) => id !== self && weight > 0)
+    const listed = state.members === undefined ? [] : (state.next ?? state.election.settings).ensemble.members
     return allHold(course, {
+      "a leader draws an id only if no other member can have one":
+        !takesId ||
+        known.includes(identity.id) ||
+        (known.every((id) => id === noId) &&
+          mayKnow.every((member) => serving.includes(member)) &&
+          listed.every(({ id }) => id === self || learnerOf(state, id)?.progress === "SERVING")),
       "exactly a changed record is written": outputsOf(step, "Repair").some(({ task }) => task._tag === "StoreIdentity") === isChanged,
       "files with a record are reported as such": !isChanged || !identity.isUnrecorded,
       "only a stored id is sent, to those that lack it and read it": sent.every(
@@ -88,9 +104,25 @@ const idIsRecorded: Property = {
 
 /** (Spec: module Reconfiguration.) */
 const knowsItsMembers: Property = {
+  whenQuiet: ({ world }, course) =>
+    world.stage.constants.spares === undefined ||
+    positionsOf(world.stage).every((at) => {
+      const { peer, disk, todo } = serverAt(world, at)
+      if (peer?.members === undefined || todo.length > 0) return true
+      const { last, inFiles } = peer.members
+      const inLog = world.stage.configurations.lastIn(historyOf(disk))
+      return allHold(course, {
+        "a server's last members are in its log, or in its files": [inLog?.version, inFiles.version].includes(last.version),
+      })
+    }),
   ofStep: (step, { after }, course) => {
     const { before, state, input } = step
     const [was, { members, zab }] = [before?.members, state]
+    if (members !== undefined && step.action === "HearNewLeader" && input?._tag === "Received" && input.packet._tag === "NEWLEADER") {
+      const leaders = state.reader!.inText(input.packet.config)!
+      const isOmitted = isInitial(leaders) && !isVoter(leaders.ensemble, zab.settings.self)
+      if (!allHold(course, { "a learner knows if its leader's first members omit it": members.isUnlisted === isOmitted })) return false
+    }
     const isEstablished = members !== undefined && outputsOf(step, "Established").length > 0 && zab.phase === "BROADCAST"
     if (was === undefined || members === undefined || (was === members && !isEstablished)) return true
     const { borrowed, postponed, isPausing, failedAttempts, last, inFiles } = members

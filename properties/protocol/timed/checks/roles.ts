@@ -200,6 +200,22 @@ const receiversOf = (step: Step, name: string): readonly number[] =>
 
 /** (Spec: HandOver in module Partitions.) */
 const successorIsReady: Property = {
+  ofOutput: {
+    Zab: ({ output: { output, isCommitted }, step }, _, course) => {
+      const leader = step.before
+      const next = output._tag === "Deliver" && isCommitted ? output.txn.members : undefined
+      if (output._tag !== "Deliver" || next === undefined || leader?.zab.role !== "LEADING" || step.action === "HearNewLeaderAck")
+        return true
+      const stays = isVoter(next.ensemble, leader.zab.settings.self) && next.needsRestart !== true
+      const able = next.ensemble.members.filter(
+        ({ id }) => weightOf(next.ensemble, id) > 0 && learnerOf(leader, id)?.progress === "SERVING",
+      )
+      return allHold(course, {
+        "exactly a leader that a change removes or moves names a successor, which may lead":
+          output.successor === undefined ? stays || able.length === 0 : !stays && able.some(({ id }) => id === output.successor),
+      })
+    },
+  },
   ofStep: (step, { after }, course) => {
     const { before, state, moves, input } = step
     const { rolePhase } = state
@@ -229,15 +245,16 @@ const successorIsReady: Property = {
     const [tried, from] = [before.trial, input?._tag === "Received" ? input.from : self]
     const mayChoose = input?._tag === "HandOverRequested" && input.to === undefined && successor !== undefined
     const isBehind = (id: number): boolean => participantsBehind(leader).includes(id)
+    const isStalled = (id: number): boolean => (leader.stalls.followers[id]?.ms ?? 0) > 0
     const hasPassed = tried !== undefined && state.trial === undefined && outputsOf(step, "HandOverRefused").length === 0
     return allHold(course, {
       "a successor is intact, and may lead": successor === undefined || (intact.includes(successor) && weightOf(ensemble, successor) > 0),
       "a successor has a quorum that knows of it":
         successor === undefined || isQuorumWith({ ensemble, self: leader.stop === "none" ? self : successor }, (id) => intact.includes(id)),
       "a leader prefers a successor that needs no pause of the writes":
-        !mayChoose ||
-        !isBehind(successor) ||
-        intact.every((id) => isBehind(id) || weightOf(ensemble, id) === 0 || (leader.stalls.followers[id]?.ms ?? 0) > 0),
+        !mayChoose || !isBehind(successor) || intact.every((id) => isBehind(id) || weightOf(ensemble, id) === 0 || isStalled(id)),
+      "of equal candidates, a leader chooses the one that an election would":
+        !mayChoose || intact.every((id) => id <= successor || isBehind(id) || weightOf(ensemble, id) === 0 || isStalled(id)),
       "a stalled follower gets no trial": (state.stalls.followers[state.trial?.successor ?? self]?.ms ?? 0) < after.stage.role.tickMs,
       "a named successor has the whole log": named === undefined || hasLog(successor!),
       "the learners that understand it hear the name":
@@ -269,6 +286,10 @@ const syncIsCheap: Property = {
         ),
       })
     }
+    if (action === "HearFollowerInfo" && input?._tag === "Received" && "acceptedEpoch" in input.packet && state.zab.role === "LEADING")
+      return allHold(course, {
+        "a leader notes the wish for transactions": learnerOf(state, input.from)?.wantsTxns === input.packet.wantsTxns,
+      })
     if (action === "RefuseTrunc" && input?._tag === "Received")
       return allHold(course, {
         "a learner insists on a snapshot only for unknown files, or for its own snapshot":
