@@ -57,6 +57,8 @@ export class Turn implements Host {
   server: Server
   /** The first action of the state machine that is not `Ignore`. */
   action: string | undefined
+  /** True if the connection of a dropped follower ends only with the role. */
+  keepsFollowers = false
 
   constructor(stage: Stage, draft: Draft, at: Position) {
     this.stage = stage
@@ -229,7 +231,7 @@ export class Turn implements Host {
   }
 
   dropFollower(id: number): void {
-    this.close(id)
+    if (!this.keepsFollowers) this.close(id)
   }
 
   serve(serving: ServingMode): void {
@@ -382,6 +384,8 @@ const timeOut = (turn: Turn, { hasShortCuts, ensemble }: Stage): void => {
     peer.unfinishedTasks > 0
       ? Array.from({ length: stallTicks }, () => ({ _tag: "HalfTick", unloggedBytes: Number.MAX_SAFE_INTEGER }))
       : ensemble.members.flatMap(({ id }, at) => (peer.zab.learners[at] === undefined ? [] : [connectionLost(id)]))
+  // No follower can answer within this event, so each may seem stalled. The loss of a follower is an event of its own.
+  turn.keepsFollowers = true
   for (const input of inputs) {
     if (turn.server.peer?.zab.phase !== "BROADCAST" || awaitsDisk(turn.server.peer)) return
     turn.action = undefined
