@@ -60,6 +60,8 @@ export type RoundOptions<Of extends Ensemble = Ensemble> = {
   readonly skipsFlushes?: boolean
   /** The programs of servers that do not run zoocheck, by server id. */
   readonly others?: ReadonlyMap<number, OtherProgram> | undefined
+  /** False if the servers have `keepConnections=false`. */
+  readonly hasLeases?: boolean
   /** True if members are added and removed. In this case, links between servers have no faults. */
   readonly reconfigures?: boolean
   /** The counter of the first transaction in each epoch, if simulated servers do not begin with 1. */
@@ -225,6 +227,7 @@ export const playRound = async <Of extends Ensemble>({
   noted = () => undefined,
   skipsFlushes = false,
   others,
+  hasLeases = true,
   faultMaxMs = faultDefaultMaxMs,
   afterEffectMs = 0,
   removalMs = 0,
@@ -246,7 +249,8 @@ export const playRound = async <Of extends Ensemble>({
       .clientProxies(client % clientGroups)
       .map(({ port }) => `127.0.0.1:${port}`)
       .join(",")
-  const population = startClients({ count: clients, seed, connectString, pauseMs, timeoutsMs, acknowledged })
+  const isStrict = hasLeases && ensemble.members.every(({ isOurs }) => isOurs)
+  const population = startClients({ count: clients, seed, connectString, pauseMs, timeoutsMs, acknowledged, isStrict })
   started?.(population)
   /** Lets the clients work for some time, so that there are transactions to lose. */
   const work = async (): Promise<void> => {

@@ -36,6 +36,7 @@ const conditions = {
   losses: "a minority of the servers lose files, or bytes in them change, also during a repair",
   shortages: "at the end, too few servers are intact: first all are present, and then an operator continues without the leader",
   aimed: "a second fault begins at an event to which the first one leads, such as a promise, a truncation or a hand-over",
+  zones: "the leader is cut off together with a follower or an observer, while some clients only call sync, or only open sessions",
   three: "three servers vote",
   four: "four servers vote",
   five: "five servers vote",
@@ -117,6 +118,7 @@ export const conditionsOf = (campaign: CampaignName): readonly Condition[] => [
   ...(campaign === "server" ? (["operator"] as const) : []),
   ...(campaign === "members" ? [] : sizeConditions),
   "aimed",
+  ...(campaign === "service" ? (["zones"] as const) : []),
 ]
 
 /**
@@ -152,6 +154,7 @@ const shares: Readonly<Record<Exclude<Condition, (typeof sizeConditions)[number]
   amounts: 0.2,
   hangs: 0.35,
   aimed: 0.4,
+  zones: 0.2,
 }
 
 const drawnConditions = Object.keys(shares) as readonly (keyof typeof shares)[]
@@ -174,6 +177,8 @@ const exclusions: readonly (readonly [readonly Condition[], readonly Condition[]
     ["outages", "minority"],
     ["kerberos", "losses", "aimed"],
   ],
+  // These limit the faults, or the members.
+  [["zones"], ["pauses", "outages", "minority", "standalone"]],
   // A standalone server begins with the counter 1.
   [["standalone"], ["counters"]],
   // Both write the logins of the servers.

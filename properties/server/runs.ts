@@ -26,7 +26,7 @@ import {
 } from "./ensemble.ts"
 import { disturbanceFaults } from "./faults/disturbances.ts"
 import { failOverFaults, handOverFault } from "./faults/fail-over.ts"
-import { advanceClocks, alone, drawFaults, lateData, longFaults, type SimulatedFault, simulatedFaults } from "./faults/faults.ts"
+import { advanceClocks, alone, drawFaults, lateData, longFaults, type SimulatedFault, simulatedFaults, zoneCut } from "./faults/faults.ts"
 import { phases } from "./system/event-queue.ts"
 import { fileTree } from "./system/file-tree.ts"
 import { growthOf } from "./faults/growth.ts"
@@ -117,6 +117,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     hasLosses = false,
     hasShortages = false,
     hasAims = false,
+    hasZones = false,
     hasLogDir = false,
     ...shape
   } = shapeOf(plan)
@@ -296,6 +297,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
       seed,
       seconds,
       firstCounter,
+      hasLeases,
       leftOut: new Set(leftOut),
       skipsFlushes: skipsSyncs,
       open: async (options) => {
@@ -326,10 +328,10 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
       startClients: (options) => populate({ ...options, transport }),
       ...(hasRecipes && { startClients: (options) => recipePopulation({ ...options, transport, processes, conditions: plan.conditions }) }),
       ...(serviceClients && {
-        startClients: (options) => servicePopulation({ ...options, ...serviceClients, sizes: clientSizes, undamaged }),
+        startClients: (options) => servicePopulation({ ...options, ...serviceClients, hasZones, sizes: clientSizes, undamaged }),
       }),
       ...((checkedLimits ?? credentials ?? kerberos) && { checkServers }),
-      faults: [...unaimed, ...unaimed.flatMap(() => aimed)],
+      faults: [...unaimed, ...unaimed.flatMap(() => aimed), ...(hasZones ? unaimed.map(() => zoneCut(shape.participants)) : [])],
       acknowledged: (zxid) => {
         traffic.acknowledged(zxid)
         answers.acknowledged(zxid)

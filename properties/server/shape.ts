@@ -79,6 +79,8 @@ export type Shape = Required<
   readonly hasShortages?: boolean
   /** True if some faults begin at events of the protocol. */
   readonly hasAims?: boolean
+  /** True if the leader is also cut off together with some learners. */
+  readonly hasZones?: boolean
   /** True if dataLogDir is another folder than dataDir. */
   readonly hasLogDir?: boolean
 }
@@ -288,6 +290,18 @@ const replacing: readonly (readonly [Condition, (random: Random, shape: Shape) =
   // The conditions `pauses` and `outages` allow no other faults.
   ["losses", (random, { faultKinds, standalone }) => ({ hasLosses: faultKinds > 0, hasLogDir: !standalone && random.chance(0.4) })],
   ["shortages", () => ({ hasShortages: true, hasOperator: false, reconfigures: false })],
+  [
+    "zones",
+    (_, { participants, observers, tickTimeMs }) => ({
+      hasZones: true,
+      // With fewer than five voters, the other side needs all followers for its quorum.
+      observers: participants < 5 ? 1 : observers,
+      // Leases must outlast the election.
+      timeoutsMs: [15 * tickTimeMs, 20 * tickTimeMs],
+      clients: 12,
+      pauseMs: 20,
+    }),
+  ],
 ]
 
 const withReplacements = (first: Shape, seed: number, conditions: readonly Condition[]): Shape => {

@@ -4,6 +4,7 @@
  */
 import type { Random } from "../../../src/base/random.ts"
 import { pick } from "../../campaign/ensembles.ts"
+import { type LinkState, noFaults } from "../../rounds/ensemble.ts"
 import { type EndFault, type Fault, type FaultsOptions, noEnd, restart, threatened } from "../../rounds/faults.ts"
 import type { SimulatedEnsemble, SimulatedMember, Simulation } from "../ensemble.ts"
 import { lateDataName, someOf } from "../shape.ts"
@@ -127,6 +128,30 @@ export const lateData = (tickTimeMs: number): SimulatedFault => ({
     ensemble.note(`data from server ${follower.id} to server ${leading} is ${lateMs} ms late`)
     ensemble.resetLate(follower.id, leading, { lateMs, resetAfterMs: random.between(0, lateMs / 2), isStalled: random.chance(0.5) })
     return noEnd
+  },
+})
+
+/** A fault that cuts off the leader together with some learners. They still hear their leader, while a quorum of the others replaces it. */
+export const zoneCut = (participants: number): SimulatedFault => ({
+  name: "cut off the leader's zone",
+  start: async ({ random, leader, ensemble: { members, setLink } }) => {
+    const leading = await leader()
+    if (leading === undefined) return undefined
+    const others = members.map(({ id }) => id).filter((id) => id !== leading)
+    const quorum = someOf(
+      random,
+      others.filter((id) => id <= participants),
+      Math.floor(participants / 2) + 1,
+    )
+    const setLinks = (state: LinkState): void => {
+      for (const { id } of members.filter((one) => !quorum.includes(one.id)))
+        for (const other of quorum) {
+          setLink(id, other, state)
+          setLink(other, id, state)
+        }
+    }
+    setLinks({ ...noFaults, forward: false, backward: false })
+    return () => setLinks(noFaults)
   },
 })
 

@@ -57,6 +57,8 @@ export type ServiceHabits = {
 type ServiceOptions = PopulationOptions &
   ServiceHabits & {
     readonly sizes: ClientSizes
+    /** True if some clients never write. The others notice nothing of a deposed leader, because their first write blocks all later requests. */
+    readonly hasZones: boolean
     /** Returns the servers whose files have had no damage. Only their logs can show the whole history. */
     readonly undamaged: () => Parameters<typeof checkRun>[1]
   }
@@ -69,10 +71,12 @@ export const servicePopulation = ({
   pauseMs = 2,
   timeoutsMs = [3000, 8000],
   acknowledged,
+  isStrict = false,
   hasLocalSessions,
   restricts,
   hasReadOnlyMode,
   hasRemovableNodes,
+  hasZones,
   undamaged,
 }: ServiceOptions): Population => {
   // The seed itself determines the servers and faults. Other numbers for the clients make all combinations possible.
@@ -129,6 +133,8 @@ export const servicePopulation = ({
       users,
       logsInLate: users.length > 0 && number % 3 === 2,
       renumbers: number % 2 === 1,
+      firstXid: number % 4 < 2 ? 1 : 2 ** 31 - number,
+      isStrict,
       acceptsReadOnly: hasReadOnlyMode && readersIn.chance(0.6),
       nextId: () => (ids += 1),
       newest,
@@ -138,6 +144,9 @@ export const servicePopulation = ({
   })
 
   const act = (client: Client): void => {
+    if (hasZones && client.number % 3 === 1) return client.ask({ _tag: "sync", path: "/" })
+    // A client that has got no reply yet has no zxid by which a server could notice that it is behind.
+    if (hasZones && client.number % 3 === 2) return random.chance(0.5) ? client.startAgain() : client.lose()
     for (let left = random.between(1, scenario.pipelined); left > 0 && client.waiting() < scenario.pipelined; left -= 1) {
       // Clients should send nothing after closeSession. They sometimes do, to test that servers refuse such requests.
       // A local session could then become global, and remain until it expires.
@@ -204,7 +213,7 @@ export const servicePopulation = ({
       await Promise.all(loops)
     },
     verdict: (_, last) => {
-      const { wrong, seen } = checkRun(histories, undamaged(), last, hasLocalSessions)
+      const { wrong, seen } = checkRun(histories, undamaged(), last, hasLocalSessions, isStrict)
       return { wrong: [...endedSafe, ...wrong], seen }
     },
   }

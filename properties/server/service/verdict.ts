@@ -47,10 +47,17 @@ export const checkRun = (
   members: readonly { readonly folder: string; readonly logFolder?: string }[],
   last: LastTree,
   hasLocalSessions: boolean,
+  isStrict: boolean,
 ): ServiceVerdict => {
   const complete = members.find(hasAll)
   const records = complete && transactionsIn(complete.logFolder ?? complete.folder)
-  const { violations } = judge(histories, last, { transactions: records ?? "incomplete", silenceMs, hasLocalSessions })
+  const { violations } = judge(histories, last, {
+    transactions: records ?? "incomplete",
+    silenceMs,
+    hasLocalSessions,
+    linearizableSync: isStrict,
+    hasLeases: isStrict,
+  })
   return {
     wrong: firstOfEach(violations).map(({ guarantee, what }) => `${guarantee}: ${what}`),
     seen: records === undefined ? { "run without a complete log": 1 } : situationsIn(histories, records),

@@ -11,11 +11,13 @@ import { programFor } from "./replay-program.ts"
 import { judgedHistory } from "./saved-history.ts"
 import { reduce } from "./short-history.ts"
 
-const readme = (lines: readonly string[], { guarantee }: Violation, hasProgram: boolean): string =>
+const readme = (lines: readonly string[], { guarantee }: Violation, hasProgram: boolean, isStrict: boolean): string =>
   [
     `# ${lines[0]}`,
     "",
-    `ZooKeeper's documentation promises this in ${promises[guarantee]}`,
+    isStrict
+      ? "`--linearizable-sync` demands this also of a deposed leader and its learners. Apache ZooKeeper does not promise that."
+      : `ZooKeeper's documentation promises this in ${promises[guarantee]}`,
     "",
     "```text",
     ...lines.slice(1),
@@ -24,7 +26,7 @@ const readme = (lines: readonly string[], { guarantee }: Violation, hasProgram: 
     "`page.html` shows the same requests. This command checks them again:",
     "",
     "```sh",
-    "npx zoocheck audit live --check history.ndjson",
+    `npx zoocheck audit live --check history.ndjson${isStrict ? " --linearizable-sync" : ""}`,
     "```",
     ...(hasProgram
       ? [
@@ -56,8 +58,12 @@ export const writeEvidence = async (
     // The page and the texts are about this violation, although it can have others as its consequence.
     const shown = same ?? found.violations.find(({ guarantee }) => guarantee === violation.guarantee) ?? violation
     const program = programFor(shown, short.histories, short.last)
+    const isStrict = options.linearizableSync === true && violation.guarantee === "ReadsAfterSync"
     await saveHistory(join(own, "history.ndjson"), short)
-    writeFileSync(join(own, "README.md"), readme(explain(shown, short.histories, { last: short.last }), shown, program !== undefined))
+    writeFileSync(
+      join(own, "README.md"),
+      readme(explain(shown, short.histories, { last: short.last }), shown, program !== undefined, isStrict),
+    )
     writeFileSync(join(own, "page.html"), checkedPage(judgedHistory(short, { violations: [shown], undecided: [] })))
     if (program !== undefined) writeFileSync(join(own, "program.mjs"), program)
     written.push(own)

@@ -33,6 +33,7 @@ export type RoundOptions = {
   readonly longTimeoutMs?: number | undefined
   /** The time for which a session can end before or after its timeout. See `judge`. */
   readonly silenceMs?: number | undefined
+  readonly linearizableSync?: boolean | undefined
   readonly access: Access
   readonly features: readonly Feature[]
   readonly faults: readonly Fault[]
@@ -96,12 +97,14 @@ const checkPauseMs = 3000
 const untilViolation = async (
   population: RecordedPopulation,
   signal: AbortSignal,
-  { silenceMs, accepted }: RoundOptions,
+  { silenceMs, linearizableSync, accepted }: RoundOptions,
 ): Promise<Violation | undefined> => {
   while (!signal.aborted) {
     await sleep(checkPauseMs, undefined, { signal }).catch(() => undefined)
     const histories = population.present()
-    const judged = await judgeInThread({ histories, last: undefined, living: undefined }, { signal, silenceMs }).catch(() => undefined)
+    const judged = await judgeInThread({ histories, last: undefined, living: undefined }, { signal, silenceMs, linearizableSync }).catch(
+      () => undefined,
+    )
     const found = judged?.violations.find(({ guarantee }) => accepted?.has(guarantee) !== true)
     if (found !== undefined) return found
   }
@@ -241,9 +244,10 @@ export const playRound = async (options: RoundOptions): Promise<Round> => {
     const histories = beforeEnd ?? recorded()
     progress("checking the history")
     const last = hasRecovered ? settled.last : undefined
-    const judged = await judgeAside({ histories, last, living: last?.sessions }, { signal: hurry, silenceMs }).catch(
-      reasonOf(hurry, "the check of the history was interrupted; --check can check a saved history"),
-    )
+    const judged = await judgeAside(
+      { histories, last, living: last?.sessions },
+      { signal: hurry, silenceMs, linearizableSync: options.linearizableSync },
+    ).catch(reasonOf(hurry, "the check of the history was interrupted; --check can check a saved history"))
     const { violations, undecided } = judged instanceof NotAudited ? { violations: [], undecided: [judged.message] } : judged
     return {
       ...worked,

@@ -23,6 +23,8 @@ import { unfinishedWork } from "./unfinished-work.ts"
 type LiveOptions = {
   /** The connect string with all servers. */
   readonly hosts: string
+  /** True if a sync must also be current at a deposed leader and its learners. */
+  readonly linearizableSync?: boolean | undefined
   /** The parent of the audit's node. The default is the chroot in the connect string, or else the root. */
   readonly root?: string | undefined
   /** The duration of the workload. Long audits consist of several rounds. */

@@ -23,7 +23,7 @@ import { acceptedFlags, accessFlags, flag, securityFrom, toggle } from "./shared
 import { type Outputs, processSteps, toReader, untilCleaned } from "./terminal.ts"
 
 /** The options that decide which violations and undecided guarantees make the command fail. */
-type VerdictOptions = AcceptedOptions & { readonly strict?: boolean }
+type VerdictOptions = AcceptedOptions & { readonly strict?: boolean; readonly linearizableSync?: boolean }
 
 /** Reads the file of accepted differences. `apply` updates it if that is requested, and sets the accepted violations aside. */
 const acceptance = (options: VerdictOptions) => {
@@ -94,9 +94,15 @@ const saveTo = async (file: string, recorded: Recorded, err: Outputs["err"]): Pr
 }
 
 /** Writes the evidence of violations. Returns false if this fails, for example because the disk is full. */
-const saveEvidence = async (folder: string, recorded: Recorded, judgement: Judgement, err: Outputs["err"]): Promise<boolean> => {
+const saveEvidence = async (
+  folder: string,
+  recorded: Recorded,
+  judgement: Judgement,
+  { linearizableSync }: VerdictOptions,
+  err: Outputs["err"],
+): Promise<boolean> => {
   try {
-    for (const one of await writeEvidence(folder, recorded, judgement)) err(`evidence: ${one}`)
+    for (const one of await writeEvidence(folder, recorded, judgement, { linearizableSync })) err(`evidence: ${one}`)
     return true
   } catch (error) {
     err(`the evidence could not be written to ${folder}: ${(error as Error).message}`)
@@ -170,6 +176,7 @@ export const runLive = async (
       faultMaxMs: settings["fault-seconds"] * 1000,
       faultPauseMs: settings["fault-pause"] * 1000,
       stopsEarly: stop,
+      linearizableSync: verdictOptions.linearizableSync,
       accepted: names,
       signal,
       hurry,
@@ -186,7 +193,7 @@ export const runLive = async (
     }).finally(steps.end)
     const found = apply(audited)
     await out(json ? liveJson(found) : html ? livePage(found) : `${liveLines(found).join("\n")}\n`)
-    if (evidence !== undefined) isSaved = (await saveEvidence(evidence, found.recorded, found, say)) && isSaved
+    if (evidence !== undefined) isSaved = (await saveEvidence(evidence, found.recorded, found, verdictOptions, say)) && isSaved
     return exitCodeOf(found) || (isSaved ? 0 : 2)
   } catch (error) {
     removeFile()
@@ -209,10 +216,11 @@ export const runCheck = async (
   verdictOptions: VerdictOptions = {},
 ): Promise<number> => {
   try {
-    const found = acceptance(verdictOptions).apply(await judgeFile(file))
+    const found = acceptance(verdictOptions).apply(await judgeFile(file, { linearizableSync: verdictOptions.linearizableSync }))
     await out(format === "json" ? checkedJson(found) : format === "html" ? checkedPage(found) : `${checkedLines(found).join("\n")}\n`)
     let isSaved = true
-    if (evidence !== undefined && found.recorded !== undefined) isSaved = await saveEvidence(evidence, found.recorded, found, err)
+    if (evidence !== undefined && found.recorded !== undefined)
+      isSaved = await saveEvidence(evidence, found.recorded, found, verdictOptions, err)
     else if (evidence !== undefined && found.violations.length > 0)
       err(`--evidence ${evidence}: nothing was written, because ${file} is a history of Jepsen. --html shows the violations as a page`)
     return exitCodeOf(found) || (isSaved ? 0 : 2)
@@ -261,6 +269,10 @@ const parameters = {
   ...accessFlags,
   ...acceptedFlags,
   strict: toggle("strict", "End with exit code 2 if the run has hardly exercised a guarantee"),
+  linearizableSync: toggle(
+    "linearizable-sync",
+    "Demand a current reply to sync also of a deposed leader and its learners, which Apache ZooKeeper does not promise",
+  ),
   plan: flag(Flag.String("plan"), 'JSON file with these settings, without the hyphens: {"seconds": 600, "faults": "systemd"}'),
   clean: Flag.Boolean("clean").pipe(
     Flag.withDescription("First remove the nodes of earlier audits that were killed or had no quorum at the end"),

@@ -35,8 +35,12 @@ export type ClientOptions = {
   readonly users: readonly Credentials[]
   /** True if the client authenticates only after it has registered its one-time watches again. Apache's client does so before. */
   readonly logsInLate: boolean
-  /** True if the xids start again at 1 on each connection, as in kazoo. Apache's client continues them. */
+  /** True if the xids start again on each connection, as in kazoo. Apache's client continues them. */
   readonly renumbers: boolean
+  /** The xid of the first request. After the highest 32-bit number, the client continues with the lowest one, as old libraries do. */
+  readonly firstXid: number
+  /** True if the answers of a deposed leader and its learners must be as right as all others. */
+  readonly isStrict: boolean
   /** True if the client accepts a server without a quorum, which is read-only. */
   readonly acceptsReadOnly: boolean
   /** Returns an id for a request. Later requests have higher ids. */
@@ -61,6 +65,8 @@ export const clientOf = ({
   users,
   logsInLate,
   renumbers,
+  firstXid,
+  isStrict,
   acceptsReadOnly,
   nextId,
   newest,
@@ -80,7 +86,7 @@ export const clientOf = ({
   let lastZxid = Zxid.zero
   /** The zxid after which events may be missing, until a server has answered all requests that register the watches again. */
   let restoringSince: Zxid.Zxid | undefined
-  let lastXid = 0
+  let lastXid = firstXid - 1
   let waiting: Waiting[] = []
   let watched = watchingNothing()
   let sentAtMs = 0
@@ -141,7 +147,7 @@ export const clientOf = ({
     const response = readConnectResponse(reader)
     if (Jute.isMalformed(response)) return garbled(response)
     if (response.timeOut <= 0) {
-      const silentMs = silence.longestMs(now())
+      const silentMs = silence.longestMs(now(), isStrict)
       if (session !== undefined) tell({ _tag: "expired", ...(silentMs !== undefined && { silentMs }) })
       return forgetSession()
     }
@@ -151,6 +157,7 @@ export const clientOf = ({
     timeoutMs = response.timeOut
     isReadOnly = response.readOnly === true
     isConnected = true
+    if (isStrict) silence.contact(sentAtMs)
     const readOnly = isReadOnly ? ({ readOnly: acceptsReadOnly ? "accepted" : "refused" } as const) : {}
     tell({ _tag: "opened", session: sessionText(session.sessionId), timeoutMs, atMs: receivedAtMs, server, ...readOnly })
     restoringSince ??= lastZxid
@@ -164,11 +171,11 @@ export const clientOf = ({
   }
 
   /**
-   * The newest zxid that any client had received before the request. The server that answers can still follow a former leader, and a
+   * The newest zxid that any client had received before the request. Without leases, a server can answer for a former leader. A
    * read-only server can have transactions that the ensemble does not commit.
    */
   const floorOf = ({ seen }: Waiting, epoch: number): number =>
-    Math.max(0, ...Array.from(seen, ([of, zxid]) => (isReadOnly || of > epoch ? 0 : zxid)))
+    Math.max(0, ...Array.from(seen, ([of, zxid]) => (isReadOnly || (of > epoch && !isStrict) ? 0 : zxid)))
 
   const answered = (reader: Jute.Reader): void => {
     const header = readReplyHeader(reader)
@@ -176,8 +183,8 @@ export const clientOf = ({
     const { xid, zxid, err } = header
     if (xid === pingXid) {
       const pingedAtMs = pings.shift()
-      // Before the client has received a zxid, a former leader with an outdated tree may refuse its session.
-      if (pingedAtMs !== undefined && lastZxid.counter > 0) silence.contact(pingedAtMs)
+      // Before the client has received a zxid, a former leader without leases may refuse its session.
+      if (pingedAtMs !== undefined && (isStrict || lastZxid.counter > 0)) silence.contact(pingedAtMs)
       return
     }
     if (xid === authXid) return err === errorCode.ok ? undefined : wrong(`got error ${err} for its authentication`)
@@ -232,7 +239,7 @@ export const clientOf = ({
     /** Connects to a server, and asks for the former session or for a new one. Resolves to false if the client gets no session. */
     connect: (server: number, port: number): Promise<boolean> => {
       lose()
-      if (renumbers) lastXid = 0
+      if (renumbers) lastXid = firstXid - 1
       sentAtMs = now()
       receivedAtMs = sentAtMs
       return new Promise((resolve) => {
@@ -252,7 +259,7 @@ export const clientOf = ({
     },
     /** Sends a request. Must be called only while the client is connected. */
     ask: (request: Request): void => {
-      if (request._tag !== "ping") lastXid += 1
+      if (request._tag !== "ping") lastXid = (lastXid + 1) | 0
       send(request._tag === "ping" ? pingXid : lastXid, request)
     },
     /** Ends the connection if nothing was received for too long. */

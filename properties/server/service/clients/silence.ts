@@ -17,9 +17,13 @@ export const silenceOf = () => {
       }
       lastMs = Math.max(lastMs ?? 0, sentAtMs)
     },
-    /** The longest recent time without a contact; undefined if there was no contact at all. */
-    longestMs: (nowMs: number): number | undefined => {
+    /**
+     * The longest recent time without a contact; undefined if there was no contact at all. With leases, each answer shows that the session has
+     * survived the earlier silences, so only the last one counts.
+     */
+    longestMs: (nowMs: number, hasLeases: boolean): number | undefined => {
       if (lastMs === undefined) return undefined
+      if (hasLeases) return Math.round(nowMs - lastMs)
       return Math.round(Math.max(nowMs - lastMs, ...gaps.flatMap(({ endedAtMs, ms }) => (endedAtMs > nowMs - recentMs ? [ms] : []))))
     },
   }

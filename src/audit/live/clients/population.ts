@@ -41,6 +41,8 @@ export type PopulationOptions = {
   readonly acknowledged?: ((zxid: number) => void) | undefined
   /** The time for which a session can exist after its timeout. Suspended clients sometimes continue only after this time. */
   readonly toleranceMs?: number | undefined
+  /** True if all servers run zoocheck with `keepConnections=true`, so that `verdict` applies none of the exceptions for Apache ZooKeeper. */
+  readonly isStrict?: boolean | undefined
   /** Creates the connections of a client. The default has no TLS. */
   readonly transport?: (() => Transport) | undefined
   /** Called with each new client, before its first request. */
@@ -185,6 +187,7 @@ export const populate = ({
   retryMs = 0,
   timeoutsMs = defaultTimeoutsMs,
   longTimeoutMs,
+  isStrict,
   toleranceMs = defaultToleranceMs,
   acknowledged,
   transport = () => nodeTransport(undefined),
@@ -308,7 +311,7 @@ export const populate = ({
     present: () => clients.map(({ history: { client }, present: entriesOf }) => ({ client, entries: entriesOf() })),
     totals: () => countHistories(histories()),
     verdict: (_, last) => {
-      const { violations, undecided } = judge(histories(), last, { living })
+      const { violations, undecided } = judge(histories(), last, { living, linearizableSync: isStrict, hasLeases: isStrict })
       return {
         wrong: violations.map(({ guarantee, what }) => `${guarantee}: ${what}`),
         ...(undecided.length > 0 && { seen: { "undecided searches for an order": undecided.length } }),

@@ -47,10 +47,11 @@ export const replacedSessions = ({ client, entries }: History): readonly Violati
 const silenceBefore = ({ silentMs, atMs }: Extract<Entry, { readonly _tag: "expired" }>, sentMs: number | undefined): number | undefined =>
   silentMs ?? (atMs === undefined || sentMs === undefined ? undefined : atMs - sentMs)
 
-/**
- * Finds created nodes that belong to another session than that of their client, and sessions that have ended more than `silenceMs` too early.
- */
-export const ownProblems = ({ client, entries }: History, silenceMs: number): readonly Violation[] => {
+/** The rules for the early end of a session; see `JudgeOptions`. */
+type Tolerance = { readonly silenceMs: number; readonly hasLeases: boolean }
+
+/** Finds created nodes that belong to another session than that of their client, and sessions that have ended too early. */
+export const ownProblems = ({ client, entries }: History, { silenceMs, hasLeases }: Tolerance): readonly Violation[] => {
   const wrong: Violation[] = []
   let opened: Extract<Entry, { readonly _tag: "opened" }> | undefined
   let isClosing = false
@@ -70,7 +71,8 @@ export const ownProblems = ({ client, entries }: History, silenceMs: number): re
     else if (entry._tag === "expired" && opened !== undefined && !isClosing) {
       const silentMs = silenceBefore(entry, last?.sentMs)
       const hasJustReturned = last !== undefined && last.sentMs <= returnedMs + silenceMs
-      if (silentMs !== undefined && silentMs < opened.timeoutMs - silenceMs && !hasJustReturned)
+      const leastMs = Math.max(hasJustReturned ? 0 : opened.timeoutMs - silenceMs, hasLeases ? Math.floor((2 * opened.timeoutMs) / 3) : 0)
+      if (silentMs !== undefined && silentMs < leastMs)
         wrong.push(
           violation(
             "SessionsEndInTime",
@@ -111,12 +113,12 @@ export const sessionProblems = (
   histories: readonly History[],
   known: Known,
   { lives }: Stories,
-  { living, silenceMs, expiry }: { readonly living: ReadonlySet<string> | undefined; readonly silenceMs: number; readonly expiry: Expiry },
+  { living, expiry, ...tolerance }: Tolerance & { readonly living: ReadonlySet<string> | undefined; readonly expiry: Expiry },
 ): readonly Violation[] => {
   const { last, sessions } = known
   const wrong: Violation[] = [
     ...idProblems(histories, known),
-    ...histories.flatMap((history) => [...replacedSessions(history), ...ownProblems(history, silenceMs)]),
+    ...histories.flatMap((history) => [...replacedSessions(history), ...ownProblems(history, tolerance)]),
     ...expiry.wrong,
   ]
   for (const { path, owner, czxid, until, first, latest } of [...lives.values()].flat()) {

@@ -37,6 +37,10 @@ export type JudgeOptions = {
    * unknown, so that only the replies to single clients are checked. By default, the checks use what the replies of all clients show.
    */
   readonly transactions?: readonly TxnRecord[] | "incomplete" | undefined
+  /** True if a sync must also be current at a deposed leader and its learners. Apache ZooKeeper does not promise this. */
+  readonly linearizableSync?: boolean | undefined
+  /** True if a session must last for two thirds of its timeout after each answered request, whatever `silenceMs` is. */
+  readonly hasLeases?: boolean | undefined
   /** True if the servers have local sessions, whose end is not a transaction. */
   readonly hasLocalSessions?: boolean | undefined
   /** The limit of the search for an order without zxids: the number of operations that it may apply to a state. */
@@ -95,13 +99,21 @@ const problemsWith = (
 export const judge = (
   histories: readonly History[],
   last: LastTree | undefined,
-  { living, silenceMs = silenceOf(histories), steps = defaultSteps, transactions, hasLocalSessions = false }: JudgeOptions = {},
+  {
+    living,
+    silenceMs = silenceOf(histories),
+    steps = defaultSteps,
+    transactions,
+    hasLocalSessions = false,
+    linearizableSync,
+    hasLeases = false,
+  }: JudgeOptions = {},
 ): Judgement => {
   if (transactions !== undefined) {
     const violations = [
-      ...orderProblems(histories),
+      ...orderProblems(histories, linearizableSync),
       ...histories.flatMap((history) => [
-        ...(hasLocalSessions ? [] : [...replacedSessions(history), ...ownProblems(history, silenceMs)]),
+        ...(hasLocalSessions ? [] : [...replacedSessions(history), ...ownProblems(history, { silenceMs, hasLeases })]),
         ...readOnlyProblems(history),
       ]),
       ...(transactions === "incomplete" ? [] : problemsWith(transactions, histories, last)),
@@ -114,13 +126,13 @@ export const judge = (
   const causeOf = (zxid: number): Place | undefined => known.causes.get(zxid)
   const expiry = expiryOf(histories, known, silenceMs)
   const violations = [
-    ...orderProblems(histories),
+    ...orderProblems(histories, linearizableSync),
     ...stories.wrong,
     ...statProblems(stories, events),
     ...listingProblems(histories, known, stories, expiry),
     ...writeProblems(histories, known, stories),
     ...conditionProblems(histories, known, stories),
-    ...sessionProblems(histories, known, stories, { living, silenceMs, expiry }),
+    ...sessionProblems(histories, known, stories, { living, silenceMs, hasLeases, expiry }),
     ...histories.flatMap((history) => watchProblems(history, { events, causeOf })),
   ]
   const order = checkOrder(histories, known, { doubtful: stories.doubtful, steps })

@@ -1,5 +1,5 @@
 /** Checks that zxids never go back, neither for a client nor for the servers. */
-import { epochOf, type History, zxidText } from "../clients/history.ts"
+import { type Answered, epochOf, type History, zxidText } from "../clients/history.ts"
 import type { LastTree } from "./evidence.ts"
 import { type Place, type Violation, violation } from "./violation.ts"
 
@@ -30,13 +30,38 @@ const endsEpoch = (histories: readonly History[], wanted: number): boolean => {
   return Number.isFinite(next) && epochOf(next) > epochOf(wanted)
 }
 
-/** Checks that the zxids of each client's replies never decrease, also after a change of the server (C1 in spec/properties.md). */
-export const orderProblems = (histories: readonly History[]): readonly Violation[] => {
+/**
+ * The last known transaction in the state with this zxid. The counter 0 marks the beginning of an epoch. Some servers report it, while others
+ * with the same tree report their last transaction.
+ */
+const lastTransactionAt = (histories: readonly History[], zxid: number): number => {
+  const isMarker = (one: number): boolean => epochOf(one - 1) < epochOf(one)
+  if (!isMarker(zxid)) return zxid
+  let last = 0
+  for (const { entries } of histories)
+    for (const entry of entries)
+      if (entry._tag === "answered" && entry.isReadOnly !== true && entry.zxid < zxid && !isMarker(entry.zxid))
+        last = Math.max(last, entry.zxid)
+  return last
+}
+
+/**
+ * Checks that the zxids of each client's replies never decrease, also after a change of the server (C1 in spec/properties.md), and that writes
+ * and syncs follow all earlier replies.
+ */
+export const orderProblems = (histories: readonly History[], linearizableSync = false): readonly Violation[] => {
   const firstWith = repliesOf(histories)
   const ends = new Map<number, boolean>()
   const isLast = (zxid: number): boolean => {
     if (!ends.has(zxid)) ends.set(zxid, endsEpoch(histories, zxid))
     return ends.get(zxid) === true
+  }
+  const isStale = ({ zxid, err, floor }: Answered): boolean => {
+    if (zxid >= floor) return false
+    if (linearizableSync) return err === 0 && zxid < lastTransactionAt(histories, floor)
+    // In Apache ZooKeeper, a former leader that has not noticed its replacement can answer with a zxid of its earlier epoch, because sync needs
+    // no quorum. (ZOOKEEPER-2136.)
+    return epochOf(zxid) === epochOf(floor) && !isLast(floor)
   }
   return histories.flatMap(({ client, entries }) => {
     const wrong: Violation[] = []
@@ -54,10 +79,7 @@ export const orderProblems = (histories: readonly History[]): readonly Violation
       const missed = `${what}, although ${zxidText(floor)} was acknowledged before the request`
       if (asked._tag === "change" && err === 0 && zxid <= floor)
         wrong.push(violation("LinearizableWrites", missed, firstWith(floor), place))
-      // A former leader that has not noticed its replacement can answer sync with a zxid of its earlier epoch, because sync needs no quorum.
-      // (ZOOKEEPER-2136.)
-      if (asked._tag === "sync" && zxid < floor && epochOf(zxid) === epochOf(floor) && !isLast(floor))
-        wrong.push(violation("ReadsAfterSync", missed, firstWith(floor), place))
+      if (asked._tag === "sync" && isStale(entry)) wrong.push(violation("ReadsAfterSync", missed, firstWith(floor), place))
     }
     return wrong
   })

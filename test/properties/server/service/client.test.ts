@@ -49,6 +49,8 @@ it("a client keeps its history on the next server, unless it has closed its sess
     users: [],
     logsInLate: false,
     renumbers: false,
+    firstXid: 1,
+    isStrict: false,
     acceptsReadOnly: true,
     nextId: () => 1,
     newest: new Map(),
