@@ -65,7 +65,7 @@ SyncIsFresh ==
             line[c][i].zxid >= IF IsDeposed(at[c]) THEN Smaller(line[c][i].since, deposed[at[c]].known)
                                ELSE line[c][i].since
 
-\* Not promised: the same without the exception.
+\* The same without the exception. Only the extension in module Confirmation keeps it.
 SyncIsLatest ==
     \A c \in Client : \A i \in DOMAIN line[c] :
         line[c][i].type = "synced" => line[c][i].zxid >= line[c][i].since
