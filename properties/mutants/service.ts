@@ -5,6 +5,7 @@ import { mutant, type SourceMutants } from "./edit.ts"
 const withoutLeases = { conditions: ["settings"] } as const
 
 const withSessions = { conditions: ["sessions"] } as const
+const withZones = { conditions: ["zones"] } as const
 const withNeighbours = { conditions: ["neighbours"] } as const
 const withDisturbances = { conditions: ["disturbances"] } as const
 
@@ -121,7 +122,7 @@ store/prepare/changing.ts
 +const after = newVersion ?? versionAfter(versionAfter(node.version))`,
   RemovesAlone: mutant("a server deletes ephemeral nodes itself when a client disconnects")`
 store/service/service.ts
--import { type Applied, lastZxid, sessionOf, zxidOf } from "../tree/apply.ts"
+-import { type Applied, sessionOf, zxidOf } from "../tree/apply.ts"
 +import { type Applied, applyBytes, lastZxid, sessionOf, zxidOf } from "../tree/apply.ts"
 +import { encodeTxn } from "../tree/txn-codec.ts"
 store/service/service.ts
@@ -146,8 +147,20 @@ store/service/service.ts
 -revalidated(context, session, isValid, proposed)
 +revalidated(context, session, isValid, Zxid.zero)`,
   SyncForgotten: mutant("a leader does not answer the syncs of learners")`
-store/service/service.ts
--      context.learnerSyncs.push({ learner, after: context.proposed })`,
+store/service/confirming.ts
+-  context.learnerSyncs.push(sync)`,
+  SyncNotConfirmed: mutant("a leader answers the syncs of learners without asking a quorum", { ...withZones, issues: [2136] })`
+store/service/confirming.ts
+-  context.learnerSyncs.push(sync)
++  context.learnerSyncs.push({ ...sync, isConfirmed: true })
++  answerLearnerSyncs(context)`,
+  RefusalNotConfirmed: mutant("a leader reports an unknown session as expired without asking a quorum", withZones)`
+store/service/connecting.ts
+-whenCurrent(context, owner, () => answer(false, context.proposed))
++answer(false, context.proposed)`,
+  CommitOvertakesSync: mutant("a sync waits for its confirmation while later writes are committed", withZones)`
+server/zab-host.ts
+-    if (committed !== undefined) clients.committing(committed)`,
   SignedClientZxid: mutant("the zxid of a reconnecting client is compared as a signed number")`
 store/service/connecting.ts
 -counter > zxidLow >>> 0

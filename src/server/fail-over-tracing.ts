@@ -10,7 +10,7 @@ import { errorCode } from "../store/request/error-code.ts"
 import { opCode } from "../store/request/request.ts"
 import type { ClientTransport, FailOver, ServiceDependencies } from "../store/service/dependencies.ts"
 import { isProbe, probeSession } from "../store/service/leases.ts"
-import { moveXid, writes } from "../store/service/ordering.ts"
+import { isMove, writes } from "../store/service/ordering.ts"
 import { type Client, type Service, serviceOf } from "../store/service/service.ts"
 import { sessionOf, zxidOf } from "../store/tree/apply.ts"
 import { emptyLayout, type Layout, locate } from "../store/tree/txn-layout.ts"
@@ -115,7 +115,7 @@ const tracedDependencies = (recorder: Recorder, dependencies: ServiceDependencie
   const proposed = (origin: Origin, txn: Layout): void => {
     const session = sessionOf(txn)
     if (txn.body.type === txnType.createSession) recorder.created.add(session)
-    else if (origin === "client" && txn.cxid !== moveXid) forward(nameOf(session), txn.cxid)
+    else if (origin === "client" && !isMove(txn)) forward(nameOf(session), txn.cxid)
     else if (origin === "server" && txn.body.type === txnType.closeSession && txn.cxid === 0)
       record({ action: "ProposeEnd", session: nameOf(session), timeout: dependencies.tree().sessions.get(session) ?? 0 })
   }
@@ -234,9 +234,10 @@ const tracedClient = (recorder: Recorder, service: Service, transport: ClientTra
   }
 }
 
-const kindOf = ({ cxid, body }: Layout): Extract<FailOverStep, { action: "Apply" }>["kind"] => {
+const kindOf = (txn: Layout): Extract<FailOverStep, { action: "Apply" }>["kind"] => {
+  const { body } = txn
   if (body.type === txnType.closeSession) return "end"
-  if (cxid === moveXid) return "move"
+  if (isMove(txn)) return "move"
   return body.type === txnType.error && body.err === errorCode.sessionMoved ? "refusal" : "write"
 }
 
@@ -286,6 +287,7 @@ const tracedService = (recorder: Recorder, service: Service, { tree }: ServiceDe
     treeReplaced: traced("server", service.treeReplaced),
     review: traced("server", service.review),
     synced: traced("client", service.synced, () => record({ action: "Synced" })),
+    committing: traced("server", service.committing),
     applying: traced("server", service.applying),
     applied: traced("server", service.applied, ({ txn }) => {
       if (txn.body.type === txnType.createSession) return void created.delete(sessionOf(txn))

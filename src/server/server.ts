@@ -13,6 +13,7 @@ import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import type * as Scope from "effect/Scope"
+import { isQuorumWith } from "../protocol/machine/confirmation.ts"
 import { haveAllAnnounced } from "../protocol/machine/heartbeats.ts"
 import { idMax } from "../protocol/machine/identity.ts"
 import { rules } from "../protocol/machine/rules.ts"
@@ -156,6 +157,7 @@ export const open = Effect.fnUntraced(function* ({
         ? {
             leaderServes,
             confirmLead: () => inbox.feed({ _tag: "ConfirmationRequested" }),
+            isQuorumWith: (server) => isQuorumWith(inbox.state(), server),
             report: (sessions) => zabHost.report(sessions),
             poll: (learner) => zabHost.poll(learner),
             allRecordMoves: () => haveAllAnnounced(inbox.state()),

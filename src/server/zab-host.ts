@@ -30,7 +30,17 @@ import { type Services, Sizes, SystemClock } from "./system/services.ts"
 /** The functions of the service that handle messages about clients. Leader and learners exchange these messages without Zab. */
 export type ClientTraffic = Pick<
   Service,
-  "forwarded" | "learnerLeft" | "touched" | "polled" | "revalidate" | "takeTouched" | "revalidated" | "synced" | "isHolding" | "applying"
+  | "forwarded"
+  | "learnerLeft"
+  | "touched"
+  | "polled"
+  | "revalidate"
+  | "takeTouched"
+  | "revalidated"
+  | "synced"
+  | "isHolding"
+  | "committing"
+  | "applying"
 >
 
 export type ZabHostOptions = {
@@ -84,6 +94,12 @@ export const emptyWrite = (self: ServerId): ForwardedRequest => ({
 const lastBeforeMove = (told: Zxid.Zxid, { pending }: State["zab"]): Zxid.Zxid =>
   Zxid.equal(told, Zxid.uninitialized) ? (pending.at(-1)?.zxid ?? Zxid.zero) : told
 
+/** The transaction that a packet commits. */
+const committedBy = (packet: Packet): Zxid.Zxid | undefined => {
+  if (packet._tag === "COMMIT" || packet._tag === "COMMITANDACTIVATE") return packet.zxid
+  return packet._tag === "INFORM" || packet._tag === "INFORMANDACTIVATE" ? packet.txn.zxid : undefined
+}
+
 /** Adds the later ones of `recent` to transactions from the log, if both overlap. */
 const continued = (logged: readonly Txn[], recent: readonly Txn[]): readonly Txn[] => {
   const later = above(recent, lastZxidOf(logged))
@@ -121,6 +137,7 @@ export const openZabHost = Effect.fnUntraced(function* (
     isHolding: clients.isHolding,
     apply: (txn, isCommitted) => {
       const bytes = txn.payload as Uint8Array
+      if (isCommitted) clients.committing(txn.zxid)
       clients.applying(bytes)
       const applied = database.deliver(txn, isCommitted)
       incoming.applied(bytes.length)
@@ -249,6 +266,8 @@ export const openZabHost = Effect.fnUntraced(function* (
   }
 
   const send = (to: ServerId, packet: Packet): void => {
+    const committed = committedBy(packet)
+    if (committed !== undefined) clients.committing(committed)
     const connection = connections.with(to)
     if (connection === undefined) return
     connection.send(completed(packet) as WirePacket)

@@ -36,6 +36,7 @@ const nobody: ClientTraffic = {
   touched: () => undefined,
   polled: () => undefined,
   isHolding: () => false,
+  committing: () => undefined,
   applying: () => undefined,
   revalidate: (_learner, _session, answer) => answer(false, { epoch: 7, counter: 7 }),
   takeTouched: () => [],

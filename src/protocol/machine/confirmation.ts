@@ -1,10 +1,10 @@
 /**
  * Lets a leader confirm that it still leads. It sends a numbered PING, which the learners of every
  * version echo. If a quorum does, no later epoch was established when the leader sent it. This
- * resembles Raft's ReadIndex, but it protects the leases of sessions instead of reads; see
- * src/store/service/gate.ts.
+ * resembles Raft's ReadIndex. It protects syncs and the leases of sessions; see
+ * src/store/service/confirming.ts. (Spec: BeginConfirmation and Echo in module Confirmation.)
  */
-import { isQuorumOf, type ServerId } from "../../base/ensemble.ts"
+import { isQuorumOf, isVoter, type ServerId } from "../../base/ensemble.ts"
 import { extendedPing } from "./extensions.ts"
 import { type Change, type Output, sendPacket, type State } from "./state.ts"
 
@@ -26,6 +26,16 @@ export const pingsOf = ({ zab: { settings, learners }, confirmation }: State): r
       ? [sendPacket(id, extendedPing("Confirmation", counter))]
       : [],
   )
+}
+
+/**
+ * True if the request of a client of this server needs no PING. A server forwards requests only in
+ * its role, and a participant only while it is not under repair. So the request counts as its echo.
+ * (Spec: IsQuorumWithHome.)
+ */
+export const isQuorumWith = ({ zab: { settings } }: State, server: ServerId): boolean => {
+  const { ensemble, self } = settings
+  return isQuorumOf(ensemble, (id) => id === self || (id === server && isVoter(ensemble, id)))
 }
 
 const withEchoes = (state: State, counter: number, echoed: readonly ServerId[]): Change => {

@@ -9,7 +9,8 @@ import { heapExceeds } from "../tree/limits.ts"
 import * as Jute from "../wire/jute.ts"
 import type { SessionTimeout } from "../wire/quorum-packet-data.ts"
 import { awaitsCommit, type Connection } from "./connection.ts"
-import { afterCommit } from "./granting.ts"
+import { whenCurrent } from "./confirming.ts"
+import { afterCommit, afterEnd } from "./granting.ts"
 import { checkSession, heard, requireLease } from "./leases.ts"
 import { recordMove } from "./ordering.ts"
 import { isPassword, passwordOf } from "./password.ts"
@@ -22,6 +23,7 @@ import {
   send,
   type ServiceContext,
 } from "./service-context.ts"
+import { isReserved } from "./session-id.ts"
 import type { Owner } from "./session-registry.ts"
 
 const noPassword = new Uint8Array(16)
@@ -101,7 +103,7 @@ export type MoveAnswer = (isValid: boolean, proposed: Zxid) => void
  * connection. Only earlier versions of zoocheck gave the same id to two clients.
  *
  * If servers keep their connections during elections, the answer waits until the move is committed;
- * see holding.ts.
+ * see holding.ts. A refusal makes the client give up its session, so it waits until it is certain.
  */
 export const takeOverSession = (
   context: ServiceContext,
@@ -114,10 +116,12 @@ export const takeOverSession = (
   const isValid =
     !dependencies.tree().shared.has(sessionId) &&
     sessions.revalidate(sessionId, owner, timeoutMs, dependencies.elapsedMs())
+  if (!context.recordsMoves) return answer(isValid, context.proposed)
+  const state = sessions.tracker().stateOf(sessionId)
   // No proposal concerns an unknown session, such as a local one that has ended. So its answer need
-  // not wait for a commit.
-  if (!context.recordsMoves || sessions.tracker().stateOf(sessionId) === "unknown")
-    return answer(isValid, context.proposed)
+  // not wait for a commit, but a later leader may have created it.
+  if (state === "unknown") return whenCurrent(context, owner, () => answer(false, context.proposed))
+  if (state === "closing") return afterEnd(context, sessionId, () => answer(false, context.proposed))
   const answerAfter = (zxid: Zxid): void => afterCommit(context, grants.moves, zxid, () => answer(isValid, zxid))
   if (isValid && hasMoved) recordMove(context, sessionId, answerAfter)
   else answerAfter(context.proposed)
@@ -145,6 +149,7 @@ const resumeSession = (
   const former = context.bySession.get(sessionId)
   if (former !== undefined) closeConnection(context, former, "client_reconnect")
   if (!isPassword(sessionId, passwd)) return refuseSession(context, connection, "wrong_password")
+  if (isReserved(sessionId)) return refuseSession(context, connection, "session_expired")
   connection.session = sessionId
   connection.stats.session = sessionId
   context.bySession.set(sessionId, connection)

@@ -153,6 +153,8 @@ export type FailOver = {
    * `leadConfirmed`.
    */
   readonly confirmLead: () => void
+  /** On a leader: true if this server and the one that has sent a request are a quorum. */
+  readonly isQuorumWith: (server: number) => boolean
   /** On a learner: reports active sessions without waiting for the leader's PING. */
   readonly report: (sessions: readonly SessionTimeout[]) => void
   /** On a leader: asks a learner for its active sessions. The answer is the service's `polled`. */

@@ -6,12 +6,12 @@
  * ends the session when each of them has answered without it, or has sent no probe for the whole
  * timeout. (Spec: module Leases.)
  */
-import { assert } from "../../base/assert.ts"
 import * as Zxid from "../../base/zxid.ts"
 import { lastZxid } from "../tree/apply.ts"
 import type { SessionTimeout } from "../wire/quorum-packet-data.ts"
+import { whenConfirmed } from "./confirming.ts"
 import { orderRequest } from "./ordering.ts"
-import { ordersTransactions, type ServiceContext } from "./service-context.ts"
+import type { ServiceContext } from "./service-context.ts"
 
 /** Functions that wait until a transaction is applied, in the order of their zxids. */
 export type CommitWaiters = { readonly after: Zxid.Zxid; readonly done: () => void }[]
@@ -54,9 +54,6 @@ type Holder = {
 
 /** The state of one role as leader. */
 export type Grants = {
-  /** The functions that wait for the open confirmation, and for the next one. */
-  confirming: readonly (() => void)[] | undefined
-  readonly waiting: (() => void)[]
   /** The last entry of a learner is its present process. */
   holders: Holder[]
   /** The time of the last tick. Sessions expire only up to it; see `startTicks` for the reason. */
@@ -65,39 +62,19 @@ export type Grants = {
   readonly expiring: Set<bigint>
   readonly checks: (() => void)[]
   readonly moves: CommitWaiters
+  /** The refusals that wait for the commit of a session's end. */
+  readonly refusals: Map<bigint, (() => void)[]>
 }
 
 /** The state at the beginning of a role. */
 export const noGrants = (): Grants => ({
-  confirming: undefined,
-  waiting: [],
   holders: [],
   tickedAtMs: Number.NEGATIVE_INFINITY,
   expiring: new Set(),
   checks: [],
   moves: [],
+  refusals: new Map(),
 })
-
-const beginConfirmation = ({ grants, dependencies }: ServiceContext): void => {
-  if (grants.confirming !== undefined || grants.waiting.length === 0) return
-  grants.confirming = grants.waiting.splice(0)
-  dependencies.failOver?.confirmLead()
-}
-
-/** Calls `done` after a confirmation that begins now or later. */
-export const whenConfirmed = (context: ServiceContext, done: () => void): void => {
-  assert(ordersTransactions(context), "only a leader confirms its lead")
-  context.grants.waiting.push(done)
-  beginConfirmation(context)
-}
-
-/** Ends the open confirmation. */
-export const leadConfirmed = (context: ServiceContext): void => {
-  const { grants } = context
-  for (const done of grants.confirming ?? []) done()
-  grants.confirming = undefined
-  beginConfirmation(context)
-}
 
 /**
  * Calls `answer` when a probe may be answered. Only a check waits for a commit, so that reads go on
@@ -192,9 +169,21 @@ export const expireGlobal = (context: ServiceContext): void => {
   }
 }
 
+/**
+ * Calls `refuse` when the end of a closing session is committed. A leader that hands over does not
+ * even propose this end, and its successor keeps the session.
+ */
+export const afterEnd = ({ grants: { refusals } }: ServiceContext, session: bigint, refuse: () => void): void => {
+  const waiting = refusals.get(session)
+  if (waiting === undefined) refusals.set(session, [refuse])
+  else waiting.push(refuse)
+}
+
 /** Handles the commit of a session's end. */
 export const sessionEnded = (context: ServiceContext, session: bigint): void => {
-  const { holders, expiring, checks } = context.grants
+  const { holders, expiring, checks, refusals } = context.grants
+  for (const refuse of refusals.get(session) ?? []) refuse()
+  refusals.delete(session)
   for (const holder of holders) holder.sessions.delete(session)
   if (!expiring.delete(session) || expiring.size > 0) return
   for (const answer of checks.splice(0)) answer()

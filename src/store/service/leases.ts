@@ -17,9 +17,10 @@ import type { SessionTimeout } from "../wire/quorum-packet-data.ts"
 import type { Connection } from "./connection.ts"
 import { answerProbe } from "./granting.ts"
 import { ordersTransactions, type ServiceContext } from "./service-context.ts"
+import { firstReserved } from "./session-id.ts"
 
-/** The ids in a check, and in any other probe. No session has them, because they contain no time. */
-export const probeSession = -(2n ** 63n)
+/** The ids in a check, and in any other probe. */
+export const probeSession = firstReserved
 export const leaseSession = probeSession + 1n
 
 /** True for the id in a probe of either kind. */

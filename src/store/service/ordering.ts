@@ -8,6 +8,8 @@ import { isStep } from "../prepare/reconfiguring.ts"
 import { errorCode } from "../request/error-code.ts"
 import { readRequest } from "../request/reading.ts"
 import { opCode, type WriteRequest } from "../request/request.ts"
+import type { Layout } from "../tree/txn-layout.ts"
+import { txnType } from "../tree/txn.ts"
 import * as Jute from "../wire/jute.ts"
 import type { ServiceContext } from "./service-context.ts"
 import type { Owner } from "./session-registry.ts"
@@ -133,8 +135,12 @@ const hasMoved = ({ sessions }: ServiceContext, { session, owner }: SubmittedWri
  */
 const noClient = { session: 0n, cxid: -1 } as const
 
-/** The xid in the error transaction that records the move of a session. No client uses it. */
+/** The xid in the error transaction that records the move of a session. */
 export const moveXid = -0x8000_0000
+
+/** True for the record of a move. The xid alone does not tell, because a client's write can have any. */
+export const isMove = ({ cxid, body }: Layout): boolean =>
+  cxid === moveXid && body.type === txnType.error && body.err === errorCode.sessionMoved
 
 /**
  * Proposes the record that a session has moved to another server, and calls `proposed` with its

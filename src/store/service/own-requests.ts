@@ -6,7 +6,9 @@ import { readRestoring, type RestoringRequest, writeRestoring } from "../request
 import type { Body } from "../tree/txn-layout.ts"
 import { txnType } from "../tree/txn.ts"
 import type * as Jute from "../wire/jute.ts"
+import { whenCurrent } from "./confirming.ts"
 import { orderRequest } from "./ordering.ts"
+import { synced } from "./requests.ts"
 import { type OrderOutcome, ordersTransactions, type ServiceContext } from "./service-context.ts"
 
 /** The session of these requests. */
@@ -23,8 +25,8 @@ const serverIdentity = { scheme: "super", id: "" } as const
  */
 export const syncSelf = (context: ServiceContext, done: (isSynced: boolean) => void): void => {
   if (context.mode === undefined || context.mode === "read-only") return done(false)
-  if (ordersTransactions(context)) return done(true)
   context.syncs.push(done)
+  if (ordersTransactions(context)) return whenCurrent(context, context.settings.serverId, () => synced(context))
   context.dependencies.forward({
     sessionId: noSession,
     cxid: 0,
@@ -81,7 +83,7 @@ export const orderForLearner = (context: ServiceContext, learner: number, cxid: 
   // would take it for a leader of Apache's, so that sync gets no answer. A request that only waits
   // for a reconfig request of an earlier release's session 0 is proposed later.
   if (equal(context.proposed, before) && !context.memberChanges.has(noSession))
-    context.learnerSyncs.push({ learner, after: never })
+    context.learnerSyncs.push({ learner, after: never, isConfirmed: false })
 }
 
 /** Ends the server's own request if this transaction is its result. */

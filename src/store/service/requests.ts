@@ -11,7 +11,7 @@ import { opCode } from "../request/request.ts"
 import * as Jute from "../wire/jute.ts"
 import { writeBytes } from "../wire/jute-writer.ts"
 import { type Connection, firstPending, isIdle, type Pending, readerOfCopy, shiftPending } from "./connection.ts"
-import { whenConfirmed } from "./granting.ts"
+import { whenCurrent } from "./confirming.ts"
 import { requireLease } from "./leases.ts"
 import { createsEphemeral, orderRequest, parseWrite, writes } from "./ordering.ts"
 import { answerRead } from "./reads.ts"
@@ -157,13 +157,14 @@ const forwardSync = (context: ServiceContext, connection: Connection, pending: P
     pending.awaits = "turn"
     if (connection.phase === "open") answerReady(context, connection)
   })
-  if (ordersTransactions(context)) whenConfirmed(context, () => synced(context))
+  if (ordersTransactions(context)) whenCurrent(context, context.settings.serverId, () => synced(context))
   else forward(context, connection, pending)
 }
 
 /**
- * Answers the syncs before the write whose transaction is applied next. Their own answers are lost
- * or late, but the tree now has all earlier commits. The reads between them must not see the write.
+ * In a hold: answers the syncs before the write whose transaction is applied next. Their own answers
+ * are lost, but the tree now has all earlier commits. The reads between them must not see the write.
+ * (Spec: EndHold in module Confirmation.)
  */
 export const answerSyncsBefore = (context: ServiceContext, txn: Uint8Array): void => {
   const header = Jute.readerOf(txn)

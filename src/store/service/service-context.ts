@@ -3,6 +3,7 @@ import type { Sizes } from "../../base/sizes.ts"
 import type { Zxid } from "../../base/zxid.ts"
 import type { Preparation } from "../prepare/prepare.ts"
 import type { Tree } from "../tree/tree.ts"
+import type { Confirmations } from "./confirming.ts"
 import type { Gate } from "./gate.ts"
 import type { Grants } from "./granting.ts"
 import type { Hold } from "./holding.ts"
@@ -44,6 +45,7 @@ export type ServiceContext = {
   isGateFull: boolean
   readonly lease: Lease
   grants: Grants
+  confirmations: Confirmations
   readonly connections: Set<Connection>
   /** The connection of each session that is connected to this server. */
   readonly bySession: Map<bigint, Connection>
@@ -85,8 +87,8 @@ export type ServiceContext = {
   proposed: Zxid
   /** Unfinished reconfig requests, by session, on the server that orders transactions. */
   readonly memberChanges: Map<bigint, MemberChange>
-  /** Syncs of learners, in order. Each waits until the transaction `after` is committed. */
-  learnerSyncs: { readonly learner: number; readonly after: Zxid }[]
+  /** Syncs of learners, in order. Each waits for a confirmation, and for the commit of `after`. */
+  learnerSyncs: { readonly learner: number; readonly after: Zxid; isConfirmed: boolean }[]
   /** Connections that are paused because too many requests are unanswered. */
   readonly pausedConnections: Set<Connection>
 }

@@ -23,7 +23,7 @@ import { requestCopies } from "./request-copies.ts"
 import { countChanges, type Mode, noCounters, type ServiceStatus, serviceStatusOf, shortNames } from "./statistics.ts"
 import { errorCode } from "../request/error-code.ts"
 import type { RestoringRequest } from "../request/restoring.ts"
-import { type Applied, lastZxid, sessionOf, zxidOf } from "../tree/apply.ts"
+import { type Applied, sessionOf, zxidOf } from "../tree/apply.ts"
 import { txnType } from "../tree/txn.ts"
 import type { Tree } from "../tree/tree.ts"
 import { watchesOf } from "./watch/watches.ts"
@@ -33,13 +33,13 @@ import { connect, type MoveAnswer, openSession, revalidated, sessionMoved, takeO
 import { auditDeletions, auditWrite } from "./auditing.ts"
 import { answerCommit } from "./commits.ts"
 import { type Connection, firstPending, isIdle, newConnection } from "./connection.ts"
+import { answerLearnerSyncs, committing, leadConfirmed, noConfirmations, syncLearner } from "./confirming.ts"
 import { gateOf } from "./gate.ts"
 import {
   answerProbe,
   expireGlobal,
   grantLease,
   holderLeft,
-  leadConfirmed,
   noGrants,
   noteHolder,
   pollAnswered,
@@ -61,7 +61,7 @@ import {
 } from "./leases.ts"
 import { countLoad, type Load } from "./load.ts"
 import { owesAnswers, refusesClients, sendAway, stopReading } from "./leaving.ts"
-import { continueMemberChange, moveXid, orderRequest, parseWrite } from "./ordering.ts"
+import { continueMemberChange, isMove, orderRequest, parseWrite } from "./ordering.ts"
 import { endOwn, leaveOwn, orderForLearner, orderOwn, syncSelf } from "./own-requests.ts"
 import {
   beginReply,
@@ -125,6 +125,8 @@ export type Service = {
   readonly treeReplaced: () => void
   /** On a leader: handles the answer to `confirmLead`. */
   readonly leadConfirmed: () => void
+  /** On a leader: must be called before a commit is sent to a learner, and before it is applied. */
+  readonly committing: (zxid: Zxid.Zxid) => void
   /** Must be called with each transaction before it is applied to the tree. */
   readonly applying: (txn: Uint8Array) => void
   /**
@@ -217,6 +219,7 @@ const endRole = (context: ServiceContext): void => {
   context.mode = undefined
   context.recordsMoves = false
   context.grants = noGrants()
+  context.confirmations = noConfirmations()
   endProbes(context)
   context.revalidating.clear()
   leaveOwn(context)
@@ -254,6 +257,7 @@ const contextOf = (
     isGateFull: false,
     lease,
     grants: noGrants(),
+    confirmations: noConfirmations(),
     connections: new Set(),
     bySession: new Map(),
     watches: watchesOf<Connection>(),
@@ -347,21 +351,6 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
   }
 
   /**
-   * Answers the learners' syncs that wait only for transactions up to `zxid`, which is the last
-   * applied one.
-   */
-  const answerLearnerSyncs = (zxid: Zxid.Zxid): void => {
-    for (
-      let oldest = context.learnerSyncs[0];
-      oldest !== undefined && Zxid.compare(oldest.after, zxid) <= 0;
-      oldest = context.learnerSyncs[0]
-    ) {
-      context.learnerSyncs.shift()
-      dependencies.answerSync(oldest.learner)
-    }
-  }
-
-  /**
    * Sends the watch events of a transaction, and then the answers that wait for it. (Spec: Apply in
    * module Sessions.)
    */
@@ -378,9 +367,8 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
     sendEvents(context, result)
     if (body.type === txnType.closeSession) auditDeletions(context, result)
     if (ordersTransactions(context)) {
-      const zxid = zxidOf(txn)
-      context.preparation.applied(zxid)
-      answerLearnerSyncs(zxid)
+      context.preparation.applied(zxidOf(txn))
+      answerLearnerSyncs(context)
     }
     const session = sessionOf(txn)
     countChanges(counters.writeTraffic, bytes, body, failed)
@@ -394,7 +382,7 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
         if (!wasAbandoned) answer(connection, dependencies.tree(), result)
         // The session was closed without a request on this connection: it has expired.
         if (ends) closeConnection(context, connection, "session_expired")
-        else if (txn.cxid === moveXid && connection.phase === "open" && Zxid.compare(zxidOf(txn), connection.after) > 0)
+        else if (isMove(txn) && connection.phase === "open" && Zxid.compare(zxidOf(txn), connection.after) > 0)
           sessionMoved(context, connection)
       }
     }
@@ -436,10 +424,7 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
   /** Handles a request that a learner has forwarded. (Spec: AnswerSync in module Sessions.) */
   const forwarded = (learner: number, { sessionId, cxid, opcode, request: body, authinfo }: ForwardedRequest): void => {
     if (!ordersTransactions(context)) return
-    if (opcode === opCode.sync) {
-      context.learnerSyncs.push({ learner, after: context.proposed })
-      return answerLearnerSyncs(lastZxid(dependencies.tree()))
-    }
+    if (opcode === opCode.sync) return syncLearner(context, learner)
     const bodyReader = Jute.readerOf(body, 0, body.length, settings.lengthMax)
     if (opcode === restoreOp) return orderForLearner(context, learner, cxid, bodyReader)
     const parsed =
@@ -517,9 +502,9 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
     isHolding: () => context.hold !== undefined,
     treeReplaced: () => (context.hold === undefined ? undefined : closeAll(context)),
     leadConfirmed: () => leadConfirmed(context),
+    committing: (zxid) => committing(context, zxid),
     applying: (txn) => {
-      if (context.hold !== undefined || (context.mode === "leader" && context.syncs.length > 0))
-        answerSyncsBefore(context, txn)
+      if (context.hold !== undefined) answerSyncsBefore(context, txn)
     },
     applied: (result) => (context.load === undefined ? applied(result) : context.load.countChange(result, applied)),
     tick: () => {
@@ -531,6 +516,7 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
     forwarded,
     learnerLeft: (learner) => {
       context.learnerSyncs = context.learnerSyncs.filter((one) => one.learner !== learner)
+      answerLearnerSyncs(context)
       holderLeft(context, learner)
     },
     touched: (learner, touched) => {

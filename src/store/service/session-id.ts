@@ -52,6 +52,15 @@ export const firstSessionId = (serverId: number, beganAtMs: number): bigint => {
   return (first & countingMask) === 0n ? sessionIdAfter(first) : first
 }
 
+/** The first of the ids with which a learner asks its leader for a lease, or other questions. */
+export const firstReserved = -(2n ** 63n)
+
+/**
+ * True for such an id. No session has one, because its start time is 0 or 1. A learner must not pass
+ * it on for a client, or it would take the leader's answer for that to its own question.
+ */
+export const isReserved = (id: bigint): boolean => id < firstReserved + 2n ** 17n
+
 /** True if a server with this id allocated the session. */
 export const isAllocatedBy = (serverId: number, session: bigint): boolean =>
   BigInt.asUintN(64, session & ~countingMask) + BigInt.asUintN(lowBits, session) === serverBits(serverId)

@@ -30,6 +30,7 @@ const sample: readonly string[] = [
   "VersionSkipped",
   "SignedWatchZxid",
   "ReadOnlySyncs",
+  "SyncNotConfirmed",
   "LateLoginLosesEvents",
   "RepeatsWithLaterIdentities",
   "ExpiresWithoutPoll",

@@ -137,6 +137,8 @@ export const alone = ({
   // A server reuses this object for all transactions, too.
   const reused = emptyApplied()
   const apply = (bytes: Uint8Array): void => {
+    const header = new DataView(bytes.buffer, bytes.byteOffset)
+    service.committing({ epoch: header.getInt32(12), counter: header.getUint32(16) })
     service.applying(bytes)
     const result = applyToTree(tree, readerOf(bytes), reused)
     if (result._tag === "Malformed") throw new Error(`a transaction cannot be read: ${result.field}: ${result.what}`)

@@ -5,6 +5,7 @@ import { errorCode } from "../../../src/store/request/error-code.ts"
 import { opCode, type Request } from "../../../src/store/request/request.ts"
 import { isProbe, leaseSession, probeSession } from "../../../src/store/service/leases.ts"
 import { moveXid } from "../../../src/store/service/ordering.ts"
+import { passwordOf } from "../../../src/store/service/password.ts"
 import { openAcl } from "../../../src/store/tree/acl.ts"
 import { encodeTxn } from "../../../src/store/tree/txn-codec.ts"
 import type { Txn } from "../../../src/store/tree/txn.ts"
@@ -35,6 +36,7 @@ const follower = ({ recordsMoves = true, settings = {}, leaderServes = true, all
       leaderServes,
       poll: () => undefined,
       allRecordMoves: () => allRecordMoves,
+      isQuorumWith: () => false,
       confirmLead: () => undefined,
       report: (all) => void reported.push(...all.map((one) => one.sessionId)),
     },
@@ -177,22 +179,27 @@ describe("a follower without answers to its probes", () => {
 })
 
 describe("a leader", () => {
-  const leader = () => {
+  /** A leader of many voters. Only server `partner` is a quorum together with it. */
+  const leader = (partner = 0) => {
     let asked = 0
+    const synced: number[] = []
     const polls: number[] = []
     const failOver = {
       leaderServes: true,
+      isQuorumWith: (server: number) => server === partner,
       confirmLead: () => void (asked += 1),
       report: () => undefined,
       poll: (learner: number) => void polls.push(learner),
       allRecordMoves: () => true,
     }
-    const server = alone({ mode: "leader", holds: true, failOver })
+    const server = alone({ mode: "leader", holds: true, failOver, leading: { answerSync: (learner) => void synced.push(learner) } })
     for (; asked > 0; asked -= 1) server.service.leadConfirmed()
     const client = server.connect()
     client.say(connecting({ timeOut }))
     server.flush()
-    return { ...server, client, polls, sessionId: begun(client).sessionId, asked: () => asked }
+    const sync = (learner: number): void =>
+      server.service.forwarded(learner, { sessionId: 7n, cxid: 1, opcode: opCode.sync, request: new Uint8Array(4), authinfo: null })
+    return { ...server, failOver, sync, synced, client, polls, sessionId: begun(client).sessionId, asked: () => asked }
   }
   const probe = { sessionId: probeSession, timeoutMs: 0 }
 
@@ -285,10 +292,62 @@ describe("a leader", () => {
     expect([xids(client), client.closed()]).toEqual([[-2], undefined])
   })
 
-  it("refuses an unknown session without waiting for its proposals", () => {
+  it("refuses an unknown session after a confirmation, without waiting for its proposals", () => {
     const { service, client } = leader()
     client.say(asking(1, create("/a")))
-    expect(revalidate(service, 2, { sessionId: 7n, timeoutMs: timeOut })).toBe(false)
+    const answers: boolean[] = []
+    service.revalidate(2, { sessionId: 7n, timeoutMs: timeOut }, (isValid) => void answers.push(isValid))
+    expect(answers).toEqual([])
+    service.leadConfirmed()
+    expect(answers).toEqual([false])
+  })
+
+  it("does not refuse a session whose end it could not propose, because it hands over", () => {
+    const { tree, sessionId, failOver } = leader(2)
+    const { service, pass } = alone({ mode: "leader", tree, failOver, leading: { propose: () => undefined } })
+    pass(2 * timeOut)
+    expect(revalidate(service, 2, { sessionId, timeoutMs: timeOut })).toBeUndefined()
+  })
+
+  it("refuses an expired session when its end is committed", () => {
+    const { service, sessionId, pass, flush } = leader(2)
+    pass(2 * timeOut)
+    const answers: boolean[] = []
+    service.revalidate(2, { sessionId, timeoutMs: timeOut }, (isValid) => void answers.push(isValid))
+    expect(answers).toEqual([])
+    flush()
+    expect(answers).toEqual([false])
+  })
+
+  it("answers the syncs of learners after a later confirmation, which they share", () => {
+    const { service, sync, synced, asked } = leader()
+    for (const learner of [2, 3, 4, 2]) sync(learner)
+    expect(synced).toEqual([])
+    service.leadConfirmed()
+    expect(synced).toEqual([2])
+    service.leadConfirmed()
+    expect([synced, asked()]).toEqual([[2, 3, 4, 2], 2])
+  })
+
+  it("needs no confirmation for a follower that completes its quorum", () => {
+    const { sync, synced, asked } = leader(2)
+    sync(2)
+    expect([synced, asked()]).toEqual([[2], 0])
+  })
+
+  it("answers a sync once, before the commit of a later proposal, but not for that of an earlier one", () => {
+    const { service, client, sync, synced, flush } = leader()
+    client.say(asking(1, create("/a")))
+    sync(2)
+    flush()
+    expect(synced).toEqual([])
+    client.say(asking(2, create("/b")))
+    service.committing({ epoch: 0, counter: 3 })
+    expect(synced).toEqual([2])
+    flush()
+    sync(3)
+    service.leadConfirmed()
+    expect(synced).toEqual([2])
   })
 
   it("names its last proposal in the answer to a move, which an observer does not know", () => {
@@ -312,6 +371,23 @@ describe("a leader", () => {
     client.say(asking(2, create("/a")))
     expect(client.closed()).toBe("session_moved")
     expect(revalidate(service, 2, { sessionId, timeoutMs: timeOut })).toBe(true)
+  })
+})
+
+describe("values that servers use among each other", () => {
+  it.each<Txn>([created("/a"), { _tag: "error", err: errorCode.nodeExists }])("are ordinary xids of a client: $_tag", (txn) => {
+    const { client, apply, sessionId, sent } = follower()
+    client.say(asking(moveXid, create("/a")))
+    apply(sessionId, moveXid, txn)
+    client.say(asking(moveXid + 1, create("/b")))
+    expect([xids(client), sent(), client.closed()]).toEqual([[moveXid], [moveXid, moveXid + 1], undefined])
+  })
+
+  it.each([probeSession, leaseSession, probeSession + 0x1_0000n])("are expired sessions for a client: %s", (sessionId) => {
+    const { connect, revalidations } = follower()
+    const client = connect()
+    client.say(connecting({ timeOut, sessionId, passwd: passwordOf(sessionId) }))
+    expect([begun(client).timeOut, revalidations]).toEqual([0, []])
   })
 })
 

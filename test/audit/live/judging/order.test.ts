@@ -48,6 +48,17 @@ describe("the replies to a client", () => {
     expect(missed(6, 2 ** 32 + 1)).toHaveLength(1)
   })
 
+  it.each([
+    ["a write of the next epoch", [synced(4, 2 ** 32 + 1)], 1],
+    ["the last transaction of an epoch", [synced(4, 5), synced(2 ** 32 + 1)], 1],
+    ["a transaction before the marker of an epoch", [synced(4, 2 ** 32), synced(5)], 1],
+    ["only the marker of an epoch", [synced(4, 2 ** 32)], 0],
+  ])("are judged strictly on request, if a sync misses %s", (_, replies, count) => {
+    const stale = (linearizableSync: boolean): number =>
+      judge(histories(replies), undefined, { linearizableSync }).violations.filter(({ guarantee }) => guarantee === "ReadsAfterSync").length
+    expect([stale(false), stale(true)]).toEqual([0, count])
+  })
+
   it("may be outdated after an outdated sync, which is reported once with its known exception", () => {
     const writes = [created("/a", "1", 1), set("/a", "2", 1, 5), created("/b", "3", 6)]
     const late = { sentMs: 1, receivedMs: 2 }
