@@ -36,6 +36,7 @@ Appoint(s, l) ==
     /\ UNCHANGED <<wire, last>>
 
 \* s sends its vote although d has not asked for it, for example to announce heartbeats to an observer.
+\* It also does so at a beat if its limit of messages has dropped the vote, which is a loss in module Links.
 Greet(s, d) ==
     /\ Up(s) /\ d # s
     /\ Answer(s, d, wire, Standing(s))

@@ -115,6 +115,8 @@ export class Course {
   readonly probed = new Map<string, readonly string[]>()
   /** For each id, the beats for which the server has waited for its disk after a role. */
   readonly diskBeats: number[] = []
+  /** For each id, the notifications and new statuses since the last beat, and the beats in a row at which these had reached their limit. */
+  readonly bursts: { statuses: number; readonly sent: Map<number, number>; readonly fullBeats: number }[] = []
   #settledSinceMs: number | undefined
   #delayedSinceMs: number | undefined
 

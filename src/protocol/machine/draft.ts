@@ -1,8 +1,9 @@
 /** A step while it is taken, and the small changes of which all steps consist. */
 import { assert } from "../../base/assert.ts"
 import type { ServerId } from "../../base/ensemble.ts"
-import { type createElection, standing } from "../election/election.ts"
+import { type createElection, type Output as ElectionOutput, standing } from "../election/election.ts"
 import type { Zab } from "../zab/zab.ts"
+import { mayNotify, withNotification } from "./pacing.ts"
 import * as Repair from "./repair.ts"
 import { hasEnded, type RolePhase } from "./roles.ts"
 import type { Rules } from "./rules.ts"
@@ -80,9 +81,16 @@ export const enter = (step: Draft, rolePhase: Exclude<RolePhase, { _tag: "Active
   update(step, { rolePhase })
 }
 
+/** Sends a notification, within the limit of pacing.ts. */
+export const notify = (step: Draft, output: Extract<ElectionOutput, { _tag: "Send" }>): void => {
+  const { pacing } = step.state
+  if (pacing === undefined || mayNotify(pacing, output.to)) step.outputs.push({ _tag: "Election", output })
+  if (pacing !== undefined) update(step, { pacing: withNotification(pacing, output.to, output.notification) })
+}
+
 /** Sends the present vote to a server that the election itself does not answer. */
 export const greet = (step: Draft, to: ServerId): void => {
   const output = { _tag: "Send", to, notification: standing(step.state.election) } as const
-  step.outputs.push({ _tag: "Election", output })
+  notify(step, output)
   record(step, "Greet", [output])
 }

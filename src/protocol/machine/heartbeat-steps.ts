@@ -4,6 +4,7 @@
  */
 import { isVoter, type ServerId } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
+import { standing } from "../election/election.ts"
 import {
   type Heartbeat,
   heartbeatVersion,
@@ -13,10 +14,11 @@ import {
 } from "../election/notification.ts"
 import { type Draft, greet, isRemembered, record, update } from "./draft.ts"
 import * as Links from "./heartbeats.ts"
+import { burstMax, noMessages, uninformed } from "./pacing.ts"
 import { asSent, type PeerStatus } from "./peer-status.ts"
 import * as Reach from "./reach.ts"
 import { reasonToResign } from "./resignation.ts"
-import { awaitsDisk, servesInRole } from "./roles.ts"
+import { awaitsDisk, isWithdrawn, servesInRole } from "./roles.ts"
 import type { State } from "./state.ts"
 import { elect, isKeptFromClients, leaveLeader, notified, resign, startRound } from "./steps.ts"
 import { slowBeats } from "./times.ts"
@@ -45,6 +47,15 @@ const send = (step: Draft, to: ServerId, own: PeerStatus, asks: boolean): void =
     ...(identity && { ensembleId: identity.id }),
   }
   step.outputs.push({ _tag: "Heartbeat", to, heartbeat })
+}
+
+/** Sends a new status to all partners. Returns false if it must wait for the next beat. */
+const announce = (step: Draft, own: PeerStatus): boolean => {
+  const { pacing = noMessages } = step.state
+  update(step, { pacing: { ...pacing, statuses: pacing.statuses + 1 } })
+  if (pacing.statuses >= burstMax) return false
+  for (const id of partnersOf(step.state)) send(step, id, own, asksAll(own))
+  return true
 }
 
 const isSame = (one: SentStatus, other: SentStatus | undefined): boolean =>
@@ -105,13 +116,12 @@ export const review = (step: Draft): boolean => {
   update(step, { heartbeats: { ...heartbeats, told: asSent(own), stateSince, isCutOff, diskBeats } })
   if (told !== undefined && (own.isLeaderless !== told.isFree || own.hasPreVoteQuorum !== told.isReady))
     record(step, "Report")
-  if (isNew) for (const id of partnersOf(state)) send(step, id, own, asksAll(own))
-  return isNew
+  return isNew && announce(step, own)
 }
 
-/** Counts a beat, and sends the heartbeats that are due. */
+/** Counts a beat, and sends the messages that are due. */
 export const beat = (step: Draft, busyMs: number): void => {
-  const { heartbeats = Links.noHeartbeats, zab } = step.state
+  const { heartbeats = Links.noHeartbeats, pacing = noMessages, zab, election } = step.state
   const told = Links.toldStatus(step.state)
   const beats = heartbeats.beats + 1
   const isSlow = beats % slowBeats === 0
@@ -121,12 +131,14 @@ export const beat = (step: Draft, busyMs: number): void => {
     partners.map((id) => [id, Links.afterBeat(Links.linkOf(heartbeats, id), isWatched(id))]),
   )
   const diskBeats = awaitsDisk(step.state) ? (heartbeats.diskBeats ?? 0) + 1 : 0
-  update(step, { heartbeats: { ...heartbeats, links, beats, busyMs, diskBeats } })
+  update(step, { heartbeats: { ...heartbeats, links, beats, busyMs, diskBeats }, pacing: noMessages })
+  if (step.state.abstainsMs === 0 && !isWithdrawn(step.state))
+    for (const id of uninformed(pacing, standing(election))) greet(step, id)
   if (isSlow && Reach.isVoterMisled(step.state)) startRound(step, "LookForLeader")
   if (isSlow && Reach.awaitsBootstrap(step.state)) step.outputs.push(Voting.askUnheard(step.state))
   const hasSent = review(step)
   const own = Links.toldStatus(step.state)
-  if (own !== undefined && !hasSent && (isSlow || asksAll(own)))
+  if (own !== undefined && !hasSent && (isSlow || asksAll(own) || pacing.statuses > burstMax))
     for (const id of partners) send(step, id, own, asksAll(own))
   for (const id of partners) {
     const { connection } = Voting.peerOf(step.state.peers, id)

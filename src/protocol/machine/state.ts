@@ -23,6 +23,7 @@ import type { Confirmation } from "./confirmation.ts"
 import type { Heartbeats } from "./heartbeats.ts"
 import type { FoundIdentity, Identity } from "./identity.ts"
 import type { Configuration, ConfigurationReader, Members, VersionedConfiguration } from "./membership.ts"
+import type { Pacing } from "./pacing.ts"
 import type { KnownCommit, Loss, Repair, RepairResult, RepairTask } from "./repair.ts"
 import type { RoleEnd, RolePhase, RoleSettings, ServingMode, Stop } from "./roles.ts"
 import type { Stalls } from "./stalls.ts"
@@ -103,6 +104,8 @@ export type State = {
   readonly knownCommit?: KnownCommit | undefined
   /** Missing until the first `Beat`. Without beats, a server behaves as ZooKeeper's do. */
   readonly heartbeats?: Heartbeats | undefined
+  /** The messages of the election port since the last `Beat`. Missing until the first one. */
+  readonly pacing?: Pacing | undefined
   /** Present while this leader and its learners try to connect to a successor; see hand-over.ts. */
   readonly trial?:
     | { readonly successor: ServerId; readonly asked: readonly ServerId[]; readonly passed: readonly ServerId[] }

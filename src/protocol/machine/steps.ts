@@ -15,7 +15,7 @@ import {
   type Output as ZabOutput,
 } from "../zab/state.ts"
 import * as Abstention from "./abstention.ts"
-import { add, clearLoss, type Draft, enter, isRemembered, nameStep, record, remember, update } from "./draft.ts"
+import { add, clearLoss, type Draft, enter, isRemembered, nameStep, notify, record, remember, update } from "./draft.ts"
 import { isBroken } from "./heartbeats.ts"
 import * as Membership from "./membership.ts"
 import { isForUnelectable, reachesQuorum } from "./reach.ts"
@@ -82,7 +82,8 @@ export const elect = (step: Draft, input: ElectionInput, renamed?: Action): void
   for (const output of outputs) {
     if (output._tag === "SetTimer") startElectionTimer(step, output.afterMs, isPoll)
     else if (output._tag === "PutBack") isPutBack = true
-    else if (output._tag !== "Send" || step.state.abstainsMs === 0) step.outputs.push({ _tag: "Election", output })
+    else if (output._tag !== "Send") step.outputs.push({ _tag: "Election", output })
+    else if (step.state.abstainsMs === 0) notify(step, output)
   }
   if (isDecided) takeRole(step, action === "Appoint")
   if (action !== "Ignore")

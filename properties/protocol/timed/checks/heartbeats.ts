@@ -4,6 +4,7 @@ import { compareHistories } from "../../../../src/base/history.ts"
 import * as Zxid from "../../../../src/base/zxid.ts"
 import { heartbeatVersion } from "../../../../src/protocol/election/notification.ts"
 import { isBroken, linkOf, missedBeats, statusOf, toldStatus } from "../../../../src/protocol/machine/heartbeats.ts"
+import { burstMax } from "../../../../src/protocol/machine/pacing.ts"
 import type { PeerStatus } from "../../../../src/protocol/machine/peer-status.ts"
 import { isWithoutVote } from "../../../../src/protocol/machine/repair.ts"
 import { hasEnded } from "../../../../src/protocol/machine/roles.ts"
@@ -111,6 +112,41 @@ const partnersOf = ({ election: { settings }, peers }: State): readonly number[]
   return ensemble.members.map(({ id }) => id).filter(isPartner)
 }
 
+const hasNewStatus = ({ before, state }: Step): boolean => {
+  const [former, told] = [before?.heartbeats?.told, state.heartbeats?.told]
+  return told !== former && JSON.stringify(told) !== JSON.stringify(former)
+}
+
+/** `BurstsEnd` judges the right to do so. */
+const holdsStatusBack = ({ pacing }: State): boolean => pacing !== undefined && pacing.statuses > burstMax
+
+/** The beats in a row for which a cycle of answers may last. A beat can start it again if the messages of two servers cross. */
+const fullBeatsMax = 25
+
+/** The limit on messages turns an endless cycle into a slow one, which `FallsSilent` does not see. */
+const burstsEnd: Property = {
+  ofStep: (step, _, course) => {
+    const { before, state, input } = step
+    const { self } = state.zab.settings
+    if (before === undefined || input?._tag === "Beat") {
+      const last = before && course.bursts[self]
+      const wasFull = last !== undefined && Math.max(last.statuses, ...last.sent.values()) >= burstMax
+      course.bursts[self] = { statuses: 0, sent: new Map(), fullBeats: wasFull ? last.fullBeats + 1 : 0 }
+    }
+    if (state.heartbeats === undefined || state.pacing === before?.pacing) return true
+    const burst = course.bursts[self]!
+    burst.statuses += Number(hasNewStatus(step))
+    for (const { output } of outputsOf(step, "Election"))
+      if (output._tag === "Send") burst.sent.set(output.to, (burst.sent.get(output.to) ?? 0) + 1)
+    return allHold(course, {
+      // A step can change the status twice.
+      "a status waits only after many others": !holdsStatusBack(state) || 2 * burst.statuses > burstMax,
+      "a single failure needs fewer messages than the limit": course.failure === undefined || burst.fullBeats === 0,
+      "a cycle of answers ends": burst.fullBeats < fullBeatsMax,
+    })
+  },
+}
+
 const heartbeatsAreDue: Property = {
   ofStep: (step, { after: { stage } }, course) => {
     const { before, state, input } = step
@@ -125,8 +161,8 @@ const heartbeatsAreDue: Property = {
       })
     }
     const asks = told.doubts || told.state === "LEADING"
-    const isNews = told !== former && JSON.stringify(told) !== JSON.stringify(former)
-    const isRegular = input?._tag === "Beat" && (asks || state.heartbeats!.beats % Times.slowBeats === 0)
+    const isNews = hasNewStatus(step) && !holdsStatusBack(state)
+    const isRegular = input?._tag === "Beat" && (asks || holdsStatusBack(before!) || state.heartbeats!.beats % Times.slowBeats === 0)
     const { ensemble, self } = state.election.settings
     return allHold(course, {
       "all partners get a new status, and the regular one":
@@ -190,5 +226,6 @@ const silenceIsCounted: Property = {
 export const ofHeartbeats: Properties = {
   StatusIsTrue: statusIsTrue,
   HeartbeatsAreDue: heartbeatsAreDue,
+  BurstsEnd: burstsEnd,
   SilenceIsCounted: silenceIsCounted,
 }
