@@ -5,6 +5,7 @@
  */
 import type { ServerId } from "../base/ensemble.ts"
 import { epochMax } from "../base/zxid.ts"
+import type { Heartbeats } from "./machine/heartbeats.ts"
 import type { Configuration, VersionedConfiguration } from "./machine/membership.ts"
 import { type Draft, update } from "./machine/draft.ts"
 import { awaitsDisk, handsOver, isWithdrawn, leads, type RoleSettings as ProcessRoleSettings } from "./machine/roles.ts"
@@ -12,6 +13,7 @@ import type { Rules } from "./machine/rules.ts"
 import { machineOf, take as takeAsProcess } from "./machine/server.ts"
 import * as steps from "./machine/steps.ts"
 import type {
+  ElectionMove,
   Input as ProcessInput,
   Output,
   Recovered,
@@ -66,30 +68,42 @@ export type RoleSettings = ProcessRoleSettings & {
 /** The settings of a server. */
 export type Settings = Omit<ProcessSettings, "role"> & { readonly role: RoleSettings }
 
-/** @deprecated These fields only repeat `rolePhase` and `stop`. */
+/** @deprecated No step reads these fields. Most of them repeat `rolePhase` and `stop`. */
 type FormerFields = {
   readonly leaving: boolean
   readonly isWithdrawn: boolean
   readonly end: { readonly isPausing: boolean; readonly isHandingOver: boolean }
   readonly shutdown: "none" | "synchronizing" | "waiting" | "handingOver" | "ready"
   readonly transfer?: { readonly to: ServerId | undefined } | undefined
+  /** `freeSince` is the beat at which `told.isFree` has last changed. */
+  readonly heartbeats?: { readonly freeSince: number } | undefined
 }
 
 /** @deprecated No step sets this timer. Programs that name it still compile. */
 type FormerTimer = Omit<SetTimer, "timer"> & { readonly timer: "shutdown" }
 
+/** @deprecated `why` repeats that of the task `SaveTree`. */
+type FormerRepair = Extract<Output, { _tag: "Repair" }> & { readonly why?: string }
+
 /** The state of a running server. */
 export type State = ProcessState & FormerFields
 
 /** The next state of a server, its outputs in their order, and the name of the step's first action. */
-export type StepResult = Omit<ProcessStep, "state" | "outputs"> & {
+export type StepResult = Omit<ProcessStep, "state" | "outputs" | "moves"> & {
   readonly state: State
-  readonly outputs: readonly (Output | FormerTimer)[]
+  readonly outputs: readonly (Exclude<Output, { _tag: "Repair" }> | FormerRepair | FormerTimer)[]
+  readonly moves?: readonly (ElectionMove & { readonly state: State })[] | undefined
 }
 
 const shutdowns = { none: "none", requested: "synchronizing", closing: "waiting", ready: "ready" } as const
 
-const withFormerFields = ({ state, ...result }: ProcessStep): StepResult => {
+/** The steps keep unknown fields, so `now` has the value of the state before. */
+const withFreeSince = (now: Heartbeats & { readonly freeSince?: number }, before: Heartbeats | undefined) => ({
+  ...now,
+  freeSince: now.told?.isFree === before?.told?.isFree ? (now.freeSince ?? 0) : now.beats,
+})
+
+const withFormerFields = ({ heartbeats, ...state }: ProcessState, before: ProcessState | undefined): State => {
   const { rolePhase: phase, stop, end } = state
   const to = phase._tag === "Draining" ? phase.wanted : end.successor
   const former = {
@@ -99,7 +113,17 @@ const withFormerFields = ({ state, ...result }: ProcessStep): StepResult => {
     shutdown: phase._tag === "HandingOver" ? "handingOver" : phase._tag === "Draining" ? "waiting" : shutdowns[stop],
     transfer: handsOver(state) && stop === "none" ? { to } : undefined,
   } as const
-  return { ...result, state: { ...state, ...former } }
+  return { ...state, ...former, ...(heartbeats && { heartbeats: withFreeSince(heartbeats, before?.heartbeats) }) }
+}
+
+const resultOf = (result: ProcessStep, before?: ProcessState): StepResult => {
+  const adapted = (state: ProcessState): State =>
+    state === before && "shutdown" in state ? (state as State) : withFormerFields(state, before)
+  const moves = result.moves?.map((move) => ({ ...move, state: adapted(move.state) }))
+  const outputs = result.outputs.map((output) =>
+    output._tag === "Repair" && output.task._tag === "SaveTree" ? { ...output, why: output.task.why } : output,
+  )
+  return { ...result, state: adapted(result.state), outputs, moves }
 }
 
 /** The state machine of a server. */
@@ -178,10 +202,7 @@ export const createServer = (rules: Rules, zab: Zab = createZab(rules.zab)): Ser
     !awaitsDisk(state) &&
     input._tag !== "Propose"
   return {
-    start: (settings, recovered) => withFormerFields(start(settings, recovered)),
-    step: (state, input) => {
-      const result = (stays(state, input) ? staying.step : step)(state, input)
-      return result.state === state && "shutdown" in state ? (result as StepResult) : withFormerFields(result)
-    },
+    start: (settings, recovered) => resultOf(start(settings, recovered)),
+    step: (state, input) => resultOf((stays(state, input) ? staying.step : step)(state, input), state),
   }
 }

@@ -38,6 +38,32 @@ it("the deprecated fields and the timer `shutdown` follow the phase of the role"
   expect(take(state, lost(2), { _tag: "HalfTick" })).toMatchObject({ leaving: true, isWithdrawn: true })
 })
 
+it("the states of the moves have the deprecated fields, with the values of their own moment", () => {
+  const waiting = step(take(leading, { _tag: "Propose", payload: 1 }), lost(2)).state
+  const { moves = [] } = step(waiting, { _tag: "Logged", zxids: [at(3, 1)] })
+  expect([waiting, ...moves.map(({ state }) => state)].map(({ leaving }) => leaving)).toEqual([true, false])
+  expect(step(looking, looks(2)).moves?.[0]?.state).toMatchObject({
+    leaving: false,
+    isWithdrawn: false,
+    shutdown: "none",
+    transfer: undefined,
+    end: { isPausing: false, isHandingOver: false },
+  })
+})
+
+it("`freeSince` is the beat at which a server has found or lost its leader", () => {
+  const beat: ServerInput = { _tag: "Beat", busyMs: 0 }
+  const freeSince = (...inputs: readonly ServerInput[]) => step(take(leading, ...inputs), beat).state.heartbeats?.freeSince
+  expect([freeSince(beat, beat), freeSince(beat, beat, lost(2), beat)]).toEqual([1, 2])
+})
+
+it("the output `Repair` repeats the reason for saving a tree", () => {
+  const leaderInfo = received(3, { _tag: "LEADERINFO", epoch: 4, protocolVersion: 0x1_0000 })
+  const following = take(leading, lost(2), vote(2, 3), vote(3, 3), leaderInfo, { _tag: "AcceptedEpochWritten", epoch: 4 })
+  const { outputs } = step(following, received(3, { _tag: "SNAP", zxid: at(0, 0), content: [] }))
+  expect(outputs.find((output) => output._tag === "Repair")?.why).toMatch(/was committed$/)
+})
+
 describe("the short cuts", () => {
   it("LearnerLost and LeaderLost have the effect of ConnectionLost", () => {
     expect(step(leading, { _tag: "LearnerLost", learner: 2 })).toMatchObject(ofProcess.step(leading, lost(2)))
