@@ -248,8 +248,8 @@ export type Output =
   /** An output for the election port or the election timer. */
   | { readonly _tag: "Election"; readonly output: Exclude<ElectionOutput, { _tag: "PutBack" }> }
   /**
-   * An output for the quorum port, the disk or the tree. `isCommitted` is true for `Deliver` in an
-   * established epoch.
+   * An output for the quorum port, the disk or the tree. `isCommitted` repeats the mark of a
+   * `Deliver`, but is false in the step in which the server leaves its role.
    */
   | { readonly _tag: "Zab"; readonly output: ZabOutput; readonly isCommitted?: boolean }
   /** Makes the quorum port accept learners, because this server has become leader. */

@@ -329,8 +329,8 @@ export const createLeader = (rules: Rules) => {
             : [],
         ),
         designated === undefined || designated === state.settings.self
-          ? { _tag: "Deliver", txn }
-          : { _tag: "Deliver", txn, successor: designated },
+          ? { _tag: "Deliver", txn, isCommitted: true }
+          : { _tag: "Deliver", txn, isCommitted: true, successor: designated },
       ]
     })
     const committed: State = {

@@ -17,6 +17,7 @@ import {
   follows,
   ignored,
   type Input,
+  isEstablished,
   lastZxidOf,
   withoutRole,
   type Mode,
@@ -74,7 +75,7 @@ export const createLearner = (rules: Rules) => {
         processed: lastZxidOf(txns),
         window: state.role !== "LEADING" ? lastAfter(state.window, txns, state.settings.windowSize) : state.window,
       },
-      outputs: txns.map((txn): Output => ({ _tag: "Deliver", txn })),
+      outputs: txns.map((txn): Output => ({ _tag: "Deliver", txn, isCommitted: isEstablished(state) })),
     }
   }
 

@@ -184,10 +184,13 @@ export type Output =
   | { readonly _tag: "SendSnapshot"; readonly to: ServerId; readonly zxid: Zxid.Zxid }
   | { readonly _tag: "Do"; readonly task: DiskTask }
   /**
-   * Applies the transaction to the tree. `successor` is the next leader if this one cannot lead
-   * after this reconfiguration.
+   * Applies the transaction to the tree. `isCommitted` is false during a synchronization and at the
+   * end of a role: the transaction is then known to be committed only when the phase becomes
+   * BROADCAST, and `Truncate` or `InstallSnapshot` can remove it before. Only other implementations
+   * may leave the field out. `successor` is the next leader if this one cannot lead after this
+   * reconfiguration.
    */
-  | { readonly _tag: "Deliver"; readonly txn: Txn; readonly successor?: ServerId }
+  | { readonly _tag: "Deliver"; readonly txn: Txn; readonly isCommitted?: boolean; readonly successor?: ServerId }
   /** Reports the zxid that the leader gave to a proposal. */
   | { readonly _tag: "Proposed"; readonly txn: Txn }
   /** Closes the leader's connection to a learner. */

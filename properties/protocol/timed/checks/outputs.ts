@@ -90,9 +90,12 @@ const peersKeepProtocol: Property = {
 
 const deliversCommitted: Property = {
   ofOutput: {
-    Zab: ({ output: { output, isCommitted }, step: { before, state } }, { after }, { isProved }) => {
+    Zab: ({ output: { output, isCommitted }, step: { before, state, input } }, { after }, { isProved }) => {
       if (output._tag !== "Deliver") return true
-      if (isCommitted !== true) return before?.zab.phase !== "BROADCAST" || state.zab.phase !== "BROADCAST"
+      const isInEpoch = state.zab.phase === "BROADCAST"
+      if (output.isCommitted !== true) return output.isCommitted === false && isCommitted !== true && !isInEpoch
+      // `committed` lacks the commits of the step in which a leader leaves. In the world of Zab, these are two steps.
+      if (isCommitted !== true) return !isInEpoch && before?.zab.role === "LEADING" && input?._tag === "Logged"
       return !isProved || ghostsOf(after).committed.some((txn) => sameTxn(txn, output.txn))
     },
   },

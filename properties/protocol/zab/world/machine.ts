@@ -23,7 +23,11 @@ const apply = (state: State): StepResult => {
   if (state.phase !== "BROADCAST" || txn === undefined) return { state, outputs: [], action: "Ignore" }
   // A leader's window contains each transaction since its commit.
   const window = state.role === "LEADING" ? state.window : lastOf([...state.window, txn], state.settings.windowSize)
-  return { state: { ...state, commitQueue, processed: txn.zxid, window }, outputs: [{ _tag: "Deliver", txn }], action: "Apply" }
+  return {
+    state: { ...state, commitQueue, processed: txn.zxid, window },
+    outputs: [{ _tag: "Deliver", txn, isCommitted: true }],
+    action: "Apply",
+  }
 }
 
 /**
