@@ -29,6 +29,7 @@ const conditions = {
   sessions: "clients reuse the numbers of requests, add identities late, close or pass on their sessions, and die",
   disturbances: "distant servers have short disturbances, long cuts or no fault, while clients ping like the real libraries",
   neighbours: "other applications send large writes or many reads, or lose many sessions at once, while ordinary writers must not wait",
+  overload: "clients send more than slow links and processors can take, to servers with different limits",
   names: "servers have host names; leaders fail while the name service does, and servers return with new addresses",
   successors: "leaders are asked to hand over while the KDC or a firewall keeps servers from the successor",
   changes: "the members change while followers are frozen, or before the leader freezes",
@@ -84,6 +85,7 @@ const available: Readonly<Record<CampaignName, readonly Condition[]>> = {
     "sessions",
     "disturbances",
     "neighbours",
+    "overload",
     "outages",
     "scrubbing",
     "losses",
@@ -155,6 +157,8 @@ const shares: Readonly<Record<Exclude<Condition, (typeof sizeConditions)[number]
   hangs: 0.35,
   aimed: 0.4,
   zones: 0.2,
+  // Few runs are left for this one, because it excludes all others.
+  overload: 0.7,
 }
 
 const drawnConditions = Object.keys(shares) as readonly (keyof typeof shares)[]
@@ -167,7 +171,7 @@ export const failOverConditions: readonly Condition[] = ["failover", "names", "s
 /** Each condition on the left excludes all others on the right. The number of voters combines with everything. */
 const exclusions: readonly (readonly [readonly Condition[], readonly Condition[]])[] = [
   // These have their own clients or faults, and know the right answers only without others.
-  [["operator", "sessions", "disturbances", "neighbours", "changes"], allExcept()],
+  [["operator", "sessions", "disturbances", "neighbours", "overload", "changes"], allExcept()],
   // The limits of a fail-over hold for one failure at a time, ordinary settings and sizes, and fast links.
   [failOverConditions, allExcept("acl", "tls", "scrubbing", "losses", "shortages")],
   // No server fails or restarts, and no epoch ends.

@@ -234,7 +234,9 @@ export const serverProcessOf = (
   }
 }
 
-export type SimulatedOptions = EnsembleOptions & { readonly [name in "membersAtFirst" | "tls" | "hasLogDir"]?: Shape[name] | undefined } & {
+export type SimulatedOptions = EnsembleOptions & {
+  readonly [name in "membersAtFirst" | "tls" | "hasLogDir" | "ownSettings"]?: Shape[name] | undefined
+} & {
   /** The services of the servers. */
   readonly system: System
   /** Returns the host in the `server.N` line of a server; by default its address. */
@@ -254,6 +256,7 @@ export const openSimulated = (
     clientGroups,
     reconfigures = false,
     settings,
+    ownSettings = [],
     membersAtFirst = Number.POSITIVE_INFINITY,
     tls,
     hasLogDir = false,
@@ -290,7 +293,17 @@ export const openSimulated = (
     const folders = [`dataDir=${folder}/data`, ...(hasLogDir ? [`dataLogDir=${folder}/datalog`] : [])]
     writeFileSync(
       `${folder}/zoo.cfg`,
-      [...commonSettings, ...settings, ...secured, ...logging, ...changing, ...folders, ...lines, ""].join("\n"),
+      [
+        ...commonSettings,
+        ...settings,
+        ...ownSettings.slice(id - 1, id),
+        ...secured,
+        ...logging,
+        ...changing,
+        ...folders,
+        ...lines,
+        "",
+      ].join("\n"),
     )
     tree.syncAll(machine.host)
     tree.diskOf(machine.host).skipsSyncs = skipsFlushes

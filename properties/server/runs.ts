@@ -43,6 +43,8 @@ import { minorityFaults } from "./faults/minority-faults.ts"
 import { answerCostMs, neighbourFaults } from "./faults/neighbours.ts"
 import { nameOf, simulatedNames } from "./system/names.ts"
 import { addressChanges, rowsOfSuccessors, rowsWithoutNames } from "./faults/outside.ts"
+import { overloadFaults } from "./faults/overload.ts"
+import { speedOf } from "./system/speeds.ts"
 import { idOf, networkOf } from "./system/network.ts"
 import { playOperator } from "./operator/run.ts"
 import { operatorAnswers } from "./checks/operator-answers.ts"
@@ -101,6 +103,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     hasSessionFaults = false,
     distancesMs,
     hasNeighbours = false,
+    hasOverload = false,
     hasNames = false,
     hasMemberChanges = false,
     certainFault,
@@ -249,7 +252,9 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     ? sessionFaults(simulation, tickTimeMs)
     : hasNeighbours
       ? neighbourFaults(simulation, tickTimeMs)
-      : distancesMs && disturbanceFaults(simulation, { ...shape, tickTimeMs, distancesMs })
+      : hasOverload
+        ? overloadFaults(simulation, tickTimeMs)
+        : distancesMs && disturbanceFaults(simulation, { ...shape, tickTimeMs, distancesMs })
   const lose = loseOf(simulation, durability, () => repairs!)
   const losses = hasLosses && !sparesQuorum ? lossFaults({ ...shape, lose, repairs: () => repairs!, tickTimeMs, others: faults }) : []
   const shortages = hasShortages ? shortagesOf(simulation, { ...shape, lose, continues: packets.acceptLostCommits }) : undefined
@@ -306,11 +311,14 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
           ...options,
           system,
           settings,
+          ownSettings: shape.ownSettings,
           membersAtFirst: shape.membersAtFirst,
           configuredHost: names && nameOf,
           tls,
           hasLogDir,
         })
+        for (const { id, machine } of ensemble.members)
+          machine.speed = speedOf(seed, id, !hasOverload ? "usual" : id > shape.participants ? "scarce observer" : "scarce voter")
         repairs = repairsOf(tree, ensemble, {
           keepsQuorum: !hasShortages && standalone === undefined && (hasLosses || !shape.reconfigures),
           removesFiles: standalone === "shrunk",

@@ -5,7 +5,7 @@ import type { RoundOptions } from "../rounds/round.ts"
 import type { ServiceHabits } from "./service/population.ts"
 import { settingsOfUsers } from "./service/clients/users.ts"
 import { ttlMaxMs } from "./service/clients/workload.ts"
-import { type Constants, lowConstantsIn, neighbourConstants } from "./system/constants.ts"
+import { type Constants, lowConstantsIn, neighbourConstants, overloadConstants, overloadValueBytes } from "./system/constants.ts"
 import type { Plan } from "./plan.ts"
 import { type Drawn, drawSettings, furtherChoices, linesOf, loginLine, usualChoices } from "./settings.ts"
 import { type Condition, excludeEachOther, failOverConditions, sizeConditions, type CampaignName } from "./campaigns.ts"
@@ -35,6 +35,10 @@ export type Shape = Required<
   readonly distancesMs?: readonly number[]
   /** True if the only faults are those of neighbours.ts instead. */
   readonly hasNeighbours?: boolean
+  /** True if links and processors are slow, and the only faults are those of overload.ts. */
+  readonly hasOverload?: boolean
+  /** A further line for the zoo.cfg of each server, by position. */
+  readonly ownSettings?: readonly string[]
   /** True if the `server.N` lines have host names. */
   readonly hasNames?: boolean
   /** True if the only faults are those of member-changes.ts. */
@@ -424,6 +428,25 @@ const neighboursShape = (plan: Drawing): Shape => {
   }
 }
 
+/** With the condition `overload`, an operator is raising `jute.maxbuffer`, and has not restarted all servers yet. */
+const overloadShape = (plan: Drawing): Shape => {
+  const random = new Random(plan.seed * 10_000 + 9470)
+  const { participants = pick(random, [3, 3, 5]) } = sizeIn(random, plan.conditions ?? [])
+  const observers = random.between(0, 1)
+  return {
+    ...disturbancesShape(plan),
+    participants,
+    observers,
+    hasOverload: true,
+    distancesMs: Array.from({ length: participants + observers }, () => 1),
+    constants: overloadConstants,
+    ownSettings: Array.from(
+      { length: participants + observers },
+      () => `jute.maxbuffer=${pick(random, [1, 8]) * overloadValueBytes + 1000}`,
+    ),
+  }
+}
+
 /** The faults of the condition `changes` need heartbeats and leases, and a tick that is much longer than a fail-over. */
 const changesShape = (plan: Drawing): Shape => ({
   ...firstShapeOf({ ...plan, tickTimeMs: defaultTickMs, conditions: [] }),
@@ -441,6 +464,7 @@ export const shapeOf = (plan: Drawing): Shape => {
   if (plan.conditions?.includes("sessions") === true) return sessionsShape(plan)
   if (plan.conditions?.includes("disturbances") === true) return disturbancesShape(plan)
   if (plan.conditions?.includes("neighbours") === true) return neighboursShape(plan)
+  if (plan.conditions?.includes("overload") === true) return overloadShape(plan)
   const shape = withReplacements(firstShapeOf(plan), plan.seed, plan.conditions ?? [])
   return plan.conditions?.includes("kerberos") === true ? withKerberos(shape) : shape
 }

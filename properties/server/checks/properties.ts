@@ -41,6 +41,7 @@ const general = {
   DisturbancesCostOnlyTime: /^after a disturbance /,
   ClientsMoveInTime: /^after a cut /,
   WritesAreFair: /^among many clients, /,
+  LoadOnlySlows: /^under load, /,
   MainThreadIsFree: /waits in its main thread/,
   QuorumCommits: /^no write was acknowledged/,
   StalledFollowersLeave: /still follows, but has acknowledged nothing/,

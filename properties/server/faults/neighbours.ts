@@ -2,7 +2,7 @@
  * The faults of the condition `neighbours`: other applications overload the ensemble, while each server has an ordinary writer.
  * `WritesAreFair`: the wait of such a writer does not grow with the work that the others have asked for, and nobody is refused.
  *
- * Simulated disks and links are as quick with any amount of data. So the wait for other writes is counted in transactions.
+ * The values are too small to fill a link, so the wait for other writes is also counted in transactions.
  */
 import { setTimeout as sleep } from "node:timers/promises"
 import { errorCode } from "../../../src/store/request/error-code.ts"

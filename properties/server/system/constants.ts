@@ -141,6 +141,17 @@ export const neighbourConstants = {
   "server/largeAnswerBytes": largeValueBytes,
 }
 
+/** With the condition `overload`, this size stands for a megabyte. */
+export const overloadValueBytes = 30_000
+
+/** The sizes of flow control at that scale. */
+export const overloadConstants = {
+  "server/outstandingBytesMax": 16 * overloadValueBytes,
+  "server/waitingRequestBytesMax": overloadValueBytes / 15,
+  "service/busyOutstandingBytes": 2 * overloadValueBytes,
+  "service/outstandingShareBytes": overloadValueBytes / 15,
+}
+
 /** Draws a low value for each constant. */
 export const lowConstantsIn = (random: Random): Constants =>
   Object.fromEntries(Object.entries(lowValues).map(([key, values]) => [key, pick(random, values)]))

@@ -6,6 +6,7 @@
 import { pick } from "../../campaign/ensembles.ts"
 import { type LinkState, noFaults } from "../../rounds/ensemble.ts"
 import { phases } from "./event-queue.ts"
+import { bytesPerWork, unlimited } from "./speeds.ts"
 import type { Machine, SimulatedProcess, World } from "./world.ts"
 
 /** The path from one machine to an address, with its state and its connections. */
@@ -110,6 +111,12 @@ export type NetworkOptions = {
   readonly latencyMsOf?: (link: string) => number
 }
 
+/** The bytes that a connection carries in a millisecond. Clients are close to their servers. */
+const rateOf = ({ process, peer }: Endpoint): number => {
+  const [own, other] = [process.machine.speed, peer?.process.machine.speed ?? unlimited]
+  return own === unlimited || other === unlimited ? unlimited.bytesPerMs : Math.min(own.bytesPerMs, other.bytesPerMs)
+}
+
 /** Creates a network. `routeOf` finds the target of an address. */
 export const networkOf = (
   world: World,
@@ -137,7 +144,8 @@ export const networkOf = (
   const transmit = (from: Endpoint, item: Item): void => {
     from.sent.push(item)
     const now = world.now()
-    from.lastArrivalMs = Math.max(from.lastArrivalMs, now + latency(from.link))
+    from.lastArrivalMs =
+      Math.max(from.lastArrivalMs, now + latency(from.link)) + (typeof item === "string" ? 0 : item.length / rateOf(from))
     world.schedule(undefined, from.lastArrivalMs - now, phases.arrival, () => arrive(from))
   }
   /** Delivers the next item to the other machine, or waits until that is possible. */
@@ -196,6 +204,7 @@ export const networkOf = (
     if (taken < length) arrived.unshift(bytes.subarray(taken))
     if (peer !== undefined) release(peer, taken)
     world.note(taken)
+    world.block((taken / bytesPerWork) * endpoint.process.machine.speed.workMs)
     read?.(endpoint)
     receiver?.data(bytes.subarray(0, taken))
   }

@@ -5,11 +5,13 @@
  */
 import { Random } from "../../../src/base/random.ts"
 import { type Event, eventQueue, type Phase, phases } from "./event-queue.ts"
+import { type Speed, unlimited } from "./speeds.ts"
 
 /** A machine. Its files and its clock outlive its processes. */
 export type Machine = {
   /** The address of the machine, which is also the name of its folder. */
   readonly host: string
+  speed: Speed
   /** False after a power loss, until a process starts. */
   isUp: boolean
   /** The difference between the machine's wall clock and the simulated time, in ms. */
@@ -157,7 +159,7 @@ export const worldOf = ({ seed, failed }: WorldOptions) => {
   const machineAt = (host: string): Machine => {
     const known = machines.get(host)
     if (known !== undefined) return known
-    const machine: Machine = { host, isUp: true, wallOffsetMs: 0, wallOffsetMaxMs: 0, whenUp: [] }
+    const machine: Machine = { host, speed: unlimited, isUp: true, wallOffsetMs: 0, wallOffsetMaxMs: 0, whenUp: [] }
     machines.set(host, machine)
     return machine
   }
@@ -174,10 +176,11 @@ export const worldOf = ({ seed, failed }: WorldOptions) => {
     random,
     /** The simulated time in ms, including the time for which the running process is busy. */
     now: (): number => timeOf(current),
-    /** Returns the simulated time to a process that reads its clock. Sometimes delays the process first, as a garbage collection does. */
+    /** Returns the simulated time to a process that reads its clock. Its work takes time first, and sometimes a garbage collection does. */
     readClock: (): number => {
-      if (current !== undefined && random.chance(slowShare)) current.busyUntil = timeOf(current) + random.fraction() * slowMs
-      return timeOf(current)
+      if (current === undefined) return now
+      current.busyUntil = timeOf(current) + current.machine.speed.workMs + (random.chance(slowShare) ? random.fraction() * slowMs : 0)
+      return current.busyUntil
     },
     /** Keeps the running process in a system call for this time. */
     block: (ms: number): void => {

@@ -1,0 +1,92 @@
+/**
+ * The fault of the condition `overload`: clients offer more than links and processors can take, in random amounts and at random servers.
+ * `LoadOnlySlows`: this causes no election, each request is answered or its connection closed, and afterwards all servers work as before.
+ */
+import { setTimeout as sleep } from "node:timers/promises"
+import type { Request } from "../../../src/store/request/request.ts"
+import { pick } from "../../campaign/ensembles.ts"
+import type { SimulatedMember, Simulation } from "../ensemble.ts"
+import { someOf } from "../shape.ts"
+import { overloadValueBytes } from "../system/constants.ts"
+import { scarceBytesPerMs } from "../system/speeds.ts"
+import { seconds } from "../troubles.ts"
+import { openWithNode, type Scene, sceneFaults } from "./scenes.ts"
+
+const timeoutMs = 10_000
+
+/** The most data, and the most requests, that the clients of one server send at once. */
+const burstBytes = 25 * overloadValueBytes
+const burstRequests = 1000
+
+/** The time in which the slowest link carries the bursts of two servers, in both directions. */
+const drainMs = (4 * burstBytes) / (scarceBytesPerMs / 3)
+
+const found = (scene: Scene, what: string): void => scene.found(`LoadOnlySlows: under load, ${what}`)
+
+/** Resolves to false if the work takes longer than `ms`. */
+const endsWithin = (ms: number, work: Promise<unknown>): Promise<boolean> => Promise.race([work.then(() => true), sleep(ms, false)])
+
+const change = (path: string, bytes: number, version = -1): Request => ({ _tag: "setData", path, data: new Uint8Array(bytes), version })
+
+/** A client that only reads. It must get each answer, or be sent away, before its library would give up. */
+const keepReading = async (scene: Scene, member: SimulatedMember): Promise<void> => {
+  const handle = await openWithNode(scene, member, timeoutMs, scene.newPath(), "Java")
+  for (; handle?.isOpen() === true; await sleep(500)) {
+    const sentAtMs = performance.now()
+    if (!(await endsWithin((2 * timeoutMs) / 3, handle.ask({ _tag: "exists", path: "/", watch: false }))))
+      return found(scene, `server ${member.id} neither answers a read of ${seconds(sentAtMs)} nor closes its connection`)
+  }
+}
+
+/** Opens the clients of a server. Returns the function that sends all their writes at once. */
+const prepareBurst = async (scene: Scene, member: SimulatedMember): Promise<() => Promise<unknown>> => {
+  const { random } = scene
+  const [clients, bytes] = [pick(random, [1, 5, 25]), pick(random, [20, overloadValueBytes / 10, overloadValueBytes])]
+  // Writes with a wrong version load only the way to the leader.
+  const version = pick(random, [-1, -1, 7])
+  const count = Math.min(burstRequests, burstBytes / bytes) / clients
+  const paths = Array.from({ length: clients }, scene.newPath)
+  const handles = await Promise.all(paths.map((path) => openWithNode(scene, member, timeoutMs, path, "Java")))
+  return () =>
+    Promise.all(handles.flatMap((handle, at) => Array.from({ length: count }, async () => handle?.ask(change(paths[at]!, bytes, version)))))
+}
+
+/** Sends a write that only some servers accept. A leader with a lower limit closes the connection of the learner. */
+const exceedLimit = async (scene: Scene, member: SimulatedMember): Promise<void> => {
+  const { troubles } = scene.ensemble
+  const path = scene.newPath()
+  const handle = await openWithNode(scene, member, timeoutMs, path, "Java")
+  if (handle === undefined) return
+  troubles.set([member.id, scene.leader.id], "limit", true)
+  if (!(await endsWithin(timeoutMs, handle.ask(change(path, 3 * overloadValueBytes, 7)))))
+    found(scene, `server ${member.id} neither answers a write above its leader's limit nor closes its connection`)
+  troubles.set([member.id, scene.leader.id], "limit", false)
+}
+
+/** Waits until a new client of this server can write without a noticeable delay. */
+const untilQuick = async (scene: Scene, member: SimulatedMember): Promise<void> => {
+  for (; !scene.isOver(); await sleep(500)) {
+    const beganMs = performance.now()
+    const handle = await openWithNode(scene, member, timeoutMs)
+    if ((await handle?.ask({ _tag: "closeSession" })) !== undefined && performance.now() - beganMs < 500) return
+  }
+}
+
+const overload = async (scene: Scene): Promise<void> => {
+  const { random, ensemble } = scene
+  const { members, entries } = ensemble
+  const firstLine = entries.length
+  const recover = () => Promise.all(members.map((member) => untilQuick(scene, member)))
+  for (const member of members) void keepReading(scene, member)
+  const bursts = await Promise.all(someOf(random, members, random.between(1, 2)).map((member) => prepareBurst(scene, member)))
+  if (!(await endsWithin(drainMs, Promise.all(bursts.map((send) => send())).then(recover))))
+    return found(scene, `the servers have not finished the writes after ${seconds(drainMs)}`)
+  await exceedLimit(scene, pick(random, scene.learners))
+  if (!(await endsWithin(timeoutMs, recover()))) found(scene, "a server stays slow after the last write")
+  const election = entries.slice(firstLine).find(({ text }) => text.includes(" - LEADING leader="))
+  if (election !== undefined) found(scene, `server ${election.server} is elected at ${seconds(election.atMs)}, without any failure`)
+}
+
+/** Creates the faults of one run. */
+export const overloadFaults = (simulation: Simulation, tickMs: number) =>
+  sceneFaults(simulation, "overload", { bursts: overload }, { tickMs, quietMs: 5000, expiryMs: timeoutMs + 2 * tickMs })

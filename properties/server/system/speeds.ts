@@ -1,0 +1,27 @@
+/** The speeds of the simulated servers. Each server draws its own, so a quick one can flood a slow one. */
+import { Random } from "../../../src/base/random.ts"
+import { pick } from "../../campaign/ensembles.ts"
+
+export type Speed = {
+  /** The rate of each connection to another server. The slower end decides. */
+  readonly bytesPerMs: number
+  /** The processor time before each reading of the clock. A server reads it for each request and each transaction. */
+  readonly workMs: number
+}
+
+/** The speed of the clients' machines, so that only servers delay a request. */
+export const unlimited: Speed = { bytesPerMs: Number.POSITIVE_INFINITY, workMs: 0 }
+
+/** Receiving this many bytes takes as much processor time as `workMs`. */
+export const bytesPerWork = 2048
+
+/** The lowest rate of a voter with the condition `overload`. An observer can have a third of it. */
+export const scarceBytesPerMs = 90
+
+/** Draws the speed of a server. Scarce speeds fit the amounts of `overloadConstants`, and a tenth of a core. */
+export const speedOf = (seed: number, id: number, kind: "usual" | "scarce voter" | "scarce observer"): Speed => {
+  const random = new Random(seed * 10_000 + 9600 + id)
+  if (kind === "usual") return { bytesPerMs: pick(random, [5000, 25_000, 125_000]), workMs: pick(random, [0.001, 0.004, 0.016]) }
+  const factor = pick(random, kind === "scarce voter" ? [1, 4, 30] : [1 / 3, 1])
+  return { bytesPerMs: factor * scarceBytesPerMs, workMs: pick(random, [0.016, 0.2, 0.6]) }
+}
