@@ -26,6 +26,7 @@ export type Effects = {
 
 export type MeasuredClient = {
   readonly kind: ClientPlan["kind"]
+  readonly sessionTimeoutMs: number
   /** The names of the nodes whose creation has succeeded. */
   readonly written: readonly string[]
   /** The epochs of these nodes. */
@@ -118,6 +119,7 @@ export const startClient = async (options: ClientOptions): Promise<MeasuredClien
   const requesting = kind === "watcher" ? undefined : keepRequesting()
   return {
     kind,
+    sessionTimeoutMs: options.sessionTimeoutMs,
     written,
     epochs,
     workedAtMs: () => workedAtMs,

@@ -63,6 +63,13 @@ const targetOf = ({ rank }: Disturbance, roles: Roles): Target => ({ id: idsOf(r
 const affectedBy = (one: Disturbance, roles: Roles): readonly number[] =>
   kindOf(one).affectsAll ? idsOf(roles) : [targetOf(one, roles).id]
 
+/** The servers that lose contact with a quorum or with their leader. Of a single link, that is the follower. */
+const cutBy = (one: Disturbance, roles: Roles): readonly number[] => {
+  const { drops } = kindOf(one)
+  if (drops === undefined) return []
+  return drops === linkPackets && one.rank === 0 ? [targetOf(one, roles).peer] : affectedBy(one, roles)
+}
+
 const textOf = ({ kind, rank, afterMs = 0, forMs }: Disturbance): string =>
   `${afterMs === 0 ? "" : `after ${afterMs / 1000} s, `}${kinds[kind].about(nameOf(rank), nameOf(peerRank(rank)))} for ${forMs / 1000} s`
 
@@ -97,5 +104,6 @@ export const rowOf = (...disturbances: readonly Disturbance[]): Row => ({
   hasProxies: disturbances.some((one) => kindOf(one).drops !== undefined),
   stallsDisks: disturbances.some((one) => kindOf(one).stallsDisk === true),
   failing: (roles) => disturbances.flatMap((one) => affectedBy(one, roles)),
+  cutMsOf: (roles, id) => Math.max(0, ...disturbances.filter((one) => cutBy(one, roles).includes(id)).map(({ forMs }) => forMs)),
   run: (controls) => play(disturbances, controls),
 })

@@ -42,6 +42,8 @@ export type Row = {
   readonly clients?: readonly ClientPlan[]
   /** The servers that fail; the leader by default. */
   readonly failing?: (roles: Roles) => readonly number[]
+  /** The time for which this server loses packets of other servers. */
+  readonly cutMsOf?: (roles: Roles, id: number) => number
   readonly run: (controls: Controls) => Promise<void>
 }
 
@@ -56,10 +58,15 @@ const faultMaxMs = 40_000
 /** The time for which all clients must work without an interruption before a fault and after its repair. */
 const steadyMs = 1000
 
+/** A longer cut may disconnect a client, because its session is at risk; see docs/failover.md. */
+const cutShare = 0.6
+
 export type Result = {
   /** The effects on the clients that began on a healthy server, and on the other clients; null if there are no such clients. */
   readonly healthy: Effects | null
   readonly others: Effects | null
+  /** The part of both that concerns clients whose server was cut off for more than `cutShare` of their timeout. */
+  readonly afterLongCut?: Effects | null
   /** The longest pause of each kind of client. */
   readonly pausesMs: Readonly<Partial<Record<ClientPlan["kind"], number>>>
   /** True if some client could not write again until the repair. */
@@ -197,8 +204,12 @@ const measureRow = async (row: Row, step: number, { ensemble, stallDisks, holdMs
     const pausesMs: Record<string, number> = {}
     for (const { kind, effects } of clients) pausesMs[kind] = Math.max(pausesMs[kind] ?? 0, effects().pauseMs)
     const measured = { healthy: effectsOf(false), others: effectsOf(true), pausesMs, neededRepair, elections: epochs() - epochsBefore }
+    const cutOff = clients.filter(
+      ({ sessionTimeoutMs }, index) => (row.cutMsOf?.(roles, firstServers[index] ?? 0) ?? 0) > cutShare * sessionTimeoutMs,
+    )
+    const afterLongCut = combined(cutOff.map((client) => client.effects()))
     const written = clients.flatMap((client) => client.written)
-    return { ...measured, writes: written.length, lostWrites: await countLost(members, written) }
+    return { ...measured, afterLongCut, writes: written.length, lostWrites: await countLost(members, written) }
   } finally {
     await Promise.all(clients.map((client) => client.stop()))
   }

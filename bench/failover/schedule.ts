@@ -35,9 +35,11 @@ type Figure = { readonly name: string; readonly isCount: boolean; readonly of: (
 
 const sum = (key: "disconnected" | "failed" | "expired") => (result: Result) => (result.healthy?.[key] ?? 0) + (result.others?.[key] ?? 0)
 
+const needless = (key: "disconnected" | "failed") => (result: Result) => sum(key)(result) - (result.afterLongCut?.[key] ?? 0)
+
 const figures: readonly Figure[] = [
-  { name: "disconnections", isCount: true, of: sum("disconnected") },
-  { name: "failed requests", isCount: true, of: sum("failed") },
+  { name: "disconnections", isCount: true, of: needless("disconnected") },
+  { name: "failed requests", isCount: true, of: needless("failed") },
   { name: "expired sessions", isCount: true, of: sum("expired") },
   { name: "lost writes", isCount: true, of: ({ lostWrites }) => lostWrites },
   ...clientKinds.map((kind): Figure => ({

@@ -62,6 +62,11 @@ it("names a worse count or a longer pause although another step is better", () =
   ])
 })
 
+it("does not count the disconnections after a long cut", () => {
+  const zoocheck = [1, 2].map((count) => ({ ...disconnecting(count), afterLongCut: { ...quiet, disconnected: 1 } }))
+  expect(differencesIn([{ zoocheck, apache: [result, result] }])).toMatchObject([{ step: 2, name: "disconnections" }])
+})
+
 it.each([
   { counts: [0], repeats: false },
   { counts: [1, 0], repeats: false },
