@@ -158,7 +158,7 @@ const shares: Readonly<Record<Exclude<Condition, (typeof sizeConditions)[number]
   aimed: 0.4,
   zones: 0.2,
   // Few runs are left for this one, because it excludes all others.
-  overload: 0.7,
+  overload: 0.5,
 }
 
 const drawnConditions = Object.keys(shares) as readonly (keyof typeof shares)[]
@@ -181,8 +181,8 @@ const exclusions: readonly (readonly [readonly Condition[], readonly Condition[]
     ["outages", "minority"],
     ["kerberos", "losses", "aimed"],
   ],
-  // These limit the faults, or the members.
-  [["zones"], ["pauses", "outages", "minority", "standalone"]],
+  // These limit the faults, or have times for a short tick.
+  [["zones"], allExcept("acknowledgements", "acl", "tls", "amounts", "losses", "counters")],
   // A standalone server begins with the counter 1.
   [["standalone"], ["counters"]],
   // Both write the logins of the servers.

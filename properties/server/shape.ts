@@ -296,12 +296,13 @@ const replacing: readonly (readonly [Condition, (random: Random, shape: Shape) =
   ["shortages", () => ({ hasShortages: true, hasOperator: false, reconfigures: false })],
   [
     "zones",
-    (_, { participants, observers, tickTimeMs }) => ({
+    (_, { participants, observers }) => ({
       hasZones: true,
       // With fewer than five voters, the other side needs all followers for its quorum.
       observers: participants < 5 ? 1 : observers,
-      // Leases must outlast the election.
-      timeoutsMs: [15 * tickTimeMs, 20 * tickTimeMs],
+      // The former leader's role and the leases must outlast the election.
+      tickTimeMs: defaultTickMs,
+      timeoutsMs: [7000, 7800],
       clients: 12,
       pauseMs: 20,
     }),

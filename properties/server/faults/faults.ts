@@ -2,6 +2,7 @@
  * Faults that only a simulation can cause: errors of single system calls, a kill in the middle of a callback, clocks that jump, and connections
  * that lose or delay data. Kills, pauses and partitions are in properties/rounds/faults.ts. docs/contributing.md lists the steps to add a fault.
  */
+import { setTimeout as sleep } from "node:timers/promises"
 import type { Random } from "../../../src/base/random.ts"
 import { pick } from "../../campaign/ensembles.ts"
 import { type LinkState, noFaults } from "../../rounds/ensemble.ts"
@@ -131,6 +132,9 @@ export const lateData = (tickTimeMs: number): SimulatedFault => ({
   },
 })
 
+/** The time for an election and some writes of the next leader, in ms. */
+const zoneCutMinMs = 2000
+
 /** A fault that cuts off the leader together with some learners. They still hear their leader, while a quorum of the others replaces it. */
 export const zoneCut = (participants: number): SimulatedFault => ({
   name: "cut off the leader's zone",
@@ -151,6 +155,7 @@ export const zoneCut = (participants: number): SimulatedFault => ({
         }
     }
     setLinks({ ...noFaults, forward: false, backward: false })
+    await sleep(zoneCutMinMs)
     return () => setLinks(noFaults)
   },
 })

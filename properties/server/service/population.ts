@@ -143,8 +143,11 @@ export const servicePopulation = ({
     })
   })
 
+  // One proposal of a deposed leader blocks the syncs of all its learners, so some runs have a single writer. Their clients keep
+  // their servers, because a move is a proposal, too.
+  const hasOneWriter = hasZones && random.chance(0.5)
   const act = (client: Client): void => {
-    if (hasZones && client.number % 3 === 1) return client.ask({ _tag: "sync", path: "/" })
+    if (hasOneWriter ? client.number > 0 : hasZones && client.number % 3 === 1) return client.ask({ _tag: "sync", path: "/" })
     // A client that has got no reply yet has no zxid by which a server could notice that it is behind.
     if (hasZones && client.number % 3 === 2) return random.chance(0.5) ? client.startAgain() : client.lose()
     for (let left = random.between(1, scenario.pipelined); left > 0 && client.waiting() < scenario.pipelined; left -= 1) {
@@ -166,7 +169,7 @@ export const servicePopulation = ({
       if (Date.now() >= silentUntilMs) {
         if (!now.isPaused && client.isConnected()) act(client)
         if (!client.isConnected()) {
-          const server = random.between(0, ports.length - 1)
+          const server = hasOneWriter ? client.number % ports.length : random.between(0, ports.length - 1)
           const hasSession = await client.connect(server + 1, ports[server] ?? 0)
           // A read-only server accepts only new sessions.
           if (!hasSession && client.acceptsReadOnly && !now.isPaused && random.chance(0.2)) client.startAgain()
