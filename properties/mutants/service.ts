@@ -6,6 +6,7 @@ const withoutLeases = { conditions: ["settings"] } as const
 
 const withSessions = { conditions: ["sessions"] } as const
 const withZones = { conditions: ["zones"] } as const
+const withOverload = { conditions: ["overload"] } as const
 const withNeighbours = { conditions: ["neighbours"] } as const
 const withDisturbances = { conditions: ["disturbances"] } as const
 
@@ -296,9 +297,17 @@ store/service/leaving.ts
 -troubleShare = 0.6
 +troubleShare = 0.9`,
   NoShareOfWrites: mutant("a connection may have any amount of unanswered writes", withNeighbours)`
-store/service/requests.ts
--connection.outstandingBytes > outstandingShareBytes
+store/service/flow.ts
+-connection.outstandingBytes > sizes.outstandingShareBytes
 +false`,
+  RepeatsForEver: mutant("a write that ends the connection to the leader is repeated without a limit", withOverload)`
+store/service/holding.ts
+-else if (hasFailedTooOften(context, connection))
++else if (false)`,
+  LaggingStaysMute: mutant("a server whose leases arrive too late keeps its clients", withOverload)`
+store/service/leaving.ts
+-withheldShare = 0.5
++withheldShare = Infinity`,
   ExpiresAllAtOnce: mutant("a leader ends all expired sessions before the next write", withNeighbours)`
 store/service/granting.ts
 -nodesLeft <= 0

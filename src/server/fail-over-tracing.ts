@@ -225,6 +225,7 @@ const tracedClient = (recorder: Recorder, service: Service, transport: ClientTra
         received(Jute.readerOf(bytes, from, to))
         client.frame(bytes, from, to)
       }),
+    admits: client.admits,
     heard: () =>
       during("client", () => {
         if (traced !== undefined) record({ action: "HearClient", session: traced.session })

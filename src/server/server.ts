@@ -15,6 +15,7 @@ import * as Exit from "effect/Exit"
 import type * as Scope from "effect/Scope"
 import { isQuorumWith } from "../protocol/machine/confirmation.ts"
 import { haveAllAnnounced } from "../protocol/machine/heartbeats.ts"
+import { isLeftOut } from "../protocol/machine/reach.ts"
 import { idMax } from "../protocol/machine/identity.ts"
 import { rules } from "../protocol/machine/rules.ts"
 import { createServer, proposalOf } from "../protocol/machine/server.ts"
@@ -158,6 +159,7 @@ export const open = Effect.fnUntraced(function* ({
             leaderServes,
             confirmLead: () => inbox.feed({ _tag: "ConfirmationRequested" }),
             isQuorumWith: (server) => isQuorumWith(inbox.state(), server),
+            isLeftOut: () => isLeftOut(inbox.state()),
             report: (sessions) => zabHost.report(sessions),
             poll: (learner) => zabHost.poll(learner),
             allRecordMoves: () => haveAllAnnounced(inbox.state()),

@@ -3,7 +3,8 @@
  *
  * - `ReadsDoNotWait`: without a fault, no read, ping or event waits for another server.
  * - `DisturbancesCostOnlyTime`: a disturbance below a third of a client's timeout costs it no connection, request or event.
- * - `ClientsMoveInTime`: a server that stays cut off sends each client away late, but in time to keep its session.
+ * - `ClientsMoveInTime`: a server that stays cut off sends each client away late, but in time to keep its session. After a reset of its
+ *   connection to the leader, it does so within two seconds.
  */
 import { setTimeout as sleep } from "node:timers/promises"
 import { errorCode } from "../../../src/store/request/error-code.ts"
@@ -279,6 +280,21 @@ export const disturbanceFaults = (simulation: Simulation, { participants, tickTi
         )
         for (const { process } of dead) process.start()
       }),
+    }),
+    "reset that lasts": withClients(async (scene) => {
+      const { random, ensemble, leader, learners, clients } = scene
+      const victim = pick(random, learners)
+      const end = setDirections(ensemble, (...ends) => !ends.includes(victim.id) || !ends.includes(leader.id))
+      ensemble.resetLate(victim.id, leader.id, { lateMs: 0, resetAfterMs: 0, isStalled: false })
+      await sleep(2000)
+      for (const { name, member, handle } of clients)
+        if (handle.isOpen() === (member === victim))
+          scene.found(
+            `ClientsMoveInTime: after a cut with a reset at server ${victim.id}, ${name} ${handle.isOpen() ? "stays" : "is sent away"}`,
+          )
+      await end()
+      // The sessions of these clients must end before the run does.
+      await sleep(1.25 * scene.shortestMs)
     }),
     "long cut": withClients(async (scene) => {
       const { clients, victim } = scene

@@ -66,6 +66,14 @@ const historyOf = ({ zab }: State): History =>
 
 const leads = (other: PeerStatus | undefined): boolean => other?.state === "LEADING" && !other.isLeaderless
 
+/**
+ * True if this server gets no answer from a leader, although another voter still serves in the epoch
+ * that this one has left. So no election will end the wait of its clients.
+ */
+export const isLeftOut = (state: State): boolean =>
+  (state.zab.epoch === 0 || hasEnded(state)) &&
+  voterWith(state, (one) => one.epoch === state.zab.currentEpoch && !one.suspectsLeader) !== undefined
+
 /** True if another voter can be elected by intact servers alone. */
 export const hearsReadyCandidate = (state: State): boolean =>
   voterWith(state, (one) => one.hasPreVoteQuorum && one.isElectable) !== undefined

@@ -11,7 +11,7 @@ import { isTlsHandshake } from "../../store/wire/decoding.ts"
 import { jobOf, type TimeSlices } from "../../platform/time-slices.ts"
 import type { System } from "../system/system.ts"
 import type { Reason } from "./connections.ts"
-import { framesOf } from "./frames.ts"
+import { framesOf, headerBytes, lengthBytes } from "./frames.ts"
 import { updateUsage, type MemoryBudget } from "./limits.ts"
 import { type Outgoing, writeBuffer } from "./write-buffer.ts"
 
@@ -19,6 +19,8 @@ import { type Outgoing, writeBuffer } from "./write-buffer.ts"
 export type Client = {
   /** Handles a request: the bytes from `from` up to `to`, without the length prefix. The array is overwritten after this call. */
   readonly frame: (bytes: Uint8Array, from: number, to: number) => void
+  /** True if a large request for the leader may be read now. Otherwise the service pauses the transport. */
+  readonly admits?: (bytes: number) => boolean
   /**
    * Called when a request must wait, and when the client reads answers while the server has stopped reading its requests. Both show that
    * the client is alive, so the service renews the client's session.
@@ -87,9 +89,6 @@ const wordOf = (length: number): string | undefined => {
   return /^[a-z]{4}$/.test(word) ? word : undefined
 }
 
-const lengthBytes = 4
-const headerBytes = 12
-
 /**
  * True if the data is a single ping or small write. Handling it takes about as long as storing it. By its used time, a client that writes
  * steadily would wait behind thousands of others with one long answer each.
@@ -156,6 +155,8 @@ export const connectionOver = ({
   const frames = framesOf({
     bytesMax: frameBytesMax,
     isHeld: () => isBlocked() || slices.isOver(),
+    lacksRoom: (length, type) =>
+      length > sizes.cheapWriteBytes && (writes.has(type) || type === opCode.sync) && client?.admits?.(length) === false,
     frame: (bytes, from, to) => {
       wasHeard = true
       client ??= serving.accept(transport)

@@ -8,6 +8,8 @@ export type FramesOptions = {
   readonly bytesMax: number
   /** Called before each frame. Returns true if the frame must wait. */
   readonly isHeld: () => boolean
+  /** Called with the length and the operation of a request, before it is complete. Returns true if it must wait. */
+  readonly lacksRoom?: (length: number, type: number) => boolean
   /** Handles a request: the bytes from `from` up to `to`. The array may be overwritten after this call. */
   readonly frame: (bytes: Uint8Array, from: number, to: number) => void
   /** Called if a length is invalid. The data after it, `rest`, cannot be split into frames. */
@@ -27,14 +29,16 @@ export type Frames = {
   readonly drop: () => void
 }
 
-const lengthBytes = 4
+export const lengthBytes = 4
+/** The length, the xid and the operation. */
+export const headerBytes = 12
 const noBytes = new Uint8Array(0)
 
 /** Memory that is not filled with zeros, which would take longer than the copy into it. It is no Buffer, whose `slice` makes no copy. */
 const allocated = (bytes: number): Uint8Array => new Uint8Array(Buffer.allocUnsafeSlow(bytes).buffer)
 
 /** Creates a splitter without stored data. */
-export const framesOf = ({ bytesMax, isHeld, frame, refused }: FramesOptions): Frames => {
+export const framesOf = ({ bytesMax, isHeld, lacksRoom, frame, refused }: FramesOptions): Frames => {
   // The stored bytes are in `space`, from `start` up to `end`.
   let space: Uint8Array = noBytes
   let start = 0
@@ -42,18 +46,19 @@ export const framesOf = ({ bytesMax, isHeld, frame, refused }: FramesOptions): F
   /** `keep` has found complete frames up to this offset. */
   let unfinished = 0
 
-  const lengthAt = (bytes: Uint8Array, at: number): number =>
+  const intAt = (bytes: Uint8Array, at: number): number =>
     ((bytes[at] as number) << 24) | ((bytes[at + 1] as number) << 16) | ((bytes[at + 2] as number) << 8) | (bytes[at + 3] as number)
 
   /** Handles the frames from `from` on. Returns the offset of the first one that is incomplete or must wait. */
   const handleFrames = (bytes: Uint8Array, from: number, to: number): number => {
     let at = from
     while (to - at >= lengthBytes && !isHeld()) {
-      const length = lengthAt(bytes, at)
+      const length = intAt(bytes, at)
       if (length < 0 || length > bytesMax) {
         refused(length, bytes.subarray(at + lengthBytes, to))
         return to
       }
+      if (to - at >= headerBytes && lacksRoom?.(length, intAt(bytes, at + headerBytes - lengthBytes)) === true) return at
       const next = at + lengthBytes + length
       if (next > to) return at
       frame(bytes, at + lengthBytes, next)
@@ -101,7 +106,7 @@ export const framesOf = ({ bytesMax, isHeld, frame, refused }: FramesOptions): F
     const before = Math.max(unfinished, start)
     unfinished = before
     while (end - unfinished >= lengthBytes) {
-      const length = lengthAt(space, unfinished)
+      const length = intAt(space, unfinished)
       if (length < 0 || length > bytesMax || unfinished + lengthBytes + length > end) break
       unfinished += lengthBytes + length
     }

@@ -58,6 +58,15 @@ export type Channel = {
   readonly close: (ending: Ending) => void
 }
 
+/**
+ * The time after which a channel lets heartbeats and other connections have their turn, in ms. One read can bring thousands of requests, and
+ * Node.js reads a busy socket many times in a row.
+ */
+const turnMs = 20
+
+/** Reading the clock takes as long as a small packet, so a channel reads it only after this number of them. */
+const packetsPerReading = 8
+
 /** The last packet that a channel has sent, and its bytes. A leader sends the same packet to several learners, and encodes it once. */
 const last: { packet: WirePacket | undefined; bytes: Uint8Array } = { packet: undefined, bytes: new Uint8Array(0) }
 const encoded = writerOf(1024)
@@ -97,6 +106,8 @@ export const channelOver = ({
   let paused = false
   let delivering = false
   let finished = false
+  /** The time for packets since the channel has last waited for another turn, in ms. */
+  let usedMs = 0
   let silence: NodeJS.Timeout | undefined
   /** The number of signs of life from the other side. */
   let signs = 0
@@ -172,12 +183,13 @@ export const channelOver = ({
     else startSilenceTimer()
   }
 
-  const take = (): ReturnType<typeof stream.next> => (closed || paused ? null : stream.next())
+  const take = (): ReturnType<typeof stream.next> => (closed || paused || usedMs >= turnMs ? null : stream.next())
 
   /** Passes on received packets until none is left, or the channel is paused or closed. */
   const deliver = (): void => {
-    if (delivering) return
+    if (delivering || usedMs >= turnMs) return
     delivering = true
+    let [count, readAtMs] = [0, 0]
     for (let next = take(); next !== null; next = take()) {
       if (next._tag === "Violated") {
         end(next.reason, `${next.detail} (${next.field} at byte ${next.offset})`)
@@ -190,13 +202,23 @@ export const channelOver = ({
         if (next.packet._tag === "TRUNC") synchronizationBytes += treeBytes()
       }
       receive(next)
+      count += 1
+      if (count % packetsPerReading !== 0) continue
+      const nowMs = clock.now()
+      if (count > packetsPerReading) usedMs += nowMs - readAtMs
+      readAtMs = nowMs
     }
     delivering = false
+    if (usedMs >= turnMs) return void clock.setImmediate(nextTurn)
     if (closed || paused) return
     if (finished) {
       if (stream.atBoundary()) end("ended", "the other side closed the connection")
       else end("truncated", "the other side closed the connection within a packet or a snapshot")
     } else socket.resume()
+  }
+  const nextTurn = (): void => {
+    usedMs = 0
+    deliver()
   }
 
   socket.on("data", (bytes: Uint8Array) => {
@@ -207,7 +229,7 @@ export const channelOver = ({
     stream.push(plain(bytes))
     deliver()
     // Further data stays in the system's buffer until this data is processed.
-    if (paused) socket.pause()
+    if (paused || usedMs >= turnMs) socket.pause()
   })
   socket.on("end", () => {
     finished = true

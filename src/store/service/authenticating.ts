@@ -11,7 +11,8 @@ import * as Jute from "../wire/jute.ts"
 import { writeBuffer } from "../wire/jute-writer.ts"
 import type { Connection } from "./connection.ts"
 import type { SaslAnswer } from "./dependencies.ts"
-import { beginBareReply, closeConnection, continueReading, send, type ServiceContext } from "./service-context.ts"
+import { continueReading } from "./flow.ts"
+import { beginBareReply, closeConnection, send, type ServiceContext } from "./service-context.ts"
 import { sendWithheldEvents } from "./watching.ts"
 
 /** The size of the identities, in bytes. Each request to the leader contains them. */

@@ -15,14 +15,8 @@ import { checkSession, heard, requireLease } from "./leases.ts"
 import { recordMove } from "./ordering.ts"
 import { isPassword, passwordOf } from "./password.ts"
 import { requestSession } from "./requests.ts"
-import {
-  beginFrame,
-  closeConnection,
-  continueReading,
-  ordersTransactions,
-  send,
-  type ServiceContext,
-} from "./service-context.ts"
+import { continueReading } from "./flow.ts"
+import { beginFrame, closeConnection, ordersTransactions, send, type ServiceContext } from "./service-context.ts"
 import { isReserved } from "./session-id.ts"
 import type { Owner } from "./session-registry.ts"
 

@@ -34,6 +34,8 @@ export type Pending = {
   readonly from: number
   /** The indexes of the create2 operations in a multi. */
   readonly create2Parts: readonly number[]
+  /** The number of further roles in which the request was sent to a leader. */
+  repetitions?: number
 }
 
 /** The state of a connection. The service changes it in place. */
@@ -76,12 +78,8 @@ export type Connection = {
    * the same tick, the server that expires the session need not record the renewal.
    */
   touchedTick: number
-  /** True while too many requests are unanswered. */
-  paused: boolean
   /** The size of the unanswered requests. */
   outstandingBytes: number
-  /** True while the connection has more than its share of them. */
-  isOverShare: boolean
   /** The first request, until the session is confirmed. */
   greeting: ConnectRequest | undefined
   /** The last time at which the client has shown that it is alive. */
@@ -126,9 +124,7 @@ export const newConnection = (transport: ClientTransport, nowOnWallMs: number): 
   pending: [],
   pendingFrom: 0,
   touchedTick: -1,
-  paused: false,
   outstandingBytes: 0,
-  isOverShare: false,
   greeting: undefined,
   heardAtMs: Number.NEGATIVE_INFINITY,
   leaseMs: Number.POSITIVE_INFINITY,

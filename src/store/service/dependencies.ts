@@ -159,6 +159,8 @@ export type FailOver = {
   readonly report: (sessions: readonly SessionTimeout[]) => void
   /** On a leader: asks a learner for its active sessions. The answer is the service's `polled`. */
   readonly poll: (learner: number) => void
+  /** Between two roles: true if the others go on with the former leader, which this server does not reach. */
+  readonly isLeftOut: () => boolean
   /** True if every voter is known to record the moves of sessions as a leader. */
   readonly allRecordMoves: () => boolean
 }

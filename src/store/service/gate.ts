@@ -10,7 +10,7 @@
 import type { Connection } from "./connection.ts"
 
 /** The output that waits for the gate. */
-export type Withheld = { readonly frames: Uint8Array[]; bytes: number; hasAnswer: boolean }
+export type Withheld = { readonly sinceMs: number; readonly frames: Uint8Array[]; bytes: number; hasAnswer: boolean }
 
 export type GateOptions = {
   readonly elapsedMs: () => number
@@ -80,7 +80,7 @@ export const gateOf = ({ elapsedMs, lease, changed }: GateOptions): Gate => {
     send: (connection, frame, isAnswer) => {
       if (connection.withheld === undefined && passes(connection)) return connection.transport.send(frame)
       if (connection.phase === "closed") return
-      const withheld = (connection.withheld ??= { frames: [], bytes: 0, hasAnswer: false })
+      const withheld = (connection.withheld ??= { sinceMs: elapsedMs(), frames: [], bytes: 0, hasAnswer: false })
       withheld.frames.push(frame.slice())
       withheld.bytes += frame.length
       withheld.hasAnswer ||= isAnswer

@@ -24,19 +24,15 @@ import { beginSession } from "./connecting.ts"
 import { awaitedSinceMs } from "./leases.ts"
 import { syncSelf } from "./own-requests.ts"
 import { repeatRequests, requestSession } from "./requests.ts"
-import {
-  closeConnection,
-  continueReading,
-  pauseAll,
-  removeOutstanding,
-  resumeReading,
-  type ServiceContext,
-} from "./service-context.ts"
+import { continueReading, noFlow, pauseAll, removeOutstanding, resumeReading } from "./flow.ts"
+import { closeConnection, type ServiceContext } from "./service-context.ts"
 import type { Mode } from "./statistics.ts"
 
 export type Hold = {
   /** The time since which this server has waited for a leader's answer. */
   readonly sinceMs: number
+  /** The time at which the role has ended. */
+  readonly beganAtMs: number
   /**
    * Ends the connections whose last answer, such as that to closeSession, waits for the next role.
    * The argument is true to send it first.
@@ -51,11 +47,29 @@ export type Hold = {
 const isUncertain = ({ isResuming, pending, pendingFrom }: Connection): boolean =>
   isResuming || pending.slice(pendingFrom).some(({ type }) => type === opCode.reconfig)
 
+/** The number of times that a large write, and any other one, is repeated. */
+const largeRepetitionsMax = 1
+const repetitionsMax = 8
+
+/**
+ * True if a write may itself have ended the roles in which it was sent. For example, a leader closes
+ * the connection of a learner whose request exceeds its `jute.maxbuffer`.
+ */
+const hasFailedTooOften = ({ sizes }: ServiceContext, { pending, pendingFrom }: Connection): boolean =>
+  pending
+    .slice(pendingFrom)
+    .some(
+      ({ awaits, bytes, repetitions = 0 }) =>
+        awaits !== "turn" &&
+        repetitions >= (bytes > sizes.outstandingShareBytes ? largeRepetitionsMax : repetitionsMax),
+    )
+
 /** Begins to hold all connections, because the role ends. (Spec: BeginHold in module Holding.) */
 export const beginHold = (context: ServiceContext): void => {
   const { lease, dependencies } = context
   assert(context.recordsMoves, "a server holds only after a leader that records moves")
-  context.hold ??= { closing: [], sinceMs: Math.min(awaitedSinceMs(lease), dependencies.elapsedMs()) }
+  const beganAtMs = dependencies.elapsedMs()
+  context.hold ??= { closing: [], beganAtMs, sinceMs: Math.min(awaitedSinceMs(lease), beganAtMs) }
   context.gate.shut()
   pauseAll(context)
 }
@@ -67,8 +81,7 @@ export const closeAll = (context: ServiceContext): void => {
   context.hold = undefined
   context.gate.shut()
   context.abandoned.clear()
-  context.outstanding = 0
-  context.outstandingBytes = 0
+  context.flow = noFlow()
 }
 
 /**
@@ -83,6 +96,13 @@ export const closeUnfit = (context: ServiceContext, mode: Mode, epoch: number): 
   for (const connection of context.connections)
     if (connection.phase === "open" && isUncertain(connection))
       closeConnection(context, connection, "server_stops_serving")
+    else if (hasFailedTooOften(context, connection))
+      closeConnection(
+        context,
+        connection,
+        "repeated_too_often",
+        "the leader was lost each time that its request was sent; check that all servers have the same jute.maxbuffer",
+      )
 }
 
 /** Continues with the held connections. No write of the former role can take effect any more. */

@@ -5,7 +5,8 @@
 import { type Connection, isIdle } from "./connection.ts"
 import { closeAll } from "./holding.ts"
 import { awaitedSinceMs } from "./leases.ts"
-import { closeConnection, pauseAll, type ServiceContext } from "./service-context.ts"
+import { pauseAll } from "./flow.ts"
+import { closeConnection, type ServiceContext } from "./service-context.ts"
 
 /** Reads no more requests. */
 export const stopReading = (context: ServiceContext): void => {
@@ -26,6 +27,12 @@ export const owesAnswers = ({ mode, connections }: ServiceContext): boolean =>
  */
 const troubleShare = 0.6
 
+/**
+ * The share of a client's timeout for which its output may be withheld. A server that lags gets
+ * commits all the time, so it is not in trouble, but each of its leases arrives too late.
+ */
+const withheldShare = 0.5
+
 /** A server in trouble takes new clients for one tick, but at least for this time, in ms. */
 const acceptsMinMs = 1000
 
@@ -43,19 +50,39 @@ const troubleMsOf = ({ hold, lease, cutOffUntilMs, contactAtMs, dependencies }: 
   return Math.min(silentMs, 3 * troubleShare * waitedMs)
 }
 
+/** The time in which a learner usually returns to its leader after a reset, in ms. */
+const returnMs = 1500
+
+/**
+ * True if a working connection to the leader has ended, and stays down while the others serve. All
+ * clients do better there. After a silence, the rule for trouble applies instead, because Apache's
+ * servers keep their clients through most of it, too.
+ */
+const staysDisconnected = ({ mode, hold, dependencies }: ServiceContext): boolean =>
+  mode === undefined &&
+  hold !== undefined &&
+  hold.beganAtMs - hold.sinceMs < returnMs &&
+  dependencies.elapsedMs() - hold.beganAtMs >= returnMs &&
+  dependencies.failOver?.isLeftOut() === true
+
 /** True if a client without a connection does better on another server. */
 export const refusesClients = (context: ServiceContext): boolean =>
-  troubleMsOf(context) >= Math.max(context.settings.tickTimeMs, acceptsMinMs)
+  troubleMsOf(context) >= Math.max(context.settings.tickTimeMs, acceptsMinMs) || staysDisconnected(context)
 
 /** The test for the connections that must end now; undefined if there can be none. */
 const riskOf = (context: ServiceContext): ((connection: Connection) => boolean) | undefined => {
-  const { mode, hold, settings, dependencies } = context
+  const { mode, hold, gate, settings, dependencies } = context
   if (dependencies.failOver !== undefined) {
-    const troubleMs = troubleMsOf(context)
+    const troubleMs = staysDisconnected(context) ? Number.POSITIVE_INFINITY : troubleMsOf(context)
     const refuses = refusesClients(context)
-    if (!refuses && troubleMs < troubleShare * settings.minSessionTimeoutMs) return undefined
+    if (!refuses && troubleMs < troubleShare * settings.minSessionTimeoutMs && gate.withheldBytes() === 0)
+      return undefined
+    const nowMs = dependencies.elapsedMs()
+    // As above, a pause of this process alone is no reason.
+    const waitedMs = nowMs - awaitedSinceMs(context.lease)
     // A local session cannot move, and needs no leader, so it stays while it is served.
-    return ({ phase, isResuming, isLocal, stats }) =>
+    return ({ phase, isResuming, isLocal, withheld, stats }) =>
+      (withheld !== undefined && Math.min(nowMs - withheld.sinceMs, 2 * waitedMs) >= withheldShare * stats.timeoutMs) ||
       (refuses && (phase === "connecting" || isResuming)) ||
       (troubleMs >= troubleShare * stats.timeoutMs && (!isLocal || hold !== undefined))
   }

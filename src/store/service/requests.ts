@@ -15,16 +15,13 @@ import { whenCurrent } from "./confirming.ts"
 import { requireLease } from "./leases.ts"
 import { createsEphemeral, orderRequest, parseWrite, writes } from "./ordering.ts"
 import { answerRead } from "./reads.ts"
+import { addOutstanding, removeOutstanding, resumeReading } from "./flow.ts"
 import {
   beginFrame,
-  addOutstanding,
   beginReply,
   closeConnection,
-  continueReading,
   countAnswer,
   ordersTransactions,
-  removeOutstanding,
-  resumeReading,
   send,
   type ServiceContext,
 } from "./service-context.ts"
@@ -75,31 +72,18 @@ export const requestSession = (context: ServiceContext, session: bigint, timeout
   context.dependencies.forward({ sessionId: session, cxid: 0, opcode: opCode.createSession, request, authinfo: null })
 }
 
-/** Counts the bytes of a connection's requests, so that one with large writes slows down only itself. */
-const countShare = (context: ServiceContext, connection: Connection, bytes: number): void => {
-  const { busyOutstandingBytes, outstandingShareBytes } = context.sizes
-  connection.outstandingBytes += bytes
-  const isOver = connection.outstandingBytes > outstandingShareBytes && context.outstandingBytes > busyOutstandingBytes
-  if (isOver === connection.isOverShare) return
-  connection.isOverShare = isOver
-  if (isOver) connection.transport.pause()
-  else continueReading(context, connection)
-}
-
 /** Queues a request. If too many requests are unanswered, the connection is paused. */
 const enqueue = (context: ServiceContext, connection: Connection, pending: Pending): void => {
   connection.pending.push(pending)
   connection.stats.outstanding += 1
   addOutstanding(context, connection, pending)
-  countShare(context, connection, pending.bytes)
 }
 
 /** Removes the oldest request of a connection from the queue, to answer it. */
 export const dequeue = (context: ServiceContext, connection: Connection, oldest: Pending): void => {
   shiftPending(connection, context.sizes)
   connection.stats.outstanding -= 1
-  removeOutstanding(context, oldest)
-  countShare(context, connection, -oldest.bytes)
+  removeOutstanding(context, oldest, connection)
   resumeReading(context)
 }
 
@@ -184,6 +168,7 @@ export const answerSyncsBefore = (context: ServiceContext, txn: Uint8Array): voi
  */
 export const repeatRequests = (context: ServiceContext, connection: Connection): void => {
   for (const pending of connection.pending.slice(connection.pendingFrom)) {
+    pending.repetitions = (pending.repetitions ?? 0) + 1
     if (pending.awaits === "commit") submit(context, connection, pending)
     else if (pending.awaits === "sync") forwardSync(context, connection, pending)
   }

@@ -4,6 +4,7 @@ import type { Zxid } from "../../base/zxid.ts"
 import type { Preparation } from "../prepare/prepare.ts"
 import type { Tree } from "../tree/tree.ts"
 import type { Confirmations } from "./confirming.ts"
+import { type Flow, leaveFlow, removeOutstanding, resumeReading } from "./flow.ts"
 import type { Gate } from "./gate.ts"
 import type { Grants } from "./granting.ts"
 import type { Hold } from "./holding.ts"
@@ -58,10 +59,7 @@ export type ServiceContext = {
   readonly copyRequest: CopyRequest
   /** The buffer for all frames to clients, which are written one after the other. */
   frame: Writer
-  /** The number of unanswered requests on all connections. */
-  outstanding: number
-  /** The total size of the unanswered requests on all connections, in bytes. */
-  outstandingBytes: number
+  flow: Flow
   /**
    * Writes whose connection closed before their transactions were applied, by session, oldest
    * first. Without this record, the service could mistake such a transaction for the result of a
@@ -89,8 +87,6 @@ export type ServiceContext = {
   readonly memberChanges: Map<bigint, MemberChange>
   /** Syncs of learners, in order. Each waits for a confirmation, and for the commit of `after`. */
   learnerSyncs: { readonly learner: number; readonly after: Zxid; isConfirmed: boolean }[]
-  /** Connections that are paused because too many requests are unanswered. */
-  readonly pausedConnections: Set<Connection>
 }
 
 /**
@@ -102,61 +98,6 @@ export type OrderOutcome = "decided" | "unsupported" | "ended"
 
 /** True if this server orders transactions itself. */
 export const ordersTransactions = ({ mode }: ServiceContext): boolean => mode === "leader" || mode === "standalone"
-
-/**
- * Counts a new unanswered request. Above the limits, the connection is paused until
- * `resumeReading`.
- */
-export const addOutstanding = (context: ServiceContext, connection: Connection, { bytes }: Pending): void => {
-  const { outstandingMax, outstandingBytesMax } = context.settings
-  context.outstanding += 1
-  context.outstandingBytes += bytes
-  if ((context.outstanding <= outstandingMax && context.outstandingBytes <= outstandingBytesMax) || connection.paused)
-    return
-  connection.paused = true
-  context.pausedConnections.add(connection)
-  connection.transport.pause()
-}
-
-/**
- * Subtracts a request from the number and size of unanswered requests, after it was answered or
- * dropped.
- */
-export const removeOutstanding = (context: ServiceContext, { bytes }: Pending): void => {
-  context.outstanding -= 1
-  context.outstandingBytes -= bytes
-}
-
-/** Stops reading. New connections are still read, because they may send a four-letter word. */
-export const pauseAll = ({ connections }: ServiceContext): void => {
-  for (const { phase, transport } of connections) if (phase !== "new") transport.pause()
-}
-
-/** Reads a connection again, unless another reason against it remains. */
-export const continueReading = (
-  { hold, isStopping, isGateFull, sizes }: ServiceContext,
-  { phase, paused, isOverShare, awaitsLogin, withheld, transport }: Connection,
-): void => {
-  if (awaitsLogin || isStopping || isGateFull || isOverShare) return
-  if (phase === "open" && hold === undefined && !paused && (withheld?.bytes ?? 0) < sizes.withheldBytesPaused)
-    transport.resume()
-}
-
-/** Resumes the paused connections once the unanswered requests are below half of the limits. */
-export const resumeReading = (context: ServiceContext): void => {
-  const { outstandingMax, outstandingBytesMax } = context.settings
-  if (
-    context.pausedConnections.size === 0 ||
-    context.outstanding > outstandingMax / 2 ||
-    context.outstandingBytes > outstandingBytesMax / 2
-  )
-    return
-  for (const connection of context.pausedConnections) {
-    connection.paused = false
-    continueReading(context, connection)
-  }
-  context.pausedConnections.clear()
-}
 
 /**
  * Drops the requests of a closed connection. Its writes still count as unanswered until their
@@ -217,7 +158,7 @@ export const closeConnection = (
   const isConnecting = connection.phase === "connecting"
   connection.phase = "closed"
   context.connections.delete(connection)
-  context.pausedConnections.delete(connection)
+  leaveFlow(context, connection)
   if (context.bySession.get(connection.session) === connection) context.bySession.delete(connection.session)
   context.watches.forget(connection)
   abandon(context, connection)

@@ -32,7 +32,7 @@ import type { ForwardedRequest, SessionTimeout } from "../wire/quorum-packet-dat
 import { connect, type MoveAnswer, openSession, revalidated, sessionMoved, takeOverSession } from "./connecting.ts"
 import { auditDeletions, auditWrite } from "./auditing.ts"
 import { answerCommit } from "./commits.ts"
-import { type Connection, firstPending, isIdle, newConnection } from "./connection.ts"
+import { type Connection, firstPending, newConnection } from "./connection.ts"
 import { answerLearnerSyncs, committing, leadConfirmed, noConfirmations, syncLearner } from "./confirming.ts"
 import { gateOf } from "./gate.ts"
 import {
@@ -63,16 +63,15 @@ import { countLoad, type Load } from "./load.ts"
 import { owesAnswers, refusesClients, sendAway, stopReading } from "./leaving.ts"
 import { continueMemberChange, isMove, orderRequest, parseWrite } from "./ordering.ts"
 import { endOwn, leaveOwn, orderForLearner, orderOwn, syncSelf } from "./own-requests.ts"
+import { admits, continueReading, isThrottled, noFlow, pauseAll, reviewFlow } from "./flow.ts"
 import {
   beginReply,
   closeConnection,
-  continueReading,
   countAnswer,
   forgetAbandoned,
   isAbandoned,
   type OrderOutcome,
   ordersTransactions,
-  pauseAll,
   type ServiceContext,
   send,
 } from "./service-context.ts"
@@ -88,6 +87,8 @@ export type Client = {
    * not keep the array.
    */
   readonly frame: (bytes: Uint8Array, from: number, to: number) => void
+  /** True if a large write of this size may be read now. Otherwise the transport is paused. */
+  readonly admits: (bytes: number) => boolean
   /**
    * Renews the session, because the client is alive. Called when a request has arrived but must
    * wait, and when the client reads responses while the server has stopped reading its requests.
@@ -162,8 +163,8 @@ export type Service = {
    */
   readonly takeTouched: () => readonly SessionTimeout[]
   /**
-   * Renews the server's lease, and disconnects the clients whose sessions are at risk here. Must be
-   * called `probesPerTimeout` times within the shortest session timeout.
+   * Renews the server's lease and window, and disconnects the clients whose sessions are at risk
+   * here. Must be called `probesPerTimeout` times within the shortest session timeout.
    */
   readonly review: () => void
   /**
@@ -267,8 +268,7 @@ const contextOf = (
     preparation: preparationOf(dependencies.tree, settings.prepare, counters.quotaErrors, prepareSizes),
     copyRequest: requestCopies(settings.lengthMax, sizes),
     frame: writerOf(sizes.firstFrameBytes),
-    outstanding: 0,
-    outstandingBytes: 0,
+    flow: noFlow(),
     abandoned: new Map(),
     revalidating: new Map(),
     syncs: [],
@@ -276,7 +276,6 @@ const contextOf = (
     proposed: Zxid.zero,
     memberChanges: new Map(),
     learnerSyncs: [],
-    pausedConnections: new Set(),
   }
   return context
 }
@@ -399,8 +398,7 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
     if (context.mode === undefined) return
     // Pings may be waiting in a paused connection. Other clients can keep it paused for any time,
     // so only its own requests keep its session.
-    for (const connection of context.connections)
-      if ((connection.paused || connection.isOverShare) && !isIdle(connection)) heard(context, connection)
+    for (const connection of context.connections) if (isThrottled(context, connection)) heard(context, connection)
     const nowMs = dependencies.elapsedMs()
     // A client that has moved may have left its connection open, and its session can last for any
     // time. So the connection is closed after one timeout of silence.
@@ -455,6 +453,7 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
       context.connections.add(connection)
       return {
         frame: (bytes, from, to) => frame(connection, bytes, from, to),
+        admits: (bytes) => admits(context, connection, bytes),
         heard: () => {
           if (connection.phase === "open") heard(context, connection)
         },
@@ -541,6 +540,7 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
     },
     review: () => {
       sendAway(context)
+      reviewFlow(context)
       renewLease(context)
     },
     revalidated: (session, isValid, proposed = Zxid.zero) => {

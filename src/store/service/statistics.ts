@@ -329,7 +329,7 @@ export const serviceStatusOf = (context: ServiceContext): ServiceStatus => ({
   mode: () => context.mode,
   counters: context.counters,
   connections: () => Array.from(context.connections, ({ stats }) => stats),
-  outstanding: () => context.outstanding,
+  outstanding: () => context.flow.count,
   sessionBuckets: () => context.sessions.tracker().buckets(),
   sessions: () => context.dependencies.tree().sessions,
   localSessions: () => context.sessions.localTracker().size,

@@ -1,10 +1,12 @@
 /** The wall clocks of simulated machines. */
 import { expect, it } from "vitest"
 import { advanceClocks } from "../../../properties/server/faults/faults.ts"
+import { unlimited } from "../../../properties/server/system/speeds.ts"
 
 it("advance to the latest time that one of them has shown, also if it was set back afterwards", () => {
   const machineWith = (wallOffsetMs: number, wallOffsetMaxMs: number) => ({
     host: "",
+    speed: unlimited,
     isUp: true,
     whenUp: [],
     wallOffsetMs,

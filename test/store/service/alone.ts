@@ -49,6 +49,8 @@ export const settings: Settings = {
 export type Talk = {
   /** Sends a frame, with its length field. */
   readonly say: (frame: Uint8Array) => void
+  /** Sends only the header of a large write. Returns true if the server wants the rest. */
+  readonly announce: (bytes: number) => boolean
   /** Sends data that the server reads later. */
   readonly sayLater: () => void
   /** The frames that were received since the last call, with their length fields. */
@@ -176,6 +178,7 @@ export const alone = ({
         client?.frame(frame, lengthBytes, frame.length)
         if (!holds) flush()
       },
+      announce: (bytes) => client?.admits(bytes) === true,
       sayLater: () => client?.heard(),
       heard: () => {
         const taken = frames

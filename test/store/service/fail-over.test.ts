@@ -5,7 +5,6 @@ import { errorCode } from "../../../src/store/request/error-code.ts"
 import { opCode, type Request } from "../../../src/store/request/request.ts"
 import { isProbe, leaseSession, probeSession } from "../../../src/store/service/leases.ts"
 import { moveXid } from "../../../src/store/service/ordering.ts"
-import { passwordOf } from "../../../src/store/service/password.ts"
 import { openAcl } from "../../../src/store/tree/acl.ts"
 import { encodeTxn } from "../../../src/store/tree/txn-codec.ts"
 import type { Txn } from "../../../src/store/tree/txn.ts"
@@ -22,7 +21,7 @@ const xids = (talk: Talk): readonly number[] => answered(talk).map(({ xid }) => 
 const timeOut = 12_000
 
 /** A follower in epoch 0 with one client. */
-const follower = ({ recordsMoves = true, settings = {}, leaderServes = true, allRecordMoves = false } = {}) => {
+const follower = ({ recordsMoves = true, settings = {}, leaderServes = true, allRecordMoves = false, isLeftOut = false } = {}) => {
   const forwarded: ForwardedRequest[] = []
   const revalidations: bigint[] = []
   const reported: bigint[] = []
@@ -37,6 +36,7 @@ const follower = ({ recordsMoves = true, settings = {}, leaderServes = true, all
       poll: () => undefined,
       allRecordMoves: () => allRecordMoves,
       isQuorumWith: () => false,
+      isLeftOut: () => isLeftOut,
       confirmLead: () => undefined,
       report: (all) => void reported.push(...all.map((one) => one.sessionId)),
     },
@@ -187,6 +187,7 @@ describe("a leader", () => {
     const failOver = {
       leaderServes: true,
       isQuorumWith: (server: number) => server === partner,
+      isLeftOut: () => false,
       confirmLead: () => void (asked += 1),
       report: () => undefined,
       poll: (learner: number) => void polls.push(learner),
@@ -374,6 +375,46 @@ describe("a leader", () => {
   })
 })
 
+describe("a follower gives up a client", () => {
+  it.each([true, false])("soon after a reset only if the others still serve: %s", (isLeftOut) => {
+    const { service, client, run } = follower({ isLeftOut })
+    service.suspend()
+    run(1250)
+    expect(client.closed()).toBeUndefined()
+    run(250)
+    expect(client.closed()).toBe(isLeftOut ? "leader_silent" : undefined)
+  })
+
+  it("whose answer has waited for a lease for half of its timeout, although commits arrive", () => {
+    const { client, run, apply } = follower()
+    const lag = (seconds: number): void => {
+      for (let left = seconds; left > 0; left -= 1) {
+        apply(7n, 1, { _tag: "error", err: errorCode.noNode })
+        run(1000, { isAnswered: false })
+      }
+    }
+    lag(4)
+    client.say(ping)
+    lag(5)
+    expect(client.closed()).toBeUndefined()
+    lag(1)
+    expect([xids(client), client.closed()]).toEqual([[], "leader_silent"])
+  })
+
+  it.each([
+    [10, 9],
+    [100_000, 2],
+  ])("whose write of %i bytes was lost %i times", (bytes, times) => {
+    const { service, client, sent } = follower({ allRecordMoves: true })
+    client.say(asking(1, { _tag: "setData", path: "/", data: new Uint8Array(bytes), version: -1 }))
+    for (let epoch = 1; epoch < 20; epoch += 1) {
+      service.suspend()
+      service.serve("follower", epoch)
+    }
+    expect([sent().length, client.closed()]).toEqual([times, "repeated_too_often"])
+  })
+})
+
 describe("values that servers use among each other", () => {
   it.each<Txn>([created("/a"), { _tag: "error", err: errorCode.nodeExists }])("are ordinary xids of a client: $_tag", (txn) => {
     const { client, apply, sessionId, sent } = follower()
@@ -386,7 +427,7 @@ describe("values that servers use among each other", () => {
   it.each([probeSession, leaseSession, probeSession + 0x1_0000n])("are expired sessions for a client: %s", (sessionId) => {
     const { connect, revalidations } = follower()
     const client = connect()
-    client.say(connecting({ timeOut, sessionId, passwd: passwordOf(sessionId) }))
+    client.say(connecting({ timeOut, sessionId }))
     expect([begun(client).timeOut, revalidations]).toEqual([0, []])
   })
 })

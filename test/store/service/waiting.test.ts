@@ -41,6 +41,46 @@ it("a client with large writes is paused before it delays the others much", () =
   expect(greedy.isPaused()).toBe(false)
 })
 
+/** Many clients that each have one large write, and one that has only small ones. */
+const withLargeWrites = () => {
+  const server = alone({ holds: true })
+  const [modest, ...large] = Array.from({ length: 41 }, () => server.connect())
+  for (const client of [modest!, ...large]) client.say(connecting())
+  server.flush()
+  const unsent = new Set(large)
+  /** Sends the writes for which the server has room, and returns their number. */
+  const send = (): number => {
+    const before = unsent.size
+    for (const client of unsent)
+      if (!client.isPaused() && client.announce(1e6) && unsent.delete(client)) client.say(asking(1, create("/a", 1e6)))
+    return before - unsent.size
+  }
+  return { ...server, modest: modest!, unsent, send }
+}
+
+it("large writes wait in their sockets, while small ones pass, and the window grows with the answers", () => {
+  const { send, flush, modest, unsent } = withLargeWrites()
+  expect(send()).toBe(3)
+  modest.say(asking(1, create("/small", 10)))
+  expect(modest.isPaused()).toBe(false)
+  const rounds = Array.from({ length: 4 }, () => {
+    flush()
+    return send()
+  })
+  expect([rounds, unsent.size]).toEqual([[6, 12, 17, 2], 0])
+})
+
+it("clients that do not send their announced writes lose their room to the next ones", () => {
+  const { send, flush, pass, service, unsent } = withLargeWrites()
+  send()
+  flush()
+  for (const client of unsent) if (!client.isPaused()) unsent.delete(client)
+  expect(send()).toBe(0)
+  pass(250)
+  service.review()
+  expect(send()).toBe(3)
+})
+
 it("a write gets its turn while many ephemeral nodes expire", () => {
   const sessionCounts: number[] = []
   const { connect, flush, pass, tree } = alone({ holds: true, applied: () => void sessionCounts.push(tree.sessions.size) })
