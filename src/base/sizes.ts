@@ -15,6 +15,8 @@ const protocol = {
   firstCounter,
   /** The number of recent transactions that stay in memory for learners (ZooKeeper's default of zookeeper.commitLogCount). */
   windowSize: 500,
+  /** The limit for the size of these transactions. A server takes it from its memory budget. */
+  windowBytesMax: Number.POSITIVE_INFINITY,
   /** A leader continues without its own disk while its followers are a quorum. It keeps at most this many unlogged bytes in memory meanwhile. */
   unloggedBytesMax: 256 * mebibyte,
 }

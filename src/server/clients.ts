@@ -16,24 +16,16 @@ import type { Clock } from "../platform/clock.ts"
 import type { LogSettings } from "./config/log-keys.ts"
 import type { ServiceSettings } from "./config/service-settings.ts"
 import { auditPart, type Log, warnOnce } from "./log/log.ts"
-import { Machine, Sizes, SystemClock } from "./system/services.ts"
+import { budgetOf } from "./system/budget.ts"
+import { Machine, readSizes, type Sizes, SystemClock } from "./system/services.ts"
 import type { System } from "./system/system.ts"
-import { logRefusals, treeLimits } from "./tree-limits.ts"
+import { logRefusals } from "./tree-limits.ts"
 
 /** The server id that a standalone server puts into its session ids. */
 export const standaloneId = 1
 
 /** The clocks of the service and of the statistics. */
 export const clocksOf = ({ wallMs, originMs, read }: Clock): Clocks => ({ wallMs, elapsedMs: () => Math.floor(originMs + read()) })
-
-/**
- * Limit for the length of one answer, in bytes. It equals `behindBytesMax` of the client port, the limit for the unsent answers to all slow
- * clients together. With a larger answer, a client would be disconnected as too slow.
- */
-const answerBytesMax = 2 ** 28
-
-/** Limit for the memory of all watches, in bytes. It is enough for three million watches on paths of usual length. */
-const watchBytesMax = 2 ** 29
 
 /**
  * Limit for the identities with which one client has authenticated, in bytes. It is enough for about a thousand identities. Learners send
@@ -87,6 +79,7 @@ export const serviceSettingsOf = (
   { clock, machine, sizes }: System,
 ): Settings => {
   const { sessions, requests, authentication, containers, clientPort } = settings
+  const budget = budgetOf(machine, clientPort.frameBytesMax)
   return {
     serverId,
     tickTimeMs,
@@ -98,9 +91,11 @@ export const serviceSettingsOf = (
     requiredSchemes: authentication.requiredSchemes,
     lengthMax: 2 * clientPort.frameBytesMax,
     outstandingBytesMax: sizes.outstandingBytesMax,
-    answerBytesMax,
+    withheldBytesMax: budget.withheldBytesMax,
+    answerBytesMax: budget.bufferBytesMax,
     multiRead: requests.multiRead,
-    watchBytesMax,
+    watchBytesMax: budget.watchBytesMax,
+    identitiesBytesMax: budget.identitiesBytesMax,
     identityBytesMax,
     containers,
     throttle: sessions.throttle,
@@ -114,7 +109,7 @@ export const serviceSettingsOf = (
       closeSessionTxnEnabled: true,
       digestEnabled: true,
       txnBytesMax: 2 * clientPort.frameBytesMax,
-      limits: treeLimits(machine),
+      limits: budget.tree,
       refused: logRefusals(log, clocksOf(clock).elapsedMs),
     },
   }
@@ -166,9 +161,9 @@ export const openService = Effect.fnUntraced(function* ({
   leaderServes,
   dependencies,
   create = serviceOf,
-}: ServiceOptions): Effect.fn.Return<Service, never, SystemClock | Sizes | Scope.Scope> {
+}: ServiceOptions): Effect.fn.Return<Service, never, SystemClock | Machine | Sizes | Scope.Scope> {
   const clock = yield* SystemClock
-  const sizes = yield* Sizes
+  const sizes = yield* readSizes
   const clocks = clocksOf(clock)
   const service = create(settings, { ...dependencies, wallClockMs: clocks.wallMs, elapsedMs: clocks.elapsedMs }, sizes.store)
   yield* Effect.acquireRelease(

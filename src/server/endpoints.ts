@@ -2,6 +2,7 @@
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type { Service } from "../store/service/service.ts"
+import { treeBytesOf } from "../store/tree/limits.ts"
 import { formatAddress } from "../store/wire/address.ts"
 import { openAdministration } from "./administration/administration.ts"
 import { backupCommandsOf } from "./administration/backup-commands.ts"
@@ -29,6 +30,7 @@ import { backupsOf } from "./administration/backups.ts"
 import { accessSettingsOf } from "./clients.ts"
 import { type Log, logRejections } from "./log/log.ts"
 import { readSystem, type Services } from "./system/services.ts"
+import { budgetOf, budgetText } from "./system/budget.ts"
 
 /** A port cannot be opened, or its TLS keys cannot be read. The message is one line that begins with the configuration key. */
 export type EndpointError = ClientPortError | HttpPortError | TlsError
@@ -87,9 +89,11 @@ export const openEndpoints = Effect.fnUntraced(function* ({
     disk: { ...database.waits, ...meter, ...space },
     configurationText: configurationText(given.config.file, system),
   }
+  log("INFO", budgetText(budgetOf(system.machine, settings.clientPort.frameBytesMax)), "Process")
   const logRefusals = logRejections(log, "client port")
   const port = yield* ClientPort.open({
     settings: settings.clientPort,
+    treeBytes: () => treeBytesOf(database.state().tree),
     security: yield* securityOf(settings, log),
     refused: (address, reason, why) => logRefusals(reason, why, address),
     serving: { accept: service.accept, fourLetterWord: (word, _, rest) => fourLetterWord(word, status, rest) },

@@ -1,6 +1,7 @@
 /** Derives the settings of the state machine (src/protocol/machine) and of the ports between servers from the configuration. */
 import type { Sizes } from "../base/sizes.ts"
 import { epochMax } from "../base/zxid.ts"
+import type { Machine } from "../platform/machine.ts"
 import { times } from "../protocol/election/election.ts"
 import { effectiveConfiguration, type Members } from "../protocol/machine/membership.ts"
 import type { Settings } from "../protocol/machine/state.ts"
@@ -9,6 +10,7 @@ import { defaultLimits } from "../store/wire/quorum-packet.ts"
 import type { ServerConfig } from "./config/load.ts"
 import type { ElectionPortOptions } from "./election-port/election-port.ts"
 import type { ConnectionsOptions } from "./quorum-port/connections.ts"
+import { budgetOf } from "./system/budget.ts"
 
 /** The highest counter that a zxid can have. */
 const counterMax = 0xffff_ffff
@@ -26,7 +28,7 @@ const shutdownMsMax = 12_000
 export const stateMachineSettings = (
   { settings, own }: ServerConfig,
   members: Members,
-  { windowSize, firstCounter, unloggedBytesMax }: Sizes["protocol"],
+  { windowSize, windowBytesMax, firstCounter, unloggedBytesMax }: Sizes["protocol"],
   lastCounter = counterMax,
 ): Settings => {
   const self = own.id
@@ -46,6 +48,7 @@ export const stateMachineSettings = (
       self,
       configuration,
       windowSize,
+      windowBytesMax,
       firstCounter,
       lastCounter,
       lastEpoch: epochMax,
@@ -65,7 +68,7 @@ export const stateMachineSettings = (
 }
 
 /** Settings of the quorum port. `isNew` is true for a server that has never led or followed a leader. */
-export const quorumPortSettings = ({ settings }: ServerConfig, isNew: boolean): ConnectionsOptions["settings"] => {
+export const quorumPortSettings = ({ settings }: ServerConfig, isNew: boolean, machine: Machine): ConnectionsOptions["settings"] => {
   const syncLimitMs = settings.syncLimitTicks * settings.tickTimeMs
   return {
     listenOnAllAddresses: settings.quorumListenOnAllIPs,
@@ -80,6 +83,7 @@ export const quorumPortSettings = ({ settings }: ServerConfig, isNew: boolean): 
     ...(isNew ? { firstCallerWaitMs: bootstrapMs } : {}),
     acceptWhileFollowing: settings.reconfigEnabled || settings.service.sessions.keepConnections,
     nonMembersMax,
+    queueBytesMax: budgetOf(machine, settings.service.clientPort.frameBytesMax).queueBytesMax,
     limits: { ...defaultLimits, dataBytesMax: Math.max(defaultLimits.dataBytesMax, 2 * settings.service.clientPort.frameBytesMax) },
   }
 }

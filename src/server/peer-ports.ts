@@ -21,7 +21,7 @@ import { electionPortSettings, quorumPortSettings } from "./part-settings.ts"
 import { openPeerSecurity } from "./peer-security/peer-security.ts"
 import type { Reconfiguration } from "./reconfiguration.ts"
 import type { ServerError } from "./server-error.ts"
-import { Network, type Services, SystemClock } from "./system/services.ts"
+import { Machine, Network, type Services, SystemClock } from "./system/services.ts"
 import { emptyWrite, type OpenZabHost, openZabHost } from "./zab-host.ts"
 
 export type PeerPortsOptions = {
@@ -90,7 +90,11 @@ export const openPeerPorts = Effect.fnUntraced(function* ({
     },
     clients: service,
     questions: stopCheck.received,
-    settings: { ...quorumPortSettings(config, isNew(database.recovered)), treeBytes: () => contentBytesOf(tree()), security },
+    settings: {
+      ...quorumPortSettings(config, isNew(database.recovered), yield* Machine),
+      treeBytes: () => contentBytesOf(tree()),
+      security,
+    },
   }).pipe(Scope.provide(scope), Effect.provideService(Network, knownHosts.forConnections))
 
   const electionPort = yield* ElectionPort.open({

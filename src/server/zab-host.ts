@@ -25,7 +25,8 @@ import type { Database, DatabaseOptions } from "./disk/database.ts"
 import { type Connections, type ConnectionsOptions, open as openConnections, type QuorumPortError } from "./quorum-port/connections.ts"
 import type { Connection, ConnectionEvent, Ending } from "./quorum-port/connection.ts"
 import { incomingOf, signature, withCompleteSnapshot } from "./incoming.ts"
-import { type Services, Sizes, SystemClock } from "./system/services.ts"
+import { budgetOf } from "./system/budget.ts"
+import { type Services, Machine, readSizes, SystemClock } from "./system/services.ts"
 
 /** The functions of the service that handle messages about clients. Leader and learners exchange these messages without Zab. */
 export type ClientTraffic = Pick<
@@ -112,7 +113,8 @@ export const openZabHost = Effect.fnUntraced(function* (
 ): Effect.fn.Return<OpenZabHost, QuorumPortError, Services | Scope.Scope> {
   const { database, feed, state, clients } = options
   const clock = yield* SystemClock
-  const sizes = yield* Sizes
+  const sizes = yield* readSizes
+  const { heldBytesMax } = budgetOf(yield* Machine)
   let stopped = false
   /** The leader's connection while reading from it is paused. */
   let paused: Connection | undefined
@@ -130,7 +132,7 @@ export const openZabHost = Effect.fnUntraced(function* (
     clients.learnerLeft(peer)
     feed({ _tag: "ConnectionLost", other: peer, why: ending.detail, isReplaced: ending.reason === "replaced" })
   }
-  const incoming = incomingOf({ database, state, feed, refuse: end, sizes: sizes.store })
+  const incoming = incomingOf({ database, state, feed, refuse: end, heldBytesMax, sizes: sizes.store })
   /** The recent commits for each running read of the log. A busy leader's window moves on meanwhile, which would leave a gap. */
   const collecting = new Set<Txn[]>()
   const deliveries = deliveriesOf({

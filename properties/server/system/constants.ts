@@ -93,6 +93,7 @@ export const lowValues: Readonly<Record<string, readonly number[]>> = {
   "service/loadLinesMax": [2, 8],
   "service/loadExactMax": [1, 4],
   "service/loadLargeBytesMin": [60, 200],
+  "protocol/windowBytesMax": [1000, 100_000],
 }
 
 /** Sizes that get the value of another one, as they do in the stored runs. */
@@ -117,13 +118,12 @@ export const notLowered: Readonly<Record<string, RegExp>> = {
     /^server\/(?:answer|backup|header|held|response|store|text|token)BytesMax|^client\/frameBytesMax$|\/(?:entries|tries|limitsBytes)Max$/,
   "only damaged files reach it, which the campaign `disk` checks":
     /^storage\/(?:(?:block|found|txn)BytesMax|runsMax)$|^tree\/recordBytesMax$/,
-  "it is an estimate for the limits of a tree's memory": /^tree\/(?:nodesInPlaceMax|sessionBytes|quotaBytes)$/,
+  "it is an estimate for the limits of memory": /^server\/connectionBytes$|^tree\/(?:nodesInPlaceMax|sessionBytes|quotaBytes)$/,
   "only logs of Apache ZooKeeper reach it": /^storage\/separateBytesMax$/,
   "runs reach it with the setting preAllocSize": /^storage\/(?:defaultPreallocBytes|unusedBytesMin)$/,
   "above it, a login only fails, as simulated ones do": /^server\/waitingCallsMax$/,
   "the requests for revocations are not simulated": /^server\/keptMax$/,
-  "above it, the server only closes a connection, as faults do at any time":
-    /^server\/(?:behind|queue|watch)BytesMax$|^service\/withheldBytesMax$/,
+  "above it, the server only closes a connection, as faults do at any time": /^server\/queueBytesMax$/,
 }
 
 /** The values of a run that differ from those in the code, by key. */

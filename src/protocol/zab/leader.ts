@@ -317,7 +317,7 @@ export const createLeader = (rules: Rules) => {
         else break
     if (count === 0) return { state, outputs: [], action }
     const txns = state.pending.slice(0, count)
-    const { ensemble, windowSize } = state.settings
+    const { ensemble, windowSize, windowBytesMax } = state.settings
     // Outputs are grouped by transaction: packets that the service sends while it applies one
     // transaction must go out before the COMMIT of the next.
     const outputs = txns.flatMap((txn): readonly Output[] => {
@@ -336,7 +336,7 @@ export const createLeader = (rules: Rules) => {
     const committed: State = {
       ...state,
       pending: withoutFirst(state.pending, count),
-      window: lastAfter(state.window, txns, windowSize),
+      window: lastAfter(state.window, txns, windowSize, windowBytesMax),
       processed: lastZxidOf(txns),
     }
     return { state: committed, outputs, action }

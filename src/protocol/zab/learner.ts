@@ -73,7 +73,10 @@ export const createLearner = (rules: Rules) => {
       state: {
         ...state,
         processed: lastZxidOf(txns),
-        window: state.role !== "LEADING" ? lastAfter(state.window, txns, state.settings.windowSize) : state.window,
+        window:
+          state.role !== "LEADING"
+            ? lastAfter(state.window, txns, state.settings.windowSize, state.settings.windowBytesMax)
+            : state.window,
       },
       outputs: txns.map((txn): Output => ({ _tag: "Deliver", txn, isCommitted: isEstablished(state) })),
     }

@@ -16,6 +16,8 @@ export type Settings = {
   readonly configuration: string
   /** The number of recent commits kept to synchronize learners (zookeeper.commitLogCount). */
   readonly windowSize: number
+  /** The limit for their size. The specification has none, because its transactions have no size. */
+  readonly windowBytesMax?: number
   /**
    * The counter of the first transaction in each epoch (default: 1). Simulations begin shortly
    * before the highest one.

@@ -27,11 +27,16 @@ class Section implements TxnList {
   readonly shared: Txn[]
   readonly from: number
   readonly length: number
+  /** The sizes of the section's transactions, and of those before it in the array. */
+  readonly bytes: number
+  readonly bytesBefore: number
 
-  constructor(shared: Txn[], from: number, length: number) {
+  constructor(shared: Txn[], from: number, length: number, bytes: number, bytesBefore: number) {
     this.shared = shared
     this.from = from
     this.length = length
+    this.bytes = bytes
+    this.bytesBefore = bytesBefore
   }
 
   at(index: number): Txn | undefined {
@@ -55,6 +60,19 @@ class Section implements TxnList {
   }
 }
 
+/** The payloads of simulations without a store are no bytes, and have no size. */
+const sizeOf = ({ payload }: Txn): number => (payload instanceof Uint8Array ? payload.length : 0)
+
+const bytesBetween = (txns: readonly Txn[], from: number, to: number): number => {
+  let bytes = 0
+  for (let at = from; at < to; at += 1) bytes += sizeOf(txns[at] as Txn)
+  return bytes
+}
+
+/** The size of all transactions, in bytes. */
+export const bytesIn = (list: TxnList): number =>
+  list instanceof Section ? list.bytes : bytesBetween(list as readonly Txn[], 0, list.length)
+
 /** The transactions as an array: the list itself, if it is one. */
 export const arrayOf = (list: TxnList): readonly Txn[] =>
   list instanceof Section ? list.slice() : (list as readonly Txn[])
@@ -65,9 +83,9 @@ export const appended = (list: TxnList, txns: readonly Txn[]): TxnList => {
   if (length <= copiedMax) return [...list, ...txns]
   // Another list may have continued the shared array already.
   const isLast = list instanceof Section && list.from + list.length === list.shared.length
-  const { shared, from } = isLast ? list : { shared: [...arrayOf(list)], from: 0 }
+  const { shared, from, bytesBefore } = isLast ? list : { shared: [...arrayOf(list)], from: 0, bytesBefore: 0 }
   for (const txn of txns) shared.push(txn)
-  return new Section(shared, from, length)
+  return new Section(shared, from, length, bytesIn(list) + bytesIn(txns), bytesBefore)
 }
 
 /** The list without its first `count` transactions. */
@@ -76,14 +94,28 @@ export const withoutFirst = (list: TxnList, count: number): TxnList => {
   if (count <= 0) return list
   if (length <= copiedMax || !(list instanceof Section)) return list.slice(count)
   const from = list.from + count
+  const removed = bytesBetween(list.shared, list.from, from)
+  const bytes = list.bytes - removed
+  const bytesBefore = list.bytesBefore + removed
   // The array keeps the removed transactions in memory, so they are at most a quarter of the list.
-  return 4 * from > length
-    ? new Section(list.shared.slice(from, list.from + list.length), 0, length)
-    : new Section(list.shared, from, length)
+  return 4 * from > length || 4 * bytesBefore > bytes
+    ? new Section(list.shared.slice(from, list.from + list.length), 0, length, bytes, 0)
+    : new Section(list.shared, from, length, bytes, bytesBefore)
 }
 
-/** The last `count` transactions of the list and of `txns`, which follow it. */
-export const lastAfter = (list: TxnList, txns: readonly Txn[], count: number): TxnList => {
+/**
+ * The last `count` transactions of the list and of `txns`, which follow it. They are fewer if they
+ * exceed `bytesMax`, but this limit never removes the last one.
+ */
+export const lastAfter = (
+  list: TxnList,
+  txns: readonly Txn[],
+  count: number,
+  bytesMax = Number.POSITIVE_INFINITY,
+): TxnList => {
   const all = appended(list, txns)
-  return withoutFirst(all, all.length - count)
+  let surplus = 0
+  for (let bytes = bytesIn(all); bytes > bytesMax && surplus < all.length - 1; surplus += 1)
+    bytes -= sizeOf(all.at(surplus) as Txn)
+  return withoutFirst(all, Math.max(all.length - count, surplus))
 }

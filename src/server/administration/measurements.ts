@@ -1,5 +1,7 @@
 /** Collects the current values of all metrics: from the service for clients, the tree, and the registry in metrics.ts. */
 import { isUnderRepair } from "../../protocol/machine/repair.ts"
+import { bytesIn } from "../../protocol/zab/txn-list.ts"
+import { treeBytesOf } from "../../store/tree/limits.ts"
 import { type Latency, noLatency } from "../../store/service/statistics.ts"
 import { quotaTotals } from "../../store/tree/quota.ts"
 import { countsOf } from "../../store/tree/reading.ts"
@@ -22,6 +24,7 @@ import {
 } from "../log/metrics.ts"
 import { learnersOf, type ServerStatus } from "./server-status.ts"
 import { versionText } from "./version.ts"
+import { budgetOf } from "../system/budget.ts"
 
 /** All metrics, in ZooKeeper's order. */
 type Measurements = {
@@ -69,6 +72,19 @@ const descriptorGauges = ({ system }: ServerStatus): GaugeValues => {
   return descriptors === undefined ? {} : { open_file_descriptor_count: descriptors.open, max_file_descriptor_count: descriptors.max }
 }
 
+/** The memory of the transactions that wait in Zab's lists, and of the longest send queue, whose packets the others share. */
+const replicationBytes = ({ state, connections }: NonNullable<ServerStatus["ensemble"]>): number => {
+  const { window, pending, settings } = state().zab
+  const queued = settings.ensemble.members.map(({ id }) => connections.with(id)?.queued() ?? 0)
+  return bytesIn(window) + bytesIn(pending) + Math.max(0, ...queued)
+}
+
+const countedBytes = ({ replica, service, clientPort, ensemble }: ServerStatus): number =>
+  treeBytesOf(replica().tree) +
+  service.memoryBytes() +
+  (clientPort()?.memoryBytes() ?? 0) +
+  (ensemble === null ? 0 : replicationBytes(ensemble))
+
 const gaugeValues = (status: ServerStatus): GaugeValues => {
   const { service, replica, stats } = status
   const { counters } = service
@@ -94,6 +110,8 @@ const gaugeValues = (status: ServerStatus): GaugeValues => {
     under_repair: Number(isUnderRepair(status.ensemble?.state().repair)),
     data_dir_free_bytes: status.disk.freeBytes("data"),
     log_dir_free_bytes: status.disk.freeBytes("log"),
+    memory_counted_bytes: countedBytes(status),
+    memory_budget_bytes: budgetOf(status.system.machine).countedBytesMax,
     local_sessions: service.localSessions(),
     auth_failed_count: counters.authFailed,
     last_client_response_size: counters.lastResponseBytes,

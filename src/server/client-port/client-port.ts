@@ -23,6 +23,7 @@ import { type SecureArrivals, secureArrivals, type SecureOptions } from "./secur
 import type { CheckClientNames } from "../tls/client-names.ts"
 import type { Renewals } from "../tls/renewal.ts"
 import type { RevocationCheck } from "../tls/revocation.ts"
+import { budgetOf } from "../system/budget.ts"
 
 /** The server cannot listen on a client port. */
 export class ClientPortError extends Data.TaggedError("ClientPortError")<{
@@ -162,6 +163,8 @@ export type ClientPortOptions = {
    * and waiting requests of all clients.
    */
   readonly behindBytesMax?: number
+  /** Returns the memory of the tree, in bytes. Clients share the rest of the budget. */
+  readonly treeBytes?: () => number
   /** The time limit for sending the last answers when a connection is closed. */
   readonly flushTimeoutMs?: number
   /** Shares the processing time between all clients. */
@@ -176,8 +179,7 @@ export type ClientPort = {
   readonly counters: Counters
 }
 
-const behindBytesMax = 2 ** 28
-const defaults = { behindBytesMax, flushTimeoutMs: 5000 }
+const defaults = { flushTimeoutMs: 5000 }
 
 /**
  * Opens the ports until the scope closes. When the scope closes, clients still receive their last answers, if that takes no longer than
@@ -188,12 +190,24 @@ export const open = Effect.fnUntraced(function* ({
   security,
   serving,
   refused = () => undefined,
+  treeBytes = () => 0,
   ...others
 }: ClientPortOptions): Effect.fn.Return<ClientPort, ClientPortError, Services | Scope.Scope> {
   const system = yield* readSystem
   // The service reads the clock for each request, so the last reading is recent.
   const slices = others.slices ?? timeSlicesOf({ clock: system.clock, lastReading: system.clock.lastReading })
-  const connections = clientConnections({ system, settings, serving, refused, ...defaults, ...others, slices })
+  const budget = budgetOf(system.machine, settings.frameBytesMax)
+  const connections = clientConnections({
+    system,
+    settings,
+    serving,
+    refused,
+    ...defaults,
+    ...others,
+    slices,
+    behindBytesMax: () => others.behindBytesMax ?? budget.bufferBytesMax(treeBytes()),
+    affordable: () => budget.connectionsMax(treeBytes()),
+  })
   const { admit, keep, begin, refuse, counters } = connections
 
   const takePlain = (accepted: Socket): void => {

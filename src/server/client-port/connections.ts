@@ -4,6 +4,7 @@ import type { Identity } from "../../store/prepare/access.ts"
 import type { ClientPortSettings } from "../config/service-settings.ts"
 import { type Remote, remoteOf } from "../../platform/host-addresses.ts"
 import type { TimeSlices } from "../../platform/time-slices.ts"
+import { connectionBytes } from "../system/budget.ts"
 import type { System } from "../system/system.ts"
 import { type Connection, connectionOver, type Serving } from "./connection.ts"
 import { admissionOf, deadlinesOf, memoryBudget } from "./limits.ts"
@@ -13,7 +14,7 @@ import { sharedOutgoing } from "./write-buffer.ts"
 export type Reason =
   /** The limit for connections from this address (`maxClientCnxns`) is reached. */
   | "too_many_from_address"
-  /** The limit for all connections (`maxCnxns`) is reached. */
+  /** The limit for all connections (`maxCnxns`, or that of the memory budget) is reached. */
   | "too_many"
   /** The client has sent a request while the server does not serve clients. */
   | "not_serving"
@@ -37,12 +38,15 @@ export type Counters = {
   accepted: number
   /** The connections whose TLS handshake is incomplete. */
   handshakes: number
+  /** The memory of the connections, their unread answers and their incomplete requests, in bytes. */
+  readonly memoryBytes: () => number
   /** The connections that the port has closed, by reason. */
   readonly closed: Record<Reason, number>
 }
 
 /** Counters that start at zero. */
-export const newCounters = (): Counters => ({
+export const newCounters = (memoryBytes = () => 0): Counters => ({
+  memoryBytes,
   accepted: 0,
   handshakes: 0,
   closed: {
@@ -68,7 +72,9 @@ type ConnectionsOptions = {
    * Limit for the unsent answers to all clients that read too slowly, in bytes. A separate limit of the same size applies to the incomplete
    * and waiting requests of all clients.
    */
-  readonly behindBytesMax: number
+  readonly behindBytesMax: () => number
+  /** The number of connections for which the server has memory. */
+  readonly affordable: () => number
   /** The time limit for sending the last answers when a connection is closed. */
   readonly flushTimeoutMs: number
   /** Shares the processing time between all clients. */
@@ -99,12 +105,13 @@ export const clientConnections = ({
   serving,
   refused,
   behindBytesMax,
+  affordable,
   flushTimeoutMs,
   slices,
 }: ConnectionsOptions): Connections => {
   const { clock, sizes } = system
-  const counters = newCounters()
-  const admission = admissionOf(settings)
+  const counters = newCounters((): number => served.size * connectionBytes + outgoing.behindBytes + incoming.bytes)
+  const admission = admissionOf(settings, affordable)
   const outgoing = sharedOutgoing(behindBytesMax, sizes)
   const incoming = memoryBudget(behindBytesMax)
   /** The open sockets. Each has a function that removes its connection from the counts in `admission`. */

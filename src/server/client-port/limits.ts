@@ -12,16 +12,16 @@ type Admission = {
 }
 
 /** Creates an `Admission` that has counted no connections yet. */
-export const admissionOf = ({
-  connectionsMax,
-  connectionsPerAddressMax,
-}: Pick<ClientPortSettings, "connectionsMax" | "connectionsPerAddressMax">): Admission => {
+export const admissionOf = (
+  { connectionsMax, connectionsPerAddressMax }: Pick<ClientPortSettings, "connectionsMax" | "connectionsPerAddressMax">,
+  affordable: () => number,
+): Admission => {
   const byAddress = new Map<string, number>()
   let all = 0
   return {
     enter: (address) => {
       const count = byAddress.get(address) ?? 0
-      if (connectionsMax > 0 && all >= connectionsMax) return "too_many"
+      if ((connectionsMax > 0 && all >= connectionsMax) || all >= affordable()) return "too_many"
       if (connectionsPerAddressMax > 0 && count >= connectionsPerAddressMax) return "too_many_from_address"
       byAddress.set(address, count + 1)
       all += 1
@@ -38,7 +38,7 @@ export const admissionOf = ({
 
 /** A memory budget that all clients share. If it is exceeded, a client that uses at least the average is disconnected. */
 export type MemoryBudget = {
-  readonly bytesMax: number
+  readonly bytesMax: () => number
   /** The memory that all clients use. */
   bytes: number
   /** The number of clients that use any memory. */
@@ -46,7 +46,7 @@ export type MemoryBudget = {
 }
 
 /** Creates an unused budget. */
-export const memoryBudget = (bytesMax: number): MemoryBudget => ({ bytesMax, bytes: 0, clients: 0 })
+export const memoryBudget = (bytesMax: () => number): MemoryBudget => ({ bytesMax, bytes: 0, clients: 0 })
 
 /**
  * Updates the memory that one client uses, in bytes. Returns true if the client must be disconnected: its usage has grown, the budget is
@@ -55,7 +55,7 @@ export const memoryBudget = (bytesMax: number): MemoryBudget => ({ bytesMax, byt
 export const updateUsage = (budget: MemoryBudget, before: number, after: number): boolean => {
   budget.bytes += after - before
   budget.clients += Number(after > 0) - Number(before > 0)
-  return after > before && budget.bytes > budget.bytesMax && after * budget.clients >= budget.bytes
+  return after > before && budget.bytes > budget.bytesMax() && after * budget.clients >= budget.bytes
 }
 
 /** Many deadlines with the same timeout, which share one timer. */

@@ -73,7 +73,7 @@ export type Outgoing = {
   readonly small: BufferPool
   readonly large: BufferPool
   /** Limit for the unsent bytes of all clients that are behind. */
-  readonly behindBytesMax: number
+  readonly behindBytesMax: () => number
   /** The number of clients that are behind. */
   behind: number
   /** The unsent bytes of all clients that are behind. */
@@ -81,7 +81,7 @@ export type Outgoing = {
 }
 
 /** Creates the shared data, without unsent bytes. */
-export const sharedOutgoing = (behindBytesMax: number, sizes: ServerSizes): Outgoing => ({
+export const sharedOutgoing = (behindBytesMax: () => number, sizes: ServerSizes): Outgoing => ({
   sizes,
   turn: newTurn(),
   small: bufferPool(sizes.smallAnswerBytes, 2048),
@@ -171,7 +171,7 @@ export const writeBuffer = (socket: Socket, outgoing: Outgoing, { caughtUp, prog
     }
     setUnsentBytes(waitingBytes + socket.writableLength)
     // Only a client with at least the average number of unsent bytes is disconnected.
-    if (outgoing.behindBytes > outgoing.behindBytesMax && unsentBytes * outgoing.behind >= outgoing.behindBytes) tooSlow()
+    if (outgoing.behindBytes > outgoing.behindBytesMax() && unsentBytes * outgoing.behind >= outgoing.behindBytes) tooSlow()
   }
 
   const flush = (): void => {

@@ -229,7 +229,9 @@ const recoverFolders = async (
   const refusedFor = (refusal: Refusal): FilesRefused => new FilesRefused(`${defectIn(folders, refusal)}; ${refusal.remedy}`)
   const rules = recoveryRulesOf({ trustsEmpty, firstCounter: sizes.protocol.firstCounter })
   const recover = (): Promise<Found<ReplayedTree> | Refusal> =>
-    readFiles((files) => recovery(files, treeReplica({ sizes }), { rules, alone, window: windowSize }))
+    readFiles((files) =>
+      recovery(files, treeReplica({ sizes }), { rules, alone, window: windowSize, windowBytesMax: sizes.protocol.windowBytesMax }),
+    )
   const read = async (): Promise<Found<ReplayedTree>> => {
     const found = await recover()
     if (found._tag === "Refused") throw refusedFor(found)

@@ -5,6 +5,7 @@
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
+import { budgetOf, sizesWithin } from "./budget.ts"
 import { nodeSystem, type System } from "./system.ts"
 
 /** Files and folders, and their locks. */
@@ -37,6 +38,11 @@ export const layerOf = ({ files, network, clock, randomness, machine, sizes }: S
 /** The services of a real process. The simulation has its own (properties/server/system/layer.ts). */
 export const nodeLayer: Layer.Layer<Services> = layerOf(nodeSystem)
 
+/** Reads the sizes, and lowers them to the machine's memory budget. */
+export const readSizes: Effect.Effect<System["sizes"], never, Machine | Sizes> = Effect.gen(function* () {
+  return sizesWithin(budgetOf(yield* Machine), yield* Sizes)
+})
+
 /** Reads all services when a part opens, so that the code for each request calls plain functions, and takes no steps of Effect. */
 export const readSystem: Effect.Effect<System, never, Services> = Effect.all({
   files: Files,
@@ -44,5 +50,5 @@ export const readSystem: Effect.Effect<System, never, Services> = Effect.all({
   clock: SystemClock,
   randomness: Randomness,
   machine: Machine,
-  sizes: Sizes,
+  sizes: readSizes,
 })

@@ -14,10 +14,17 @@ import type { SaslAnswer } from "./dependencies.ts"
 import { continueReading } from "./flow.ts"
 import { beginBareReply, closeConnection, send, type ServiceContext } from "./service-context.ts"
 import { sendWithheldEvents } from "./watching.ts"
+import { treeBytesOf } from "../tree/limits.ts"
 
 /** The size of the identities, in bytes. Each request to the leader contains them. */
 const bytesOf = (identities: readonly Identity[]): number =>
   identities.reduce((sum, { scheme, id }) => sum + 8 + bytesIn(scheme) + bytesIn(id), 0)
+
+/** The memory of an identity without its characters, in bytes. */
+const identityBytes = 120
+
+/** Each connection has memory for some identities, so that other clients cannot prevent its login. */
+const includedBytes = 16 * identityBytes
 
 /** Adds identities to a connection. Returns false if all identities together exceed the size limit. */
 const addIdentities = (context: ServiceContext, connection: Connection, identities: readonly Identity[]): boolean => {
@@ -25,7 +32,14 @@ const addIdentities = (context: ServiceContext, connection: Connection, identiti
     connection.identities.every((one) => one.scheme !== scheme || one.id !== id)
   const all = [...identities.filter(isNew), ...connection.identities]
   if (all.length === connection.identities.length) return true
-  if (bytesOf(all) > context.settings.identityBytesMax) return false
+  const { settings, dependencies } = context
+  const bytes = bytesOf(all)
+  if (bytes > settings.identityBytesMax) return false
+  const growth = Math.max(identityBytes * all.length + 2 * bytes - includedBytes, 0) - connection.identitiesBytes
+  if (growth > 0 && context.identitiesBytes + growth > settings.identitiesBytesMax(treeBytesOf(dependencies.tree())))
+    return false
+  context.identitiesBytes += growth
+  connection.identitiesBytes += growth
   connection.identities = all
   sendWithheldEvents(context, connection)
   return true

@@ -67,7 +67,7 @@ const isClientAhead = (context: ServiceContext, { lastZxidSeen: { epoch, counter
 
 const startSession = (context: ServiceContext, connection: Connection): void => {
   const { sessions, dependencies, settings } = context
-  const why = heapExceeds(dependencies.tree(), settings.prepare.limits)
+  const why = heapExceeds(dependencies.tree(), settings.prepare.limits, sessions.localTracker().size)
   if (why !== undefined) {
     settings.prepare.refused(why)
     return closeConnection(context, connection, "no_memory_for_session")

@@ -56,6 +56,8 @@ export type Connection = {
    */
   readOnly: boolean | undefined
   identities: readonly Identity[]
+  /** The memory of the identities beyond that of a usual connection, in bytes. */
+  identitiesBytes: number
   sasl: SaslExchange | undefined
   /** True while a token is being checked. The transport is paused meanwhile. */
   awaitsLogin: boolean
@@ -125,6 +127,7 @@ export const newConnection = (transport: ClientTransport, nowOnWallMs: number): 
   pendingFrom: 0,
   touchedTick: -1,
   outstandingBytes: 0,
+  identitiesBytes: 0,
   greeting: undefined,
   heardAtMs: Number.NEGATIVE_INFINITY,
   leaseMs: Number.POSITIVE_INFINITY,

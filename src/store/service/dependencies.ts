@@ -45,8 +45,10 @@ export type Settings = {
    * ZooKeeper adds jute.maxbuffer.extrasize, which has the same value by default).
    */
   readonly lengthMax: number
+  /** The limit for the withheld output of all connections, in bytes. */
+  readonly withheldBytesMax: number
   /** The maximum length of a response, in bytes. */
-  readonly answerBytesMax: number
+  readonly answerBytesMax: (treeBytes: number) => number
   /**
    * The limits of one multiRead: its operations, and the bytes of data and names in its results. 0
    * means no limit.
@@ -56,7 +58,9 @@ export type Settings = {
    * The maximum memory for all watches, in bytes. Above it, the connection with the most watch
    * memory is closed.
    */
-  readonly watchBytesMax: number
+  readonly watchBytesMax: (treeBytes: number) => number
+  /** The maximum memory for the identities of all connections that have many, in bytes. */
+  readonly identitiesBytesMax: (treeBytes: number) => number
   /**
    * The maximum total length of all identities of one connection, in bytes. They are sent to the
    * leader with every request.

@@ -32,6 +32,7 @@ import { encodeUtf8 } from "../wire/utf8.ts"
 import type { Connection } from "./connection.ts"
 import { beginReply, type ServiceContext, send } from "./service-context.ts"
 import { addWatch, setWatches } from "./watching.ts"
+import { treeBytesOf } from "../tree/limits.ts"
 
 /** Sends a response that consists only of a header. */
 const answerError = (context: ServiceContext, connection: Connection, tree: Tree, xid: number, err: number): void => {
@@ -100,7 +101,8 @@ const answerPathRead = (
     if (watch && type === opCode.exists) addWatch(context, connection, textBetween(reader.bytes, from, to), "data")
     return answerError(context, connection, tree, xid, errorCode.noNode)
   }
-  const { answerBytesMax, prepare } = context.settings
+  const { prepare } = context.settings
+  const answerBytesMax = context.settings.answerBytesMax(treeBytesOf(tree))
   const writer = beginReply(context, tree, xid)
   const begin = writer.at
   writeNode(writer, tree, row, type, answerBytesMax)
@@ -140,7 +142,8 @@ const writeMultiRead = (
   writer: Writer,
   { operations }: Extract<ReadRequest, { readonly _tag: "multiRead" }>,
 ): number => {
-  const { multiRead, answerBytesMax, prepare } = context.settings
+  const { multiRead, prepare } = context.settings
+  const answerBytesMax = context.settings.answerBytesMax(treeBytesOf(tree))
   const refuse = (what: string, key: string): number => {
     prepare.refused(`a multiRead has more than ${what}; divide it into several requests, or raise multiRead.${key}`)
     return errorCode.badArguments

@@ -60,6 +60,8 @@ export type ServiceContext = {
   /** The buffer for all frames to clients, which are written one after the other. */
   frame: Writer
   flow: Flow
+  /** The sum of `identitiesBytes` of all connections. */
+  identitiesBytes: number
   /**
    * Writes whose connection closed before their transactions were applied, by session, oldest
    * first. Without this record, the service could mistake such a transaction for the result of a
@@ -161,6 +163,7 @@ export const closeConnection = (
   leaveFlow(context, connection)
   if (context.bySession.get(connection.session) === connection) context.bySession.delete(connection.session)
   context.watches.forget(connection)
+  context.identitiesBytes -= connection.identitiesBytes
   abandon(context, connection)
   connection.pending = []
   connection.pendingFrom = 0

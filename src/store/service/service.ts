@@ -78,7 +78,7 @@ import {
 import { sessionRegistryOf } from "./session-registry.ts"
 import type { ClientTransport, ServiceDependencies, Settings } from "./dependencies.ts"
 import { throttleOf } from "./throttle.ts"
-import { sendEvents } from "./watching.ts"
+import { limitWatches, sendEvents } from "./watching.ts"
 
 /** The callbacks of one client's transport. */
 export type Client = {
@@ -194,9 +194,6 @@ export type Service = {
 
 const headerBytes = 8
 
-/** The limit for the withheld output of all connections, in bytes. */
-const withheldBytesMax = 2 ** 26
-
 /**
  * Limits the withheld output. The server first stops reading one connection, and then all. Events
  * and queued reads can still add output, so a connection with much of it is closed at last.
@@ -211,7 +208,7 @@ const limitWithheld = (context: ServiceContext, connection: Connection): void =>
   }
   if (connection.withheld === undefined) return continueReading(context, connection)
   if (connection.withheld.bytes < withheldBytesPaused) return
-  if (totalBytes > withheldBytesMax) closeConnection(context, connection, "too_much_withheld")
+  if (totalBytes > context.settings.withheldBytesMax) closeConnection(context, connection, "too_much_withheld")
   else connection.transport.pause()
 }
 
@@ -269,6 +266,7 @@ const contextOf = (
     copyRequest: requestCopies(settings.lengthMax, sizes),
     frame: writerOf(sizes.firstFrameBytes),
     flow: noFlow(),
+    identitiesBytes: 0,
     abandoned: new Map(),
     revalidating: new Map(),
     syncs: [],
@@ -511,6 +509,8 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
       recountTimeouts(context)
       removeContainers()
       removeOwnerless()
+      // A growing tree takes memory back.
+      limitWatches(context)
     },
     forwarded,
     learnerLeft: (learner) => {

@@ -194,6 +194,8 @@ export type ServiceStatus = {
   readonly connections: () => readonly ConnectionStats[]
   /** The number of unanswered requests on all connections. */
   readonly outstanding: () => number
+  /** The memory of watches, identities, unanswered requests and withheld output, in bytes. */
+  readonly memoryBytes: () => number
   /**
    * The global sessions that this server expires, by expiry time on a monotonic clock. Empty on a
    * learner, because only the leader expires global sessions.
@@ -330,6 +332,8 @@ export const serviceStatusOf = (context: ServiceContext): ServiceStatus => ({
   counters: context.counters,
   connections: () => Array.from(context.connections, ({ stats }) => stats),
   outstanding: () => context.flow.count,
+  memoryBytes: () =>
+    context.watches.bytes + context.identitiesBytes + context.flow.bytes + context.gate.withheldBytes(),
   sessionBuckets: () => context.sessions.tracker().buckets(),
   sessions: () => context.dependencies.tree().sessions,
   localSessions: () => context.sessions.localTracker().size,

@@ -14,6 +14,7 @@ import type { Tree } from "../tree/tree.ts"
 import type { Layout } from "../tree/txn-layout.ts"
 import type { Connection } from "./connection.ts"
 import { beginFrame, closeConnection, type ServiceContext, send } from "./service-context.ts"
+import { treeBytesOf } from "../tree/limits.ts"
 
 /** KeeperState.SyncConnected, the only state in events from a server. */
 const connected = 3
@@ -56,12 +57,13 @@ export const sendEvents = (context: ServiceContext, { txn, changes, changeCount 
     fireWatches(context, changes[index] as Change, txn)
 }
 
-/** Closes the connection whose watches use the most memory, if all watches together use too much. */
-const limitMemory = (context: ServiceContext): void => {
-  const { watches, settings } = context
-  if (watches.bytes <= settings.watchBytesMax) return
-  const largestWatcher = watches.largestWatcher()
-  if (largestWatcher !== undefined) closeConnection(context, largestWatcher, "too_many_watches")
+/** Closes the connections whose watches use the most memory, while all watches together use too much. */
+export const limitWatches = (context: ServiceContext): void => {
+  const { watches, settings, dependencies } = context
+  const bytesMax = settings.watchBytesMax(treeBytesOf(dependencies.tree()))
+  if (watches.bytes <= bytesMax) return
+  for (const watcher of watches.largestFirst())
+    if (watches.bytes > bytesMax) closeConnection(context, watcher, "too_many_watches")
 }
 
 /** Adds a watch. */
@@ -70,7 +72,7 @@ export const addWatch = (context: ServiceContext, connection: Connection, path: 
   // connection can be closed before the next one is added.
   if (connection.phase === "closed") return
   context.watches.add(connection, path, kind)
-  limitMemory(context)
+  limitWatches(context)
 }
 
 const isAfter = (rows: Int32Array, at: number, { epoch, counter }: Zxid): boolean =>
@@ -111,7 +113,7 @@ const restore = (
   if (hasPermissionAt(tree, row, permission.read, connection.identities, context.settings.prepare))
     return sendEvent(context, connection, missedEvents[list], path)
   context.watches.withhold(connection, path, list)
-  limitMemory(context)
+  limitWatches(context)
 }
 
 /**

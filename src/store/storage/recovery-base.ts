@@ -21,6 +21,8 @@ export type Sources<S> = {
   readonly rules: RecoveryRules
   /** The number of recent transactions to keep. */
   readonly window: number
+  /** The limit for their size. */
+  readonly windowBytesMax?: number | undefined
 }
 
 /** A recovered state and its origin. */
@@ -117,7 +119,7 @@ function* fromSnapshot<S>(
   const { state, digest } = read
   const isChecked = digest !== undefined && replica.expect(state, digest)
   const reach = digest === undefined || Zxid.compare(digest.zxid, name.zxid) < 0 ? name.zxid : digest.zxid
-  const recent = new RecentTxns(window)
+  const recent = new RecentTxns(window, sources.windowBytesMax)
   const replayed = yield* replay(
     { logs, replica, rules: bridges ? bridging(rules, reach) : rules, recent, appliesSkipped },
     state,
@@ -238,7 +240,7 @@ function* fromBackup<S>(sources: Sources<S>, name: SnapshotName): FileReading<Ba
 function* fromLogs<S>(sources: Sources<S>): FileReading<Base<S> | Refusal> {
   const { logs, replica, rules, window } = sources
   const state = replica.empty()
-  const recent = new RecentTxns(window)
+  const recent = new RecentTxns(window, sources.windowBytesMax)
   const replayed = yield* replay({ logs, replica, rules, recent }, state, Zxid.zero)
   if (replayed._tag === "Refused") return replayed
   const found: Base<S> = { ...replayed, state, snapshot: undefined, reach: replayed.last, recent: recent.taken(), invalid: [] }

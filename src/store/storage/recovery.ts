@@ -96,6 +96,8 @@ export type RecoverySettings = {
   readonly gunzip: Gunzip
   /** The number of recent transactions to keep. */
   readonly window: number
+  /** The limit for their size. */
+  readonly windowBytesMax?: number | undefined
   /** True for a standalone server: it does not use its epoch files, and no other server has the transactions that it lacks. */
   readonly alone: boolean
   readonly rules: RecoveryRules
@@ -258,7 +260,7 @@ function* fromFiles<S>(
   const replacement = replacing !== undefined && rules.completesInstallation ? snapshotName(replacing) : undefined
   const snapshots = replacement === undefined ? present : present.filter(({ name }) => name === replacement)
   const logs = replacement === undefined ? logsIn(log.names) : []
-  const base = yield* newestBase({ snapshots, logs, replica, rules, window: settings.window })
+  const base = yield* newestBase({ snapshots, logs, replica, rules, window: settings.window, windowBytesMax: settings.windowBytesMax })
   if (base._tag === "Refused") return base
   const { state, snapshot, reach } = base
   const records = recordNamesIn(data.names)

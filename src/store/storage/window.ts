@@ -14,23 +14,35 @@ export type LoggedTxn = { readonly zxid: Zxid.Zxid; readonly bytes: Uint8Array }
  */
 export class RecentTxns {
   readonly #capacity: number
-  readonly #files: Uint8Array[] = []
+  readonly #bytesMax: number
+  readonly #files: (Uint8Array | undefined)[] = []
   /**
    * Four numbers for each transaction: the two halves of its zxid, and the range of its bytes in the file. Allocated with the first
    * transaction, because many logs are empty.
    */
   #numbers = new Float64Array(0)
   #count = 0
+  /** The number and the size of the transactions in the buffer. */
+  #kept = 0
+  #bytes = 0
 
-  /** Creates a buffer for `capacity` transactions. */
-  constructor(capacity: number) {
+  /** Creates a buffer for `capacity` transactions of together `bytesMax` bytes. The last one may be larger. */
+  constructor(capacity: number, bytesMax = Number.POSITIVE_INFINITY) {
     this.#capacity = capacity
+    this.#bytesMax = bytesMax
   }
 
   /** Adds the next transaction, which is in `file.subarray(from, to)`. */
   add(high: number, low: number, file: Uint8Array, from: number, to: number): void {
     if (this.#capacity === 0) return
     if (this.#count === 0) this.#numbers = new Float64Array(4 * this.#capacity)
+    this.#bytes += to - from
+    for (; this.#kept === this.#capacity || (this.#kept > 0 && this.#bytes > this.#bytesMax); this.#kept -= 1) {
+      const oldest = (this.#count - this.#kept) % this.#capacity
+      this.#bytes -= (this.#numbers[4 * oldest + 3] as number) - (this.#numbers[4 * oldest + 2] as number)
+      this.#files[oldest] = undefined
+    }
+    this.#kept += 1
     const at = this.#count % this.#capacity
     this.#files[at] = file
     this.#numbers[4 * at] = high
@@ -42,7 +54,7 @@ export class RecentTxns {
 
   /** Returns the transactions, the oldest first, with copies of their bytes. */
   taken(): readonly LoggedTxn[] {
-    const kept = Math.min(this.#count, this.#capacity)
+    const kept = this.#kept
     return Array.from({ length: kept }, (_, index) => {
       const at = (this.#count - kept + index) % Math.max(1, this.#capacity)
       const [high = 0, low = 0, from = 0, to = 0] = this.#numbers.subarray(4 * at, 4 * at + 4)

@@ -51,6 +51,9 @@ const heapBytesOf = ({ sessions, acls, quotas, quotaPathsLength }: Tree): number
   quotaBytes * quotas.size +
   characterBytes * quotaPathsLength
 
+/** Estimates the memory of the whole tree, in bytes. */
+export const treeBytesOf = (tree: Tree): number => nodeBytesOf(tree) + heapBytesOf(tree)
+
 const mebibyte = 2 ** 20
 
 /** Rounds the two sizes in opposite directions, because they usually differ by less than 1 MiB. */
@@ -67,10 +70,10 @@ export const nodesExceed = (tree: Tree, limits: TreeLimits, nodes: number, bytes
 }
 
 /** Describes the exceeded limit for sessions, access control lists and quotas; undefined if there is enough memory. */
-export const heapExceeds = (tree: Tree, limits: TreeLimits): string | undefined => {
-  const used = heapBytesOf(tree)
+export const heapExceeds = (tree: Tree, limits: TreeLimits, localSessions = 0): string | undefined => {
+  const used = heapBytesOf(tree) + sessionBytes * localSessions
   if (used < limits.heapBytesMax) return undefined
   const lists = tree.acls.entries.length - tree.acls.free.length
-  const counts = `${tree.sessions.size} sessions, ${lists} access control lists and ${tree.quotas.size} quotas`
+  const counts = `${tree.sessions.size + localSessions} sessions, ${lists} access control lists and ${tree.quotas.size} quotas`
   return `${counts} need ${exceeding(used, limits.heapBytesMax)}`
 }

@@ -225,26 +225,24 @@ export const finished = <A extends object>(reader: Reader, record: string, value
   return reader.failure ?? value
 }
 
+/** Reused arrays for the characters of strings up to this length. */
+const unitsMax = 256
+const unitsByLength = Array.from<number[] | undefined>({ length: unitsMax + 1 })
+
+/** Creates the string with one call. V8 keeps the pieces of a concatenation, which need seven times the memory. */
+const asciiOf = (bytes: Uint8Array, from: number, to: number): string => {
+  const units = (unitsByLength[to - from] ??= Array.from(bytes.subarray(from, to)))
+  for (let at = from; at < to; at += 1) units[at - from] = bytes[at] as number
+  return String.fromCharCode.apply(null, units)
+}
+
 /** Decodes `bytes.subarray(from, to)` as UTF-8. For invalid UTF-8, returns the offset of the first invalid byte, relative to `from`. */
 export const textOf = (bytes: Uint8Array, from: number, to: number): string | { readonly invalidAt: number } => {
   let high = 0
   for (let at = from; at < to; at += 1) high |= bytes[at] as number
   if (high >= 0x80) return decodeUtf8(bytes.subarray(from, to))
-  let text = ""
-  let at = from
-  // Convert eight characters per call, because the call takes longer than the conversion.
-  for (; at + 8 <= to; at += 8) {
-    text += String.fromCharCode(
-      bytes[at] as number,
-      bytes[at + 1] as number,
-      bytes[at + 2] as number,
-      bytes[at + 3] as number,
-      bytes[at + 4] as number,
-      bytes[at + 5] as number,
-      bytes[at + 6] as number,
-      bytes[at + 7] as number,
-    )
-  }
-  for (; at < to; at += 1) text += String.fromCharCode(bytes[at] as number)
-  return text
+  if (to - from <= unitsMax) return asciiOf(bytes, from, to)
+  const pieces: string[] = []
+  for (let at = from; at < to; at += unitsMax) pieces.push(asciiOf(bytes, at, Math.min(at + unitsMax, to)))
+  return pieces.join("")
 }

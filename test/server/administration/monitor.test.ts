@@ -44,7 +44,9 @@ describe("mntr", () => {
     const apache = new Map(linesOf(sample(`${role} 4lw mntr`)))
     const ours = linesOf(wordText("mntr", server(id, mode)) ?? "").filter(
       ([name]) =>
-        !/_connection_closed_count$|^zk_(?:disk_wait_ms|failure_tolerance|under_repair|\w+_dir_free_bytes)$|^zk_scrub_/.test(name),
+        !/_connection_closed_count$|^zk_(?:disk_wait_ms|failure_tolerance|under_repair|\w+_dir_free_bytes)$|^zk_(?:scrub|memory)_/.test(
+          name,
+        ),
     )
     const names = new Set(ours.map(([name]) => name))
     expect(ours.map(([name, value]) => [name, formatOf(value)])).toEqual(

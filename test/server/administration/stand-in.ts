@@ -192,6 +192,7 @@ export const standIn = (given: Given): StandIn => {
       localSessionBuckets: () => [],
       sessions: () => tree.sessions,
       localSessions: () => 0,
+      memoryBytes: () => 0,
       pendingSyncs: () => 0,
       watches: () => ({ connections: 0, paths: 0, watches: 0, childWatches: 0 }),
       watchesBySession: () => new Map(),

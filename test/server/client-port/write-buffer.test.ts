@@ -52,7 +52,7 @@ const inOneTurn = ({ turn }: Outgoing, work: () => void): void => {
 
 describe("the write buffer of a client", () => {
   it("combines all data of a turn into one write", () => {
-    const outgoing = sharedOutgoing(2 ** 20, usualServerSizes)
+    const outgoing = sharedOutgoing(() => 2 ** 20, usualServerSizes)
     const [one, other] = [client(outgoing), client(outgoing)]
     inOneTurn(outgoing, () => {
       const answer = new Uint8Array(20)
@@ -68,7 +68,7 @@ describe("the write buffer of a client", () => {
   })
 
   it("writes data outside of a turn when the current call stack is finished", async () => {
-    const { output, all, written } = client(sharedOutgoing(2 ** 20, usualServerSizes))
+    const { output, all, written } = client(sharedOutgoing(() => 2 ** 20, usualServerSizes))
     output.send(Uint8Array.of(1))
     output.send(Uint8Array.of(2))
     expect(written).toEqual([])
@@ -81,7 +81,7 @@ describe("the write buffer of a client", () => {
     const step = fc.record({ who: fc.nat({ max: 2 }), sizes: fc.array(size, { maxLength: 8 }), reads: fc.boolean() })
     fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
-        const outgoing = sharedOutgoing(Number.POSITIVE_INFINITY, usualServerSizes)
+        const outgoing = sharedOutgoing(() => Number.POSITIVE_INFINITY, usualServerSizes)
         const clients = [client(outgoing), client(outgoing), client(outgoing)]
         const sent: Buffer[][] = [[], [], []]
         let next = 0
@@ -108,7 +108,7 @@ describe("the write buffer of a client", () => {
   })
 
   it("disconnects the client with the most waiting bytes when the common limit is exceeded", () => {
-    const outgoing = sharedOutgoing(1_000_000, usualServerSizes)
+    const outgoing = sharedOutgoing(() => 1_000_000, usualServerSizes)
     const [much, little] = [client(outgoing), client(outgoing)]
     for (const one of [much, little]) one.read(false)
     inOneTurn(outgoing, () => {

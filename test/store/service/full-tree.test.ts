@@ -27,7 +27,7 @@ it("closes the connection of a new client if the tree has no memory for its sess
 it("answers with an error if a reply would be too long, and keeps the connection", () => {
   const reasons: string[] = []
   const prepare = { ...settings.prepare, refused: (why: string) => void reasons.push(why) }
-  const { connect } = alone({ settings: { prepare, answerBytesMax: 200 } })
+  const { connect } = alone({ settings: { prepare, answerBytesMax: () => 200 } })
   const client = connect()
   client.say(connecting())
   client.heard()
@@ -45,7 +45,7 @@ it("answers with an error if a reply would be too long, and keeps the connection
 it("names the data or the children that would make a reply too long, and sets no watch", () => {
   const reasons: string[] = []
   const prepare = { ...settings.prepare, refused: (why: string) => void reasons.push(why) }
-  const { connect, service } = alone({ settings: { prepare, answerBytesMax: 200 } })
+  const { connect, service } = alone({ settings: { prepare, answerBytesMax: () => 200 } })
   const client = connect()
   client.say(connecting())
   client.say(asking(1, { _tag: "create", path: "/large", data: new Uint8Array(300), acl: openAcl, flags: 0, ttl: -1n }))

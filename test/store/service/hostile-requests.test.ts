@@ -102,7 +102,7 @@ it.each([
   ["getChildren", 4, { operationsMax: 0, bytesMax: 20 }, errorCode.badArguments],
   ["getData", 5, { operationsMax: 0, bytesMax: 0 }, errorCode.marshallingError],
 ] as const)("a multiRead may have %s %i times with the limits %j", (_tag, count, multiRead, err) => {
-  const client = alone({ settings: { multiRead, answerBytesMax: 1000 } }).connect()
+  const client = alone({ settings: { multiRead, answerBytesMax: () => 1000 } }).connect()
   client.say(connecting())
   begun(client)
   client.say(asking(1, create("/a", 0, new Uint8Array(100))))
@@ -130,7 +130,7 @@ it("a multi is refused if its expanded access control lists make the transaction
 })
 
 it("the connection with the most watches is closed if all watches together need too much memory", () => {
-  const { connect, service } = alone({ settings: { watchBytesMax: 100_000 } })
+  const { connect, service } = alone({ settings: { watchBytesMax: () => 100_000 } })
   const [modest, greedy] = [connect(), connect()]
   for (const client of [modest, greedy]) {
     client.say(connecting())

@@ -19,6 +19,8 @@ const modesOfChildren = mode.once | mode.persistent
 type Watch<W> = {
   readonly watcher: W
   readonly path: string
+  /** The memory of the watch and its path. */
+  readonly bytes: number
   modes: number
   newer: Watch<W> | undefined
   older: Watch<W> | undefined
@@ -38,10 +40,17 @@ export type Table<W> = {
   bytes: number
 }
 
-/** The memory of a watch without its path, in bytes. */
-const watchBytes = 160
+/**
+ * The memory of a watch without the characters of its path, and the further memory of a path with
+ * recursive watches, in bytes. Both are measured just after the maps have doubled their size.
+ */
+const watchBytes = 208
+const recursiveBytes = 112
 
-const bytesOf = <W>({ path }: Watch<W>): number => watchBytes + path.length
+/** One such character makes V8 use two bytes for each character of a string. */
+const wide = /[\u0100-\uffff]/
+
+const bytesOf = (path: string): number => watchBytes + (wide.test(path) ? 2 : 1) * path.length
 
 /** An empty table. */
 export const emptyTable = <W>(): Table<W> => ({
@@ -52,10 +61,13 @@ export const emptyTable = <W>(): Table<W> => ({
   bytes: 0,
 })
 
-const countRecursive = <W>({ recursive }: Table<W>, path: string, change: number): void => {
+const countRecursive = <W>(table: Table<W>, path: string, change: number): void => {
+  const { recursive } = table
+  const { size } = recursive
   const count = (recursive.get(path) ?? 0) + change
   if (count === 0) recursive.delete(path)
   else recursive.set(path, count)
+  table.bytes += (recursive.size - size) * recursiveBytes
 }
 
 /**
@@ -74,12 +86,19 @@ export const add = <W>(table: Table<W>, watcher: W, path: string, modes: number)
   }
   const older = byPath.get(path)
   // Watches of the same path share one string.
-  const watch: Watch<W> = { watcher, path: older?.path ?? path, modes, newer: undefined, older }
+  const watch: Watch<W> = {
+    watcher,
+    path: older?.path ?? path,
+    bytes: older?.bytes ?? bytesOf(path),
+    modes,
+    newer: undefined,
+    older,
+  }
   if (older !== undefined) older.newer = watch
   byPath.set(watch.path, watch)
   watches.set(watch.path, watch)
   table.count += 1
-  table.bytes += bytesOf(watch)
+  table.bytes += watch.bytes
 }
 
 const unlink = <W>(table: Table<W>, watch: Watch<W>): void => {
@@ -89,7 +108,7 @@ const unlink = <W>(table: Table<W>, watch: Watch<W>): void => {
   else if (older !== undefined) table.byPath.set(path, older)
   else table.byPath.delete(path)
   table.count -= 1
-  table.bytes -= bytesOf(watch)
+  table.bytes -= watch.bytes
   if ((watch.modes & mode.recursive) !== 0) countRecursive(table, path, -1)
 }
 
@@ -131,7 +150,7 @@ export const forget = <W>(table: Table<W>, watcher: W): void => {
 /** The memory of a watcher's watches, in bytes. */
 export const bytesFor = <W>({ byWatcher }: Table<W>, watcher: W): number => {
   let bytes = 0
-  for (const watch of byWatcher.get(watcher)?.values() ?? []) bytes += bytesOf(watch)
+  for (const watch of byWatcher.get(watcher)?.values() ?? []) bytes += watch.bytes
   return bytes
 }
 

@@ -50,8 +50,8 @@ export type Watches<W> = {
   readonly isEmpty: boolean
   /** An estimate of the memory of all watches, in bytes. */
   readonly bytes: number
-  /** The watcher whose watches take the most memory. */
-  readonly largestWatcher: () => W | undefined
+  /** The watchers, sorted by the memory of their watches. */
+  readonly largestFirst: () => readonly W[]
   /**
    * The counts of the data table, as `wchs` shows them. `childWatches` is the number of watches in
    * the child table. `mntr` shows the sum of `watches` and `childWatches`.
@@ -130,17 +130,11 @@ export const watchesOf = <W extends object>(): Watches<W> => {
     get bytes() {
       return data.bytes + child.bytes + withheld.data.bytes + withheld.exist.bytes + withheld.child.bytes
     },
-    largestWatcher: () => {
-      let most = 0
-      let found: W | undefined
-      for (const watcher of new Set(tables.flatMap(({ byWatcher }) => [...byWatcher.keys()]))) {
-        const bytes = tables.reduce((sum, table) => sum + Table.bytesFor(table, watcher), 0)
-        if (bytes <= most) continue
-        most = bytes
-        found = watcher
-      }
-      return found
-    },
+    largestFirst: () =>
+      [...new Set(tables.flatMap(({ byWatcher }) => [...byWatcher.keys()]))]
+        .map((watcher) => ({ watcher, bytes: tables.reduce((sum, table) => sum + Table.bytesFor(table, watcher), 0) }))
+        .sort((one, other) => other.bytes - one.bytes)
+        .map(({ watcher }) => watcher),
     counts: () => ({
       connections: data.byWatcher.size,
       paths: data.byPath.size,

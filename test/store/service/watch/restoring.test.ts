@@ -121,7 +121,7 @@ it.each<readonly [string, Request, readonly string[]]>([
 })
 
 it("withheld events count towards the memory of watches", () => {
-  const { ann, other } = server({ watchBytesMax: 1000 })
+  const { ann, other } = server({ watchBytesMax: () => 1000 })
   const paths = Array.from({ length: 10 }, (_, number) => `/secret/${number}`)
   eventsAfter(ann, ...paths.map((path) => create(path)))
   eventsAfter(other, restore({ data: paths }))

@@ -1,0 +1,140 @@
+/**
+ * The memory budget: all limits in bytes, as a pure function of the memory of the machine or container.
+ *
+ *     │ process │ nodes of the tree ··· │ sessions ··· │ queues │ clients │
+ *                                       └─────────── reserve ─────────────┘
+ *
+ * The tree and the queues have fixed limits. Clients share the *free* memory, which includes all that the tree does not use yet, because
+ * most trees are small. `npm run campaign -- memory` checks the shares with real processes.
+ */
+import type { Machine } from "../../platform/machine.ts"
+import { largestTree, nodesInPlaceMax, type TreeLimits } from "../../store/tree/limits.ts"
+import type { ServerSizes } from "./sizes.ts"
+
+const mebibyte = 2 ** 20
+
+/** The memory for Node.js, the program, the young generation and uncollected buffers. */
+const processBytes = 128 * mebibyte
+
+/** A server with less memory than the process and this much has the same limits, because it could not work with lower ones. */
+const countedBytesMin = 128 * mebibyte
+
+/** The reserve is a quarter of the counted memory. If that is less than this size, it takes up to five eighths. */
+const smallReserveBytes = 224 * mebibyte
+
+const nodeBytesMin = 64 * mebibyte
+
+/**
+ * The memory that a server needs in addition to `nodeBytesMax` if its tree may have more than `nodesInPlaceMax` nodes: 4 GiB for a copy of
+ * all rows (src/store/tree/row-memory.ts), and 2 GiB for everything else.
+ */
+const copyingBytes = 6 * 1024 * mebibyte
+
+/** The maximum size of V8's young generation. The heap limit includes it, but it contains only short-lived objects. */
+const youngGenerationBytes = 192 * mebibyte
+
+/** The memory of an idle client connection, with its socket. */
+export const connectionBytes = 12 * 1024
+
+/** A limit for clients, given the bytes that the tree uses. */
+type ClientLimit = (treeBytes: number) => number
+
+/** All sizes are in bytes. */
+export type Budget = {
+  readonly memoryBytes: number
+  /** The limit for everything that the server counts. */
+  readonly countedBytesMax: number
+  readonly tree: TreeLimits
+  /** Recent transactions, which stay in memory for learners, and those that are read from the log for one. */
+  readonly windowBytesMax: number
+  /** Unanswered requests. Each one has several copies on its way, and a leader gets those of all servers. */
+  readonly outstandingBytesMax: number
+  /** Data that waits for another server, or for a leader's disk that hangs. The send queues share their large packets. */
+  readonly queueBytesMax: number
+  /** Transactions that wait for a learner's disk. */
+  readonly waitingTxnBytesMax: number
+  /** Uncommitted transactions of a learner. Only its leader can slow them down, so this limit is the last resort. */
+  readonly heldBytesMax: number
+  /** Each of: parsed access control lists, waiting log lines, and the withheld output at which reading stops. */
+  readonly cacheBytesMax: number
+  /** The withheld output at which connections are closed. */
+  readonly withheldBytesMax: number
+  readonly watchBytesMax: ClientLimit
+  /** Each of: one answer, all unread answers, and all incomplete requests. */
+  readonly bufferBytesMax: ClientLimit
+  readonly identitiesBytesMax: ClientLimit
+  readonly connectionsMax: ClientLimit
+}
+
+/**
+ * The budget for this memory, and this limit of the JavaScript heap. Buffers and queues have room for some requests of `frameBytesMax`
+ * (jute.maxbuffer), even if that exceeds their share.
+ */
+export const budgetFor = (memoryBytes: number, heapLimitBytes: number, frameBytesMax = 0): Budget => {
+  const heapBytes = Math.max(heapLimitBytes - youngGenerationBytes, heapLimitBytes / 4)
+  const counted = Math.max(memoryBytes - processBytes, countedBytesMin)
+  const wantedReserve = Math.max(counted / 4, Math.min((counted * 5) / 8, smallReserveBytes))
+  const nodeBytesMax = Math.min(Math.max(counted - wantedReserve, nodeBytesMin), largestTree.nodeBytesMax)
+  const reserve = counted - nodeBytesMax
+  const heapBytesMax = Math.min(reserve / 4, heapBytes / 4, largestTree.heapBytesMax)
+  // Queues have half of the reserve. The tree of a leader with more memory can exceed this server's limits.
+  const free = (treeBytes: number): number => counted - reserve / 2 - Math.min(treeBytes, nodeBytesMax + heapBytesMax)
+  const forFrames = (bytes: number, mebibytesMax: number): number =>
+    Math.floor(Math.min(Math.max(bytes, 4 * frameBytesMax), mebibytesMax * mebibyte))
+  return {
+    memoryBytes,
+    countedBytesMax: counted,
+    tree: { nodesMax: memoryBytes - nodeBytesMax < copyingBytes ? nodesInPlaceMax : largestTree.nodesMax, nodeBytesMax, heapBytesMax },
+    windowBytesMax: Math.floor(reserve / 8),
+    outstandingBytesMax: Math.floor(reserve / 32),
+    queueBytesMax: forFrames(reserve / 4, 256),
+    waitingTxnBytesMax: Math.floor(reserve / 16),
+    heldBytesMax: forFrames(counted / 2, 1000),
+    cacheBytesMax: Math.floor(reserve / 32),
+    withheldBytesMax: forFrames(reserve / 8, 64),
+    watchBytesMax: (treeBytes) => Math.min(free(treeBytes) / 4, heapBytes / 2, 1024 * mebibyte),
+    bufferBytesMax: (treeBytes) => forFrames(free(treeBytes) / 8, 256),
+    identitiesBytesMax: (treeBytes) => Math.min(free(treeBytes), heapBytes) / 16,
+    connectionsMax: (treeBytes) => Math.floor(free(treeBytes) / 4 / connectionBytes),
+  }
+}
+
+/** The budget of this machine or container. */
+export const budgetOf = (machine: Machine, frameBytesMax?: number): Budget =>
+  budgetFor(machine.memoryBytes(), machine.heap().heap_size_limit, frameBytesMax)
+
+/** Lowers the sizes that exceed their shares. */
+export const sizesWithin = (budget: Budget, sizes: ServerSizes): ServerSizes => {
+  const { protocol, tree, service } = sizes.store
+  return {
+    ...sizes,
+    missingBytesMax: Math.min(sizes.missingBytesMax, budget.windowBytesMax),
+    waitingTxnBytesMax: Math.min(sizes.waitingTxnBytesMax, budget.waitingTxnBytesMax),
+    outstandingBytesMax: Math.min(sizes.outstandingBytesMax, budget.outstandingBytesMax),
+    waitingLogLengthMax: Math.min(sizes.waitingLogLengthMax, budget.cacheBytesMax),
+    store: {
+      ...sizes.store,
+      protocol: {
+        ...protocol,
+        windowBytesMax: Math.min(protocol.windowBytesMax, budget.windowBytesMax),
+        unloggedBytesMax: Math.min(protocol.unloggedBytesMax, budget.queueBytesMax),
+      },
+      tree: { ...tree, parsedAclBytesMax: Math.min(tree.parsedAclBytesMax, budget.cacheBytesMax) },
+      service: { ...service, allWithheldBytesPaused: Math.min(service.allWithheldBytesPaused, budget.cacheBytesMax) },
+    },
+  }
+}
+
+/** The line that a server logs at its start. */
+export const budgetText = (budget: Budget): string => {
+  const { memoryBytes, tree, windowBytesMax, queueBytesMax, watchBytesMax, bufferBytesMax, connectionsMax } = budget
+  const whole = (bytes: number): number => Math.floor(bytes / mebibyte)
+  const full = Number.POSITIVE_INFINITY
+  const range = (limit: ClientLimit): string => `${whole(limit(0))}/${whole(limit(full))}`
+  return (
+    `memory budget for ${whole(memoryBytes)} MiB: nodes ${whole(tree.nodeBytesMax)}, sessions ${whole(tree.heapBytesMax)}, ` +
+    `recent transactions ${whole(windowBytesMax)}, send queue ${whole(queueBytesMax)}; with an empty/full tree: ` +
+    `watches ${range(watchBytesMax)}, answers and requests ${range(bufferBytesMax)} each, ` +
+    `and ${connectionsMax(0)}/${connectionsMax(full)} connections`
+  )
+}
