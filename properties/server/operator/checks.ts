@@ -1,5 +1,6 @@
 /** The clients of a run with an operator, and the properties that they check. A violation ends the run, because the next step relies on the last. */
 import { setTimeout as sleep } from "node:timers/promises"
+import { epochOf } from "../../../src/audit/live/clients/history.ts"
 import { ask, statusOf } from "../../../src/audit/live/clients/status.ts"
 import type { Random } from "../../../src/base/random.ts"
 import { isClientError } from "../../../src/client/failure.ts"
@@ -79,6 +80,13 @@ export const checksOf = (site: Site) => {
       return new Set(children.filter((name) => name !== "zookeeper").map((name) => `/${name}`))
     })
 
+  /** The epoch that a server serves. The new session is a transaction of this epoch. */
+  const servedEpoch = (server: Server): Promise<number | undefined> =>
+    withClient(server, async () => {
+      const status = await statusOf(server.clientPort)
+      return status && epochOf(status.zxid)
+    })
+
   /** Repeats an attempt until it has a result. Returns undefined after the time limit. */
   const within = async <A>(ms: number, attempt: () => Promise<A | undefined | false>): Promise<A | undefined> => {
     for (const untilMs = world.now() + ms; ; await sleep(pollMs)) {
@@ -114,14 +122,18 @@ export const checksOf = (site: Site) => {
     if (lost.length > 0) throw new Violation("WritesAreServed", `server ${number} serves a tree without ${listOf(lost)}`)
   }
 
+  const expectRightDigests = async ({ number, clientPort }: Server): Promise<void> => {
+    if (((await statusOf(clientPort))?.differing ?? 0) > 0)
+      throw new Violation("EqualZxidEqualTree", `server ${number} has another tree than its leader`)
+  }
+
   /** Checks that the servers soon serve all acknowledged nodes and no foreign one, and acknowledge `count` further writes. */
   const expectServed = async (installation: Installation, servers: readonly Server[], count = 1): Promise<void> => {
     await expectUp(servers)
     for (const server of servers) {
       const expected = [...installation.nodes.acknowledged]
       judge(installation, server, await servedBy(server), expected)
-      if (((await statusOf(server.clientPort))?.differing ?? 0) > 0)
-        throw new Violation("EqualZxidEqualTree", `server ${server.number} has another tree than its leader`)
+      await expectRightDigests(server)
     }
     if ((await within(soonMs, () => write(installation, servers[0]!, count))) === undefined) await unserved(servers)
   }
@@ -130,6 +142,25 @@ export const checksOf = (site: Site) => {
     totals,
     expectUp,
     expectServed,
+
+    /** Checks that the servers that serve one epoch have the same nodes, of whichever history. No client may write meanwhile. */
+    expectOneTree: async (servers: readonly Server[]): Promise<void> => {
+      const firsts = new Map<number, { readonly number: number; readonly nodes: ReadonlySet<string> }>()
+      for (const server of servers) {
+        const epoch = await servedEpoch(server)
+        const nodes = epoch === undefined ? undefined : await read(server)
+        if (epoch === undefined || nodes === undefined || (await servedEpoch(server)) !== epoch) continue
+        const first = firsts.get(epoch) ?? { number: server.number, nodes }
+        firsts.set(epoch, first)
+        const differing = [...nodes, ...first.nodes].filter((node) => nodes.has(node) !== first.nodes.has(node))
+        if (differing.length > 0)
+          throw new Violation(
+            "EqualZxidEqualTree",
+            `servers ${first.number} and ${server.number} serve epoch ${epoch}, and only one has ${listOf(differing)}`,
+          )
+        await expectRightDigests(server)
+      }
+    },
 
     /** Runs steps while a client writes and reads on these servers. Any answer must come from the ensemble's own history. */
     underLoad: async (

@@ -3,8 +3,8 @@
  *
  * Some mistakes leave files that are a correct state of the same ensemble, so no server can notice them. The procedures leave them out:
  *
- * - A running copy of the same ensemble's volumes, and a volume of a history that a restore has abandoned. They have the ensemble's id.
- * - A complete but old volume on a majority, or on a minority that votes before it has caught up. It looks like a server that was down.
+ * - A running copy of the same ensemble's volumes. It has the ensemble's id.
+ * - A complete but old volume on a minority that votes before it has caught up. It looks like a server that was down.
  * - Writes while members with disjoint quorums run. Each side is a valid ensemble by its own zoo.cfg.
  */
 import { setTimeout as sleep } from "node:timers/promises"
@@ -38,6 +38,9 @@ const membersMax = 6
 
 /** Less than the three seconds for which empty servers wait for a member that they cannot reach. */
 const togetherMs = 2000
+
+/** Lost writes can look like an uncommitted tail, whose files a server keeps without a warning. */
+const anyLevel = / - (?:INFO|WARN|ERROR) /
 
 const shuffled = (random: Random, servers: readonly Server[]): readonly Server[] => someOf(random, servers, servers.length)
 const without = (servers: readonly Server[], left: readonly Server[]): readonly Server[] => servers.filter((one) => !left.includes(one))
@@ -244,6 +247,7 @@ const restoreIntoNew = async (operator: Operator): Promise<void> => {
     // An ensemble that serves need not give way, so only the weaker property holds. The operator then reads the manual.
     count("restores beside an empty ensemble that serves")
     await checks.expectUp(others)
+    await checks.expectOneTree(main.members)
     await expectTraceable()
     return restoreEverywhere(operator, backup, asInManual)
   }
@@ -299,11 +303,11 @@ const foreignFilesWithoutId = async (operator: Operator): Promise<void> => {
   const victims = minorityOf(operator)
   const others = await takeOut(operator, victims)
   restore(operator, victims, backup, { removed: "Apache's files", copied: "Apache's files" })
-  // The lost writes can look like an uncommitted tail, whose files a server keeps without a warning.
-  const expectTraceable = checks.noteFiles(main.members, / - (?:INFO|WARN|ERROR) /)
+  const expectTraceable = checks.noteFiles(main.members, anyLevel)
   await start(operator, victims)
   await sleep(random.between(1000, 5000))
   await restartLeader(operator, main, others)
+  await checks.expectOneTree(main.members)
   await expectTraceable()
   await restoreEverywhere(operator, backups.at(-1)!, asInManual)
 }
@@ -337,6 +341,64 @@ const reusedAddress = async (operator: Operator): Promise<void> => {
     dead.process.start()
     await checks.expectServed(main, main.members)
   })
+}
+
+// Several histories among the members
+
+/**
+ * A majority begins another history while the other servers are down, from empty volumes or from a backup. Both histories use the same zxids,
+ * and either can win. So only the weaker properties hold, and the operator then restores a backup.
+ */
+const oldVolumesReturn = async (operator: Operator, isRestored: boolean): Promise<void> => {
+  const { random, main, backups, checks } = operator
+  const backup = pick(random, backups)
+  await age(operator, main, main.members, 3)
+  const late = minorityOf(operator)
+  const early = without(main.members, late)
+  await stop(operator, main.members)
+  if (isRestored) {
+    restore(operator, early, backup, { removed: "the whole volume", copied: pick(random, selectionNames) })
+    returnTo(operator, backup)
+  } else {
+    empty(operator, early)
+    main.nodes = noNodes()
+  }
+  await start(operator, early)
+  await work(operator, main, early)
+  await age(operator, main, early, 2)
+  const expectTraceable = checks.noteFiles(main.members, anyLevel)
+  await start(operator, late)
+  await sleep(random.between(1000, 8000))
+  await checks.expectOneTree(main.members)
+  const restarted = someOf(random, main.members, random.between(1, main.members.length))
+  await stop(operator, restarted)
+  await start(operator, restarted)
+  await sleep(random.between(5000, 10_000))
+  await checks.expectOneTree(main.members)
+  await expectTraceable()
+  await restoreEverywhere(operator, backup, asInManual)
+}
+
+/** Each server first runs with only its own line, or with those of a part of the members. At most one of these ensembles gets nodes. */
+const joinEnsembles = async (operator: Operator): Promise<void> => {
+  const { site, random, main, checks } = operator
+  await stop(operator, main.members)
+  empty(operator, main.members)
+  returnTo(operator, { about: "nothing", files: [], nodes: noNodes() })
+  const first = someOf(random, main.members, random.skewed(1, main.members.length - 1))
+  for (const members of [first, ...without(main.members, first).map((server) => [server])]) {
+    const part = { ...main, members, nodes: members === first ? main.nodes : noNodes() }
+    site.note(`an ensemble begins with ${namesOf(members)}`)
+    for (const server of members) site.configure(server, members)
+    await start(operator, members)
+    await checks.expectUp(members)
+    await age(operator, part, members, 2, true)
+    // Sessions are transactions, too.
+    if (random.chance(0.5)) await checks.expectServed(part, members, members === first ? random.between(0, 1) : 0)
+    await sleep(random.between(200, 2000))
+  }
+  if (random.chance(0.5)) await stop(operator, main.members)
+  await changeTo(operator, main.members)
 }
 
 // Old files
@@ -424,7 +486,9 @@ const resize = async (operator: Operator): Promise<void> => {
   if (random.chance(0.7)) await changeSize(length)
 }
 
-export const procedures = {
+type Procedure = (operator: Operator) => Promise<void>
+
+const ofOneHistory = {
   "restore a backup on all servers": restoreOnAll,
   "restore a backup or an old volume on a minority": restoreOnMinority,
   "restore a backup on a majority": restoreOnMajority,
@@ -435,4 +499,16 @@ export const procedures = {
   "keep three logs and three snapshots": cleanUp,
   "add a member, and then remove a dead one": replaceDead,
   "grow and shrink by restarts": resize,
-} as const satisfies Readonly<Record<string, (operator: Operator) => Promise<void>>>
+}
+
+const ofSeveralHistories = {
+  "attach old volumes after a new installation": (operator: Operator) => oldVolumesReturn(operator, false),
+  "attach old volumes after a restore": (operator: Operator) => oldVolumesReturn(operator, true),
+  "join servers that have begun as separate ensembles": joinEnsembles,
+}
+
+export const procedures: Readonly<Record<string, Procedure>> = { ...ofOneHistory, ...ofSeveralHistories }
+
+/** Draws a procedure. The group has random numbers of its own, so a new procedure changes only the stored runs of its group. */
+export const drawProcedure = (ofGroup: Random, random: Random): readonly [name: string, procedure: Procedure] =>
+  pick(random, Object.entries(ofGroup.chance(0.25) ? ofSeveralHistories : ofOneHistory))

@@ -16,7 +16,7 @@ import type { EnterWorld } from "../system/install.ts"
 import { networkOf } from "../system/network.ts"
 import { simulatedSystem } from "../system/services.ts"
 import { checksOf, Violation } from "./checks.ts"
-import { type Operator, procedures, workAndBackUp } from "./procedures.ts"
+import { drawProcedure, type Operator, workAndBackUp } from "./procedures.ts"
 import { routeAmong, type Server, siteOf } from "./site.ts"
 
 /** A run has one procedure, and a further one for each of these parts of `Plan.seconds`. Procedures take too long for a limit of time. */
@@ -65,7 +65,7 @@ export const playOperator = async (
       if (leftOut.includes(number)) continue
       // With random numbers of its own, a procedure stays the same if an earlier one is left out.
       const own = { ...operator, random: new Random(seed * 10_000 + number) }
-      const [name, procedure] = pick(own.random, Object.entries(procedures))
+      const [name, procedure] = drawProcedure(new Random(seed * 10_000 + 4950 + number), own.random)
       doing = name
       faults += 1
       site.note(`fault ${number}: ${name}`)

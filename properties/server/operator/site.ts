@@ -112,11 +112,12 @@ export const siteOf = (simulation: Simulation, { system, tickTimeMs, settings, h
 
   /** Writes the zoo.cfg for the next start of a server. */
   const configure = ({ home }: Server, members: readonly Server[]): void => {
+    const alone = members.length === 1 ? ["standaloneEnabled=false"] : []
     const lines = members.map(({ id, machine, clientPort }) => `server.${id}=${machine.host}:${quorumPort}:${electionPort};${clientPort}`)
     const folders = [`dataDir=${home}/data`, ...(hasLogDir ? [`dataLogDir=${home}/datalog`] : [])]
     tree.replace(
       `${home}/zoo.cfg`,
-      [...commonSettings, `tickTime=${tickTimeMs}`, ...settings, ...folders, ...lines, ""].join("\n"),
+      [...commonSettings, `tickTime=${tickTimeMs}`, ...settings, ...folders, ...alone, ...lines, ""].join("\n"),
       world.now(),
     )
   }
