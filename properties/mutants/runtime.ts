@@ -315,8 +315,8 @@ protocol/machine/identity.ts
 +false`,
   EmptyTreeWins: mutant("a new installation defends its empty tree against a restored backup", withProcedures)`
 protocol/machine/identity.ts
--if (identity?.isEmpty !== true || !hasPast) return false
-+if (true) return false
+-if (identity?.isEmpty !== true || !hasPast) return undefined
++if (true) return undefined
 protocol/machine/identity.ts
 -state.identity?.isEmpty === false && restoredHistory(state) !== undefined
 +false`,

@@ -53,6 +53,7 @@ export const acceptsNotification = (step: Draft, input: Extract<Input, { _tag: "
   const { from, notification } = input.notification
   const known = isRemembered(step.state, from) && {
     origins: { ...identity.origins, [from]: origin },
+    configurations: { ...identity.configurations, [from]: notification.configuration },
     refused: { ...identity.refused, [from]: undefined },
   }
   change(step, { isEmpty, ...known })
@@ -63,11 +64,12 @@ export const acceptsNotification = (step: Draft, input: Extract<Input, { _tag: "
   }
   const refusal = Identity.refusalOf(step.state, notification, origin)
   if (refusal !== undefined) refuse(step, from, refusal)
-  if (Identity.mustStartAnew(step.state, from, notification)) {
+  const other = Identity.voterToYieldTo(step.state, from, notification)
+  if (other !== undefined) {
     change(step, { startsAnew: true })
     step.outputs.push({
       _tag: "StartAnew",
-      why: `server ${from} has other data, and the tree of this server has always been empty`,
+      why: `server ${other} has other data, and the tree of this server has always been empty`,
     })
   }
   const isIgnored = refusal !== undefined || Identity.isOutsider(step.state, from)

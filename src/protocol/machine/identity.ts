@@ -11,7 +11,11 @@
  * - Each voter of an ensemble with an id has recorded its leader's voters. So complete files
  *   without that record are a *copy* from elsewhere, and their server is repaired.
  * - A server whose tree has always been empty has nothing to defend. It *starts anew* for a member
- *   with other data, such as a backup.
+ *   with other data, such as a backup. It also does so for an empty member with another id, if
+ *   its own ensemble has no quorum.
+ *
+ * Equal or missing ids do not show that two servers have one history. Each synchronization checks
+ * that with a fingerprint; see src/store/storage/fingerprint.ts.
  */
 import { type Ensemble, isQuorumOf, type Member, type ServerId } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
@@ -56,6 +60,8 @@ export type Identity = FoundIdentity & {
   readonly isEmpty: boolean
   /** The origin in the last notification of each accepted server that sends one. */
   readonly origins: Readonly<Record<ServerId, Origin | undefined>>
+  /** The configuration in the same notification. */
+  readonly configurations: Readonly<Record<ServerId, string | undefined>>
   readonly refused: Readonly<Record<ServerId, Refusal | undefined>>
   /**
    * The ids that the learners of this leader have, or were sent. Apache's servers and earlier
@@ -72,6 +78,7 @@ export const identityAtStart = (found: FoundIdentity, isIntact: boolean): Identi
   isStored: true,
   isEmpty: false,
   origins: {},
+  configurations: {},
   refused: {},
   learners: {},
   startsAnew: false,
@@ -169,23 +176,32 @@ export const needsSnapshot = (state: State): boolean =>
   state.zab.barred !== state.zab.epoch
 
 /**
- * True if this server must give up its empty tree for the data of the sender. The sender must know
- * the members by the same addresses, or it has merely got the address of one. No other voter may
- * have data that this server's ensemble has committed: all are known to have none, or a quorum of
- * them is intact with other data.
+ * The voter for whose data this server must give up its empty tree; undefined if there is none.
+ * That voter must know the members by the same addresses, or it has merely got the address of one.
+ * No other voter may have data that this server's ensemble has committed: all are known to have
+ * none, or a quorum of them is intact with other data. (Spec: StartAnew.)
  */
-export const mustStartAnew = (state: State, from: ServerId, { configuration }: Notification): boolean => {
+export const voterToYieldTo = (state: State, from: ServerId, notification: Notification): ServerId | undefined => {
   const { identity, zab, election, reader, repair } = state
   // A tree is also empty if its files are damaged, or its volume is not mounted. Only an operator
   // may give these up.
-  if (repair?._tag === "UnderRepair" && repair.loss === "certain") return false
+  if (repair?._tag === "UnderRepair" && repair.loss === "certain") return undefined
+  const lastOf = (id: ServerId): Notification | undefined => (id === from ? notification : peerOf(state.peers, id).last)
   const isKnownAsEmpty = (id: ServerId): boolean =>
-    originOfPeer(state, id)?.isEmpty === true && (peerOf(state.peers, id).last?.peerEpoch ?? 0) >= 0
+    originOfPeer(state, id)?.isEmpty === true && (lastOf(id)?.peerEpoch ?? 0) >= 0
   const hasPast = identity?.id !== noId || zab.currentEpoch > 0 || !Zxid.equal(zab.processed, Zxid.zero)
-  if (identity?.isEmpty !== true || !hasPast) return false
+  if (identity?.isEmpty !== true || !hasPast) return undefined
+  const { ensemble, self, configuration } = election.settings
+  const isOwnAndIntact = (id: ServerId): boolean => {
+    const origin = id === self ? originOf(state, true) : originOfPeer(state, id)
+    return origin?.files === "intact" && !isForeign(state, origin.id)
+  }
+  // Among empty ensembles, one with a quorum stays, so that its clients keep their sessions.
+  const lacksQuorum = zab.role === "LOOKING" && !isQuorumOf(ensemble, isOwnAndIntact)
   const hasOtherData = (id: ServerId): boolean => {
     const origin = originOfPeer(state, id)
-    if (origin?.isEmpty !== false) return false
+    if (origin === undefined) return false
+    if (origin.isEmpty) return lacksQuorum && origin.files === "intact" && isForeign(state, origin.id)
     // In this server's own ensemble, its later epoch would contain the nodes of a server with a
     // role. Its tree is empty, so that server belongs to another ensemble.
     const { last } = peerOf(state.peers, id)
@@ -196,16 +212,15 @@ export const mustStartAnew = (state: State, from: ServerId, { configuration }: N
     )
   }
   const voters = otherVoters(election)
-  if (
-    !voters.includes(from) ||
-    !hasOtherData(from) ||
-    reader?.haveSameAddresses?.(configuration, election.settings.configuration) !== true
-  )
-    return false
   const isIntactElsewhere = (id: ServerId): boolean => originOfPeer(state, id)?.files === "intact" && hasOtherData(id)
-  return (
-    voters.every((id) => hasOtherData(id) || isKnownAsEmpty(id)) ||
-    isQuorumOf(election.settings.ensemble, isIntactElsewhere)
+  if (!voters.every((id) => hasOtherData(id) || isKnownAsEmpty(id)) && !isQuorumOf(ensemble, isIntactElsewhere))
+    return undefined
+  // An earlier notification can be outdated, so it counts only if this server cannot serve anyway.
+  return voters.find(
+    (id) =>
+      (id === from || lacksQuorum) &&
+      hasOtherData(id) &&
+      reader?.haveSameAddresses?.(identity.configurations[id] ?? "", configuration) === true,
   )
 }
 

@@ -138,6 +138,25 @@ describe("an empty server", () => {
     ],
   ])("stays if %s", (_, inputs) => expect(startsAnew(...inputs)).toBe(false))
 
+  const emptyOne = (from: number, origin: Partial<Origin>, configuration = "") =>
+    hears(from, { ...proposes(from), configuration }, { isEmpty: true, ...origin }, true)
+
+  it.each([
+    ["has a third id", true, emptyOne(3, { id: drawn })],
+    ["is new", true, emptyOne(3, { id: noId, files: "unproven" })],
+    ["completes its quorum", false, emptyOne(3, {})],
+    ["has nodes of its ensemble", false, hears(3, proposes(3), {}, true)],
+    ["has damaged files", false, hears(3, proposes(3, -1, uninitialized), { files: "lost", isEmpty: true }, true)],
+    ["is unknown", false, []],
+  ])("beside an empty server with another id, and a voter that %s, starts anew: %s", (_, expected, third) => {
+    const other = emptyOne(1, { id: theirs })
+    expect([startsAnew(...other, ...third), startsAnew(...third, ...other)]).toEqual([expected, expected])
+  })
+
+  it("stays beside an empty server with other addresses", () => {
+    expect(startsAnew(...emptyOne(1, { id: theirs }, "other"), ...emptyOne(3, { id: noId, files: "unproven" }))).toBe(false)
+  })
+
   it("gets no follower with a backup", () => {
     const restored = started(1, { id: noId, voters: [], mayBeRestored: true }, { ...files, loss: "possible" })
     const decided = [2, 3].flatMap((from) =>
