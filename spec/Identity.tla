@@ -4,10 +4,13 @@
 (* a second id in one ensemble would split it for ever. This module shows  *)
 (* that crashes and changes of the leader cause none.                      *)
 (*                                                                         *)
+(* MixedSpec and ApartSpec begin after an operator's work, with several    *)
+(* histories or ids. Equal zxids and equal ids then prove nothing.         *)
+(*                                                                         *)
 (* Zab is left out. Any voter can lead at any time, also beside others,    *)
 (* and a server can follow any leader that accepts it.                     *)
 (***************************************************************************)
-EXTENDS Naturals
+EXTENDS Naturals, FiniteSets, Sequences
 
 CONSTANTS
     Server,
@@ -31,17 +34,31 @@ VARIABLES
     \* told[s]: the id on its way to s from its leader, or NoId.
     told,
     \* The number of drawn ids. Each is different from all others.
-    drawn
+    drawn,
+    \* history[s]: the transactions that have made the tree of s. The position of each is its zxid.
+    history
 
-vars == <<id, stored, leader, learners, told, drawn>>
+vars == <<id, stored, leader, learners, told, drawn, history>>
 
-Init ==
-    /\ id = [s \in Server |-> NoId]
+Stopped ==
     /\ stored = id
-    /\ told = id
+    /\ told = [s \in Server |-> NoId]
     /\ leader = [s \in Server |-> Nobody]
     /\ learners = [s \in Server |-> {}]
-    /\ drawn = 0
+
+NoHistories == history = [s \in Server |-> <<>>]
+
+Init == id = [s \in Server |-> NoId] /\ NoHistories /\ drawn = 0 /\ Stopped
+
+\* Each server has any id and any volume: a, b is the original history, a, c follows the restore
+\* of a backup, and x, y belongs to another installation.
+MixedInit ==
+    /\ id \in [Server -> NoId..MaxIds]
+    /\ history \in [Server -> {<<>>, <<"a">>, <<"a", "b">>, <<"a", "c">>, <<"x">>, <<"x", "y">>}]
+    /\ drawn = MaxIds /\ Stopped
+
+\* Each server has been an empty ensemble of its own.
+ApartInit == id = [s \in Server |-> s] /\ NoHistories /\ drawn = MaxIds /\ Stopped
 
 \* Two servers exchange votes and packets unless both have ids, and these differ.
 Accepts(s, t) == id[s] = NoId \/ id[t] = NoId \/ id[s] = id[t]
@@ -49,12 +66,26 @@ Accepts(s, t) == id[s] = NoId \/ id[t] = NoId \/ id[s] = id[t]
 Lead(l) ==
     /\ l \in Voter /\ leader[l] = Nobody
     /\ leader' = [leader EXCEPT ![l] = l]
-    /\ UNCHANGED <<id, stored, learners, told, drawn>>
+    /\ UNCHANGED <<id, stored, learners, told, drawn, history>>
 
+\* The history of s after its synchronization. DIFF and TRUNC keep its transactions up to a zxid
+\* that both servers have. It accepts them only with the leader's fingerprint at this zxid, which
+\* is the transaction itself here. Otherwise it takes a snapshot.
+Continue(s, l) ==
+    LET own == history[s]
+        new == history[l]
+        zxid == IF Len(own) < Len(new) THEN Len(own) ELSE Len(new)
+        isSame == \/ zxid > 0 /\ own[zxid] = new[zxid]
+                  \/ Mutant("TrustsZxids")
+                  \/ Mutant("TrustsIds") /\ id[s] # NoId /\ id[s] = id[l]
+    IN  IF isSame THEN SubSeq(own, 1, zxid) \o SubSeq(new, zxid + 1, Len(new)) ELSE new
+
+\* An id passes between two servers only after this step. A crash leaves the old or the new history.
 Follow(s, l) ==
     /\ leader[s] = Nobody /\ leader[l] = l /\ Accepts(s, l)
     /\ leader' = [leader EXCEPT ![s] = l]
     /\ learners' = [learners EXCEPT ![l] = {c \in @ : c.server # s} \cup {[server |-> s, id |-> id[s]]}]
+    /\ history' = [history EXCEPT ![s] = Continue(s, l)]
     /\ UNCHANGED <<id, stored, told, drawn>>
 
 EndsRole(s) ==
@@ -67,11 +98,11 @@ Leave(s) ==
     /\ leader[s] # Nobody
     /\ stored[s] = id[s] \/ Mutant("LeavesBeforeStore")
     /\ EndsRole(s)
-    /\ UNCHANGED <<id, stored, drawn>>
+    /\ UNCHANGED <<id, stored, drawn, history>>
 
-Crash(s) == EndsRole(s) /\ id' = [id EXCEPT ![s] = stored[s]] /\ UNCHANGED <<stored, drawn>>
+Crash(s) == EndsRole(s) /\ id' = [id EXCEPT ![s] = stored[s]] /\ UNCHANGED <<stored, drawn, history>>
 
-Store(s) == stored[s] # id[s] /\ stored' = [stored EXCEPT ![s] = id[s]] /\ UNCHANGED <<id, leader, learners, told, drawn>>
+Store(s) == stored[s] # id[s] /\ stored' = [stored EXCEPT ![s] = id[s]] /\ UNCHANGED <<id, leader, learners, told, drawn, history>>
 
 \* A quorum is not enough: an absent voter may be the only one with an earlier id.
 MayDraw(l) ==
@@ -83,12 +114,12 @@ Draw(l) ==
     /\ leader[l] = l /\ id[l] = NoId /\ MayDraw(l) /\ drawn < MaxIds
     /\ drawn' = drawn + 1
     /\ id' = [id EXCEPT ![l] = drawn']
-    /\ UNCHANGED <<stored, leader, learners, told>>
+    /\ UNCHANGED <<stored, leader, learners, told, history>>
 
 Adopt(l) ==
     /\ leader[l] = l /\ id[l] = NoId
     /\ \E c \in learners[l] : c.id # NoId /\ id' = [id EXCEPT ![l] = c.id]
-    /\ UNCHANGED <<stored, leader, learners, told, drawn>>
+    /\ UNCHANGED <<stored, leader, learners, told, drawn, history>>
 
 \* The leader sends only a stored id. Otherwise an observer could be the only server that keeps it.
 Tell(l, s) ==
@@ -96,20 +127,48 @@ Tell(l, s) ==
     /\ \E c \in learners[l] : c.server = s /\ c.id # id[l]
     /\ stored[l] = id[l] \/ Mutant("TellsBeforeStore")
     /\ told' = [told EXCEPT ![s] = id[l]]
-    /\ UNCHANGED <<id, stored, leader, learners, drawn>>
+    /\ UNCHANGED <<id, stored, leader, learners, drawn, history>>
 
 Learn(s) ==
     /\ told[s] # NoId
     /\ id' = [id EXCEPT ![s] = told[s]]
     /\ told' = [told EXCEPT ![s] = NoId]
-    /\ UNCHANGED <<stored, leader, learners, drawn>>
+    /\ UNCHANGED <<stored, leader, learners, drawn, history>>
+
+IsQuorum(servers) == 2 * Cardinality(servers) > Cardinality(Voter)
+
+\* A server whose tree has always been empty gives up its id for a voter of another ensemble. If
+\* that one is empty, too, an ensemble with a quorum stays.
+StartAnew(s) ==
+    LET lacksQuorum == leader[s] = Nobody /\ ~IsQuorum({t \in Voter : id[t] = id[s]})
+        others == {t \in Voter : ~Accepts(s, t) /\ (history[t] # <<>> \/ (lacksQuorum /\ ~Mutant("DefendsEmpty")))}
+    IN  /\ history[s] = <<>> /\ others # {}
+        /\ IsQuorum(others) \/ \A t \in Voter \ others : history[t] = <<>>
+        /\ EndsRole(s)
+        /\ id' = [id EXCEPT ![s] = NoId]
+        /\ stored' = [stored EXCEPT ![s] = NoId]
+        /\ UNCHANGED <<drawn, history>>
 
 Next ==
     \/ \E s \in Server : Lead(s) \/ Leave(s) \/ Crash(s) \/ Store(s) \/ Draw(s) \/ Adopt(s) \/ Learn(s)
     \/ \E s, l \in Server : Follow(s, l) \/ Tell(l, s)
 
+\* Spec leaves StartAnew out, because an ensemble with nodes must keep one id without it.
 Spec == Init /\ [][Next]_vars
+
+MixedNext == Next \/ \E s \in Server : StartAnew(s)
+MixedSpec == MixedInit /\ [][MixedNext]_vars
+ApartSpec == ApartInit /\ [][MixedNext]_vars
 
 \* No two disks of the ensemble have different ids.
 OneId == \A s, t \in Server : stored[s] = NoId \/ stored[t] = NoId \/ stored[s] = stored[t]
+
+\* A leader and its learners have the same tree.
+OneTree == \A l \in Server : \A c \in learners[l] : leader[c.server] = l => history[c.server] = history[l]
+
+\* Empty servers without roles need no operator: they accept each other, or one of them gives way.
+EmptyServersJoin ==
+    (\A s \in Server : history[s] = <<>> /\ leader[s] = Nobody) =>
+        \/ \A s, t \in Server : Accepts(s, t)
+        \/ \E s \in Server : ENABLED StartAnew(s)
 =============================================================================

@@ -320,6 +320,10 @@ protocol/machine/identity.ts
 protocol/machine/identity.ts
 -state.identity?.isEmpty === false && restoredHistory(state) !== undefined
 +false`,
+  FingerprintIgnored: mutant("a learner continues another history that has the leader's zxids", withProcedures)`
+store/storage/fingerprint.ts
+-one[part] === other[part]
++true`,
   ReplacedFilesDeleted: mutant("a server deletes the history that its leader's snapshot replaces", withProcedures)`
 server/disk/database.ts
 -await keepFiles(zxid, received)

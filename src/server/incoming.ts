@@ -1,12 +1,13 @@
 /**
  * Turns the packets of the quorum port into inputs of the state machine. Checks the bytes that the state machine does not read, so that a
- * faulty peer cannot damage the log or the tree, and asks the disk about truncations. Parses a snapshot while it arrives, so that memory never
+ * faulty peer cannot damage the log or the tree, and asks the disk about DIFF and TRUNC. Parses a snapshot while it arrives, so that memory never
  * contains both the received bytes and the tree. (Apache: Learner.syncWithLeader, Follower.processPacket, ZKDatabase.deserializeSnapshot.)
  */
 import { assert } from "../base/assert.ts"
 import type { Sizes } from "../base/sizes.ts"
 import { format, type Zxid } from "../base/zxid.ts"
 import type { Input, State } from "../protocol/machine/state.ts"
+import type { Fingerprint } from "../store/storage/fingerprint.ts"
 import { type ReplayedTree, treeReplica } from "../store/storage/replica.ts"
 import { inputFrom } from "../store/wire/input.ts"
 import type { DiskTask } from "../protocol/zab/disk-task.ts"
@@ -19,6 +20,7 @@ import type { TxnBytes } from "../store/wire/quorum-packet-data.ts"
 import type { WirePacket } from "../store/wire/quorum-packet-contents.ts"
 import type { Packet } from "../protocol/zab/packet.ts"
 import type { Database } from "./disk/database.ts"
+import { fingerprintIn } from "./fingerprints.ts"
 import type { Connection } from "./quorum-port/connection.ts"
 
 /** The bytes that a leader sends after a snapshot to mark its end. (Apache: LearnerHandler, "BenWasHere".) */
@@ -67,6 +69,8 @@ export const withCompleteSnapshot = (task: DiskTask): DiskTask => {
 
 export type IncomingOptions = {
   readonly database: Pick<Database, "truncationProblem">
+  /** Compares the own history with the leader's fingerprint; see fingerprints.ts. */
+  readonly historyProblem?: (zxid: Zxid, leaders: Fingerprint) => Promise<string | undefined> | undefined
   readonly state: () => Pick<State, "zab" | "held">
   readonly feed: (input: Input) => void
   /** Closes the connection. `why` is a clause for the log. */
@@ -102,13 +106,23 @@ const formatError = ({ payload }: TxnBytes): string | undefined => {
 }
 
 /** Creates the packet checks of one server. */
-export const incomingOf = ({ database, state, feed, refuse, heldBytesMax = heldBytesMaxDefault, sizes }: IncomingOptions): Incoming => {
+export const incomingOf = ({
+  database,
+  historyProblem,
+  state,
+  feed,
+  refuse,
+  heldBytesMax = heldBytesMaxDefault,
+  sizes,
+}: IncomingOptions): Incoming => {
   /** The snapshot that is being received. */
   let snapshot: { readonly from: Connection; readonly zxid: Zxid; readonly arriving: ArrivingSnapshot } | undefined
   /** Bytes of transactions that were received from the leader, but not applied. */
   let held = 0
-  /** The connection whose TRUNC waits for the disk. */
-  let truncating: Connection | undefined
+  /** The connection whose DIFF or TRUNC waits for the disk. */
+  let checking: Connection | undefined
+  /** The leader's fingerprint. Apache's servers and earlier versions send none. */
+  let fingerprint: Fingerprint | undefined
 
   const txnProblem = (txn: TxnBytes): string | undefined => {
     const wrong = formatError(txn)
@@ -121,14 +135,19 @@ export const incomingOf = ({ database, state, feed, refuse, heldBytesMax = heldB
     return undefined
   }
 
-  /** Asks the disk if it can truncate the log. No further packets are read meanwhile. */
-  const checkTruncation = (connection: Connection, packet: Extract<Packet, { readonly _tag: "TRUNC" }>): void => {
+  /** Checks that this server can continue its history as the leader asks. No further packets are read while the disk is asked. */
+  const checkContinuation = (connection: Connection, packet: Extract<Packet, { readonly _tag: "DIFF" | "TRUNC" }>): void => {
     const from = connection.peer
-    truncating = connection
+    const zxid = packet._tag === "TRUNC" ? packet.zxid : state().zab.processed
+    const doubt = fingerprint && historyProblem?.(zxid, fingerprint)
+    if (packet._tag === "DIFF" && doubt === undefined) return feed({ _tag: "Received", from, packet })
+    const problem = async (): Promise<string | undefined> =>
+      (await Promise.all([packet._tag === "TRUNC" ? database.truncationProblem(zxid) : undefined, doubt])).find((why) => why !== undefined)
+    checking = connection
     connection.pause()
-    void database.truncationProblem(packet.zxid).then((why) => {
-      if (truncating === connection)
-        feed(why === undefined ? { _tag: "Received", from, packet } : { _tag: "TruncationImpossible", from, zxid: packet.zxid, why })
+    void problem().then((why) => {
+      if (checking === connection)
+        feed(why === undefined ? { _tag: "Received", from, packet } : { _tag: "TruncationImpossible", from, zxid, why })
       connection.resume()
     })
   }
@@ -137,9 +156,12 @@ export const incomingOf = ({ database, state, feed, refuse, heldBytesMax = heldB
     packet: (connection, packet) => {
       const { zab, held: fuzzy } = state()
       const why = packet._tag === "SNAP" ? snapshotError(zab, fuzzy, packet.zxid) : "txn" in packet ? txnProblem(packet.txn) : undefined
+      const isBeforeHistory = fuzzy === undefined && awaitsSynchronization(zab)
+      const part = isBeforeHistory ? fingerprintIn(packet) : undefined
       if (why !== undefined) refuse(connection, why)
       else if (packet._tag === "SNAP") snapshot = { from: connection, zxid: packet.zxid, arriving: arrivingSnapshot(packet.zxid, sizes) }
-      else if (packet._tag === "TRUNC" && fuzzy === undefined && awaitsSynchronization(zab)) checkTruncation(connection, packet)
+      else if (part !== undefined) fingerprint = { ...fingerprint, ...part }
+      else if (isBeforeHistory && (packet._tag === "DIFF" || packet._tag === "TRUNC")) checkContinuation(connection, packet)
       else feed({ _tag: "Received", from: connection.peer, packet })
     },
     piece: (bytes) => snapshot?.arriving.take(bytes),
@@ -157,7 +179,8 @@ export const incomingOf = ({ database, state, feed, refuse, heldBytesMax = heldB
     },
     forget: () => {
       snapshot = undefined
-      truncating = undefined
+      checking = undefined
+      fingerprint = undefined
       held = 0
     },
   }

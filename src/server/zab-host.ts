@@ -24,6 +24,7 @@ import { deliveriesOf } from "./deliveries.ts"
 import type { Database, DatabaseOptions } from "./disk/database.ts"
 import { type Connections, type ConnectionsOptions, open as openConnections, type QuorumPortError } from "./quorum-port/connections.ts"
 import type { Connection, ConnectionEvent, Ending } from "./quorum-port/connection.ts"
+import { fingerprintInMemory, historyProblem, packetsOfFingerprint } from "./fingerprints.ts"
 import { incomingOf, signature, withCompleteSnapshot } from "./incoming.ts"
 import { budgetOf } from "./system/budget.ts"
 import { type Services, Machine, readSizes, SystemClock } from "./system/services.ts"
@@ -132,7 +133,15 @@ export const openZabHost = Effect.fnUntraced(function* (
     clients.learnerLeft(peer)
     feed({ _tag: "ConnectionLost", other: peer, why: ending.detail, isReplaced: ending.reason === "replaced" })
   }
-  const incoming = incomingOf({ database, state, feed, refuse: end, heldBytesMax, sizes: sizes.store })
+  const incoming = incomingOf({
+    database,
+    historyProblem: (zxid, leaders) => historyProblem(database, state().zab, zxid, leaders),
+    state,
+    feed,
+    refuse: end,
+    heldBytesMax,
+    sizes: sizes.store,
+  })
   /** The recent commits for each running read of the log. A busy leader's window moves on meanwhile, which would leave a gap. */
   const collecting = new Set<Txn[]>()
   const deliveries = deliveriesOf({
@@ -230,11 +239,22 @@ export const openZabHost = Effect.fnUntraced(function* (
     connection.resume()
   }
 
+  /** The last zxid in each learner's ACKEPOCH. */
+  const reported = new WeakMap<Connection, Zxid.Zxid>()
+
+  /** Lets a learner check that it has this leader's history up to `zxid`. Apache's learners accept no PING at this point. */
+  const sendFingerprint = (connection: Connection, zxid = Zxid.zero): void => {
+    const { identity, zab } = state()
+    if (identity?.learners[connection.peer] === undefined) return
+    for (const packet of packetsOfFingerprint(fingerprintInMemory(zxid, database.state().tree, zab))) connection.send(packet)
+  }
+
   const on = (event: ConnectionEvent): void => {
     if (stopped) return
     switch (event._tag) {
       case "PacketReceived":
         if (mergeAcknowledgement(event.connection, event.packet) || handleClientTraffic(event.connection, event.packet)) return
+        if (event.packet._tag === "ACKEPOCH") reported.set(event.connection, event.packet.lastZxid)
         incoming.packet(event.connection, event.packet)
         return throttle(event.connection)
       case "SnapshotPiece":
@@ -272,6 +292,8 @@ export const openZabHost = Effect.fnUntraced(function* (
     if (committed !== undefined) clients.committing(committed)
     const connection = connections.with(to)
     if (connection === undefined) return
+    if (packet._tag === "DIFF") sendFingerprint(connection, reported.get(connection))
+    if (packet._tag === "TRUNC") sendFingerprint(connection, packet.zxid)
     connection.send(completed(packet) as WirePacket)
     // From now on, both sides use syncLimit instead of initLimit as their timeout.
     if (packet._tag === "ACK" && packet.zxid.counter === 0) connection.synchronized()

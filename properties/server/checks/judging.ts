@@ -23,10 +23,11 @@ export const leaderProblems = (log: readonly LogEntry[]): readonly string[] => {
 
 /**
  * The reasons for which a server warns that a quorum connection has ended, although both servers follow the protocol: the other process was
- * killed, the other server must follow a later leader, or needs a snapshot, or is too slow.
+ * killed, the other server must follow a later leader, or needs a snapshot, or is too slow. These runs have one history, so no
+ * fingerprints may differ.
  */
 const legalEnding =
-  /^(?:the other side closed the connection within|the learner's history is ahead|LEADERINFO of epoch|cannot truncate the log|.* wait to be sent|the follower has acknowledged nothing)/
+  /^(?:the other side closed the connection within|the learner's history is ahead|LEADERINFO of epoch|cannot truncate the log(?!.*another history)|.* wait to be sent|the follower has acknowledged nothing)/
 
 /** Finds packets that a server has refused. All simulated servers follow the protocol, so there must be none. */
 export const refusalProblems = (log: readonly LogEntry[]): readonly string[] =>

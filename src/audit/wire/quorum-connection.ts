@@ -5,6 +5,7 @@
  */
 import type { ServerId } from "../../base/ensemble.ts"
 import { fillerVersion } from "../../protocol/zab/packet.ts"
+import { fingerprintIn } from "../../server/fingerprints.ts"
 import type { PacketSender } from "../../store/wire/quorum-packet.ts"
 import type { WirePacket } from "../../store/wire/quorum-packet-contents.ts"
 import { numberOf, zxidText } from "../live/clients/history.ts"
@@ -86,6 +87,9 @@ const leaderPlaces: Partial<Readonly<Record<Type, Place>>> = {
   REVALIDATE: [7, 7],
 }
 
+/** Between two servers of zoocheck, the PINGs with a fingerprint precede DIFF and TRUNC. */
+const fingerprintPlace: Place = [3, 3]
+
 const places = { learner: learnerPlaces, leader: leaderPlaces }
 const synchronizing = 4
 const adopted = 6
@@ -118,6 +122,7 @@ export const quorumConnection = (
   const unlessAccepted = problemExcept(accepts)
   const stage = { learner: 0, leader: 0 }
   let learner: ServerId | undefined
+  let readsFingerprints = false
   let isObserver = false
   let accepted = 0
   let term: Term | undefined
@@ -235,6 +240,7 @@ export const quorumConnection = (
       case "OBSERVERINFO":
         learner = packet.serverId
         isObserver = packet._tag === "OBSERVERINFO"
+        readsFingerprints = packet.ensembleId !== undefined
         accepted = packet.acceptedEpoch
         return terms.reports(learner, accepted)
       case "LEADERINFO": {
@@ -312,7 +318,8 @@ export const quorumConnection = (
     learner: () => learner,
     stageOf: (side) => stages[stage[side]] ?? "",
     sent: (side, packet) => {
-      const place = places[side][packet._tag]
+      const place =
+        side === "leader" && readsFingerprints && fingerprintIn(packet) !== undefined ? fingerprintPlace : places[side][packet._tag]
       const now = stage[side]
       if (place === undefined || now < place[0] || now > place[1]) {
         const illegal = unlessAccepted("packet-legal", `a ${side} cannot send ${packet._tag} in this phase`)

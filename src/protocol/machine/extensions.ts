@@ -21,6 +21,12 @@ const epochs = {
   Poll: -6,
   /** The id of the ensemble; see identity.ts. */
   EnsembleId: -16,
+  /**
+   * The fingerprint of the leader's history at the zxid from which the next packet, a DIFF or a
+   * TRUNC, continues; see src/store/storage/fingerprint.ts. Earlier versions ignore both parts.
+   */
+  HistoryHeader: -17,
+  HistoryDigest: -18,
 } as const
 
 export type Extension = { readonly _tag: keyof typeof epochs; readonly value: number }

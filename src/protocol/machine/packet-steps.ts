@@ -149,6 +149,9 @@ const hearExtension = (step: Draft, from: ServerId, { _tag, value }: Extension):
     case "EnsembleId":
       Ids.idReceived(step, value)
       return false
+    case "HistoryHeader":
+    case "HistoryDigest":
+      return false
   }
 }
 

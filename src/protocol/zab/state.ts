@@ -163,7 +163,8 @@ export type Input =
   | { readonly _tag: "Received"; readonly from: ServerId; readonly packet: Packet }
   /**
    * Replaces the leader's TRUNC if the disk cannot truncate the log after this zxid, for example
-   * because the log does not contain it.
+   * because the log does not contain it. Also replaces a DIFF or TRUNC of a leader that has
+   * another history up to this zxid.
    */
   | { readonly _tag: "TruncationImpossible"; readonly from: ServerId; readonly zxid: Zxid.Zxid; readonly why: string }
   | DiskResult

@@ -26,7 +26,7 @@ import { forgetLogs, recordLog } from "../../store/storage/log-record.ts"
 import { appendAll, flush, type LogSettings, type LogWriter, logWriter, roll, defaultLogSettings } from "../../store/storage/log-writer.ts"
 import { applyChecked, type ReplayedTree, treeReplica } from "../../store/storage/replica.ts"
 import { install } from "../../store/storage/snapshot-writing.ts"
-import { type LoggedTxn, missingTxns } from "../../store/storage/window.ts"
+import { lastTxnUpTo, type LoggedTxn, missingTxns } from "../../store/storage/window.ts"
 import { type EpochFile, writeEpoch } from "../../store/storage/number-file.ts"
 import { type Recovered as Found, recovery } from "../../store/storage/recovery.ts"
 import { type Epochs, recoveryRulesOf } from "../../store/storage/recovery-rules.ts"
@@ -140,6 +140,8 @@ export type Database = {
    * possible. Also returns undefined if the log cannot be read, because the truncation itself reports that.
    */
   readonly truncationProblem: (zxid: Zxid.Zxid) => Promise<string | undefined>
+  /** Reads the newest logged transaction that is not after this zxid. Returns undefined if there is none, or if the log cannot be read. */
+  readonly lastTxnUpTo: (zxid: Zxid.Zxid) => Promise<LoggedTxn | undefined>
   /**
    * Reads from the log the transactions that a learner lacks. Meanwhile, the server continues to write to the log. Returns undefined if the
    * log does not contain all of them, if sending a snapshot is faster, or if the disk stalls: a snapshot comes from memory. For a learner
@@ -581,6 +583,7 @@ export const openDatabase = async ({
         const planned = (plan: Truncation): void => resolve(plan._tag === "Unreachable" ? plan.what : undefined)
         if (!closed && !hasFailed) push({ _tag: "PlanTruncation", zxid, planned })
       }),
+    lastTxnUpTo: (zxid) => readFiles((files) => lastTxnUpTo(files, zxid)).catch(ignoreUnreadable),
     missingTxns: (learner, wantsTxns = false) => found.readAfter(learner, diffBytesMax(state, system, wantsTxns)),
     clearIfEmpty: () =>
       exclusively(async () => {

@@ -6,6 +6,7 @@ import type { Socket } from "node:net"
 import type { ServerId } from "../../base/ensemble.ts"
 import type { Arrival } from "../../store/wire/packet-stream.ts"
 import { learnerInfoBytesMax } from "../../store/wire/quorum-packet-data.ts"
+import { extensionOf } from "../../protocol/machine/extensions.ts"
 import { type Channel, channelOver, remoteOf } from "./channel.ts"
 import type { ChannelCounters, Connection, ConnectionEvent, Ending, EndingReason } from "./connection.ts"
 import type { Settings } from "./settings.ts"
@@ -147,7 +148,8 @@ export const learnerConnections = ({ self, isMember, settings, counters, newId, 
       traffic: () => channel.traffic,
       send: (packet) => {
         channel.send(packet)
-        if (packet._tag === "PING") probe(learner)
+        // A learner does not answer every extension.
+        if (packet._tag === "PING" && extensionOf(packet.zxid) === undefined) probe(learner)
       },
       sendSnapshot: channel.sendSnapshot,
       queued: channel.queued,

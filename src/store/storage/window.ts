@@ -63,6 +63,20 @@ export class RecentTxns {
   }
 }
 
+/** Reads the newest transaction that is not after `zxid`; undefined if the logs have none. */
+export function* lastTxnUpTo({ log }: FileNames, zxid: Zxid.Zxid): FileReading<LoggedTxn | undefined> {
+  const [file] = logsAfter(zxid, logsIn(log.names))
+  if (file === undefined) return undefined
+  const last = new RecentTxns(1)
+  const visit: Visit = (epoch, counter, from, to, bytes) => {
+    const order = Zxid.compare({ epoch, counter }, zxid)
+    if (order <= 0) last.add(epoch, counter, bytes, from, to)
+    return order < 0
+  }
+  yield* scanEntries(fileInput(inLog(file.name)), visit, { readsPadding: false })
+  return last.taken()[0]
+}
+
 /**
  * Reads from the leader's log the transactions that a learner needs, if the leader no longer has all of them in memory. This avoids a
  * snapshot, which can be much larger. (Apache: TxnLogProposalIterator, LearnerHandler.syncFollower.)

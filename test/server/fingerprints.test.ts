@@ -1,0 +1,47 @@
+/** A learner compares its history with the fingerprint of its leader. */
+import { expect, it } from "vitest"
+import type { Txn } from "../../src/protocol/zab/packet.ts"
+import { fingerprintInMemory, historyProblem } from "../../src/server/fingerprints.ts"
+import { createOf, newFolder, openIn } from "./disk/folder.ts"
+
+const at = (counter: number) => ({ epoch: 1, counter })
+const [first, second, third] = [createOf(at(1), "/a"), createOf(at(2), "/b"), createOf(at(3), "/c")] as const
+
+/** The second transaction of another history: another session has created another node. */
+const foreign = createOf(at(2), "/x")
+;(foreign.payload as Uint8Array)[0] = 0x7f
+
+/** The second transaction with a wrong effect on the tree. */
+const defective = createOf(at(2), "/y")
+
+const serverWith = async (txns: readonly Txn[], place: "memory" | "log" | "snapshot") => {
+  const database = await openIn(newFolder())
+  for (const txn of txns) {
+    if (place !== "snapshot") database.submit({ _tag: "Append", txn })
+    database.deliver(txn, true)
+  }
+  // Waits for the log.
+  await database.purge(3)
+  return { database, zab: { window: place === "memory" ? txns : [] } }
+}
+
+const different = "the leader has another history up to 0x100000002"
+
+it.each([
+  ["the same history", "memory", [first, second], undefined],
+  ["the same history", "snapshot", [first, second], undefined],
+  ["a longer history", "log", [first, second, third], undefined],
+  ["a longer history", "snapshot", [first, second, third], "nothing shows that the leader has the same history"],
+  ["another history", "memory", [first, foreign], different],
+  ["another history", "log", [first, foreign, third], different],
+  ["another history", "snapshot", [first, foreign], different],
+  ["another tree after the same history", "memory", [first, defective], undefined],
+  ["another tree after the same history", "log", [first, defective], undefined],
+] as const)("a learner with %s in its %s", async (_, place, txns, why) => {
+  const [leader, learner] = await Promise.all([serverWith([first, second], "memory"), serverWith(txns, place)])
+  const tasks: unknown[] = []
+  const fingerprint = fingerprintInMemory(at(2), leader.database.state().tree, leader.zab)
+  const database = { ...learner.database, submit: (task: unknown) => void tasks.push(task) }
+  expect(await historyProblem(database, learner.zab, at(2), fingerprint)).toBe(why)
+  expect(tasks).toEqual(why === different ? [{ _tag: "SaveTree", why }] : [])
+})
