@@ -1,5 +1,5 @@
 /** Probes with inputs that need a reaction, and that few runs have: the end of a long wait, a foreign server, and the inputs of `zoocheck/protocol`. */
-import { isVoter, weightOf } from "../../../../src/base/ensemble.ts"
+import { isQuorumOf, isVoter, weightOf } from "../../../../src/base/ensemble.ts"
 import * as Zxid from "../../../../src/base/zxid.ts"
 import * as Exported from "../../../../src/protocol/adapter.ts"
 import { standing } from "../../../../src/protocol/election/election.ts"
@@ -112,15 +112,17 @@ const startsAnewRightly = inEachStage("anew", (machine, state, course) => {
     rest.reduce((one, id) => hear(one, id, origin, false, fields).state, state)
   const startsAnew = (one: State, origin: Origin, isEmpty = true): boolean => puts(hear(one, first, origin, isEmpty), "StartAnew")
   const amongEmpty = among(empty)
+  const emptyForeign = { ...foreign, isEmpty: true }
+  const canServe = isQuorumOf(election.settings.ensemble, (id) => (id === zab.settings.self ? repair === undefined : rest.includes(id)))
   const mayGiveUp = repair?._tag !== "UnderRepair" || repair.loss !== "certain"
   return allHold(course, {
     "empty servers start anew for other data, unless their files are damaged": [backup, foreign].every(
       (one) => startsAnew(amongEmpty, one) === mayGiveUp,
     ),
     "a server with nodes stays": !startsAnew(amongEmpty, backup, false),
-    "no server starts anew for its own ensemble, or for an empty one": ![own, { ...foreign, isEmpty: true }].some((one) =>
-      startsAnew(amongEmpty, one),
-    ),
+    "no server starts anew for its own ensemble": ![own, empty].some((one) => startsAnew(amongEmpty, one)),
+    "an empty ensemble gives way to another empty one exactly if it cannot serve":
+      startsAnew(amongEmpty, emptyForeign) === (mayGiveUp && !canServe),
     "the data of another voter is a reason to stay": !startsAnew(among(own), backup),
     "the damaged files of another voter are a reason to stay": !startsAnew(
       among(empty, { peerEpoch: -1, zxid: Zxid.uninitialized }),
