@@ -26,7 +26,7 @@ const commands = commandNames(
 const library = { index: "", client: "client/", testing: "testing/", audit: "audit/", protocol: "protocol/", tla: "tla/" }
 
 const { engines } = JSON.parse(readFileSync(`${root}/package.json`, "utf8")) as { readonly engines: { readonly node: string } }
-const least = engines.node.replace(">=", "")
+const least = engines.node.replace(/^\^(\d+)(\S+) \|\| >=/, "$1 from $1$2, or ")
 
 /** An old Node.js would fail somewhere in the code, for lack of a function. */
 const refusal = `if (parseInt(process.versions.node) < ${parseInt(least)} || !process.getBuiltinModule) throw new Error("zoocheck needs Node.js ${least} or later, and this is " + process.version)`

@@ -150,11 +150,10 @@ describe("the published package", () => {
   )
 
   it.each(["require", "import"])("rejects an old Node.js on %s, and names the required version", (way) => {
-    const { engines } = JSON.parse(textOf("package.json")) as { readonly engines: { readonly node: string } }
     const old = 'Object.defineProperty(process, "versions", { value: { ...process.versions, node: "18.19.1" } })'
     const { status, output } = run(process.execPath, ["-e", `${old}; void (async () => ${way}("zoocheck/client"))()`])
     expect(status).toBe(1)
-    expect(output).toContain(`Error: zoocheck needs Node.js ${engines.node.replace(">=", "")} or later`)
+    expect(output).toContain("Error: zoocheck needs Node.js 20 from 20.19, or 22.3 or later")
   })
 
   it("finds seeded faults of the server without its source files", () => {
