@@ -96,7 +96,7 @@ jobs:
           check='npx zoocheck check-model --engine embedded --module VoteOrder'
           cd "$(mktemp -d)" && npm install --ignore-scripts "$GITHUB_WORKSPACE"/zoocheck-*.tgz
           $check
-          cd "$(mktemp -d)" && npm install "git+file://$GITHUB_WORKSPACE"
+          cd "$(mktemp -d)" && npm install --allow-git=root "git+file://$GITHUB_WORKSPACE"
           $check
 
   # Each night has a new seed. A violation fails the job, and the output ends with the command that repeats it.
