@@ -16,7 +16,8 @@ Runs random tests with faults. The main campaigns are:
   all             all simulated campaigns, one after the other, with a new seed
 
 --subject FILE tests another implementation of the protocol (docs/implementations.md), in the campaign for the parts that it has.
-NAME --help lists the options of a campaign. With --html, every campaign prints its result as a page for a browser.`
+NAME --help lists the options of a campaign. With --html, every campaign prints its result as a page for a browser.
+With --no-keep, no campaign adds a violation to the corpus.`
 
 const otherNames = `Further simulations:
 
@@ -145,10 +146,13 @@ const storing = [
 /** The other simulated campaigns. */
 const others = ["disk", "audit", "interruptions"]
 
-const run = async (name: string, args: readonly string[]): Promise<number> => {
+const run = async (name: string, given: readonly string[]): Promise<number> => {
   const campaign = campaigns.get(known("campaign", name, [...campaigns.keys()]))
   if (campaign === undefined) return 2
-  if (storing.includes(name) || !args.includes("--html")) return campaign(args)
+  if (storing.includes(name)) return campaign(given)
+  // The others add nothing to the corpus. They accept the option, so that one command line fits every campaign.
+  const args = name === "all" ? given : given.filter((arg) => arg !== "--no-keep")
+  if (!args.includes("--html")) return campaign(args)
   const { printLogPage } = await import("./report/log-page.ts")
   return printLogPage(
     process.argv[1] ?? "",

@@ -70,7 +70,7 @@ const rowOf = ({ campaign, processorSeconds, summary, violations }: CampaignResu
   return `${campaign.padEnd(14)}${count(processorSeconds).padStart(6)} s  ${[result, summary].filter((part) => part !== "").join("; ")}`
 }
 
-/** Runs these campaigns. `program` starts a campaign. Only those in `storing` know the option `--no-keep`. */
+/** Runs these campaigns. `program` starts a campaign. */
 export const allCampaigns = (
   program: string,
   storing: readonly string[],
@@ -93,7 +93,7 @@ export const allCampaigns = (
     for (const [index, name] of names.entries()) {
       const share = (until - performance.now()) / 1000 / (names.length - index)
       const options = ["--seconds", String(Math.max(1, Math.round(share))), "--threads", String(threads)]
-      const entry = await runOne(program, name, seed, values["no-keep"] && storing.includes(name) ? [...options, "--no-keep"] : options)
+      const entry = await runOne(program, name, seed, values["no-keep"] ? [...options, "--no-keep"] : options)
       if (isStopped) break
       entries.push(entry)
       if (!json) say(rowOf(entry))

@@ -1,4 +1,5 @@
 /** Runs `campaign -- all` with programs that print the results of campaigns. */
+import { spawnSync } from "node:child_process"
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -47,8 +48,14 @@ it("passes if no campaign finds a violation, also if the time was too short for 
     ["short", 7, []],
   ])
   const [first, second] = campaigns.map(({ summary }) => summary)
-  expect(first).toBe("--seed 7 --seconds 10 --threads 1 --json")
+  expect(first).toBe("--seed 7 --seconds 10 --threads 1 --no-keep --json")
   expect(second, "gets the time that the first one left").toMatch(/^--seed 7 --seconds (?:1\d|20) --threads 1 --no-keep --json$/)
+})
+
+it("a campaign without a corpus accepts --no-keep", () => {
+  const main = join(import.meta.dirname, "../../../properties/main.ts")
+  const { stderr } = spawnSync(process.execPath, [main, "disk", "--no-keep", "--other"], { encoding: "utf8" })
+  expect(stderr).toContain("unknown option --other")
 })
 
 it("ends with the commands that repeat the violations", async () => {
