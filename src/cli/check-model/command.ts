@@ -19,7 +19,7 @@ import { judge } from "./judge.ts"
 import { parseManifest, type Model } from "./manifest.ts"
 import { outcomesPage } from "./page.ts"
 import { report } from "./report.ts"
-import { defaultMemoryMiB, runPlan } from "./run.ts"
+import { defaultMemoryMiB, defaultMemoryShare, runPlan } from "./run.ts"
 import { isAssigned, reproduceCommand, selectModels, unknownNames } from "./selection.ts"
 import { jsonLine } from "./table.ts"
 
@@ -68,7 +68,9 @@ const flags = {
   ),
   maxMemory: Flag.Int("max-memory").pipe(
     Flag.withSchema(wholePositive),
-    Flag.withDescription("Memory limit per engine process or thread in MiB (default: 60 % of the machine's memory, divided by --workers)"),
+    Flag.withDescription(
+      "Memory limit per engine process or thread in MiB (default: 60 % of the memory of the machine or container, divided by --workers)",
+    ),
     Flag.optional,
   ),
   json: Flag.Boolean("json").pipe(
@@ -145,6 +147,7 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
     maxStates: Option.getOrNull(input.maxStates),
     maxSeconds: Option.getOrNull(input.timeout),
     maxMemoryMiB: Option.getOrElse(input.maxMemory, () => defaultMemoryMiB(input.workers)),
+    memoryShare: Option.isNone(input.maxMemory) ? defaultMemoryShare(input.workers) : undefined,
   }
   // Only these outputs show expected counterexamples.
   const isExplained = input.html || input.model.length > 0

@@ -1,19 +1,20 @@
 /** Selects the jobs, runs a limited number of them in parallel, displays their progress, and collects the outcomes. */
-import { totalmem } from "node:os"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import * as Schedule from "effect/Schedule"
 import { type Progress, type RunResult, withoutSearch } from "../../../packages/tla/report/run-result.ts"
-import type { Engine, EngineName, Job } from "../engines/engine.ts"
+import { nodeMachine } from "../../platform/machine.ts"
+import { type Engine, type EngineName, type Job, leastMemoryMiB } from "../engines/engine.ts"
 import type { Outcome } from "./judge.ts"
 import { makeProgressDisplay, type Screen } from "./progress.ts"
 import { isAssigned } from "./selection.ts"
 
-/**
- * Memory limit of each engine process or thread if `--max-memory` is not given: 60 % of the machine's memory divided by `workers`, but at
- * least 512 MiB.
- */
-export const defaultMemoryMiB = (workers: number): number => Math.max(512, Math.floor((totalmem() / 2 ** 20) * (0.6 / workers)))
+/** The share of the memory for each engine process or thread if `--max-memory` is not given. */
+export const defaultMemoryShare = (workers: number): number => 0.6 / workers
+
+/** That share of the machine's memory, or of the limit of this process's container. */
+export const defaultMemoryMiB = (workers: number): number =>
+  Math.max(leastMemoryMiB, Math.floor((nodeMachine.memoryBytes() / 2 ** 20) * defaultMemoryShare(workers)))
 
 /**
  * The embedded engine is interrupted this long after its time limit. Normally it stops by itself at the limit and reports exact counts, but

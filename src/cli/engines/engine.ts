@@ -17,7 +17,12 @@ export type Limits = {
   readonly maxSeconds: number | null
   /** Memory of one engine process or thread. */
   readonly maxMemoryMiB: number
+  /** The share of the memory from which `maxMemoryMiB` was computed; undefined if the user has given the limit. */
+  readonly memoryShare?: number | undefined
 }
+
+/** The lowest limit that a share of the memory gives. */
+export const leastMemoryMiB = 512
 
 /** One model to be checked by one engine. */
 export type Job = {

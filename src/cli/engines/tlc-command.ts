@@ -1,7 +1,7 @@
 /** Builds the command lines that run TLC with a local Java or in a container. */
 import * as localPath from "node:path"
 import { type CommandLine } from "../child.ts"
-import type { Job } from "./engine.ts"
+import { type Job, leastMemoryMiB, type Limits } from "./engine.ts"
 
 /**
  * The arguments of TLC. TLC runs with a single worker, because with several workers, TLC's diameter and the length of its counterexamples
@@ -50,6 +50,12 @@ export const dockerBuildCommand = (imageDirectory: string, program: ContainerPro
   imageDirectory,
 ]
 
+/** Containers can run in a virtual machine with less memory than this one, so Java computes the share. It raises the limit to the initial size. */
+const heapInContainer = ({ maxMemoryMiB, memoryShare }: Limits): readonly string[] =>
+  memoryShare === undefined
+    ? [`-Xmx${maxMemoryMiB}m`]
+    : [`-XX:MaxRAMPercentage=${(100 * memoryShare).toFixed(1)}`, `-Xms${leastMemoryMiB}m`]
+
 /** The command that runs TLC in a container without network. The specifications are mounted read-only. */
 export const dockerRunCommand = (job: Job, name: string, program: ContainerProgram): CommandLine => [
   program,
@@ -68,7 +74,7 @@ export const dockerRunCommand = (job: Job, name: string, program: ContainerProgr
   "java",
   dockerImage,
   "-XX:+UseParallelGC",
-  `-Xmx${job.limits.maxMemoryMiB}m`,
+  ...heapInContainer(job.limits),
   "-DTLA-Library=/spec",
   "-cp",
   "/opt/tla2tools.jar",

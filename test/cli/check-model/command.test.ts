@@ -177,6 +177,20 @@ describe("check:model --dry-run", () => {
 })
 
 describe("check:model in containers", () => {
+  it("gives TLC a share of the memory of its container, unless the user sets a limit", () => {
+    const limit = { NODE_OPTIONS: "--import=data:text/javascript,process.constrainedMemory=()=>2**30" }
+    const heaps = (...more: readonly string[]) =>
+      checkModel(["--dry-run", "--engine", "tlc,docker", "--model", "holds", "--workers", "1", ...more], limit).stdout.match(
+        /-X(?:mx|X:MaxRAM)\S+/g,
+      )
+    expect(heaps()).toEqual(["-Xmx614m", "-XX:MaxRAMPercentage=60.0"])
+    expect(heaps("--max-memory", "700")).toEqual(["-Xmx700m", "-Xmx700m"])
+  })
+
+  it.each(["Dockerfile", "spec/Dockerfile"])("%s has no option that needs BuildKit", (file) => {
+    expect(readFileSync(join(import.meta.dirname, "../../..", file), "utf8")).not.toMatch(/^(?:ADD|COPY|RUN) +(?:<<|--(?!from|chown))/m)
+  })
+
   it.each(["docker", "podman"])("builds the image once and reads TLC's output, with %s", (name) => {
     const directory = scratch()
     fakeJava(directory)
