@@ -1,6 +1,6 @@
 /** Runs an Effect as the main program: handles signals, closed outputs, errors and exit codes. */
 import { spawn } from "node:child_process"
-import { fstatSync } from "node:fs"
+import { existsSync, fstatSync } from "node:fs"
 import * as NodeRuntime from "@effect/platform-node-shared/NodeRuntime"
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
@@ -63,6 +63,16 @@ const outputClosed = (policy: StopPolicy): Effect.Effect<number> =>
 const afterOutput = (done: () => void): void => void process.stdout.write("", () => void process.stderr.write("", () => done()))
 
 /**
+ * Ends the process without waiting for the name service. At its exit, Node.js waits for the threads of all lookups, which cannot be cancelled.
+ * A shell that replaces the process ends these threads, and keeps the exit code. Node.js has the function for this from 22.15 and 23.11 on.
+ */
+const abandonLookups = (code: number): void => {
+  const { execve } = process as { readonly execve?: (file: string, args: readonly string[], environment: object) => never }
+  const isWaiting = process.getActiveResourcesInfo().some((kind) => kind === "GetAddrInfoReqWrap" || kind === "GetNameInfoReqWrap")
+  if (isWaiting && existsSync("/bin/sh")) execve?.("/bin/sh", ["sh", "-c", `exit ${code}`], {})
+}
+
+/**
  * Runs a command, and then ends the process with the command's exit code. Errors, including a wrong command line, give exit code 2. SIGINT
  * and SIGTERM interrupt the command, so that its child processes end as well. A closed output does the same, unless the policy is
  * `continue`.
@@ -71,6 +81,8 @@ export const runProcess = <E>(command: Effect.Effect<number, E>, policy: StopPol
   NodeRuntime.runMain(Effect.raceFirst(command, outputClosed(policy)), {
     disableErrorReporting: true,
     teardown: (exit, end) => {
+      // No listener runs after this one, so it is added last.
+      process.once("exit", abandonLookups)
       const done = (code: number): void => afterOutput(() => end(code))
       if (Exit.isSuccess(exit)) return done(Number(exit.value))
       if (Cause.hasInterruptsOnly(exit.cause)) {
