@@ -11,7 +11,7 @@ import * as Repair from "./repair.ts"
 import * as Roles from "./roles.ts"
 import * as Stalls from "./stalls.ts"
 import { electionTimer, sendPacket, type TimerName } from "./state.ts"
-import { beginRepair, changeMembers, checkQuorum, elect, leaveWhenDiskIsIdle } from "./steps.ts"
+import { beginRepair, changeMembers, checkQuorum, elect, leaveWhenDiskIsIdle, startRound } from "./steps.ts"
 import * as Voting from "./voting.ts"
 
 /** Counts half a tick of an abstention. At its end, the server sends its vote at once. */
@@ -37,6 +37,8 @@ const withdraw = (step: Draft): void => {
 export const halfTick = (step: Draft, unloggedBytes: number): void => {
   if (step.state.abstainsMs > 0) return continueAbstention(step)
   if (Roles.awaitsDisk(step.state)) return withdraw(step)
+  if (Voting.overlooksOwnQuorum(step.state.election) && !Repair.isUnderRepair(step.state.repair))
+    return startRound(step, "LookForLeader")
   // A reconfiguration can have changed the voters, so a leader stores them again.
   Ids.spreadId(step)
   const { zab } = step.state

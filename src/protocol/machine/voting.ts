@@ -157,6 +157,14 @@ export const timerLength = (
   return { peers: answered, afterMs: Math.min(answerWithinMs, usualMs) }
 }
 
+/**
+ * True if this server's own weight is a quorum, but an outdated better vote has ended its wait.
+ * Only a proposal of another server makes the election count again, and none may come. (Apache's
+ * servers also send their proposals to themselves.)
+ */
+export const overlooksOwnQuorum = ({ state, waiting, own, settings: { ensemble, self } }: Election): boolean =>
+  state === "LOOKING" && !waiting && own.leader === self && isQuorumOf(ensemble, (id) => id === self)
+
 /** The server that this server is about to follow; undefined if there is none. */
 export const nextLeader = ({ state, waiting, vote, settings }: Election): ServerId | undefined =>
   state === "LOOKING" && waiting && vote.leader !== settings.self ? vote.leader : undefined

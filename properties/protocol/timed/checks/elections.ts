@@ -213,8 +213,9 @@ const roundsHaveGrounds: Property = {
         input?._tag !== "HalfTick" ||
         before.abstainsMs === 0 ||
         (abstainsMs < before.abstainsMs && (abstainsMs === 0) === (delayOf(step) === 0)),
-      "a round begins anew only because of an unfit candidate":
+      "a round begins anew only because of an unfit candidate, or an own quorum that does not count":
         !looks ||
+        (input?._tag === "HalfTick" && !before.election.waiting && isQuorumWith(settings, () => false)) ||
         !moves.some(({ action }) => action === "LookForLeader") ||
         candidates.some(({ leader }) => leader !== settings.self && isUnfit(state, leader)),
     })
