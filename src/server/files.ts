@@ -117,6 +117,7 @@ const openLocked = (
               "Database",
             ),
           flushed,
+          freed: (paths) => log("WARN", `the disk is full; deleted ${paths.join(", ")}, which were only kept as a precaution`, "Database"),
           setAside: (kept) => {
             for (const [level, text] of linesFor(kept)) log(level, text, "Database")
           },

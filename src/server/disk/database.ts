@@ -42,15 +42,15 @@ import { emptySnapshot } from "../../protocol/zab/learner.ts"
 import type { DiskResult, DiskTask } from "../../protocol/zab/disk-task.ts"
 import type { System } from "../system/system.ts"
 import { failureText } from "./disk-space.ts"
-import { diskOver, type Folders } from "./file-steps.ts"
+import { diskOver, type Folders, isFull } from "./file-steps.ts"
 import { readInParts } from "./file-reading.ts"
 import { fileWaits, type FileWaits } from "./file-waits.ts"
 import { makeFolder, readFolders } from "./folders.ts"
 import { purgeFolders } from "./purging.ts"
 import type { ScrubbedFiles } from "./scrubbing.ts"
 import { certainDefect, defectIn, mayBeRestored, repairOf, usableData } from "./repair.ts"
-import { keeperOf, type SetAside } from "./setting-aside.ts"
-import { isFull, type SnapshotInterval, snapshotsOf } from "./snapshots.ts"
+import { keeperOf, type SetAside, spaceFreerOf } from "./setting-aside.ts"
+import { type SnapshotInterval, snapshotsOf } from "./snapshots.ts"
 
 export type DatabaseOptions = {
   readonly system: System
@@ -81,6 +81,8 @@ export type DatabaseOptions = {
   readonly flushed?: (tookMs: number, transactions: number) => void
   /** Called when files were set aside, before the leader's history replaces them. */
   readonly setAside?: (kept: SetAside) => void
+  /** Called when files that were only kept as a precaution were removed from a full disk. */
+  readonly freed?: (paths: readonly string[]) => void
   /** Records all file operations while they run. */
   readonly waits?: FileWaits
   /**
@@ -212,18 +214,19 @@ const ignoreUnreadable = (error: unknown): undefined => {
   throw error
 }
 
-type RecoveryOptions = Pick<DatabaseOptions, "windowSize" | "alone" | "repairs" | "trustsEmpty">
+type RecoveryOptions = Pick<DatabaseOptions, "windowSize" | "alone" | "repairs" | "trustsEmpty" | "freed">
 
 /** Recovers the files at the start. Returns the result, and functions that read and change the files later. */
 const recoverFolders = async (
   folders: Folders,
   waits: FileWaits,
   system: System,
-  { windowSize, alone = false, repairs = false, trustsEmpty = false }: RecoveryOptions,
+  { windowSize, alone = false, repairs = false, trustsEmpty = false, freed }: RecoveryOptions,
 ) => {
   const sizes = system.sizes.store
-  const disk = diskOver(folders, system, waits, alone)
   const names = (): Promise<FileNames> => readFolders(folders, system.files, waits)
+  const freeSpace = spaceFreerOf({ system, folders, waits, names }, freed)
+  const disk = diskOver(folders, system, waits, alone, freeSpace)
   /** Runs a function of src/store/storage on the files that exist now. */
   const readFiles = async <A>(reading: (names: FileNames) => FileReading<A>): Promise<A> =>
     readInParts(folders, reading(await names()), { waits, system })
@@ -282,7 +285,7 @@ const recoverFolders = async (
     const reading = readFiles((files) => missingTxns(files, learner, bytesMax, sizes.protocol.firstCounter))
     return (await waits.unlessStalled(reading).catch(ignoreUnreadable))?.map(asTxn)
   }
-  return { disk, names, readFiles, refusedFor, rebuild, readAfter, read, repair, first, recovered, identity, logs }
+  return { disk, freeSpace, names, readFiles, refusedFor, rebuild, readAfter, read, repair, first, recovered, identity, logs }
 }
 
 /**
@@ -319,13 +322,15 @@ export const openDatabase = async ({
 
   /**
    * Runs an operation that writes to a log or an epoch file. If the disk is full, a snapshot in progress has probably taken the last space.
-   * Then abandons the snapshot, and runs the whole operation again. This also writes the bytes again whose sync has failed.
+   * Then removes the files that are only a precaution, abandons the snapshot, and runs the whole operation again. This also
+   * writes the bytes again whose sync has failed.
    */
   const withSpace = async (operation: () => Promise<void>): Promise<void> => {
     try {
       await operation()
     } catch (error) {
       if (!isFull(error)) throw error
+      await found.freeSpace()
       await snapshots.makeSpace(error.message)
       await operation()
     }
@@ -511,6 +516,7 @@ export const openDatabase = async ({
     system,
     folders,
     waits,
+    freeSpace: found.freeSpace,
     interval: options.snapshotInterval ?? (() => ({ txns: Infinity, bytes: Infinity })),
     partBytes: options.snapshotPartBytes ?? sizes.storage.snapshotPartBytes,
     tree: () => state.tree,

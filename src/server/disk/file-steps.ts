@@ -24,11 +24,17 @@ export type Disk = {
   readonly close: () => Promise<void>
 }
 
+/** Called when the disk has no space for this file. Resolves with true if another attempt may succeed. */
+export type FreeSpace = (file?: FileName) => Promise<boolean>
+
 /** The code of a system error. Node.js knows an exceeded quota (EDQUOT) only by its number. */
 export const errorCodeOf = (error: unknown): string | undefined => {
   const { code, errno } = error as NodeJS.ErrnoException
   return errno === -constants.errno.EDQUOT ? "EDQUOT" : code
 }
+
+/** True if the disk, or the quota of this user, has no space left. */
+export const isFull = (error: unknown): error is Error => ["ENOSPC", "EDQUOT"].includes(errorCodeOf(error) ?? "")
 
 const isMissingFile = (error: unknown): boolean => (error as NodeJS.ErrnoException).code === "ENOENT"
 
@@ -100,7 +106,13 @@ const operations: Readonly<Record<FileStep["_tag"], string>> = {
  * Creates an executor for these folders. `waits` records each step while it runs. Only a server that `isAlone` polls for the end of a flush: members
  * that share a machine would take the processors from each other. (Spec: Proceed in module Recovery.)
  */
-export const diskOver = (folders: Folders, system: System, waits: FileWaits = fileWaits(), isAlone = false): Disk => {
+export const diskOver = (
+  folders: Folders,
+  system: System,
+  waits: FileWaits = fileWaits(),
+  isAlone = false,
+  freeSpace?: FreeSpace,
+): Disk => {
   const { files } = system
   /** The bytes that the next sync has to write. */
   let unsyncedBytes = 0
@@ -164,7 +176,14 @@ export const diskOver = (folders: Folders, system: System, waits: FileWaits = fi
     for (const step of steps) {
       const path = step._tag === "SyncDirectory" ? folders[step.folder] : shownPathOf(step.file)
       if (step._tag === "WriteAt") unsyncedBytes += step.bytes.length
-      await waits.during(operations[step._tag], path, execute(step), unsyncedBytes)
+      try {
+        await waits.during(operations[step._tag], path, execute(step), unsyncedBytes)
+      } catch (error) {
+        if (step._tag === "SyncDirectory" || !isFull(error) || (await freeSpace?.(step.file)) !== true) throw error
+        // A failed sync can lose the writes of earlier steps, which only the caller can repeat.
+        if ((error as NodeJS.ErrnoException).syscall === "fdatasync") throw error
+        await waits.during(operations[step._tag], path, execute(step), unsyncedBytes)
+      }
       if (step._tag === "Datasync" || step._tag === "Create") unsyncedBytes = 0
     }
   }

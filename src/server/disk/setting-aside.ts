@@ -3,7 +3,8 @@
  * removes. The original files stay untouched until these names are durable, so a crash at any step loses nothing.
  *
  * - `discarded-*`: the server loses more than an uncommitted tail. It also saves its tree, and only an operator deletes these files.
- * - `replaced-*`: nothing shows such a loss, but nothing excludes it either. Only the files of the last synchronization are kept.
+ * - `replaced-*`: nothing shows such a loss, but nothing excludes it either. Only the files of the last synchronization are kept, and
+ *   only until the disk is full.
  */
 import { join } from "node:path"
 import * as Zxid from "../../base/zxid.ts"
@@ -17,9 +18,8 @@ import { freeze } from "../../store/tree/snapshot.ts"
 import type { Tree } from "../../store/tree/tree.ts"
 import { digestVersion } from "../../store/tree/txn.ts"
 import type { System } from "../system/system.ts"
-import type { Disk, Folders } from "./file-steps.ts"
+import { type Disk, type Folders, type FreeSpace, isFull } from "./file-steps.ts"
 import type { FileWaits } from "./file-waits.ts"
-import { isFull } from "./snapshots.ts"
 
 /** The number of discarded trees that a server keeps. Later ones count as replaced, until an operator deletes some. */
 const discardedTreesMax = 5
@@ -54,6 +54,38 @@ export type KeeperOptions = {
   readonly disk: Disk
   readonly names: () => Promise<FileNames>
   readonly setAside?: (kept: SetAside) => void
+}
+
+const isReplaced = (name: string): boolean => name.startsWith(replacedPrefix)
+
+/** Creates the function that removes the files which are only a precaution. `freed` gets their paths. */
+export const spaceFreerOf = (
+  { system, folders, waits, names }: Pick<KeeperOptions, "system" | "folders" | "waits" | "names">,
+  freed?: (paths: readonly string[]) => void,
+): FreeSpace => {
+  const remove = async (): Promise<boolean> => {
+    const files = await names()
+    // Beyond this limit, the replaced files can be the only evidence of a real loss.
+    if (files.data.names.filter(discardedSnapshot).length >= discardedTreesMax) return false
+    const pathsIn = (folder: keyof Folders): string[] => files[folder].names.filter(isReplaced).map((name) => join(folders[folder], name))
+    const paths = [...new Set([...pathsIn("data"), ...pathsIn("log")])]
+    for (const path of paths) await waits.during("removal", path, system.files.promises.rm(path, { force: true }))
+    if (paths.length > 0) freed?.(paths)
+    return paths.length > 0
+  }
+  /** The log and a snapshot can run out of space together. */
+  let removal: Promise<boolean> | undefined
+  return async (file) => {
+    // A set that is being written must not continue without its first files.
+    if (file !== undefined && isReplaced(file.name)) return false
+    removal ??= remove()
+      // The caller then reports the full disk.
+      .catch(() => false)
+      .finally(() => {
+        removal = undefined
+      })
+    return removal
+  }
 }
 
 /** The data that a server is about to lose. The tree contains all logged transactions, except perhaps an uncommitted tail. */
@@ -137,8 +169,6 @@ export const keeperOf = ({ system, folders, waits, disk, names, setAside }: Keep
         return removal.length === 0 ? [] : [...removal, syncDirectory(folder)]
       }),
     )
-
-  const isReplaced = (name: string): boolean => name.startsWith(replacedPrefix)
 
   /** Saves a tree under an unused name, which it returns. */
   const saveTree = async (tree: Tree, { data, log }: FileNames): Promise<string> => {

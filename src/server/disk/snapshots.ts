@@ -14,7 +14,7 @@ import { beginSnapshot as beginTree, type Snapshot } from "../../store/tree/snap
 import type { Tree } from "../../store/tree/tree.ts"
 import { digestVersion } from "../../store/tree/txn.ts"
 import type { System } from "../system/system.ts"
-import { diskOver, errorCodeOf, type Folders } from "./file-steps.ts"
+import { diskOver, type Folders, type FreeSpace, isFull } from "./file-steps.ts"
 import type { FileWaits } from "./file-waits.ts"
 
 /** The distance to the next snapshot, which starts after this number of transactions or after this number of logged bytes. */
@@ -24,6 +24,7 @@ export type SnapshotsOptions = {
   readonly system: System
   readonly folders: Folders
   readonly waits: FileWaits
+  readonly freeSpace: FreeSpace
   /** Returns the distance to the next snapshot. Called once for each snapshot. */
   readonly interval: () => SnapshotInterval
   /** The approximate size of the parts in which a snapshot is written, in bytes. */
@@ -74,9 +75,6 @@ export type Snapshots = {
   readonly close: () => Promise<void>
 }
 
-/** True if the disk, or the quota of this user, has no space left. */
-export const isFull = (error: unknown): error is Error => ["ENOSPC", "EDQUOT"].includes(errorCodeOf(error) ?? "")
-
 /** A snapshot that is being written. */
 type Current = {
   abandoned: boolean
@@ -89,6 +87,7 @@ export const snapshotsOf = ({
   system,
   folders,
   waits,
+  freeSpace,
   interval,
   partBytes,
   tree,
@@ -99,7 +98,7 @@ export const snapshotsOf = ({
   omitted,
   failed,
 }: SnapshotsOptions): Snapshots => {
-  const disk = diskOver(folders, system, waits)
+  const disk = diskOver(folders, system, waits, false, freeSpace)
   let { txns: txnsLeft, bytes: bytesLeft } = interval()
   let closed = false
   let current: (Current & { readonly ended: Promise<Zxid.Zxid | undefined> }) | undefined

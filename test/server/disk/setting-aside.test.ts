@@ -7,6 +7,7 @@ import type { DiskTask } from "../../../src/protocol/zab/disk-task.ts"
 import type { Txn } from "../../../src/protocol/zab/packet.ts"
 import type { DatabaseOptions } from "../../../src/server/disk/database.ts"
 import { linesFor, type SetAside } from "../../../src/server/disk/setting-aside.ts"
+import { nodeSystem } from "../../../src/server/system/system.ts"
 import { treeReplica } from "../../../src/store/storage/replica.ts"
 import { openAcl } from "../../../src/store/tree/acl.ts"
 import type { Txn as Change } from "../../../src/store/tree/txn.ts"
@@ -146,6 +147,38 @@ describe("kept files", () => {
     const own = readFileSync(join(folderOf(dataDir), "snapshot.100000002"))
     await execute(database, snap([at(1, 2, create("/other", 1))]))
     expect(readFileSync(join(folderOf(dataDir), "discarded-100000002_snapshot.100000002"))).toEqual(own)
+  })
+})
+
+describe("a disk that is full of kept files", () => {
+  const fullWith = (losses: number) => {
+    const dataDir = newFolder()
+    const { files } = nodeSystem
+    const open: typeof files.promises.open = (path, flags) =>
+      flags === "wx+" && namesIn(dataDir, /^replaced/).length > 0
+        ? Promise.reject(Object.assign(new Error("ENOSPC"), { code: "ENOSPC", syscall: "open" }))
+        : files.promises.open(path, flags)
+    const names = ["replaced-log.1", ...Array.from({ length: losses }, (_, index) => `discarded-snapshot.${index + 1}`)]
+    const fill = () => write(dataDir, Object.fromEntries(names.map((name) => [name, Buffer.of(1)])))
+    const system = { ...nodeSystem, files: { ...files, promises: { ...files.promises, open } } }
+    return { fill, start: () => openAsFound(dataDir, { system, alone: true }), kept: () => namesIn(dataDir, /^(?:replaced|discarded)/) }
+  }
+
+  it("loses only the precaution, at the start and for a log", async () => {
+    const { fill, start, kept } = fullWith(1)
+    fill()
+    const database = await start()
+    expect(kept()).toEqual(["discarded-snapshot.1"])
+    fill()
+    await logAll(database, [txn(1)], true)
+    expect(kept()).toEqual(["discarded-snapshot.1"])
+  })
+
+  it("keeps replaced files that may contain a real loss", async () => {
+    const { fill, start, kept } = fullWith(5)
+    fill()
+    await expect(start()).rejects.toThrow("ENOSPC")
+    expect(kept()).toHaveLength(6)
   })
 })
 
