@@ -34,6 +34,10 @@ server/disk/file-steps.ts
 server/disk/file-steps.ts
 -flushed.then((written)
 +flushed.catch((error) => (error.syscall === "fdatasync" ? total : Promise.reject(error))).then((written)`,
+  PrecautionFillsDisk: mutant("files that are only kept as a precaution stay on a full disk")`
+server/disk/setting-aside.ts
+-if (file !== undefined && isReplaced(file.name)) return false
++if (file?.name !== "") return false`,
   PartialWrite: mutant("the rest of a partial write is missing")`
 server/disk/file-steps.ts
 -while (written < bytes.length) {

@@ -27,6 +27,7 @@ import {
 import { disturbanceFaults } from "./faults/disturbances.ts"
 import { failOverFaults, handOverFault } from "./faults/fail-over.ts"
 import { advanceClocks, alone, drawFaults, lateData, longFaults, type SimulatedFault, simulatedFaults, zoneCut } from "./faults/faults.ts"
+import { volumeBytesOf } from "./system/disk-sizes.ts"
 import { phases } from "./system/event-queue.ts"
 import { fileTree } from "./system/file-tree.ts"
 import { growthOf } from "./faults/growth.ts"
@@ -319,6 +320,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
         })
         for (const { id, machine } of ensemble.members)
           machine.speed = speedOf(seed, id, !hasOverload ? "usual" : id > shape.participants ? "scarce observer" : "scarce voter")
+        for (const { id, machine } of ensemble.members) tree.diskOf(machine.host).volumeBytes = volumeBytesOf(seed, id)
         repairs = repairsOf(tree, ensemble, {
           keepsQuorum: !hasShortages && standalone === undefined && (hasLosses || !shape.reconfigures),
           removesFiles: standalone === "shrunk",

@@ -60,6 +60,8 @@ export type DiskState = {
   fault: DiskFault | undefined
   /** The limit for the size of a file, as on a full disk. */
   fileBytesMax: number
+  /** The size of each volume (disk-sizes.ts); undefined for no limit. */
+  volumeBytes?: number
   /** True if the disk reports little free space. Writes still succeed. */
   isNearlyFull?: boolean
   /** True if the disk reports a sync without doing it. */

@@ -1,7 +1,9 @@
 /** The functions of `node:fs` and `node:fs/promises` that servers use, on simulated disks. */
 import { EventEmitter } from "node:events"
+import { dirname } from "node:path"
 import { fitsFlushThread, type FlushThread, type Write } from "../../../src/platform/flush-thread.ts"
 import { beginSync, bytesOf, type File, forgetData, indivisibleBytes, type Node, truncate, write } from "./disk.ts"
+import { lacksSpace } from "./disk-sizes.ts"
 import { phases } from "./event-queue.ts"
 import { type FileTree, systemError } from "./file-tree.ts"
 import { SimulatedTimer } from "./timers.ts"
@@ -153,6 +155,10 @@ export const filesOf = (world: World, tree: FileTree) => {
     const room = tree.diskOf(process.machine.host).fileBytesMax - position
     if (room <= 0) throw systemError("ENOSPC", "write", one.path)
     const length = Math.min(count ?? bytes.length - from, room)
+    const { volumeBytes } = tree.diskOf(process.machine.host)
+    const folder = tree.find(dirname(one.path))
+    if (volumeBytes !== undefined && folder?._tag === "Folder" && lacksSpace(folder, volumeBytes, file, position + length))
+      throw systemError("ENOSPC", "write", one.path)
     // A call sometimes writes only a part of the bytes. Small writes are always complete, but also draw these random numbers: otherwise the
     // recorded runs of the corpus would change.
     const part = length > 1 && random.chance(0.01) ? random.between(1, length) : length

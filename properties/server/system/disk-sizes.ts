@@ -1,0 +1,18 @@
+/**
+ * The sizes of simulated disks. Each folder of snapshots or logs is a volume. It grows when the real data needs more than its size, so that
+ * this data always fits. Only files that are kept as a precaution can fill it, and a server that ends on it has no excuse.
+ */
+import { Random } from "../../../src/base/random.ts"
+import type { File, Folder, Node } from "./disk.ts"
+
+/** Draws the size of a server's volumes, between 4 KiB and 1 MiB. */
+export const volumeBytesOf = (seed: number, id: number): number => 2 ** new Random(seed * 10_000 + 9700 + id).between(12, 20)
+
+/** True if `file` in this folder cannot grow to `end` bytes. Several names of a file take its space once. */
+export const lacksSpace = ({ written }: Folder, volumeBytes: number, file: File, end: number): boolean => {
+  if (end <= file.written.size) return false
+  const all = new Set<Node>(written.values())
+  const real = new Set([...written].flatMap(([name, node]) => (name.startsWith("replaced-") ? [] : node)))
+  if (real.size === all.size) return false
+  return [...all].reduce((sum, node) => sum + (node._tag === "File" && node !== file ? node.written.size : 0), end) > volumeBytes
+}
