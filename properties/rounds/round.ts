@@ -348,6 +348,9 @@ export const playRound = async <Of extends Ensemble>({
     }
     await end()
     if (closing !== undefined && wrong.length === 0) wrong.push(...(await closing(steps)), ...ensemble.unexpectedEnds)
+    // A restart or a snapshot resets the metric that `converge` reads.
+    const [reporter] = ensemble.log.find((line) => line.includes(" - wrong digest: "))?.split(":") ?? []
+    if (reporter !== undefined && wrong.length === 0) wrong.push(`server ${reporter} has another tree than its leader`)
     for (const [name] of counts)
       if (/^(?:ended|stopped) with (?!3 |SIGKILL )\S+ on a (?:full|faulty) disk$|^stopped with (?![03]$)/.test(name))
         wrong.push(`a server ${name}`)

@@ -2,6 +2,8 @@
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Scope from "effect/Scope"
+import type { Zxid } from "../base/zxid.ts"
+import { hasAnnounced } from "../protocol/machine/heartbeats.ts"
 import { isForeign, originOf } from "../protocol/machine/identity.ts"
 import { isNew } from "../protocol/machine/voting.ts"
 import type { Service } from "../store/service/service.ts"
@@ -9,6 +11,7 @@ import { contentBytesOf } from "../store/tree/limits.ts"
 import { hasAlwaysBeenEmpty } from "../store/tree/reading.ts"
 import { type StopCheck, stopCheckOf } from "./administration/ok-to-stop.ts"
 import type { ServerStats } from "./administration/server-stats.ts"
+import { watchDigests } from "./administration/wrong-digest.ts"
 import type { ServerConfig } from "./config/load.ts"
 import type { Database } from "./disk/database.ts"
 import * as ElectionPort from "./election-port/election-port.ts"
@@ -22,7 +25,7 @@ import { openPeerSecurity } from "./peer-security/peer-security.ts"
 import type { Reconfiguration } from "./reconfiguration.ts"
 import type { ServerError } from "./server-error.ts"
 import { Machine, Network, type Services, SystemClock } from "./system/services.ts"
-import { emptyWrite, type OpenZabHost, openZabHost } from "./zab-host.ts"
+import { type OpenZabHost, openZabHost } from "./zab-host.ts"
 
 export type PeerPortsOptions = {
   readonly config: ServerConfig
@@ -40,6 +43,7 @@ export type PeerPorts = {
   readonly zabHost: OpenZabHost
   readonly electionPort: ElectionPort.ElectionPort
   readonly okToStop: StopCheck["ask"]
+  readonly differs: StopCheck["differs"]
   /** Must be called when the members have changed. */
   readonly membersChanged: () => void
   /** Closes both ports before the scope closes, and logs the connections that they have rejected. */
@@ -72,9 +76,12 @@ export const openPeerPorts = Effect.fnUntraced(function* ({
   const stopCheck: StopCheck = stopCheckOf({
     clock: yield* SystemClock,
     state,
-    toLeader: (packet) => zabHost.connections.with(state().zab.leader)?.send(packet),
-    propose: () => service.forwarded(own.id, emptyWrite(own.id)),
+    connectionWith: (id) => zabHost.connections.with(id),
+    propose: service.orderNothing,
   })
+  const reportDigest = watchDigests(database.state().wrongDigests, stats, log, true)
+  /** True for a transaction of the present leader, if that is known to run zoocheck. */
+  const isOfZoocheck = ({ epoch }: Zxid): boolean => epoch === state().zab.epoch && hasAnnounced(state(), state().zab.leader) === true
   const zabHost = yield* openZabHost({
     self: own.id,
     members: reconfiguration.servers(),
@@ -86,6 +93,9 @@ export const openPeerPorts = Effect.fnUntraced(function* ({
     delivered: (txn, applied, isCommitted) => {
       service.applied(applied)
       stats.applied(tree(), applied)
+      reportDigest(database.state().wrongDigests, applied.digest === "differs" && isOfZoocheck(txn.zxid))
+      if (applied.digest === "matches" || applied.digest === "differs")
+        stopCheck.compared(txn.zxid, stats.wrongDigestSince === undefined ? "matches" : "differs")
       reconfiguration.delivered(txn, isCommitted)
     },
     clients: service,
@@ -126,6 +136,7 @@ export const openPeerPorts = Effect.fnUntraced(function* ({
     zabHost,
     electionPort,
     okToStop: stopCheck.ask,
+    differs: stopCheck.differs,
     membersChanged: () => {
       const servers = reconfiguration.servers()
       electionPort.configure(servers)

@@ -190,7 +190,7 @@ export const open = Effect.fnUntraced(function* ({
     eventLog,
   })
   const { zabHost, electionPort } = peerPorts
-  const ensemble = { state: inbox.state, connections: zabHost.connections, okToStop: peerPorts.okToStop }
+  const ensemble = { state: inbox.state, connections: zabHost.connections, okToStop: peerPorts.okToStop, differs: peerPorts.differs }
   yield* openEndpoints({
     status: {
       config: reconfiguration.config,

@@ -4,6 +4,7 @@ import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type { Service } from "../store/service/service.ts"
 import { serverStats } from "./administration/server-stats.ts"
+import { watchDigests } from "./administration/wrong-digest.ts"
 import type { StandaloneConfig } from "./config/load.ts"
 import type { Database } from "./disk/database.ts"
 import { clocksOf, keyNodeIn, openAuditLog, openService, refuseReconfig, serviceSettingsOf, standaloneId } from "./clients.ts"
@@ -38,6 +39,8 @@ export const openStandalone = Effect.fnUntraced(function* ({
     done: (done) => transactions.done(done),
     failed: (error) => Deferred.doneUnsafe(defect, Effect.fail(error)),
   })
+  // Later digests come from this tree itself, so they cannot end the report.
+  watchDigests(database.state().wrongDigests, stats, log, false)
   const tree = () => database.state().tree
   const transactions: StandaloneLog = standaloneLog(database, (applied) => {
     service.applied(applied)

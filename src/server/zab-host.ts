@@ -81,7 +81,7 @@ export type OpenZabHost = Pick<ServiceDependencies, "forward" | "revalidate" | "
  * A request that becomes a transaction with every leader, and changes nothing: it closes a session that never existed. The id of a real session
  * has a time after the id of its server.
  */
-export const emptyWrite = (self: ServerId): ForwardedRequest => ({
+const emptyWrite = (self: ServerId): ForwardedRequest => ({
   sessionId: BigInt.asIntN(64, (BigInt(self) << 56n) | 1n),
   cxid: 0,
   opcode: opCode.closeSession,

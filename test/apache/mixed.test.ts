@@ -2,9 +2,11 @@
 import { spawn } from "node:child_process"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
+import { connect } from "../../src/client/index.ts"
 import { deep } from "../deep.ts"
 import { recovered } from "./data-directory.ts"
-import { type Kind, ledByLast } from "./ensemble.ts"
+import { ensembleOf, type Kind, ledByLast } from "./ensemble.ts"
+import { fourLetters } from "./four-letter-words.ts"
 import { handOver } from "./histories.ts"
 import { expectSame, untilLogged } from "./remains.ts"
 import { writeHistoryOf } from "./writes.ts"
@@ -58,4 +60,15 @@ describe("an ensemble with servers of both implementations", () => {
       expect(code, output).toBe(0)
     })
   }
+
+  it("raises no alarm for the wrong digests that Apache's leader sends after a write to the root node", async (context) => {
+    const ensemble = await ensembleOf(context, { 1: "zoocheck", 2: "Apache" })
+    expect(await ensemble.untilServing("both serve")).toBe(2)
+    await using client = await connect(`127.0.0.1:${ensemble.place(1).clientPort}`, { sessionTimeoutMs: 120_000 })
+    await ensemble.until("the two writes overlap", async () => {
+      await Promise.all([client.setData("/", ""), client.create("/n", "", { sequential: true })])
+      return /^zk_digest_mismatches_count\t[1-9]/m.test((await fourLetters(ensemble.place(1).clientPort, "mntr")) ?? "")
+    })
+    expect(await fourLetters(ensemble.place(1).clientPort, "srvr")).not.toContain("Wrong digest")
+  })
 })

@@ -12,8 +12,11 @@ const started: ServerProcess[] = []
 const folders: string[] = []
 
 afterEach(async () => {
-  await Promise.all(started.splice(0).map((server) => server.end("SIGKILL")))
+  const servers = started.splice(0)
+  await Promise.all(servers.map((server) => server.end("SIGKILL")))
   for (const folder of folders.splice(0)) rmSync(folder, { recursive: true, force: true })
+  // This also covers the servers that the test has killed, whose metrics are gone.
+  expect(servers.flatMap(({ output }) => output().match(/ - wrong digest: .*/) ?? [])).toEqual([])
 })
 
 /** Creates a folder that is removed after the test. */

@@ -137,7 +137,7 @@ export const snapshotRules: readonly Rule[] = [
           zxid: Zxid.format(first),
           what: `the digest of the tree differs from the leader's digest for ${counted(count, "transaction")}; the first is ${Zxid.format(first)}`,
           consequence: "The server has missed transactions, or has transactions that were never committed. Its clients read wrong data.",
-          action: replaceData,
+          action: `The leader's tree can be the wrong one instead, so compare both with \`zoocheck audit diff\` first. ${replaceData}`,
         },
       ]
     }),

@@ -135,7 +135,7 @@ export const takeSample = async (
       freeBytes: found?.freeBytes ?? null,
       usedBytes: found?.usedBytes ?? null,
       diskStalls: status.diskStalls,
-      note: found?.note ?? null,
+      note: status.wrongDigest === undefined ? (found?.note ?? null) : `WRONG DIGEST: ${status.wrongDigest}`,
     }
   })
   const loads = all.flatMap(({ measurement }) => (measurement instanceof Error ? [] : (measurement?.load ?? [])))

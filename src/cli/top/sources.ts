@@ -17,6 +17,8 @@ export type Status = {
   readonly outstanding: number
   readonly received: number
   readonly diskStalls: boolean
+  /** The server's text about a wrong digest, with the remedy. */
+  readonly wrongDigest: string | undefined
 }
 
 /** The measures that the lines of a load have. Apache's servers tell no times, and no bytes of sessions. */
@@ -132,7 +134,8 @@ export const wordSource = (ask: (word: string) => Promise<string>, pause: (ms: n
       const [role, zxid] = ["Mode", "Zxid"].map((name) => new RegExp(`^${name}: (.*)$`, "m").exec(answer)?.[1])
       if (role === undefined) {
         refused.clear()
-        if (answer.includes("not currently serving")) return /^(?:Disk \w+|Waiting|Repair): .*/m.exec(answer)?.[0] ?? "it has no leader"
+        if (answer.includes("not currently serving"))
+          return /^(?:Disk \w+|Waiting|Repair|Wrong digest): .*/m.exec(answer)?.[0] ?? "it has no leader"
         throw new Error("no answer to srvr; name a port for clients, with --ca if it needs TLS")
       }
       isZoocheck = /^Zookeeper version: .*zoocheck/.test(answer)
@@ -144,6 +147,7 @@ export const wordSource = (ask: (word: string) => Promise<string>, pause: (ms: n
         outstanding: numberAfter("Outstanding", answer) ?? 0,
         received: numberAfter("Received", answer) ?? 0,
         diskStalls: /^Disk (?:stalls|hangs)/m.test(answer),
+        wrongDigest: /^Wrong digest: (.*)/m.exec(answer)?.[1],
       }
     },
     measure: async (status) => (isZoocheck ? reportIn(await askAllowed("load")) : undefined) ?? compare(status),
@@ -170,6 +174,7 @@ export const adminSource = (server: Pick<AdminRequest, "url" | "ca" | "cert">): 
         outstanding: Number(stats["outstanding_requests"]),
         received: Number(stats["packets_received"]),
         diskStalls: String(objectIn(await ask("ruok"))?.["error"]).startsWith("the disk hangs"),
+        wrongDigest: typeof found["wrong_digest"] === "string" ? found["wrong_digest"] : undefined,
       }
     },
     measure: async () =>

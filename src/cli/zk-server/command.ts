@@ -194,7 +194,8 @@ const queryStatus = async ({ address, tls }: ClientAddress, { out, err, environm
   const name = address.host === "0.0.0.0" || address.host === "::" ? "localhost" : address.host
   out(`Client port found: ${address.port}. Client address: ${name}. Client SSL: ${isSecure}.\n`)
   const answer = await askServer({ address, tls }, environment)
-  const lines = answer.match(/^(?:Zxid|Mode|Refused|Disk \w+): .*$/gm) ?? []
+  // A wrong digest leaves the mode in the last line, and the exit code 0: under a wrong leader, probes would remove the right servers.
+  const lines = [/^Wrong digest: .*$/gm, /^(?:Zxid|Mode|Refused|Disk \w+): .*$/gm].flatMap((pattern) => answer.match(pattern) ?? [])
   if (lines.some((line) => line.startsWith("Mode"))) {
     out(`${lines.join("\n")}\n`)
     return lines.some((line) => line.startsWith("Disk hangs")) ? failed : 0

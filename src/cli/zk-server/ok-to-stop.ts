@@ -26,6 +26,7 @@ const defectIn = (answer: string, led: Zxid.Zxid): string | undefined => {
   if (answer === "") return "does not answer"
   if (!["leader", "follower"].includes(modeIn(answer) ?? "")) return "neither leads nor follows"
   if (/^Disk (?:stalls|hangs)/m.test(answer)) return "waits for its disk"
+  if (/^Wrong digest: /m.test(answer)) return "has a wrong digest; its status has the remedy"
   // Before the first transaction of an epoch, Apache's leader shows a zxid that its followers do not show.
   return Zxid.isMarker(led) || Zxid.compare(zxidIn(answer), led) >= 0 ? undefined : `has not reached ${Zxid.format(led)}`
 }

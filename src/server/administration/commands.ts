@@ -14,6 +14,7 @@ import { okToStop } from "./ok-to-stop.ts"
 import { configurationOf, connectionObject, ephemeralsBySession, lastSnapshot, withoutSecrets } from "./reports.ts"
 import { diskFailure, isServing, learnersOf, notServing, type ServerStatus } from "./server-status.ts"
 import { versionText } from "./version.ts"
+import { wrongDigestText } from "./wrong-digest.ts"
 
 type View = { readonly [name: string]: Json }
 
@@ -154,6 +155,7 @@ const serverFields = (status: ServerStatus): Fields => {
   const { counters } = service
   const { tree } = replica()
   const mode = service.mode() ?? ""
+  const wrongDigest = wrongDigestText(status)
   const responses = sizes(counters.lastResponseBytes, counters.minResponseBytes, counters.maxResponseBytes)
   const { data, log } = status.disk.sizes()
   return {
@@ -182,6 +184,7 @@ const serverFields = (status: ServerStatus): Fields => {
       ? { proposal_stats: sizes(counters.lastProposalBytes, counters.minProposalBytes, counters.maxProposalBytes) }
       : {}),
     node_count: countsOf(tree).znodes,
+    ...(wrongDigest === undefined ? {} : { wrong_digest: wrongDigest }),
   }
 }
 

@@ -8,12 +8,12 @@ import type { State } from "../../protocol/machine/state.ts"
 export const upToDateMs = 2000
 
 /** The reasons why a voter does not count, beginning with the one that usually ends first. */
-export const defects = ["behind", "not intact", "synchronizing", "absent"] as const
+export const defects = ["behind", "not intact", "synchronizing", "absent", "wrong digest"] as const
 
 export type Defect = (typeof defects)[number]
 
 /** The defect that a leader sees in a voter without waiting for it. A voter that was killed a moment ago has none yet. */
-export const knownDefect = (state: State, id: ServerId): Exclude<Defect, "behind"> | undefined => {
+export const knownDefect = (state: State, id: ServerId): Exclude<Defect, "behind" | "wrong digest"> | undefined => {
   const { learners, settings } = state.zab
   if (id === settings.self) return isRetiring(state) ? "not intact" : undefined
   const position = settings.ensemble.positions.get(id) ?? -1
@@ -38,12 +38,12 @@ export const toleranceOf = ({ groups, members }: Ensemble, counts: (id: ServerId
 }
 
 /** The failures that the ensemble of this leader can still take, as far as the leader has noticed the present ones. */
-export const failureTolerance = (state: State): number => {
+export const failureTolerance = (state: State, differs?: (id: ServerId) => boolean): number => {
   const { stalls, zab } = state
   const keepsUp = (id: ServerId): boolean =>
     id === zab.settings.self ? stalls.log.ms <= upToDateMs : !isBroken(state, id) && (stalls.followers[id]?.ms ?? 0) <= upToDateMs
   return Math.max(
     0,
-    toleranceOf(zab.settings.ensemble, (id) => knownDefect(state, id) === undefined && keepsUp(id)),
+    toleranceOf(zab.settings.ensemble, (id) => knownDefect(state, id) === undefined && keepsUp(id) && differs?.(id) !== true),
   )
 }

@@ -19,6 +19,7 @@ import { diskFailure, type ServerStatus, isServing, notServing } from "./server-
 import { decimalText } from "./json.ts"
 import { mean } from "../log/metrics.ts"
 import { versionText } from "./version.ts"
+import { wrongDigestText } from "./wrong-digest.ts"
 
 type WordAnswer = string | Iterable<string>
 
@@ -43,6 +44,11 @@ function* connectionLines({ service }: ServerStatus, isBrief: boolean): Generato
 const diskLine = (status: ServerStatus): string => {
   const stall = status.disk.stall()
   return stall === undefined ? "" : `Disk ${diskFailure(status) === undefined ? "stalls" : "hangs"}: ${stallText(stall)}\n`
+}
+
+const digestLine = (status: ServerStatus): string => {
+  const text = wrongDigestText(status)
+  return text === undefined ? "" : `Wrong digest: ${text}\n`
 }
 
 /** A line for each connected server that this server ignores because of its data. */
@@ -84,6 +90,7 @@ const serverLines = (status: ServerStatus): string => {
     ),
     mode === "leader" ? `Proposal sizes last/min/max: ${lastProposalBytes}/${minProposalBytes}/${maxProposalBytes}\n` : "",
     refusalLines(status),
+    digestLine(status),
     diskLine(status),
   ].join("")
 }
@@ -207,6 +214,6 @@ export const fourLetterWord = (
   const answer = (): WordAnswer | Promise<WordAnswer> =>
     known.always === true || isServing(status)
       ? known.answer(status, rest)
-      : `${notServing}\n${refusalLines(status)}${repairLines(status)}${diskLine(status)}`
+      : `${notServing}\n${refusalLines(status)}${repairLines(status)}${digestLine(status)}${diskLine(status)}`
   return (known.measures === true && isServing(status) ? status.disk.measure()?.then(answer) : undefined) ?? answer()
 }

@@ -54,7 +54,7 @@ const leaderGauges = ({ ensemble, service, stats }: ServerStatus): GaugeValues =
   const now = stats.clocks.elapsedMs()
   return {
     ...quorum,
-    failure_tolerance: failureTolerance(ensemble.state()),
+    failure_tolerance: failureTolerance(ensemble.state(), ensemble.differs),
     learners: learners.length,
     synced_followers: synced.filter(({ role }) => role === "participant").length,
     synced_non_voting_followers: 0,

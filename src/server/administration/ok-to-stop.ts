@@ -5,6 +5,8 @@
  * A learner asks with a packet that every leader answers, and gets "invalid" from one that does not know the question:
  *
  *     learner: REVALIDATE of a numbered session that cannot exist ──► leader: "valid", with its finding in place of the zxid
+ *
+ * With two more such sessions, a learner reports that its tree differs from the leader's, or no longer does. Every leader answers "invalid".
  */
 import { isQuorum, nobody, type ServerId } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
@@ -28,6 +30,7 @@ const defectTexts: Readonly<Record<Defect, string>> = {
   "not intact": "is under repair, or about to stop, or has a disk that hangs",
   synchronizing: "is still getting the leader's data",
   absent: "is not connected to the leader",
+  "wrong digest": "has a wrong digest; its status has the remedy. If the leader's tree is the wrong one, let the leader hand over first",
 }
 
 export const indispensableAnswer: StopAnswer = {
@@ -48,7 +51,7 @@ export const okToStop = ({ ensemble, isMember }: ServerStatus): Promise<StopAnsw
   ensemble?.okToStop() ?? Promise.resolve(isMember === true ? { verdict: "not yet", reason: "this server is starting" } : standaloneAnswer)
 
 /** The finding at present about the voters besides `stopped`. Transactions after `asked` are new. */
-const findingOf = (state: State, stopped: ServerId, asked: Zxid.Zxid): Finding => {
+const findingOf = (state: State, stopped: ServerId, asked: Zxid.Zxid, differs: StopCheck["differs"]): Finding => {
   const { epoch, settings, learners, lastLogged, processed } = state.zab
   const { ensemble, self } = settings
   if (!leads(state) || epoch !== asked.epoch) return { kind: "changing", server: self }
@@ -57,11 +60,12 @@ const findingOf = (state: State, stopped: ServerId, asked: Zxid.Zxid): Finding =
   if (!areQuorum(() => true)) return { kind: "indispensable", server: self }
   if (isRetiring(state)) return { kind: "changing", server: self }
   const isNew = (zxid = Zxid.zero): boolean => Zxid.compare(zxid, asked) > 0
+  const knownAt = (at: number): Defect | undefined => knownDefect(state, idAt(at)) ?? (differs(idAt(at)) ? "wrong digest" : undefined)
   const defectAt = (at: number): Defect | undefined =>
-    knownDefect(state, idAt(at)) ?? (isNew(idAt(at) === self ? lastLogged : learners[at]?.told) ? undefined : "behind")
+    knownAt(at) ?? (isNew(idAt(at) === self ? lastLogged : learners[at]?.told) ? undefined : "behind")
   // The commit shows that no earlier reconfiguration is still open.
   if (isNew(processed) && areQuorum((at) => defectAt(at) === undefined)) return { kind: "quorum", server: self }
-  const mayCatchUp = areQuorum((at) => knownDefect(state, idAt(at)) === undefined)
+  const mayCatchUp = areQuorum((at) => knownAt(at) === undefined)
   const others = ensemble.groups.flatMap(({ positions }) =>
     positions.filter((at) => idAt(at) !== stopped && ensemble.members[at]?.weight !== 0),
   )
@@ -74,6 +78,9 @@ const findingOf = (state: State, stopped: ServerId, asked: Zxid.Zxid): Finding =
 /** The session ids of questions follow the two of lease probes. A real id has the time of its server's start in the bits above these. */
 const firstQuestion = -(2n ** 63n) + 2n
 const questions = 0xffffn
+
+/** The session ids of a learner's reports about its digest. */
+const reports = { differs: firstQuestion + questions, matches: firstQuestion + questions + 1n }
 
 const isQuestion = (session: bigint): boolean => session >= firstQuestion && session < firstQuestion + questions
 
@@ -93,32 +100,48 @@ const decoded = ({ epoch, counter }: Zxid.Zxid): Finding | undefined => {
 /** The pause between two looks at the state, in ms. It also limits the rate of transactions that questions cause. */
 const lookEveryMs = 20
 
+type Peer = Pick<Connection, "peer" | "send">
+
 export type StopCheckOptions = {
   readonly clock: Clock
   readonly state: () => State
-  readonly toLeader: (packet: WirePacket) => void
-  /** Lets this leader propose a transaction that changes nothing. */
+  readonly connectionWith: (id: ServerId) => Peer | undefined
+  /** Lets this leader propose a transaction that changes nothing, and has a digest. */
   readonly propose: () => void
 }
 
 export type StopCheck = {
   readonly ask: () => Promise<StopAnswer>
   /** Handles a packet of the other end of an established connection. Returns false unless it is a question or its answer. */
-  readonly received: (connection: Pick<Connection, "peer" | "send">, packet: WirePacket) => boolean
+  readonly received: (connection: Peer, packet: WirePacket) => boolean
+  /** Must be called with the result of each comparison of a transaction's digest. */
+  readonly compared: (zxid: Zxid.Zxid, result: keyof typeof reports) => void
+  /** True if this learner's last report on its present connection is a wrong digest. */
+  readonly differs: (id: ServerId) => boolean
 }
 
 /** Creates the check of a member. */
-export const stopCheckOf = ({ clock, state, toLeader, propose }: StopCheckOptions): StopCheck => {
+export const stopCheckOf = ({ clock, state, connectionWith, propose }: StopCheckOptions): StopCheck => {
   const pause = (): Promise<void> => new Promise((resolve) => void clock.setTimeout(resolve, lookEveryMs))
   /** The open questions of this learner, and their answers once they have arrived. */
   const open = new Map<bigint, StopAnswer | undefined>()
   let asked = 0n
+  let lastCompared = Zxid.zero
+  /** The connections whose ends have different trees, at both ends. A report ends with its connection, because the data can be replaced then. */
+  const differing = new WeakSet<Peer>()
+  const record = (connection: Peer, isWrong: boolean): void => void (isWrong ? differing.add(connection) : differing.delete(connection))
+  const differs = (id: ServerId): boolean => {
+    const connection = connectionWith(id)
+    return connection !== undefined && differing.has(connection)
+  }
+  const toLeader = (sessionId: bigint): void =>
+    connectionWith(state().zab.leader)?.send({ _tag: "REVALIDATE", zxid: Zxid.uninitialized, body: { sessionId, timeoutMs: 0 } })
 
-  const examine = async (stopped: ServerId): Promise<Finding> => {
+  const examineOnce = async (stopped: ServerId): Promise<Finding> => {
     const last = lastProposed(state().zab)
     const untilMs = clock.now() + upToDateMs
     while (true) {
-      const finding = findingOf(state(), stopped, last)
+      const finding = findingOf(state(), stopped, last, differs)
       if (finding.kind !== "behind" || clock.now() >= untilMs) return finding
       await pause()
       // The write of a client, or that for another question, serves as well.
@@ -126,11 +149,24 @@ export const stopCheckOf = ({ clock, state, toLeader, propose }: StopCheckOption
     }
   }
 
+  /** A follower compares a digest at the commit, after its acknowledgement. So only a second acknowledgement shows that it has nothing to report. */
+  const examine = async (stopped: ServerId): Promise<Finding> => {
+    const last = lastProposed(state().zab)
+    let finding = await examineOnce(stopped)
+    // The failed writes of clients have no digests.
+    if (finding.kind === "quorum" && Zxid.compare(lastCompared, last) <= 0) {
+      const again = examineOnce(stopped)
+      propose()
+      finding = await again
+    }
+    return finding.kind === "quorum" ? examineOnce(stopped) : finding
+  }
+
   const askLeader = async (): Promise<StopAnswer> => {
     const { leader, epoch } = state().zab
     const sessionId = firstQuestion + (asked++ % questions)
     open.set(sessionId, undefined)
-    toLeader({ _tag: "REVALIDATE", zxid: Zxid.uninitialized, body: { sessionId, timeoutMs: 0 } })
+    toLeader(sessionId)
     const untilMs = clock.now() + 2 * upToDateMs
     while (open.get(sessionId) === undefined && state().zab.epoch === epoch && clock.now() < untilMs) await pause()
     const answer = open.get(sessionId)
@@ -145,10 +181,26 @@ export const stopCheckOf = ({ clock, state, toLeader, propose }: StopCheckOption
       if (servesInRole(now)) return askLeader()
       return { verdict: "not yet", reason: "this server follows no leader yet, so it cannot tell; check its status" }
     },
-    received: ({ peer, send }, packet) => {
-      if (packet._tag !== "REVALIDATE" || !isQuestion(packet.body.sessionId)) return false
+    differs,
+    compared: (zxid, result) => {
+      lastCompared = zxid
+      const now = state()
+      const connection = connectionWith(now.zab.leader)
+      const isWrong = result === "differs"
+      if (connection === undefined || differing.has(connection) === isWrong) return
+      // The digests of earlier epochs come from other leaders.
+      if (zxid.epoch !== now.zab.epoch || !servesInRole(now)) return
+      record(connection, isWrong)
+      toLeader(reports[result])
+    },
+    received: (connection, packet) => {
+      if (packet._tag !== "REVALIDATE") return false
+      const { peer, send } = connection
       const { body } = packet
       const { sessionId } = body
+      const isReport = (sessionId === reports.differs || sessionId === reports.matches) && !("valid" in body) && body.timeoutMs === 0
+      if (isReport) record(connection, sessionId === reports.differs)
+      if (!isQuestion(sessionId)) return false
       // A client can name such a session, too. It has a timeout then, and must learn that it is invalid.
       if (!("valid" in body)) {
         if (body.timeoutMs !== 0) return false

@@ -21,6 +21,8 @@ export type ServerStats = {
   readonly startedAtMs: number
   /** The time at which this server became the leader of an established epoch, on the monotonic clock; undefined if it does not lead. */
   leadsSinceMs: number | undefined
+  /** The transaction since which the server reports a wrong digest; see wrong-digest.ts. */
+  wrongDigestSince: Zxid | undefined
   /** ZooKeeper's mask for message tracing. Clients can set and read it, but it has no effect. */
   traceMask: bigint
   /** The latest digests, oldest first. */
@@ -62,6 +64,7 @@ export const serverStats = (clocks: Clocks, sizes: ServerSizes): ServerStats => 
     metrics,
     startedAtMs: clocks.elapsedMs(),
     leadsSinceMs: undefined,
+    wrongDigestSince: undefined,
     traceMask: defaultTraceMask,
     digests,
     slowFlushes: 0,

@@ -1,5 +1,5 @@
 /** The server state that is reported by four-letter words, the AdminServer and metrics. Functions return the current values. */
-import type { Member } from "../../base/ensemble.ts"
+import type { Member, ServerId } from "../../base/ensemble.ts"
 import type { State } from "../../protocol/machine/state.ts"
 import type { Load } from "../../store/service/load.ts"
 import type { ServiceStatus } from "../../store/service/statistics.ts"
@@ -23,6 +23,8 @@ type EnsembleStatus = {
   /** The connections of the quorum port. */
   readonly connections: Pick<Connections, "with">
   readonly okToStop: () => Promise<StopAnswer>
+  /** True if this learner has told its leader, this server, that their trees differ. */
+  readonly differs?: (id: ServerId) => boolean
 }
 
 export type ServerStatus = {

@@ -69,6 +69,13 @@ export const orderOwn = (
   })
 }
 
+/** Lets a leader propose an empty multi. Its xid is not that of a restore, which may be running. */
+export const orderNothing = (context: ServiceContext): void => {
+  const request = { _tag: "multi", operations: [] } as const
+  if (ordersTransactions(context))
+    orderRequest(context, { session: noSession, cxid: -1, owner: "server", identities: [], request })
+}
+
 /** Orders a request that a learner needs to restore a backup. */
 export const orderForLearner = (context: ServiceContext, learner: number, cxid: number, reader: Jute.Reader): void => {
   const before = context.proposed

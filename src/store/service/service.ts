@@ -62,7 +62,7 @@ import {
 import { countLoad, type Load } from "./load.ts"
 import { owesAnswers, refusesClients, sendAway, stopReading } from "./leaving.ts"
 import { continueMemberChange, isMove, orderRequest, parseWrite } from "./ordering.ts"
-import { endOwn, leaveOwn, orderForLearner, orderOwn, syncSelf } from "./own-requests.ts"
+import { endOwn, leaveOwn, orderForLearner, orderNothing, orderOwn, syncSelf } from "./own-requests.ts"
 import { admits, continueReading, isThrottled, noFlow, pauseAll, reviewFlow } from "./flow.ts"
 import {
   beginReply,
@@ -179,6 +179,8 @@ export type Service = {
    * There must be no other one.
    */
   readonly order: (request: RestoringRequest, done: (outcome: OrderOutcome) => void) => void
+  /** Lets a leader propose a transaction that changes nothing, but has a digest. */
+  readonly orderNothing: () => void
   /**
    * Calls `done` when all transactions are applied that were committed before this call. Its
    * argument is false if the role ends first.
@@ -549,6 +551,7 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
       revalidated(context, session, isValid, proposed)
     },
     synced: () => synced(context),
+    orderNothing: () => orderNothing(context),
     order: (restoring, done) => orderOwn(context, restoring, done),
     sync: (done) => syncSelf(context, done),
     countLoad: () => countLoad(context),

@@ -74,7 +74,8 @@ const beginnings = ({ read }: Replayed): readonly Beginning[] =>
  * an epoch, where counters cannot reveal a gap.
  *
  * A wrong digest is a proof only if the state before the transaction was certainly correct. That is certain if an earlier digest has
- * matched, or if the state was empty.
+ * matched, or if the state was empty. After a link that fits, nothing is missing: the leader has had another tree, which must not replace
+ * this one in a repair.
  */
 const lostBefore = <S>({ replica, rules }: Sources<S>, state: S, replayed: Replayed, isEmpty: boolean): Refusal | undefined => {
   const differing = replica.differing(state)
@@ -82,6 +83,7 @@ const lostBefore = <S>({ replica, rules }: Sources<S>, state: S, replayed: Repla
   const log = differing?.counter === rules.firstCounter ? logs.find(({ zxid }) => Zxid.equal(zxid, differing)) : undefined
   const isFirst = isEmpty && log === logs[0]
   if (log === undefined || !(isFirst || (rules.usesDigests && replica.hasMatched(state)))) return undefined
+  if (replayed.read.some(({ name, isLinked }) => isLinked && name === log.name)) return undefined
   const what = `the digest of its first transaction, ${Zxid.format(log.zxid)}, shows that the transactions before it are missing`
   return refused(
     inLog(log.name),

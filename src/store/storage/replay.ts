@@ -2,7 +2,7 @@
 import * as Zxid from "../../base/zxid.ts"
 import { fileInput, type FileReading, type LogName, logName, type Refusal, restoreAdvice, Unreadable } from "./directory.ts"
 import { inLog } from "./file-step.ts"
-import { headerBytes, isFailedRequest, type LogMark, needsLink, noMark, readMark } from "./log-entry.ts"
+import { headerBytes, isFailedRequest, linkOf, type LogMark, needsLink, noMark, readMark } from "./log-entry.ts"
 import { type Conflict, latest, type LogOrder, type Logs, orderOf, Selection } from "./log-order.ts"
 import { type LogEnd, scanEntries } from "./log-scan.ts"
 import type { RecoveryRules } from "./recovery-rules.ts"
@@ -27,6 +27,8 @@ export type ReadLog = {
   readonly first: Zxid.Zxid | undefined
   readonly end: number
   readonly durable: number
+  /** True if the link in its header names the transaction that was applied before it. */
+  readonly isLinked: boolean
 }
 
 /** The result of a successful replay. */
@@ -100,6 +102,7 @@ function* replayLog<S>(
   }
   let wrong: Wrong | undefined
   let record = 0
+  let isLinked = false
   let first: Zxid.Zxid | undefined
   // The visitor below runs for every transaction. So it compares the two halves of a zxid as numbers, and rarely creates an object for a
   // zxid.
@@ -114,6 +117,7 @@ function* replayLog<S>(
       first = { epoch: high, counter: low }
       const before = linkedBy(first)
       if (before !== undefined) wrong = lackBetween(before, first)
+      isLinked = before !== undefined && link !== 0 && link === linkOf(before)
       if (wrong !== undefined) return false
     }
     if (high < label.epoch || (high === label.epoch && low <= label.counter)) return true
@@ -139,7 +143,7 @@ function* replayLog<S>(
     return true
   })
   progress.last = { epoch: lastHigh, counter: lastLow }
-  if (isFirstVisit) progress.read.push({ name: log.name, first, end: end.offset, durable: end.mark.durable })
+  if (isFirstVisit) progress.read.push({ name: log.name, first, end: end.offset, durable: end.mark.durable, isLinked })
   if (first === undefined && Zxid.compare(log.zxid, label) > 0) wrong = lackBetween(last, log.zxid)
   if (wrong === undefined && end.why._tag === "Damaged")
     wrong = { offset: end.offset, record: end.records + 1, what: end.why.what, remedy: `a crash cannot cause this; ${restoreAdvice}` }

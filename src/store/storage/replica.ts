@@ -55,6 +55,9 @@ export type Replica<S> = {
   readonly finish: (state: S) => readonly string[]
 }
 
+/** Wrong digests without a matching one between them: the first transaction, and the times in the first and the last one. */
+export type WrongDigests = { readonly since: Zxid; readonly firstMs: number; lastMs: number }
+
 /** A tree during recovery, and the results of its digest checks. */
 export type ReplayedTree = {
   readonly tree: Tree
@@ -64,13 +67,18 @@ export type ReplayedTree = {
   replayed?: Applied | undefined
   /** The number of transactions after which the tree's digest differed from the recorded one, and the first of them. */
   readonly differing: { count: number; first: Zxid | undefined }
+  /** Undefined if the last comparison of digests has matched. */
+  wrongDigests?: WrongDigests | undefined
   /** True if the digest of the tree has matched the digest of its snapshot or of a transaction. */
   hasMatched?: boolean
 }
 
 const replaying = (tree: Tree): ReplayedTree => ({ tree, reader: undefined, differing: { count: 0, first: undefined } })
 
-const differs = ({ tree, differing }: ReplayedTree): void => {
+const differs = (state: ReplayedTree, timeMs = 0): void => {
+  const { tree, differing } = state
+  state.wrongDigests ??= { since: lastZxid(tree), firstMs: timeMs, lastMs: timeMs }
+  state.wrongDigests.lastMs = timeMs
   differing.count += 1
   differing.first ??= lastZxid(tree)
 }
@@ -94,8 +102,11 @@ export const applyChecked = (
   else state.reader = Jute.readerOf(bytes, from, to, lengthMax)
   const result = apply(state.tree, state.reader, applied)
   if (result._tag === "Malformed") return problem(result)
-  if (result.digest === "differs") differs(state)
-  else if (result.digest === "matches") state.hasMatched = true
+  if (result.digest === "differs") differs(state, result.txn.timeHigh * 2 ** 32 + (result.txn.timeLow >>> 0))
+  else if (result.digest === "matches") {
+    state.hasMatched = true
+    state.wrongDigests = undefined
+  }
   return undefined
 }
 

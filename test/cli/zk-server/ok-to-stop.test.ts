@@ -95,6 +95,7 @@ describe("with servers that do not know the question", () => {
     [[own, srvr("follower", "0x200000008"), leader], /^1 not yet: wait for server 2 at 127.0.0.1:2182, which has not reached 0x200000009/],
     [[own, srvr("follower", "0x200000009", "Disk hangs: write\n"), leader], /^1 not yet: .*server 2 .* waits for its disk/],
     [[own, "This ZooKeeper instance is not currently serving requests\n", leader], /^1 not yet: .*server 2 .* neither leads nor follows/],
+    [[own, srvr("follower", "0x200000009", "Wrong digest: since\n"), leader], /^1 not yet: .*server 2 .* has a wrong digest/],
     [[own, "", leader], /^1 not yet: .*server 2 .* does not answer/],
     [[own, leader, leader], /^1 not yet: wait until exactly one/],
     [["", own, leader], /^1 not yet: no server answers at port 2181/],

@@ -18,10 +18,7 @@ import { standIn } from "./stand-in.ts"
 
 const stateIn = (id: number, mode: "leader" | "follower" | undefined): State => standIn({ id, mode }).ensemble?.state() as State
 const [leading, following, looking] = [stateIn(3, "leader"), stateIn(1, "follower"), stateIn(1, undefined)]
-const [old, fresh] = [
-  { epoch: 1, counter: 3 },
-  { epoch: 1, counter: 4 },
-]
+const old = { epoch: 1, counter: 3 }
 
 /** Server 3 leads. `logging` has the voters that acknowledge the next transaction, and `progress` those that are not synchronized. */
 type Given = {
@@ -31,7 +28,8 @@ type Given = {
   readonly notIntact?: number
 }
 
-const leaderState = ({ logging, voters = [1, 2, 3], progress = {}, notIntact }: Given, hasProposed: boolean): State => {
+const leaderState = ({ logging, voters = [1, 2, 3], progress = {}, notIntact }: Given, proposals: number): State => {
+  const [hasProposed, fresh] = [proposals > 0, { ...old, counter: old.counter + proposals }]
   const ensemble = majority(voters, [9])
   const reached = (id: number) => (hasProposed && logging.includes(id) ? fresh : old)
   const learners = ensemble.members.map(({ id }) => {
@@ -55,17 +53,20 @@ const ensembleWith = (given: Given, learnerId = 1) => {
   const counts = { proposals: 0 }
   const leader = stopCheckOf({
     clock: nodeClock,
-    state: () => leaderState(given, counts.proposals > 0),
-    toLeader: () => undefined,
-    propose: () => void (counts.proposals += 1),
+    state: () => leaderState(given, counts.proposals),
+    connectionWith: (id) => (id === learnerId ? connection : undefined),
+    propose: (): void => leader.compared({ ...old, counter: old.counter + (counts.proposals += 1) }, "matches"),
   })
   const send = (packet: WirePacket): void => void learner.received({ peer: 3, send: () => undefined }, packet)
-  const learner = learnerWith((packet) => leader.received({ peer: learnerId, send }, packet))
+  const connection = { peer: learnerId, send }
+  const learner = learnerWith((packet) => leader.received(connection, packet))
   return { leader, learner, counts }
 }
 
-const learnerWith = (toLeader: (packet: WirePacket) => void, state = following) =>
-  stopCheckOf({ clock: nodeClock, state: () => state, toLeader, propose: () => undefined })
+const learnerWith = (toLeader: (packet: WirePacket) => void, state = following) => {
+  const connection = { peer: 3, send: toLeader }
+  return stopCheckOf({ clock: nodeClock, state: () => state, connectionWith: () => connection, propose: () => undefined })
+}
 
 const settled = async <A>(answer: Promise<A>): Promise<A> => {
   await vi.runAllTimersAsync()
@@ -99,10 +100,28 @@ describe("ok-to-stop", () => {
     expect(await settled(ensembleWith({ logging: [1, 2] }).leader.ask())).toMatchObject({ verdict: "yes" })
   })
 
-  it("needs one transaction for many questions, and none for a known defect", async () => {
+  it("needs two transactions for many questions, and none for a known defect", async () => {
     const [healthy, damaged] = [ensembleWith({ logging: [1, 2, 3] }), ensembleWith({ logging: [1, 3], progress: { 2: undefined } })]
     await settled(Promise.all([healthy, damaged].flatMap(({ leader, learner }) => [leader.ask(), learner.ask(), learner.ask()])))
-    expect([healthy.counts.proposals, damaged.counts.proposals]).toEqual([1, 0])
+    expect([healthy.counts.proposals, damaged.counts.proposals]).toEqual([2, 0])
+  })
+
+  it("does not count a follower while its digest differs from this leader's, but lets it stop", async () => {
+    const { leader, learner } = ensembleWith({ logging: [1, 2, 3] })
+    const verdicts = async () => (await settled(Promise.all([leader.ask(), learner.ask()]))).map(({ verdict }) => verdict)
+    learner.compared({ epoch: 0, counter: 9 }, "differs")
+    expect(await verdicts()).toEqual(["yes", "yes"])
+    learner.compared(old, "differs")
+    expect(await verdicts()).toEqual(["not yet", "yes"])
+    learner.compared(old, "matches")
+    expect(await verdicts()).toEqual(["yes", "yes"])
+  })
+
+  it("proposes a digest of its own if a client's write has none", async () => {
+    const { leader, counts } = ensembleWith({ logging: [1, 2, 3] })
+    const answer = leader.ask()
+    counts.proposals += 1
+    expect([(await settled(answer)).verdict, counts.proposals]).toEqual(["yes", 3])
   })
 
   it("does not take a late answer for that of the next question", async () => {
@@ -140,10 +159,10 @@ describe("ok-to-stop", () => {
 describe("the failure tolerance", () => {
   it("leaves out voters that are gone, or have stalled", () => {
     const five = { voters: [1, 2, 3, 4, 5], logging: [] }
-    const healthy = leaderState(five, false)
+    const healthy = leaderState(five, 0)
     const stalled = { ...healthy, stalls: { ...healthy.stalls, followers: { 1: { zxid: old, ms: 3000 } } } }
-    const states = [healthy, stalled, leaderState({ ...five, progress: { 1: undefined }, notIntact: 2 }, false)]
-    expect(states.map(failureTolerance)).toEqual([2, 1, 0])
+    const states = [healthy, stalled, leaderState({ ...five, progress: { 1: undefined }, notIntact: 2 }, 0)]
+    expect(states.map((state) => failureTolerance(state))).toEqual([2, 1, 0])
   })
 
   it("is one less than the fewest failures that end the quorum, also with weights and groups", () => {
