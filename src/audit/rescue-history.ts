@@ -119,11 +119,22 @@ const copyNext = async (servers: readonly Server[], copy: Copy, pause: () => Pro
     }
 }
 
-/** Copies the transactions after `copy.last`, until no server has the next one. `pause` is called after each part. */
+/** True for a transaction that was logged after the audit had read the files. */
+const isAfterAudit = (servers: readonly Server[], zxid: Zxid.Zxid): boolean =>
+  servers
+    .flatMap(({ facts: { logs } }) =>
+      [logs.segments, logs.logs.map(({ last }) => ({ last: last?.zxid })), logs.logs.flatMap(({ afterDamage }) => afterDamage)].flat(),
+    )
+    .every(({ last = Zxid.zero }) => Zxid.compare(last, zxid) < 0)
+
+/**
+ * Copies the transactions after `copy.last`, until no server has the next one. A running server always gets another one, so the copy also ends
+ * when it has passed all that the audit has seen. `pause` is called after each part.
+ */
 export const copyHistory = async (servers: readonly Server[], copy: Copy, pause: () => Promise<void>): Promise<void> => {
   let from: Zxid.Zxid
   do {
     from = copy.last
     await copyNext(servers, copy, pause)
-  } while (!Zxid.equal(from, copy.last))
+  } while (!Zxid.equal(from, copy.last) && !isAfterAudit(servers, copy.last))
 }

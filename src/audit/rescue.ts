@@ -1,7 +1,7 @@
 /**
  * `zoocheck audit rescue`: writes a new data directory with the longest history that can be assembled from the files of several servers.
  */
-import { chmodSync, copyFileSync, existsSync, readdirSync } from "node:fs"
+import { chmodSync, copyFileSync, existsSync, readdirSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { counted } from "../base/plural.ts"
 import { usualSizes } from "../base/sizes.ts"
@@ -262,6 +262,9 @@ export const rescue = async (
     await disk.run(createEpochFiles(kept.last.epoch, Math.max(kept.last.epoch, ...accepted)))
     const snapshot = until === undefined ? undefined : await saveTree(to, disk)
     const audit = await auditData([to], { progress })
+    // The audit needs the first snapshot to check the digests in the logs. An operator could restore it by mistake.
+    const first = join(folders.data, base.snapshot?.name ?? "snapshot.0")
+    if (snapshot !== undefined && snapshot !== first) rmSync(first)
     // Damage after the end does not matter. Before it, and at a time that no later transaction confirms, it can hide wanted ones.
     const isComplete = kept.leftOut > 0 || (until !== undefined && !(until instanceof Date) && Zxid.equal(kept.last, until))
     const { lost, possible } = isComplete ? { lost: [], possible: [] } : lostAfter(facts, kept.last)

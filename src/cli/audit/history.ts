@@ -1,4 +1,5 @@
 /** The command `zoocheck audit history`. */
+import { posix } from "node:path"
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
@@ -11,6 +12,7 @@ import type { Filter } from "../../audit/transactions.ts"
 import * as Zxid from "../../base/zxid.ts"
 import { txnType } from "../../store/tree/txn.ts"
 import { noSteps, type Output, processSteps, type StepDisplay, toStandardOutput } from "./terminal.ts"
+import { parseTime } from "./time-flag.ts"
 
 /** The options as the user wrote them; undefined for those that were not given. */
 export type HistoryArguments = {
@@ -41,7 +43,7 @@ const parsed = <A>(option: string, text: string | undefined, parse: (text: strin
 const zxidOf = (text: string): Zxid.Zxid | undefined => Zxid.parse(text.startsWith("0x") ? text : `0x${text}`)
 
 const timeOf = (text: string): number | undefined => {
-  const timeMs = /^\d{12,}$/.test(text) ? Number(text) : Date.parse(text)
+  const timeMs = /^\d{12,}$/.test(text) ? Number(text) : parseTime(text)
   return Number.isNaN(timeMs) ? undefined : timeMs
 }
 
@@ -53,7 +55,8 @@ const typesOf = (text: string): ReadonlySet<string> | undefined => {
   return types.every((type) => Object.hasOwn(txnType, type)) ? new Set(types) : undefined
 }
 
-const pathOf = (text: string): string | undefined => (text.startsWith("/") ? text : undefined)
+/** No node has a path such as `/app/` or `/app//db`, so these mean the same as in a shell. */
+const pathOf = (text: string): string | undefined => (text.startsWith("/") ? posix.resolve(text) : undefined)
 
 const filterOf = (given: HistoryArguments): Filter => {
   if (given.node !== undefined && given.path !== undefined) throw new InvalidOption("--node and --path exclude each other")

@@ -10,6 +10,7 @@ import { reportLines } from "../../audit/output/report-text.ts"
 import { rescue } from "../../audit/rescue.ts"
 import * as Zxid from "../../base/zxid.ts"
 import { noSteps, type Output, processSteps, type StepDisplay, toStandardOutput } from "./terminal.ts"
+import { parseTime } from "./time-flag.ts"
 
 export type RescueArguments = {
   readonly paths: readonly string[]
@@ -25,7 +26,7 @@ const endIn = (text: string): Zxid.Zxid | Date => {
   const zxid = Zxid.parse(text)
   if (zxid !== undefined) return zxid
   const day = /^(\d{4}-\d\d-\d\d)[T ]\d\d:\d\d/.exec(text)?.[1]
-  const time = new Date(text)
+  const time = new Date(parseTime(text))
   if (day !== undefined && !Number.isNaN(time.getTime()) && new Date(day).toISOString().startsWith(day)) return time
   throw new NotAudited(`--until ${text}: expected a zxid such as 0x100000003, or a time such as 2026-11-22T21:24:02Z`)
 }

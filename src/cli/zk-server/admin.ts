@@ -1,9 +1,9 @@
 /** The command `zoocheck admin`: runs a command of a server's AdminServer, for example to read or restore a backup. */
-import { createReadStream, createWriteStream, existsSync, readFileSync, statSync } from "node:fs"
+import { createReadStream, createWriteStream, existsSync, readdirSync, readFileSync, statSync } from "node:fs"
 import { rename, rm } from "node:fs/promises"
 import { type IncomingMessage, request as requestPlain } from "node:http"
 import { request as requestSecure } from "node:https"
-import { basename, dirname } from "node:path"
+import { basename, dirname, join } from "node:path"
 import { pipeline } from "node:stream/promises"
 import { text } from "node:stream/consumers"
 import * as Argument from "effect/cli/Argument"
@@ -14,6 +14,7 @@ import * as Option from "effect/Option"
 import { zero } from "../../base/zxid.ts"
 import { readInParts } from "../../server/disk/file-reading.ts"
 import { nodeSystem } from "../../server/system/system.ts"
+import { logsIn, snapshotsIn } from "../../store/storage/directory.ts"
 import { reachOf } from "../../store/storage/snapshot-file.ts"
 import type { CommandContext } from "./control.ts"
 
@@ -91,6 +92,30 @@ const errorIn = (answer: string): string | null => {
   }
 }
 
+/** The names in a folder; none if it cannot be listed. */
+const namesIn = (folder: string): readonly string[] => {
+  try {
+    return readdirSync(folder)
+  } catch {
+    return []
+  }
+}
+
+/** The reason why `snapshot` or `restore` must not use this path; undefined if there is none. */
+const fileProblem = (command: string, file: string): string | undefined => {
+  const isFolder = existsSync(file) && statSync(file).isDirectory()
+  if (command !== "restore") return isFolder ? "this is a folder; name a file" : undefined
+  if (!existsSync(file)) return "there is no such file"
+  if (isFolder) {
+    const [newest] = [file, join(file, "version-2")].flatMap((folder) => snapshotsIn(namesIn(folder)).map(({ name }) => join(folder, name)))
+    return `this is a folder; name a snapshot${newest === undefined ? "" : `, such as ${newest}`}`
+  }
+  const names = namesIn(dirname(file))
+  return basename(file) === "snapshot.0" && snapshotsIn(names).length + logsIn(names).length > 1
+    ? "this is the tree before the first transaction, so all nodes would be deleted; name a later snapshot, or write one with `zoocheck audit rescue --until`. If you do want this tree, restore a copy with another name"
+    : undefined
+}
+
 /** Runs the command. Returns the exit code. */
 export const runAdmin = async (given: AdminRequest, { out, err }: Pick<CommandContext, "out" | "err">): Promise<number> => {
   const { url, command, file } = given
@@ -102,7 +127,8 @@ export const runAdmin = async (given: AdminRequest, { out, err }: Pick<CommandCo
     return refuse(`${url}: write the address of an AdminServer, such as http://127.0.0.1:8080`)
   const needsFile = command === "snapshot" || command === "restore"
   if (needsFile !== (file !== undefined)) return refuse(needsFile ? `${command}: name a file` : `${command}: this command has no file`)
-  if (command === "restore" && !existsSync(file ?? "")) return refuse(`${file}: there is no such file`)
+  const problem = file === undefined ? undefined : fileProblem(command, file)
+  if (problem !== undefined) return refuse(`${file}: ${problem}`)
   try {
     const response = await askAdminServer(given, command === "restore" ? "POST" : "GET")
     if (command === "snapshot" && response.headers["content-type"] === "application/octet-stream") {

@@ -37,7 +37,8 @@ describe("zoocheck audit history", () => {
     expect(zxids(await history({ since: "2026-11-22T21:24:16Z" }))).toEqual(["0x82", "0x83"])
     expect(zxids(await history({ until: "2026-11-22T21:24:02.110Z" }))).toEqual(["0x1", "0x2"])
     expect(zxids(await history({ type: "closeSession,multi" }))).toEqual(["0x2b", "0x2c", "0x7d", "0x82"])
-    expect(zxids(await history({ path: "/tmp1" }))).toEqual(["0x1f", "0x20", "0x21", "0x22"])
+    expect(zxids(await history({ until: "2026-11-22 21:24:02,110Z" }))).toEqual(["0x1", "0x2"])
+    for (const path of ["/tmp1", "/tmp1/", "//tmp1/."]) expect(zxids(await history({ path }))).toEqual(["0x1f", "0x20", "0x21", "0x22"])
     expect(zxids(await history({ session: "0x100001a67170002" }))).toContain("0x7d")
   })
 

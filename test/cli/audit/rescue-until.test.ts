@@ -3,8 +3,12 @@ import { readdirSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it } from "vitest"
 import { freePorts } from "../../../properties/processes/real/ports.ts"
+import { collect } from "../../../src/audit/collect.ts"
+import type { Source } from "../../../src/audit/data-folders.ts"
+import { findServer } from "../../../src/audit/find-servers.ts"
 import { findTree } from "../../../src/audit/found-tree.ts"
 import { readHistory } from "../../../src/audit/history.ts"
+import { copyHistory } from "../../../src/audit/rescue-history.ts"
 import type { RescueReport } from "../../../src/audit/rescue.ts"
 import type { Transaction } from "../../../src/audit/transactions.ts"
 import { format, parse, zero } from "../../../src/base/zxid.ts"
@@ -41,12 +45,39 @@ it.each([
   ["0x3", "0x3", 2, ["/a", "/b", "/c"]],
   ["1970-01-01T00:00:00.003Z", "0x3", 2, ["/a", "/b", "/c"]],
   ["1970-01-01T01:00:00.004+01:00", "0x4", 1, ["/b", "/c"]],
+  ["2026-01-01 12:00:00,123", "0x5", 0, ["/c"]],
   ["0x5", "0x5", 0, ["/c"]],
   ["2026-01-01 12:00", "0x5", 0, ["/c"]],
 ])("--until %s ends with %s, in the directory and in one snapshot", async (until, last, leftOut, paths) => {
   const { status, to, report } = await rescue(history(), until)
   expect([status, report]).toMatchObject([0, { last, missing: [], until: { leftOut } }])
   for (const target of [to, report.until?.snapshot ?? ""]) expect((await pathsIn(target)).toSorted()).toEqual(paths)
+  expect(readdirSync(join(to, "version-2")).filter((name) => name.startsWith("snapshot"))).toEqual([`snapshot.${last.slice(2)}`])
+})
+
+it("ends although the log has grown before each reading", async () => {
+  const folderWith = (length: number): string => directoryWith(Array.from({ length }, (_, at) => [1n, creates(`/n${at}`)] as const))
+  const { servers } = await collect([findServer(folderWith(1)).source])
+  let length = 1
+  const read: Source["read"] = (reading) => findServer(folderWith(Math.min(10, (length += 1)))).source.read(reading)
+  const copy = { last: zero, add: () => undefined }
+  await copyHistory(
+    servers.map(({ facts, source }) => ({ facts, source: { ...source, read } })),
+    copy,
+    () => Promise.resolve(),
+  )
+  expect(format(copy.last)).toBe("0x2")
+})
+
+it.each([
+  ["restore", "", /this is a folder; name a snapshot, such as .*version-2.snapshot\.[1-9]/],
+  ["restore", "version-2/snapshot.0", /all nodes would be deleted/],
+  ["snapshot", "", /this is a folder; name a file/],
+])("admin %s refuses the path '%s' in a data directory", async (command, path, message) => {
+  const [port] = await freePorts(1)
+  const request = { url: `http://127.0.0.1:${port}`, command, file: join(copyOf("standalone-data"), path), auth: undefined }
+  const refused = await printed((_, err) => runAdmin({ ...request, ca: undefined, cert: undefined }, { out: err, err }))
+  expect(refused).toMatchObject({ status: 2, stderr: expect.stringMatching(message) })
 })
 
 it.each([
