@@ -1,10 +1,12 @@
 /** `zoocheck top` with a process, with answers of Apache's servers, and its screen. */
+import { setImmediate } from "node:timers/promises"
 import { describe, expect, it } from "vitest"
 import { freePorts } from "../../properties/processes/real/ports.ts"
-import { type Sample, takeSample } from "../../src/cli/top/sample.ts"
+import { type OpenReadings, type Sample, takeSample } from "../../src/cli/top/sample.ts"
 import { screenLines } from "../../src/cli/top/screen.ts"
 import { wordSource } from "../../src/cli/top/sources.ts"
 import { connect } from "../../src/client/index.ts"
+import { deferred } from "../../src/base/deferred.ts"
 import { standalone } from "../../src/testing/index.ts"
 import { sample as recorded } from "../server/administration/samples.ts"
 import { startCommand } from "./zk-server/process.ts"
@@ -74,6 +76,19 @@ describe("with four-letter words only", () => {
     expect(sessions).toMatchObject([{ session: "0x600", address: "[0:0:0:0:0:0:0:1]", bytes: null, ms: null }, { session: "0x200" }])
     expect(paths).toMatchObject([{ path: "/app/*", requests: sessions[1]?.requests, ms: null }])
     expect(asked).not.toContain("load")
+  })
+
+  it("does not wait for a frozen server, and shows its late answer in the next sample", async () => {
+    const { promise: thawed, resolve: thaw } = deferred<void>()
+    const follower = apache("follower", "0x100000002", 600)
+    const sources = new Map([["a", apache("leader", "0x100000009", 200)]])
+    sources.set("b", { ...follower, measure: (status) => thawed.then(() => follower.measure(status)) })
+    const series: OpenReadings = new Map()
+    const next = async () => (await takeSample(sources, "share", setImmediate, series)).servers.map(({ role, lag }) => `${role} ${lag}`)
+    expect(await next()).toEqual(["leader 0", "silent null"])
+    thaw()
+    expect(await next()).toEqual(["leader 0", "follower null"])
+    expect(await next()).toEqual(["leader 0", "follower 7"])
   })
 
   it("names the word that the whitelist lacks, and asks for it only once", async () => {

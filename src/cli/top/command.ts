@@ -11,7 +11,7 @@ import { askWord } from "../../server/administration/word-client.ts"
 import { nodeSystem } from "../../server/system/system.ts"
 import { formatAddress } from "../../store/wire/address.ts"
 import { toStandardOutput } from "../audit/terminal.ts"
-import { type Order, orders, type Sample, takeSample } from "./sample.ts"
+import { type OpenReadings, type Order, orders, type Sample, takeSample } from "./sample.ts"
 import { screenLines } from "./screen.ts"
 import { adminSource, answerMs, type Source, wordSource } from "./sources.ts"
 
@@ -95,7 +95,8 @@ export const topCommand = (finish: (exitCode: number) => void) =>
         process.stderr.write(`${sources}\n`)
         return Effect.sync(() => finish(2))
       }
-      const next = (): Promise<Sample> => takeSample(sources, sort)
+      const series: OpenReadings | undefined = once ? undefined : new Map()
+      const next = (): Promise<Sample> => takeSample(sources, sort, undefined, series)
       if (process.stdout.isTTY && !once && !json) return showScreens(next)
       const print = Effect.promise(async () => {
         const sample = await next()

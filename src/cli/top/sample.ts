@@ -3,17 +3,17 @@ import { setTimeout as sleep } from "node:timers/promises"
 import * as Zxid from "../../base/zxid.ts"
 import { measurementMs } from "../../server/administration/load-report.ts"
 import { mergedPaths, mergedSessions, totalOf, type Usage } from "../../store/service/load.ts"
-import type { Measured, Source, Status } from "./sources.ts"
+import type { Measured, Measurement, Source, Status } from "./sources.ts"
 
 /** Amounts per second. Null stands for one that the servers do not tell. */
 export type Rates = { readonly requests: number; readonly bytes: number | null; readonly ms: number | null }
 
 export type ServerLine = {
   readonly server: string
-  /** The mode, `none` if the server serves no clients, or `down`. */
+  /** The mode, `none` if the server serves no clients, `silent` while its answer is late, or `down`. */
   readonly role: string
   readonly zxid: string | null
-  /** The number of transactions by which the server is behind the leader; null without a leader, or across epochs. */
+  /** The number of transactions by which the server is behind the leader; null without a leader, across epochs, or for a late answer. */
   readonly lag: number | null
   readonly clients: number | null
   readonly requests: number | null
@@ -102,24 +102,63 @@ const unknown = {
   diskStalls: false,
 }
 
-/** Takes one sample. It lasts at least as long as a measurement, also if no server answers. */
-export const takeSample = async (
+/** The answers of one server: its status before and after its measurement. */
+type Reading = { readonly first: Timed; readonly measurement: Measurement | Error | undefined; readonly last: Timed }
+
+/** The servers that have been asked, but not shown yet, with their answers once these are complete. */
+export type OpenReadings = Map<string, Reading | undefined>
+
+/** The time for which a series of samples waits for a slow server, after the measurement and again for its last status, in ms. */
+const graceMs = 750
+
+/** Asks the servers that have no open reading, and returns their names. If `isSeries`, slow ones complete their readings later. */
+const readServers = async (
   sources: ReadonlyMap<string, Source>,
-  order: Order,
-  pause: (ms: number) => Promise<unknown> = sleep,
-): Promise<Sample> => {
-  const measuring = Array.from(sources, async ([server, source]) => {
+  open: OpenReadings,
+  isSeries: boolean,
+  pause: (ms: number) => Promise<unknown>,
+): Promise<readonly string[]> => {
+  const within = (ms: number, answers: readonly Promise<unknown>[]): Promise<unknown> =>
+    Promise.race([Promise.all(answers), ...(isSeries ? [pause(ms)] : [])])
+  const asked = [...sources].filter(([server]) => !open.has(server))
+  const measuring = asked.map(async ([server, source]) => {
+    open.set(server, undefined)
     const first = await statusOf(source)
     const measurement = serves(first.status) ? await source.measure(first.status).catch((error: unknown) => error as Error) : undefined
     return { server, source, first, measurement }
   })
-  const [measured] = await Promise.all([Promise.all(measuring), pause(measurementMs)])
+  await Promise.all([within(measurementMs + graceMs, measuring), pause(measurementMs)])
   // The lag needs the zxids of one moment. A server that has failed would only delay the others.
-  const all = await Promise.all(
-    measured.map(async (one) => ({ ...one, last: one.first.status instanceof Error ? one.first : await statusOf(one.source) })),
-  )
-  const led = all.flatMap(({ last: { status } }) => (serves(status) && status.role === "leader" ? status.zxid : [])).toSorted(Zxid.compare)
-  const servers = all.map(({ server, first, last: { status, atMs }, measurement }): ServerLine => {
+  const finishing = measuring.map(async (measured) => {
+    const { server, source, first, measurement } = await measured
+    open.set(server, { first, measurement, last: first.status instanceof Error ? first : await statusOf(source) })
+  })
+  await within(graceMs, finishing)
+  return asked.map(([server]) => server)
+}
+
+/**
+ * Takes one sample. It lasts at least as long as a measurement, also if no server answers. The samples of a series share `series`. A slow server
+ * then does not stop the others, and its answers are part of a later sample.
+ */
+export const takeSample = async (
+  sources: ReadonlyMap<string, Source>,
+  order: Order,
+  pause: (ms: number) => Promise<unknown> = sleep,
+  series?: OpenReadings,
+): Promise<Sample> => {
+  const open: OpenReadings = series ?? new Map()
+  const asked = await readServers(sources, open, series !== undefined, pause)
+  const all = [...open].flatMap(([server, reading]) => (reading === undefined ? [] : { server, ...reading }))
+  for (const { server } of all) open.delete(server)
+  const led = all
+    .flatMap(({ server, last: { status } }) => (asked.includes(server) && serves(status) && status.role === "leader" ? status.zxid : []))
+    .toSorted(Zxid.compare)
+  const servers = Array.from(sources.keys(), (server): ServerLine => {
+    const reading = all.find((one) => one.server === server)
+    if (reading === undefined) return { server, role: "silent", ...unknown, note: "has not answered yet" }
+    const { first, measurement } = reading
+    const { status, atMs } = reading.last
     if (status instanceof Error) return { server, role: "down", ...unknown, note: reasonIn(status) }
     if (typeof status === "string") return { server, role: "none", ...unknown, note: `serves no clients: ${status}` }
     const found = measurement instanceof Error ? { note: reasonIn(measurement), freeBytes: null, usedBytes: null } : measurement
@@ -128,7 +167,7 @@ export const takeSample = async (
       server,
       role: status.role,
       zxid: Zxid.format(status.zxid),
-      lag: lagOf(status.zxid, led.at(-1)),
+      lag: asked.includes(server) ? lagOf(status.zxid, led.at(-1)) : null,
       clients: status.clients,
       requests: received < 0 ? null : rounded((1000 * received) / Math.max(measurementMs, atMs - first.atMs)),
       outstanding: status.outstanding,
