@@ -1,8 +1,10 @@
 /** The questions to servers that may run in standalone mode, and the warnings about them. */
 import { type AddressInfo, createServer } from "node:net"
 import { afterEach, expect, it, vi } from "vitest"
+import { fourLetterWord } from "../../src/server/administration/four-letter-words.ts"
 import { standaloneMembers } from "../../src/server/standalone-members.ts"
 import { nodeSystem } from "../../src/server/system/system.ts"
+import { standIn } from "./administration/stand-in.ts"
 
 const minuteMs = 60_000
 const five = { epoch: 0, counter: 5 }
@@ -23,6 +25,17 @@ it("returns the last zxids of standalone servers only", async () => {
   expect(await ask({ _tag: "AskStandalone", servers: [1, 2, 3], withinMs: 60_000 })).toEqual({ 1: five })
   for (const server of servers) await new Promise((closed) => void server.close(closed))
   expect(await ask({ _tag: "AskStandalone", servers: [1], withinMs: 60_000 })).toEqual({})
+})
+
+it("names the awaited server in the answer to srvr", () => {
+  const status = standIn({ id: 1, mode: undefined })
+  const ensemble = status.ensemble ?? expect.fail("the server is a member")
+  const looking = ensemble.state()
+  const election = { ...looking.election, vote: { ...looking.election.vote, zxid: { epoch: 0, counter: 0 } } }
+  const state = { ...looking, election, founding: { ...looking.founding, isActive: true, newer: { 2: five } } }
+  expect(fourLetterWord("srvr", { ...status, ensemble: { ...ensemble, state: () => state } })).toContain(
+    "\nWaiting: for server 2, which has newer data, up to 0x5; restart server 2 with",
+  )
 })
 
 it("repeats the warning every minute, and names the remedy", () => {

@@ -18,7 +18,7 @@ export const requestContinue = async (file: string, answer: string, { out, err }
     return 1
   }
   if (answer === "") return fail(`no server answers; start it with \`zkServer.sh start ${file}\``)
-  const [, shortage] = /^Waiting: (.*?)(?:; start .*)?$/m.exec(answer) ?? []
+  const [, shortage] = /^Waiting: (?!for server )(.*?)(?:; start .*)?$/m.exec(answer) ?? []
   if (shortage === undefined) return fail("nothing was changed: this server does not wait for intact servers")
   if (!/^Repair: /m.test(answer))
     return fail(`nothing was changed: this server votes already; run this command on a server under repair (${shortage})`)

@@ -361,7 +361,7 @@ export const bootstrapOf = (isActive: boolean): Bootstrap => ({ isActive, starti
  * because it can fail before another server has its data. Its own vote then shows its last zxid. A
  * zxid of a later epoch shows that a quorum has its data.
  */
-const ahead = ({ founding, election, peers }: State): readonly Output[] =>
+export const ahead = ({ founding, election, peers }: State): readonly Output[] =>
   otherVoters(election).flatMap((server): Output[] => {
     const answer = founding.newer[server]
     const { last, history } = peerOf(peers, server)

@@ -10,6 +10,7 @@ import { format } from "../../base/zxid.ts"
 import { isUnderRepair } from "../../protocol/machine/repair.ts"
 import { refusalTexts, repairText, shortageText } from "../../protocol/machine/step-text.ts"
 import { stallText } from "../disk/file-waits.ts"
+import { standaloneWaits } from "../standalone-members.ts"
 import { environment } from "./environment.ts"
 import { loadReport } from "./load-report.ts"
 import { monitorEntries } from "./measurements.ts"
@@ -55,12 +56,12 @@ const digestLine = (status: ServerStatus): string => {
 const refusalLines = ({ ensemble }: ServerStatus): string =>
   (ensemble === null ? [] : refusalTexts(ensemble.state())).map((text) => `Refused: ${text}\n`).join("")
 
-/** The lines with which a server that serves no clients explains a repair: its own, or one that keeps the ensemble from electing a leader. */
-const repairLines = ({ ensemble }: ServerStatus): string => {
+/** The lines with which a server that serves no clients explains its repair, and the servers for which its election waits. */
+const reasonLines = ({ ensemble }: ServerStatus): string => {
   if (ensemble === null) return ""
   const state = ensemble.state()
-  const shortage = shortageText(state)
-  return `${isUnderRepair(state.repair) ? `Repair: ${repairText}\n` : ""}${shortage === undefined ? "" : `Waiting: ${shortage}\n`}`
+  const waits = [shortageText(state) ?? [], standaloneWaits(state)].flat().map((text) => `Waiting: ${text}\n`)
+  return `${isUnderRepair(state.repair) ? `Repair: ${repairText}\n` : ""}${waits.join("")}`
 }
 
 /** First lines of `srvr` and `stat`. */
@@ -214,6 +215,6 @@ export const fourLetterWord = (
   const answer = (): WordAnswer | Promise<WordAnswer> =>
     known.always === true || isServing(status)
       ? known.answer(status, rest)
-      : `${notServing}\n${refusalLines(status)}${repairLines(status)}${digestLine(status)}${diskLine(status)}`
+      : `${notServing}\n${refusalLines(status)}${reasonLines(status)}${digestLine(status)}${diskLine(status)}`
   return (known.measures === true && isServing(status) ? status.disk.measure()?.then(answer) : undefined) ?? answer()
 }
