@@ -1,6 +1,7 @@
 /** The limits of parts with large loads: time, free disk space and free memory. */
 import { statfsSync } from "node:fs"
 import { freemem, tmpdir } from "node:os"
+import { blockBytesOf } from "../../src/platform/files.ts"
 import { largeParts, type Limits } from "./rows.ts"
 
 /** The limits of all parts that have some, one on each line. */
@@ -15,9 +16,14 @@ export const limitsText = (): string =>
 /** Checks the free disk space and memory. `percent` is the size of the load. @throws an error with the remedy if there is too little */
 export const requireResources = (part: string, limits: Limits | undefined, percent: number): void => {
   if (limits === undefined) return
-  const { bavail, bsize } = statfsSync(tmpdir())
+  const disk = statfsSync(tmpdir())
   const resources = [
-    { what: `disk space in ${tmpdir()}`, needed: limits.diskGB, free: bavail * bsize, remedy: "set TMPDIR to a folder on another disk" },
+    {
+      what: `disk space in ${tmpdir()}`,
+      needed: limits.diskGB,
+      free: disk.bavail * blockBytesOf(disk),
+      remedy: "set TMPDIR to a folder on another disk",
+    },
     { what: "memory", needed: limits.memoryGB, free: freemem(), remedy: "end other programs" },
   ]
   for (const { what, needed, free, remedy } of resources) {

@@ -69,3 +69,10 @@ const loadSqlite = (): Sqlite | undefined => {
 }
 
 export const nodeFiles: Files = { fs, promises: fs.promises, startFlushThread, loadSqlite }
+
+/**
+ * The unit of the counts in an answer of `statfs`, in bytes. `bsize` is only the best size of a transfer, and 256 times larger on the volumes of
+ * Docker Desktop. Older versions of Node.js tell nothing else.
+ */
+export const blockBytesOf = ({ bsize, frsize = 0 }: { readonly bsize: number; readonly frsize?: number }): number =>
+  frsize > 0 ? frsize : bsize

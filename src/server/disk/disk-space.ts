@@ -3,6 +3,7 @@ import { join } from "node:path"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import { bytesText } from "../../base/bytes-text.ts"
+import { blockBytesOf } from "../../platform/files.ts"
 import { snapshotsIn } from "../../store/storage/directory.ts"
 import type { Folder } from "../../store/storage/file-step.ts"
 import { retainedMin } from "../../store/storage/purge.ts"
@@ -79,19 +80,21 @@ export const watchDiskSpace = Effect.fnUntraced(function* ({
   }
 
   const lookAt = async (path: string): Promise<void> => {
-    const { bsize, blocks, bavail } = await files.promises.statfs(path)
+    const found = await files.promises.statfs(path)
+    const { blocks, bavail } = found
+    const unit = blockBytesOf(found)
     // Some network file systems report no sizes.
     if (blocks === 0) return
-    const bytes = bsize * bavail
+    const bytes = unit * bavail
     free.set(path, bytes)
-    const share = lowShare * bsize * blocks
+    const share = lowShare * unit * blocks
     const forSnapshots = path === folders.data && bytes >= plenty && bytes < recoveredFactor * share ? await neededForSnapshots() : 0
     const limit = Math.min(share, Math.max(plenty, forSnapshots))
     const last = warned.get(path)
     if (bytes >= recoveredFactor * limit && warned.delete(path)) log("INFO", `${path} has ${bytesText(bytes)} free again`, "Database")
     if (bytes >= limit || (last !== undefined && 2 * bytes >= last.bytes && looks - last.atLook < looksPerWarning)) return
     warned.set(path, { bytes, atLook: looks })
-    const state = `the disk fills: ${path} has ${bytesText(bytes)} of ${bytesText(bsize * blocks)} free`
+    const state = `the disk fills: ${path} has ${bytesText(bytes)} of ${bytesText(unit * blocks)} free`
     log("WARN", `${state}, and the server ends when it is full; ${await remedyFor(path)}`, "Database")
   }
 

@@ -32,7 +32,7 @@ const linesFor = async (folders: ReturnType<typeof foldersOf>, total: number, am
     ...nodeSystem.files.promises,
     statfs: () => {
       if (left.length === 0) resolve()
-      return Promise.resolve({ bsize: 1, blocks: left.length === 0 ? 0 : total, bavail: left.shift() })
+      return Promise.resolve({ bsize: 256, frsize: 1, blocks: left.length === 0 ? 0 : total, bavail: left.shift() })
     },
     stat: async (path: string) => {
       const { size, dev } = await nodeSystem.files.promises.stat(path)
