@@ -9,6 +9,8 @@ x-server: &server # The first server builds the image for all.
     ZOO_SERVERS: server.1=zoo1:2888:3888;2181 server.2=zoo2:2888:3888;2181 server.3=zoo3:2888:3888;2181
     # Logs and snapshots are in the same volume.
     ZOO_DATA_LOG_DIR: /data
+    # Removes old snapshots and logs every hour.
+    ZOO_AUTOPURGE_PURGEINTERVAL: "1"
 
 services:
   zoo1:

@@ -61,6 +61,8 @@ spec:
             - { name: ZOO_CFG_EXTRA, value: quorumListenOnAllIPs=true }
             # Logs and snapshots are in the same volume.
             - { name: ZOO_DATA_LOG_DIR, value: /data }
+            # Removes old snapshots and logs every hour.
+            - { name: ZOO_AUTOPURGE_PURGEINTERVAL, value: "1" }
           volumeMounts: [{ name: data, mountPath: /data }]
           resources: { requests: { cpu: 500m, memory: 1Gi }, limits: { memory: 1Gi } }
           securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
@@ -68,8 +70,8 @@ spec:
           startupProbe: { httpGet: { path: /commands/ruok, port: 8080 }, failureThreshold: 180 }
           livenessProbe: { httpGet: { path: /commands/ruok, port: 8080 }, timeoutSeconds: 10 }
           readinessProbe: { exec: { command: [zkServer.sh, status] }, timeoutSeconds: 10 }
-          # Delays the end of a pod until the others are a quorum without it.
-          lifecycle: { preStop: { exec: { command: [zkServer.sh, ok-to-stop, --wait, "120"] } } }
+          # Delays the end of a pod until the others are a quorum without it. A server that is dead or hangs ends at once.
+          lifecycle: { preStop: { exec: { command: [sh, -c, "if zkServer.sh health; then zkServer.sh ok-to-stop --wait 120; fi"] } } }
   volumeClaimTemplates:
     - metadata:
         name: data

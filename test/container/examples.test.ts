@@ -25,6 +25,7 @@ const formEnsemble = async (servers: readonly Server[], healthCheck: readonly st
         const [quorum, election, client] = ports.slice(3 * (Number(id) - 1))
         return `127.0.0.1:${quorum}:${election};127.0.0.1:${client}`
       })
+      expect(local).toContain("autopurge.purgeInterval=1\n")
       writeFileSync(file, local.replace("admin.enableServer=true", "admin.enableServer=false"))
       return container
     }),
@@ -78,7 +79,11 @@ it("kubernetes.yaml forms an ensemble, and its readiness probe and its wait befo
     const { env, readinessProbe, lifecycle } = template.spec.containers[0]
     const variables = Object.fromEntries(env.map(({ name, value }) => [name, value]))
     const servers = Array.from({ length: replicas }, (_, at) => ({ host: `zookeeper-${at}`, variables }))
-    await formEnsemble(servers, ["sh", "-c", [readinessProbe, lifecycle.preStop].map(({ exec }) => exec.command.join(" ")).join(" && ")])
+    const { command } = lifecycle.preStop.exec
+    await formEnsemble(servers, ["sh", "-c", `${readinessProbe.exec.command.join(" ")} && "$@" | grep ^yes:`, "sh", ...command])
+    const [port] = await freePorts(1)
+    const dead = containerWith({ ZOO_SERVERS: `server.1=127.0.0.1:2888:3888;127.0.0.1:${port}` }).start(...command)
+    expect([await dead.ended, dead.err()]).toEqual([0, expect.stringContaining(`no server answers at port ${port}`)])
   }
 })
 
