@@ -30,6 +30,7 @@ const otherNames = `Further simulations:
 Further campaigns with real servers:
 
   large           restart and synchronization with a large tree, while clients write
+  memory          servers in small containers, whose clients exceed the limits
   applications    Kafka and other applications, while the leader is killed
   replacement     a running ensemble of Apache ZooKeeper is replaced by zoocheck, and back
   answers         the same random requests to Apache ZooKeeper and to zoocheck: all replies must be equal
@@ -105,6 +106,7 @@ const campaigns: ReadonlyMap<string, Run> = new Map<string, Run>([
   ["server", simulation("server")],
   ["real", async (args) => (await import("./processes/real/main.ts")).real(args)],
   ["large", async (args) => (await import("./processes/large/main.ts")).large(args)],
+  ["memory", async (args) => (await import("./processes/memory/main.ts")).memory(args)],
   ["answers", async (args) => (await import("./processes/answers/main.ts")).answers(args)],
   ["applications", async (args) => (await import("./processes/applications/main.ts")).runApplications(args)],
   ["replacement", async (args) => (await import("./processes/replacement/main.ts")).replacement(args)],

@@ -14,6 +14,7 @@ export type Session = {
   onAnswer: (xid: number, err: number) => void
   /** Called when the connection ends. */
   onEnd: () => void
+  readonly stopReading: () => void
   readonly close: () => void
 }
 
@@ -115,6 +116,7 @@ export const tryToOpenSession = (port: number, answerMs = sessionTimeoutMs): Pro
       send: sender(socket),
       onAnswer: () => undefined,
       onEnd: () => undefined,
+      stopReading: () => void socket.pause(),
       close: () => void socket.destroy(),
     }
     let isOpen = false

@@ -216,6 +216,7 @@ export const connectionOver = ({
     usedBytes = now
     if (!isTooMuch) return
     close("too_slow")
+    frames.drop()
     updateMemory()
   }
 
