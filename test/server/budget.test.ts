@@ -45,5 +45,5 @@ it("buffers have room for a request of jute.maxbuffer", () => {
 })
 
 it("the log line has the limits", () => {
-  expect(budgetText(budgetFor(384 * mebibyte, 304 * mebibyte))).toMatch(/^memory budget for 384 MiB: nodes 96, sessions 28,/)
+  expect(budgetText(budgetFor(384 * mebibyte, 304 * mebibyte))).toMatch(/^memory budget for 384 MiB: nodes 72, sessions 28,/)
 })

@@ -83,7 +83,7 @@ export const loads = {
   connections: { clients: 4000, sign: "too_many", use: () => undefined },
   lists: { clients: 1, sign: errorCode.marshallingError, use: requests(2, () => creation(0, users(10_000))) },
   "small-lists": { clients: 2, sign: errorCode.marshallingError, use: requests(200, () => creation(0, users(1))) },
-  nodes: { clients: 2, sign: errorCode.marshallingError, use: requests(100, () => creation(4000)) },
+  nodes: { clients: 2, sign: errorCode.marshallingError, use: requests(100, () => creation(16_000)) },
 } satisfies Record<string, Load>
 
 const reconnectMs = 1000

@@ -16,7 +16,10 @@ const mebibyte = 2 ** 20
 /** The memory for Node.js, the program, the young generation and uncollected buffers. */
 const processBytes = 128 * mebibyte
 
-/** A server with less memory than the process and this much has the same limits, because it could not work with lower ones. */
+/** Garbage does not shrink with the limits. So a server with less memory than this leaves half of the difference to the process, too. */
+const tightBytes = 512 * mebibyte
+
+/** The lowest budget with which a server can work. */
 const countedBytesMin = 128 * mebibyte
 
 /** The reserve is a quarter of the counted memory. If that is less than this size, it takes up to five eighths. */
@@ -72,7 +75,7 @@ export type Budget = {
  */
 export const budgetFor = (memoryBytes: number, heapLimitBytes: number, frameBytesMax = 0): Budget => {
   const heapBytes = Math.max(heapLimitBytes - youngGenerationBytes, heapLimitBytes / 4)
-  const counted = Math.max(memoryBytes - processBytes, countedBytesMin)
+  const counted = Math.max(memoryBytes - processBytes - Math.max(tightBytes - memoryBytes, 0) / 2, countedBytesMin)
   const wantedReserve = Math.max(counted / 4, Math.min((counted * 5) / 8, smallReserveBytes))
   const nodeBytesMax = Math.min(Math.max(counted - wantedReserve, nodeBytesMin), largestTree.nodeBytesMax)
   const reserve = counted - nodeBytesMax
