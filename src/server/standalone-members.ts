@@ -4,8 +4,7 @@
  */
 import type { ServerId } from "../base/ensemble.ts"
 import { format, parse, type Zxid } from "../base/zxid.ts"
-import type { Output, State } from "../protocol/machine/state.ts"
-import { ahead } from "../protocol/machine/voting.ts"
+import type { Output } from "../protocol/machine/state.ts"
 import { askWord, reachableAddress } from "./administration/word-client.ts"
 import type { Address, ServerLine } from "./config/server-line.ts"
 import type { Log } from "./log/log.ts"
@@ -33,14 +32,6 @@ const standaloneZxid = (answer: string): Zxid | undefined => {
   return parse(zxid)
 }
 
-/** The reason for the wait, and its remedy. Scripts search the output of `status` for the names of modes, so the text has none. */
-const waitText = ({ server, zxid }: Extract<Output, { _tag: "AwaitStandalone" }>): string =>
-  `for server ${server}, which has newer data, up to ${format(zxid)}; restart server ${server} with the server.N lines of the ensemble`
-
-/** A text for each standalone server for which the first election waits. */
-export const standaloneWaits = (state: State): readonly string[] =>
-  state.founding.isActive ? ahead(state).flatMap((output) => (output._tag === "AwaitStandalone" ? waitText(output) : [])) : []
-
 export type StandaloneMembers = {
   /** Returns the last zxids of the servers that run in standalone mode. */
   readonly ask: (output: Extract<Output, { _tag: "AskStandalone" }>) => Promise<Readonly<Record<ServerId, Zxid>>>
@@ -60,8 +51,7 @@ export const standaloneMembers = (clientsOf: (id: ServerId) => Address | undefin
       })
       return Object.fromEntries((await Promise.all(answers)).flat())
     },
-    warn: (output) => {
-      const { server, zxid } = output
+    warn: ({ server, zxid }) => {
       const now = system.clock.now()
       const last = warnedAtMs.get(server)
       if (last !== undefined && now - last < warnEveryMs) return
@@ -75,8 +65,9 @@ export const standaloneMembers = (clientsOf: (id: ServerId) => Address | undefin
           `${what}; waiting until server ${server} restarts as a member of the ensemble, because its data would be lost otherwise`,
         )
       } else {
+        const remedy = `restart server ${server} with the server.N lines of the ensemble`
         const loss = "if that server is lost for good, restart all servers that log this line, and they begin without its data"
-        log("WARN", `still waiting ${waitText(output)}; ${loss}`)
+        log("WARN", `still waiting for server ${server}, which has newer data, up to ${format(zxid)}; ${remedy}; ${loss}`)
       }
     },
   }

@@ -9,8 +9,9 @@ import { printable, terminalSafeJson } from "../../base/printable.ts"
 import { format } from "../../base/zxid.ts"
 import { isUnderRepair } from "../../protocol/machine/repair.ts"
 import { refusalTexts, repairText, shortageText } from "../../protocol/machine/step-text.ts"
+import type { State } from "../../protocol/machine/state.ts"
+import { ahead } from "../../protocol/machine/voting.ts"
 import { stallText } from "../disk/file-waits.ts"
-import { standaloneWaits } from "../standalone-members.ts"
 import { environment } from "./environment.ts"
 import { loadReport } from "./load-report.ts"
 import { monitorEntries } from "./measurements.ts"
@@ -55,6 +56,15 @@ const digestLine = (status: ServerStatus): string => {
 /** A line for each connected server that this server ignores because of its data. */
 const refusalLines = ({ ensemble }: ServerStatus): string =>
   (ensemble === null ? [] : refusalTexts(ensemble.state())).map((text) => `Refused: ${text}\n`).join("")
+
+/** A text for each standalone server for which the first election waits. Scripts search `status` for the names of modes, so it has none. */
+const standaloneWaits = (state: State): readonly string[] =>
+  (state.founding.isActive ? ahead(state) : [])
+    .filter((output) => output._tag === "AwaitStandalone")
+    .map(
+      ({ server, zxid }) =>
+        `for server ${server}, which has newer data, up to ${format(zxid)}; restart server ${server} with the server.N lines of the ensemble`,
+    )
 
 /** The lines with which a server that serves no clients explains its repair, and the servers for which its election waits. */
 const reasonLines = ({ ensemble }: ServerStatus): string => {
