@@ -91,12 +91,12 @@ const reconnectMs = 1000
 /** Starts clients that connect again when they are disconnected. Returns the function that ends them. */
 export const startClients = (port: number, count: number, use: (session: Session) => void): (() => void) => {
   const open = new Set<Session>()
-  let isOver = false
+  const over = new AbortController()
   const run = async (index: number): Promise<void> => {
-    for (await pause(2 * index); !isOver; await pause(reconnectMs)) {
+    for (await pause(2 * index); !over.signal.aborted; await pause(reconnectMs)) {
       const session = await tryToOpenSession(port).catch(() => undefined)
       if (session === undefined) continue
-      if (isOver) return session.close()
+      if (over.signal.aborted) return session.close()
       open.add(session)
       use(session)
       await new Promise<void>((ended) => void (session.onEnd = ended))
@@ -105,7 +105,7 @@ export const startClients = (port: number, count: number, use: (session: Session
   }
   for (let index = 0; index < count; index += 1) void run(index)
   return () => {
-    isOver = true
+    over.abort()
     for (const session of open) session.close()
   }
 }
