@@ -159,7 +159,9 @@ store/service/confirming.ts
 store/service/connecting.ts
 -whenCurrent(context, owner, () => answer(false, context.proposed))
 +answer(false, context.proposed)`,
-  CommitOvertakesSync: mutant("a sync waits for its confirmation while later writes are committed", withZones)`
+  CommitOvertakesSync: mutant("a sync waits for its confirmation while later writes are committed", {
+    conditions: ["disturbances", "five"],
+  })`
 server/zab-host.ts
 -    if (committed !== undefined) clients.committing(committed)`,
   SignedClientZxid: mutant("the zxid of a reconnecting client is compared as a signed number")`

@@ -235,7 +235,7 @@ export const serverProcessOf = (
 }
 
 export type SimulatedOptions = EnsembleOptions & {
-  readonly [name in "membersAtFirst" | "tls" | "hasLogDir" | "ownSettings"]?: Shape[name] | undefined
+  readonly [name in "membersAtFirst" | "tls" | "hasLogDir" | "requestLimits"]?: Shape[name] | undefined
 } & {
   /** The services of the servers. */
   readonly system: System
@@ -256,7 +256,7 @@ export const openSimulated = (
     clientGroups,
     reconfigures = false,
     settings,
-    ownSettings = [],
+    requestLimits,
     membersAtFirst = Number.POSITIVE_INFINITY,
     tls,
     hasLogDir = false,
@@ -284,6 +284,7 @@ export const openSimulated = (
     // As operators write it, the configuration of a new server contains the present members and the new server itself.
     const known = ids.filter((to) => to === id || to <= membersAtFirst)
     const lines = known.map((to) => lineOf(to, to > participants ? "observer" : "participant"))
+    const ownLimit = requestLimits === undefined ? [] : [`jute.maxbuffer=${requestLimits[id - 1]}`]
     const changing = reconfigures ? ["reconfigEnabled=true", "skipACL=yes"] : []
     const secured = settings.includes(loginLine) ? [...loginLines(`${folder}/logins.conf`)] : []
     if (secured.length > 0) writeFileSync(`${folder}/logins.conf`, logins)
@@ -293,17 +294,7 @@ export const openSimulated = (
     const folders = [`dataDir=${folder}/data`, ...(hasLogDir ? [`dataLogDir=${folder}/datalog`] : [])]
     writeFileSync(
       `${folder}/zoo.cfg`,
-      [
-        ...commonSettings,
-        ...settings,
-        ...ownSettings.slice(id - 1, id),
-        ...secured,
-        ...logging,
-        ...changing,
-        ...folders,
-        ...lines,
-        "",
-      ].join("\n"),
+      [...commonSettings, ...settings, ...ownLimit, ...secured, ...logging, ...changing, ...folders, ...lines, ""].join("\n"),
     )
     tree.syncAll(machine.host)
     tree.diskOf(machine.host).skipsSyncs = skipsFlushes

@@ -254,7 +254,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     : hasNeighbours
       ? neighbourFaults(simulation, tickTimeMs)
       : hasOverload
-        ? overloadFaults(simulation, tickTimeMs)
+        ? overloadFaults(simulation, tickTimeMs, shape.requestLimits ?? [])
         : distancesMs && disturbanceFaults(simulation, { ...shape, tickTimeMs, distancesMs })
   const lose = loseOf(simulation, durability, () => repairs!)
   const losses = hasLosses && !sparesQuorum ? lossFaults({ ...shape, lose, repairs: () => repairs!, tickTimeMs, others: faults }) : []
@@ -312,7 +312,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
           ...options,
           system,
           settings,
-          ownSettings: shape.ownSettings,
+          requestLimits: shape.requestLimits,
           membersAtFirst: shape.membersAtFirst,
           configuredHost: names && nameOf,
           tls,

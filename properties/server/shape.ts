@@ -5,7 +5,7 @@ import type { RoundOptions } from "../rounds/round.ts"
 import type { ServiceHabits } from "./service/population.ts"
 import { settingsOfUsers } from "./service/clients/users.ts"
 import { ttlMaxMs } from "./service/clients/workload.ts"
-import { type Constants, lowConstantsIn, neighbourConstants, overloadConstants, overloadValueBytes } from "./system/constants.ts"
+import { type Constants, lowConstantsIn, neighbourConstants, overloadConstants } from "./system/constants.ts"
 import type { Plan } from "./plan.ts"
 import { type Drawn, drawSettings, furtherChoices, linesOf, loginLine, usualChoices } from "./settings.ts"
 import { type Condition, excludeEachOther, failOverConditions, sizeConditions, type CampaignName } from "./campaigns.ts"
@@ -37,8 +37,8 @@ export type Shape = Required<
   readonly hasNeighbours?: boolean
   /** True if links and processors are slow, and the only faults are those of overload.ts. */
   readonly hasOverload?: boolean
-  /** A further line for the zoo.cfg of each server, by position. */
-  readonly ownSettings?: readonly string[]
+  /** The `jute.maxbuffer` of each server, by position. */
+  readonly requestLimits?: readonly number[]
   /** True if the `server.N` lines have host names. */
   readonly hasNames?: boolean
   /** True if the only faults are those of member-changes.ts. */
@@ -441,10 +441,7 @@ const overloadShape = (plan: Drawing): Shape => {
     hasOverload: true,
     distancesMs: Array.from({ length: participants + observers }, () => 1),
     constants: overloadConstants,
-    ownSettings: Array.from(
-      { length: participants + observers },
-      () => `jute.maxbuffer=${pick(random, [1, 8]) * overloadValueBytes + 1000}`,
-    ),
+    requestLimits: Array.from({ length: participants + observers }, () => pick(random, [2 ** 20, 2 ** 22])),
   }
 }
 

@@ -51,14 +51,17 @@ const prepareBurst = async (scene: Scene, member: SimulatedMember): Promise<() =
     Promise.all(handles.flatMap((handle, at) => Array.from({ length: count }, async () => handle?.ask(change(paths[at]!, bytes, version)))))
 }
 
-/** Sends a write that only some servers accept. A leader with a lower limit closes the connection of the learner. */
-const exceedLimit = async (scene: Scene, member: SimulatedMember): Promise<void> => {
+/** Sends a write that a learner accepts, but its leader does not. The leader closes the learner's connection for it. */
+const exceedLimit = async (scene: Scene, limits: readonly number[]): Promise<void> => {
+  const bytes = 2 * limits[scene.leader.id - 1]! + overloadValueBytes
+  const member = scene.learners.find(({ id }) => limits[id - 1]! > bytes)
+  if (member === undefined) return
   const { troubles } = scene.ensemble
   const path = scene.newPath()
   const handle = await openWithNode(scene, member, timeoutMs, path, "Java")
   if (handle === undefined) return
   troubles.set([member.id, scene.leader.id], "limit", true)
-  if (!(await endsWithin(timeoutMs, handle.ask(change(path, 3 * overloadValueBytes, 7)))))
+  if (!(await endsWithin(timeoutMs, handle.ask(change(path, bytes)))))
     found(scene, `server ${member.id} neither answers a write above its leader's limit nor closes its connection`)
   troubles.set([member.id, scene.leader.id], "limit", false)
 }
@@ -72,7 +75,7 @@ const untilQuick = async (scene: Scene, member: SimulatedMember): Promise<void> 
   }
 }
 
-const overload = async (scene: Scene): Promise<void> => {
+const overload = async (scene: Scene, limits: readonly number[]): Promise<void> => {
   const { random, ensemble } = scene
   const { members, entries } = ensemble
   const firstLine = entries.length
@@ -81,12 +84,17 @@ const overload = async (scene: Scene): Promise<void> => {
   const bursts = await Promise.all(someOf(random, members, random.between(1, 2)).map((member) => prepareBurst(scene, member)))
   if (!(await endsWithin(drainMs, Promise.all(bursts.map((send) => send())).then(recover))))
     return found(scene, `the servers have not finished the writes after ${seconds(drainMs)}`)
-  await exceedLimit(scene, pick(random, scene.learners))
+  await exceedLimit(scene, limits)
   if (!(await endsWithin(timeoutMs, recover()))) found(scene, "a server stays slow after the last write")
   const election = entries.slice(firstLine).find(({ text }) => text.includes(" - LEADING leader="))
   if (election !== undefined) found(scene, `server ${election.server} is elected at ${seconds(election.atMs)}, without any failure`)
 }
 
 /** Creates the faults of one run. */
-export const overloadFaults = (simulation: Simulation, tickMs: number) =>
-  sceneFaults(simulation, "overload", { bursts: overload }, { tickMs, quietMs: 5000, expiryMs: timeoutMs + 2 * tickMs })
+export const overloadFaults = (simulation: Simulation, tickMs: number, limits: readonly number[]) =>
+  sceneFaults(
+    simulation,
+    "overload",
+    { bursts: (scene) => overload(scene, limits) },
+    { tickMs, quietMs: 5000, expiryMs: timeoutMs + 2 * tickMs },
+  )
