@@ -26,7 +26,7 @@ export const testers = (threads: number, mutant?: string): Threads<Tests> =>
 
 /**
  * The mutants that this campaign tests: those of the storage, and those of the server process that concern files, unless only a hang or
- * an operator shows them. Its sequences are too short to start the flush thread.
+ * an operator shows them. Its sequences are too short to start the flush thread, and its disks have no size.
  */
 const diskMutants: SourceMutants = {
   ...storageMutants,
@@ -34,6 +34,7 @@ const diskMutants: SourceMutants = {
     Object.entries(runtimeMutants).filter(
       ([name, { edits, conditions }]) =>
         name !== "PartialFlush" &&
+        name !== "PrecautionFillsDisk" &&
         !conditions?.some((one) => one === "hangs" || one === "administration") &&
         edits.every(({ file }) => file.startsWith("server/disk/")),
     ),
