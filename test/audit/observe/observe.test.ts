@@ -41,13 +41,13 @@ const writeUntil = async (client: Client, signal: AbortSignal): Promise<number> 
 const sessionsOf = async ({ servers }: TestEnsemble): Promise<number | undefined> =>
   (await statusOf(Number(servers[0]?.connectString.split(":")[1])))?.sessions
 
-/** Adds a node to the data of a stopped server, without a transaction. */
+/** Adds a node to the data of a stopped server, without a transaction. The logs stay, so that it still has its leader's history. */
 const addNode = async (dataDir: string, path: string): Promise<void> => {
   const { tree, at } = await findTree(dataDir)
   const header = { clientId: 1n, cxid: 1, zxid: at, time: 1n }
   applyBytes(tree, encodeTxn({ header, txn: creates(path), digest: null, rest: new Uint8Array() }))
   const folder = join(dataDir, "version-2")
-  for (const name of readdirSync(folder).filter((file) => /^(log|snapshot)\./.test(file))) rmSync(join(folder, name))
+  for (const name of readdirSync(folder).filter((file) => file.startsWith("snapshot."))) rmSync(join(folder, name))
   writeFileSync(join(folder, `snapshot.${format(at).slice(2)}`), snapshotBytes(beginSnapshot(tree).chunks, undefined))
 }
 
