@@ -10,8 +10,8 @@ import type { Database } from "./disk/database.ts"
 
 /** The fingerprint at a zxid, as far as the tree and the recent transactions show it. */
 export const fingerprintInMemory = (zxid: Zxid, tree: Tree, { window }: Pick<Zab, "window">): Fingerprint => {
-  const last = upTo(window, zxid).at(-1)
-  return fingerprintAt(zxid, tree, last && { zxid: last.zxid, bytes: last.payload as Uint8Array })
+  const recent = upTo(window, zxid).map((txn) => ({ zxid: txn.zxid, bytes: txn.payload as Uint8Array }))
+  return fingerprintAt(zxid, tree, recent)
 }
 
 /**
@@ -28,7 +28,7 @@ export const historyProblem = (
   const inMemory = fingerprintInMemory(zxid, tree, zab)
   if (compareFingerprints(inMemory, leaders) === "same") return undefined
   return database.lastTxnUpTo(zxid).then((last) => {
-    const logged = fingerprintAt(zxid, tree, last)
+    const logged = fingerprintAt(zxid, tree, last === undefined ? [] : [last])
     const comparison = compareFingerprints({ header: inMemory.header ?? logged.header, digest: inMemory.digest ?? logged.digest }, leaders)
     if (comparison === "same") return undefined
     if (comparison === "unknown") return "nothing shows that the leader has the same history"

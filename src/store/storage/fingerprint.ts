@@ -10,6 +10,7 @@ import type { Tree } from "../tree/tree.ts"
 import { emptyLayout, locate } from "../tree/txn-layout.ts"
 import { digestVersion } from "../tree/txn.ts"
 import { readerOf } from "../wire/jute.ts"
+import { isFailedRequest } from "./log-entry.ts"
 import type { LoggedTxn } from "./window.ts"
 
 /** The known facts about a history up to a zxid, as unsigned numbers of 32 bits. */
@@ -23,20 +24,24 @@ export type Fingerprint = {
 /** Session, cxid, zxid and time. Servers can log the rest of one transaction in different forms. */
 const comparedBytes = 28
 
-const digestIn = ({ bytes }: LoggedTxn): number | undefined => {
+/** The digest after these transactions. A failed request has none, and does not change the tree. */
+const digestAfter = (txns: readonly LoggedTxn[]): number | undefined => {
+  const bytes = txns.findLast((txn) => !isFailedRequest(txn.bytes, 0))?.bytes
+  if (bytes === undefined) return undefined
   const layout = emptyLayout()
   const hasDigest = locate(readerOf(bytes), layout) && layout.hasDigest && layout.digestVersion === digestVersion
   return hasDigest ? layout.digestLow >>> 0 : undefined
 }
 
-/** The fingerprint of a server's history at `zxid`. `last` is its newest known transaction that is not after `zxid`. */
-export const fingerprintAt = (zxid: Zxid.Zxid, tree: Tree, last: LoggedTxn | undefined): Fingerprint => {
+/** The fingerprint of a server's history at `zxid`. `recent` has its last known transactions up to `zxid`, without a gap. */
+export const fingerprintAt = (zxid: Zxid.Zxid, tree: Tree, recent: readonly LoggedTxn[]): Fingerprint => {
   if (Zxid.equal(zxid, Zxid.zero)) return {}
+  const last = recent.at(-1)
   const ofTree = Zxid.equal(lastZxid(tree), zxid) && tree.awaited === null ? tree.digestLow : undefined
   if (last !== undefined && Zxid.equal(last.zxid, zxid))
-    return { header: crcEnd(crcOfBytes(crcBegin, last.bytes, 0, comparedBytes)), digest: ofTree ?? digestIn(last) }
+    return { header: crcEnd(crcOfBytes(crcBegin, last.bytes, 0, comparedBytes)), digest: ofTree ?? digestAfter(recent) }
   // The marker of an epoch stands for the tree after the earlier epochs.
-  return { digest: ofTree ?? (last !== undefined && Zxid.isMarker(zxid) ? digestIn(last) : undefined) }
+  return { digest: ofTree ?? (Zxid.isMarker(zxid) ? digestAfter(recent) : undefined) }
 }
 
 /**

@@ -2,7 +2,7 @@
 import * as Zxid from "../../base/zxid.ts"
 import { fileInput, type FileNames, type FileReading, logsAfter, logsIn, snapshotsIn } from "./directory.ts"
 import { inLog } from "./file-step.ts"
-import { adjacent, headerBytes, linkOf, readMark } from "./log-entry.ts"
+import { adjacent, headerBytes, isFailedRequest, linkOf, readMark } from "./log-entry.ts"
 import { scanEntries, type Visit } from "./log-scan.ts"
 
 /** A transaction as the log contains it. */
@@ -84,6 +84,8 @@ export function* lastTxnUpTo({ log }: FileNames, zxid: Zxid.Zxid): FileReading<L
  * `learner` is the learner's last zxid. Returns the newest transaction that is not after this zxid, and all later transactions, without a
  * gap. Returns undefined if the logs lack one of these transactions, or if the transactions have more than `bytesMax` bytes. The server may
  * append to the log meanwhile: an incomplete entry ends the result.
+ *
+ * If the first transaction would be a failed request, the result begins earlier in its log, at the digest that the fingerprint needs.
  */
 export function* missingTxns(
   { data, log }: FileNames,
@@ -115,11 +117,10 @@ export function* missingTxns(
       const zxid = { epoch, counter }
       const last = txns.at(-1)?.zxid
       const isOld = Zxid.compare(zxid, learner) <= 0
-      if (isOld || (last !== undefined && !isNext(last, zxid))) {
-        txns = []
-        bytesRead = 0
-      }
-      // Entries up to the learner's last transaction are not copied, because only the last of them is kept.
+      const hasGap = last !== undefined && !isNext(last, zxid)
+      if (hasGap || (isOld && !isFailedRequest(bytes, from))) txns = []
+      if (hasGap || isOld) bytesRead = 0
+      // Entries up to the learner's last transaction are not copied, because few of them are kept.
       txns.push({ zxid, bytes: isOld ? bytes.subarray(from, to) : bytes.slice(from, to) })
       bytesRead += to - from
       return bytesRead <= bytesMax
