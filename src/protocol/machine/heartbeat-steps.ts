@@ -174,6 +174,16 @@ export const greetObserver = (step: Draft, from: ServerId, { state, version, ele
   if (getsNoAnswer && version === heartbeatVersion && isFirst && heartbeats !== undefined) greet(step, from)
 }
 
+/**
+ * Sends a notification to the observers when an abstention ends. The answers to their first ones
+ * were withheld, and the election repeats only those to voters.
+ */
+export const greetAfterAbstention = (step: Draft): void => {
+  const { ensemble } = step.state.election.settings
+  for (const id of partnersOf(step.state))
+    if (!isVoter(ensemble, id) && Links.hasAnnounced(step.state, id) === true) greet(step, id)
+}
+
 /** Handles the heartbeat of another server. */
 export const heartbeatReceived = (step: Draft, from: ServerId, heartbeat: Heartbeat): void => {
   const { heartbeats } = step.state

@@ -184,6 +184,7 @@ export const machineOf = <Given>(
       if (step.state.trial !== undefined) continueTrial(step)
       if (Roles.isRetiring(step.state)) continueHandOver(step)
       if (concernsHeartbeats(state, step.state)) Heartbeats.review(step)
+      if (state.abstainsMs > 0 && step.state.abstainsMs === 0) Heartbeats.greetAfterAbstention(step)
       return resultOf(step)
     },
   }
