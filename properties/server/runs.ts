@@ -382,7 +382,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     ...leaderProblems(log),
     ...silenceProblems(log),
     ...synchronizationProblems(log, ensemble?.troubles.all ?? []),
-    ...refusalProblems(log),
+    ...refusalProblems(log, shape.requestLimits),
     ...falseAlarms(log),
     ...((credentials ?? kerberos)?.wrong ?? []),
     ...(operator?.wrong ?? []),

@@ -29,11 +29,16 @@ export const leaderProblems = (log: readonly LogEntry[]): readonly string[] => {
 const legalEnding =
   /^(?:the other side closed the connection within|the learner's history is ahead|LEADERINFO of epoch|cannot truncate the log(?!.*another history)|.* wait to be sent|the follower has acknowledged nothing)/
 
-/** Finds packets that a server has refused. All simulated servers follow the protocol, so there must be none. */
-export const refusalProblems = (log: readonly LogEntry[]): readonly string[] =>
+/**
+ * Finds packets that a server has refused. All simulated servers follow the protocol, so there must be none, unless the sender has a higher
+ * `jute.maxbuffer`. `requestLimits` has these values by position.
+ */
+export const refusalProblems = (log: readonly LogEntry[], requestLimits: readonly number[] = []): readonly string[] =>
   log.flatMap(({ server, text }) => {
     const [, peer, why = ""] = / - WARN .*? - the connection with server (\d+) has ended: (.*)$/.exec(text) ?? []
-    return server === undefined || peer === undefined || legalEnding.test(why)
+    if (server === undefined || peer === undefined) return []
+    const hasLowerLimit = (requestLimits[server - 1] ?? 0) < (requestLimits[Number(peer) - 1] ?? 0)
+    return legalEnding.test(why) || (hasLowerLimit && why.startsWith("the length of the data is"))
       ? []
       : [`server ${server} has closed the connection with server ${peer}, because it refuses a packet: ${why}`]
   })
