@@ -108,6 +108,8 @@ const service = {
    */
   busyOutstandingBytes: 2 * mebibyte,
   outstandingShareBytes: 64 * kibibyte,
+  /** A write up to this size needs no room in the window of flow control, and a single one needs no time slice. */
+  smallWriteBytes: 4 * kibibyte,
   /** The number of sessions and their ephemeral nodes that expire together. Other writes get their turn between these portions. */
   expiringNodesMax: 5000,
   /** The maximum number of nodes that one tick checks for unused containers and expired TTL nodes, because a tree can have millions. */

@@ -98,7 +98,7 @@ export const lowValues: Readonly<Record<string, readonly number[]>> = {
 
 /** Sizes that get the value of another one, as they do in the stored runs. */
 export const sharedValues: Readonly<Record<string, string>> = {
-  "server/cheapWriteBytes": "server/waitingRequestBytesMax",
+  "service/smallWriteBytes": "server/waitingRequestBytesMax",
   "server/filePieceBytes": "server/answerPieceBytes",
   "server/traceBlockBytes": "server/packetBlockBytes",
   "server/waitingHttpBytesMax": "server/waitingRequestBytesMax",

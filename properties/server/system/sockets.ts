@@ -10,7 +10,7 @@ import type { World } from "./world.ts"
 type Done = (error?: Error | null) => void
 
 /** Reads into one buffer, as the option `onread` of Node.js. The callback returns false to pause. */
-type OnRead = { readonly buffer: Uint8Array; readonly callback: (count: number, buffer: Uint8Array) => boolean }
+type OnRead = { readonly buffer: () => Uint8Array; readonly callback: (count: number, buffer: Uint8Array) => boolean }
 
 type SocketOptions = {
   readonly handle?: Endpoint
@@ -87,9 +87,11 @@ class SimulatedSocket extends Duplex {
    * Passes bytes to the callback through the shared buffer. If the bytes do not fit, a real system keeps the rest until the next read.
    * Here, the rest follows at once.
    */
-  #fill({ buffer, callback }: OnRead, bytes: Uint8Array): void {
-    for (let from = 0; from < bytes.length && !this.destroyed; from += buffer.length) {
+  #fill({ buffer: nextBuffer, callback }: OnRead, bytes: Uint8Array): void {
+    for (let from = 0; from < bytes.length && !this.destroyed;) {
+      const buffer = nextBuffer()
       const piece = bytes.subarray(from, from + buffer.length)
+      from += piece.length
       buffer.set(piece)
       if (!callback(piece.length, buffer) && this._handle !== null) this._handle.isReading = false
     }

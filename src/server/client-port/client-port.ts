@@ -105,6 +105,9 @@ const listen = ({
  */
 const readBuffer = new Uint8Array(65_536)
 
+/** The first read of new data takes only this part, because a large write may have to wait, and its beginning then stays in memory. */
+const firstReadBuffer = readBuffer.subarray(0, 16_384)
+
 /** The private field in which Node.js stores the handle of a connection. */
 type WithHandle = { _handle: object | null }
 
@@ -121,9 +124,11 @@ export const adopt = (accepted: Socket, receive: (bytes: Uint8Array, count: numb
   // The listening server then no longer counts the old socket as open. The connection stays open, because the old socket has no handle any
   // more.
   accepted.destroy()
+  let hasMore = false
   const onread = {
-    buffer: readBuffer,
+    buffer: () => (hasMore ? readBuffer : firstReadBuffer),
     callback: (count: number, bytes: Uint8Array): boolean => {
+      hasMore = count === bytes.length
       receive(bytes, count)
       return true
     },

@@ -19,8 +19,8 @@ import { type Outgoing, writeBuffer } from "./write-buffer.ts"
 export type Client = {
   /** Handles a request: the bytes from `from` up to `to`, without the length prefix. The array is overwritten after this call. */
   readonly frame: (bytes: Uint8Array, from: number, to: number) => void
-  /** True if a large request for the leader may be read now. Otherwise the service pauses the transport. */
-  readonly admits?: (bytes: number) => boolean
+  /** True if a large request for the leader may be read or handled now. Otherwise the service pauses the transport. */
+  readonly admits?: (bytes: number, isComplete: boolean) => boolean
   /**
    * Called when a request must wait, and when the client reads answers while the server has stopped reading its requests. Both show that
    * the client is alive, so the service renews the client's session.
@@ -116,6 +116,7 @@ export const connectionOver = ({
   closed,
 }: ConnectionOptions): Connection => {
   const { turn } = outgoing
+  const { smallWriteBytes } = sizes.store.service
   let client: Client | undefined
   let isClosed = false
   /** True while the service accepts no requests from this client. */
@@ -155,8 +156,8 @@ export const connectionOver = ({
   const frames = framesOf({
     bytesMax: frameBytesMax,
     isHeld: () => isBlocked() || slices.isOver(),
-    lacksRoom: (length, type) =>
-      length > sizes.cheapWriteBytes && (writes.has(type) || type === opCode.sync) && client?.admits?.(length) === false,
+    lacksRoom: (length, type, isComplete) =>
+      length > smallWriteBytes && (writes.has(type) || type === opCode.sync) && client?.admits?.(length, isComplete) === false,
     frame: (bytes, from, to) => {
       wasHeard = true
       client ??= serving.accept(transport)
@@ -255,14 +256,20 @@ export const connectionOver = ({
     if (!isBlocked() && (frames.length() > 0 || isSocketPaused || isEnded || answer !== undefined)) slices.later(job)
   }
 
+  /**
+   * Leaves further data in the socket if enough waits here, or if a large request begins: thousands of clients can have one. Otherwise the
+   * socket is not paused, because pausing and resuming it are system calls.
+   */
+  const limitReading = (): void => {
+    if (isSocketPaused || (frames.length() < sizes.waitingRequestBytesMax && frames.missing() <= smallWriteBytes)) return
+    isSocketPaused = true
+    socket.pause()
+  }
+
   /** Stores requests that must wait. */
   const keep = (bytes: Uint8Array, count: number): void => {
     if (frames.keep(bytes, count)) client?.heard()
-    // For short waits, the socket is not paused, because pausing and resuming it are system calls.
-    if (frames.length() >= sizes.waitingRequestBytesMax && !isSocketPaused) {
-      isSocketPaused = true
-      socket.pause()
-    }
+    limitReading()
     updateMemory()
     wake()
   }
@@ -327,7 +334,7 @@ export const connectionOver = ({
       if (isClosed || answer !== undefined) return
       if (job.isWaiting || isBlocked()) return keep(bytes, count)
       if (!slices.begin()) {
-        if (wasHeard && frames.length() === 0 && isCheap(bytes, count, Math.min(sizes.cheapWriteBytes, frameBytesMax)))
+        if (wasHeard && frames.length() === 0 && isCheap(bytes, count, Math.min(smallWriteBytes, frameBytesMax)))
           client?.frame(bytes, lengthBytes, count)
         else keep(bytes, count)
         return
@@ -337,6 +344,7 @@ export const connectionOver = ({
       turn.end()
       slices.end()
       if (isClosed) frames.drop()
+      else if (isPaused) limitReading()
       else if (slices.isOver()) wake()
       updateMemory()
     },

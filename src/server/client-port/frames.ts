@@ -8,8 +8,8 @@ export type FramesOptions = {
   readonly bytesMax: number
   /** Called before each frame. Returns true if the frame must wait. */
   readonly isHeld: () => boolean
-  /** Called with the length and the operation of a request, before it is complete. Returns true if it must wait. */
-  readonly lacksRoom?: (length: number, type: number) => boolean
+  /** Called with the length and the operation of a request, also before it is complete. Returns true if it must wait. */
+  readonly lacksRoom?: (length: number, type: number, isComplete: boolean) => boolean
   /** Handles a request: the bytes from `from` up to `to`. The array may be overwritten after this call. */
   readonly frame: (bytes: Uint8Array, from: number, to: number) => void
   /** Called if a length is invalid. The data after it, `rest`, cannot be split into frames. */
@@ -25,6 +25,8 @@ export type Frames = {
   readonly release: () => void
   /** The number of stored bytes. */
   readonly length: () => number
+  /** The number of bytes that the first stored frame lacks, if its length is known. */
+  readonly missing: () => number
   /** Discards the stored bytes. */
   readonly drop: () => void
 }
@@ -58,8 +60,8 @@ export const framesOf = ({ bytesMax, isHeld, lacksRoom, frame, refused }: Frames
         refused(length, bytes.subarray(at + lengthBytes, to))
         return to
       }
-      if (to - at >= headerBytes && lacksRoom?.(length, intAt(bytes, at + headerBytes - lengthBytes)) === true) return at
       const next = at + lengthBytes + length
+      if (to - at >= headerBytes && lacksRoom?.(length, intAt(bytes, at + headerBytes - lengthBytes), next <= to) === true) return at
       if (next > to) return at
       frame(bytes, at + lengthBytes, next)
       at = next
@@ -131,6 +133,7 @@ export const framesOf = ({ bytesMax, isHeld, lacksRoom, frame, refused }: Frames
     },
     release,
     length: () => end - start,
+    missing: () => (end - start < lengthBytes ? 0 : Math.max(start + lengthBytes + intAt(space, start) - end, 0)),
     drop,
   }
 }

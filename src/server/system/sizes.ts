@@ -30,8 +30,6 @@ const own = {
 
   /** The server stops reading from a client when its waiting requests reach this size. */
   waitingRequestBytesMax: 65_536,
-  /** A single write up to this size does not wait for a time slice. */
-  cheapWriteBytes: 4096,
   /**
    * Limit for unanswered requests. Above it, the server stops reading from the clients that send more.
    * The outstanding requests of all servers must fit into the leader's send queue for each learner (`queueBytesMax` of

@@ -1,10 +1,11 @@
 /**
- * Flow control. Each unanswered request takes room in the server's *window*. If the window is full,
- * the server stops reading the connections that ask for more, and TCP slows their clients down.
+ * Flow control. If a server has too many unanswered requests, it stops reading the connections that
+ * ask for more, and TCP slows their clients down.
  *
- * The window is about what the ensemble has answered in the last half second. So the queues behind
- * it stay that short, whether a link, a disk or a processor is the limit, and leases and ACKs do not
- * wait long behind data. A repeated write keeps its room. (Apache counts only the requests.)
+ * Large writes ask before they are read, and share a *window*: about what the ensemble has answered
+ * in the last half second. So the queues behind it stay that short, whether a link, a disk or a
+ * processor is the limit, and leases and ACKs do not wait long behind data. A repeated write keeps
+ * its room. (Apache counts only the requests.)
  */
 import type { Connection, Pending } from "./connection.ts"
 import type { ServiceContext } from "./service-context.ts"
@@ -13,12 +14,16 @@ export type Flow = {
   /** The number and the size of the unanswered requests of all connections. */
   count: number
   bytes: number
+  /** The large ones among them. Small ones take no room in the window, or they could keep it full. */
+  largeBytes: number
   /** The size of the recently answered requests. Older ones count less. */
   answeredBytes: number
   reviewedAtMs: number
-  /** The connections that wait for room, oldest first, each with the size of its next write if known. */
+  /** The connections that have sent a request beyond the limits. */
+  readonly paused: Set<Connection>
+  /** The connections whose large write waits for room, oldest first, each with its size. */
   readonly waiting: Map<Connection, number>
-  /** The connections whose next write has got room, but has not arrived yet, and the sum of these sizes. */
+  /** The connections whose large write is arriving, each with its reserved room, and the sum of that. */
   readonly invited: Map<Connection, number>
   invitedBytes: number
 }
@@ -27,8 +32,10 @@ export type Flow = {
 export const noFlow = (): Flow => ({
   count: 0,
   bytes: 0,
+  largeBytes: 0,
   answeredBytes: 0,
   reviewedAtMs: 0,
+  paused: new Set(),
   waiting: new Map(),
   invited: new Map(),
   invitedBytes: 0,
@@ -37,10 +44,11 @@ export const noFlow = (): Flow => ({
 /** The time for which a full window keeps the ensemble busy, in ms. */
 const windowMs = 500
 
-const windowOf = ({ flow, sizes, settings }: ServiceContext): number =>
-  Math.min(sizes.busyOutstandingBytes + flow.answeredBytes, settings.outstandingBytesMax)
+/** The free part of the window, without regard to reservations. Negative if the window is exceeded. */
+const roomOf = ({ flow, sizes, settings }: ServiceContext): number =>
+  Math.min(sizes.busyOutstandingBytes + flow.answeredBytes, settings.outstandingBytesMax) - flow.largeBytes
 
-/** True if the unanswered requests take more than this share of the largest window. */
+/** True if the unanswered requests take more than this share of their limits. */
 const exceeds = ({ flow, settings }: ServiceContext, share: number): boolean =>
   flow.count > share * settings.outstandingMax || flow.bytes > share * settings.outstandingBytesMax
 
@@ -49,10 +57,10 @@ const isOverShare = ({ flow, sizes }: ServiceContext, connection: Connection): b
   connection.outstandingBytes > sizes.outstandingShareBytes && flow.bytes > sizes.busyOutstandingBytes
 
 /** True while a connection is not read because of its own requests. Its pings may wait behind them. */
-export const isThrottled = (context: ServiceContext, connection: Connection): boolean => {
-  const nextBytes = context.flow.waiting.get(connection)
-  return nextBytes === undefined ? isOverShare(context, connection) : nextBytes > 0 || connection.stats.outstanding > 0
-}
+export const isThrottled = (context: ServiceContext, connection: Connection): boolean =>
+  context.flow.waiting.has(connection) ||
+  (context.flow.paused.has(connection) && connection.stats.outstanding > 0) ||
+  isOverShare(context, connection)
 
 /** Stops reading. New connections are still read, because they may send a four-letter word. */
 export const pauseAll = ({ connections }: ServiceContext): void => {
@@ -65,12 +73,8 @@ export const continueReading = (context: ServiceContext, connection: Connection)
   const { phase, awaitsLogin, withheld, transport } = connection
   if (phase !== "open" || awaitsLogin || hold !== undefined || isStopping) return
   if (isGateFull || (withheld?.bytes ?? 0) >= sizes.withheldBytesPaused) return
-  if (!flow.waiting.has(connection) && !isOverShare(context, connection)) transport.resume()
-}
-
-const wait = ({ flow }: ServiceContext, connection: Connection, nextBytes: number): void => {
-  flow.waiting.set(connection, nextBytes)
-  connection.transport.pause()
+  if (flow.paused.has(connection) || flow.waiting.has(connection) || isOverShare(context, connection)) return
+  transport.resume()
 }
 
 const endInvitation = (flow: Flow, connection: Connection): void => {
@@ -79,45 +83,59 @@ const endInvitation = (flow: Flow, connection: Connection): void => {
 }
 
 /**
- * Gives the free room to the waiting connections. By default it waits until half of the largest
- * window is free, because requests that arrive together share their flushes.
+ * Continues with the paused connections, and then with the waiting writes. By default, it waits
+ * until half of the limits are free, because requests that arrive together share their flushes.
  */
 export const resumeReading = (context: ServiceContext, share = 1 / 2): void => {
   const { flow } = context
-  if (flow.waiting.size === 0 || exceeds(context, share)) return
-  for (const [connection, nextBytes] of flow.waiting) {
-    if (nextBytes > 0) {
-      if (flow.bytes + flow.invitedBytes > windowOf(context)) continue
-      flow.invited.set(connection, nextBytes)
-      flow.invitedBytes += nextBytes
-    }
+  if (flow.paused.size === 0 ? flow.waiting.size === 0 : exceeds(context, share)) return
+  for (const connection of flow.paused) {
+    flow.paused.delete(connection)
+    continueReading(context, connection)
+  }
+  for (const [connection, bytes] of flow.waiting) {
+    if (roomOf(context) < flow.invitedBytes) return
     flow.waiting.delete(connection)
+    flow.invited.set(connection, bytes)
+    flow.invitedBytes += bytes
     continueReading(context, connection)
   }
 }
 
 /**
- * True if a large write may be read now. Otherwise it waits in its socket: one such write from each
- * of many connections would fill any queue.
+ * True if a large write may be read, or be handled if it is complete. Otherwise it waits in its
+ * socket: one such write from each of many connections would fill any queue.
  */
-export const admits = (context: ServiceContext, connection: Connection, bytes: number): boolean => {
+export const admits = (
+  context: ServiceContext,
+  connection: Connection,
+  bytes: number,
+  isComplete: boolean,
+): boolean => {
   const { flow } = context
-  if (connection.phase !== "open" || flow.invited.has(connection)) return true
-  if (flow.waiting.size === 0 && flow.bytes + flow.invitedBytes <= windowOf(context)) return true
-  wait(context, connection, bytes)
+  if (connection.phase !== "open") return true
+  const reserved = flow.invited.get(connection)
+  // The reserved room can belong to slow clients, so a complete write does not wait for them.
+  const isAdmitted = isComplete
+    ? (reserved ?? 0) > 0 || roomOf(context) >= 0
+    : reserved !== undefined || (flow.waiting.size === 0 && roomOf(context) >= flow.invitedBytes)
+  if (isComplete) endInvitation(flow, connection)
+  if (isAdmitted) return true
+  flow.waiting.set(connection, bytes)
+  connection.transport.pause()
   return false
 }
 
 /** Counts a request that must wait for its answer. */
 export const addOutstanding = (context: ServiceContext, connection: Connection, { bytes }: Pending): void => {
-  const { flow } = context
+  const { flow, sizes } = context
   flow.count += 1
   flow.bytes += bytes
+  if (bytes > sizes.smallWriteBytes) flow.largeBytes += bytes
   connection.outstandingBytes += bytes
-  if (flow.invited.size > 0) endInvitation(flow, connection)
-  // Large writes have asked for room before. They keep the window full, so small ones may exceed it.
-  if (exceeds(context, 1)) wait(context, connection, 0)
-  else if (isOverShare(context, connection)) connection.transport.pause()
+  const isBeyondLimits = exceeds(context, 1)
+  if (isBeyondLimits) flow.paused.add(connection)
+  if (isBeyondLimits || isOverShare(context, connection)) connection.transport.pause()
 }
 
 /** Frees the room of a request that is answered or dropped. `connection` is undefined if it is closed. */
@@ -125,6 +143,7 @@ export const removeOutstanding = (context: ServiceContext, { bytes }: Pending, c
   const { flow, sizes } = context
   flow.count -= 1
   flow.bytes -= bytes
+  if (bytes > sizes.smallWriteBytes) flow.largeBytes -= bytes
   if (connection === undefined) return
   flow.answeredBytes += bytes
   connection.outstandingBytes -= bytes
@@ -133,17 +152,18 @@ export const removeOutstanding = (context: ServiceContext, { bytes }: Pending, c
 
 /** Forgets a closed connection. */
 export const leaveFlow = ({ flow }: ServiceContext, connection: Connection): void => {
+  flow.paused.delete(connection)
   flow.waiting.delete(connection)
   endInvitation(flow, connection)
 }
 
-/** Lets the window follow the present speed, and takes the room back from clients that do not send their writes. */
+/** Lets the window follow the present speed, and takes the room back from slow clients, which are still read. */
 export const reviewFlow = (context: ServiceContext): void => {
   const { flow, dependencies } = context
   const nowMs = dependencies.elapsedMs()
   flow.answeredBytes = Math.floor(flow.answeredBytes * Math.exp((flow.reviewedAtMs - nowMs) / windowMs))
   flow.reviewedAtMs = nowMs
-  flow.invited.clear()
+  for (const connection of flow.invited.keys()) flow.invited.set(connection, 0)
   flow.invitedBytes = 0
   resumeReading(context, 1)
 }

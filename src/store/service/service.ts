@@ -87,8 +87,8 @@ export type Client = {
    * not keep the array.
    */
   readonly frame: (bytes: Uint8Array, from: number, to: number) => void
-  /** True if a large write of this size may be read now. Otherwise the transport is paused. */
-  readonly admits: (bytes: number) => boolean
+  /** True if a large write of this size may be read or handled now. Otherwise the transport is paused. */
+  readonly admits: (bytes: number, isComplete: boolean) => boolean
   /**
    * Renews the session, because the client is alive. Called when a request has arrived but must
    * wait, and when the client reads responses while the server has stopped reading its requests.
@@ -453,7 +453,7 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
       context.connections.add(connection)
       return {
         frame: (bytes, from, to) => frame(connection, bytes, from, to),
-        admits: (bytes) => admits(context, connection, bytes),
+        admits: (bytes, isComplete) => admits(context, connection, bytes, isComplete),
         heard: () => {
           if (connection.phase === "open") heard(context, connection)
         },

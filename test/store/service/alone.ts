@@ -51,8 +51,8 @@ export const settings: Settings = {
 export type Talk = {
   /** Sends a frame, with its length field. */
   readonly say: (frame: Uint8Array) => void
-  /** Sends only the header of a large write. Returns true if the server wants the rest. */
-  readonly announce: (bytes: number) => boolean
+  /** Offers the beginning of a large write, or all of it. Returns true if the server wants it. */
+  readonly announce: (bytes: number, isComplete?: boolean) => boolean
   /** Sends data that the server reads later. */
   readonly sayLater: () => void
   /** The frames that were received since the last call, with their length fields. */
@@ -180,7 +180,7 @@ export const alone = ({
         client?.frame(frame, lengthBytes, frame.length)
         if (!holds) flush()
       },
-      announce: (bytes) => client?.admits(bytes) === true,
+      announce: (bytes, isComplete = false) => client?.admits(bytes, isComplete) === true,
       sayLater: () => client?.heard(),
       heard: () => {
         const taken = frames

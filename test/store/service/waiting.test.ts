@@ -52,7 +52,8 @@ const withLargeWrites = () => {
   const send = (): number => {
     const before = unsent.size
     for (const client of unsent)
-      if (!client.isPaused() && client.announce(1e6) && unsent.delete(client)) client.say(asking(1, create("/a", 1e6)))
+      if (!client.isPaused() && client.announce(1e6) && client.announce(1e6, true) && unsent.delete(client))
+        client.say(asking(1, create("/a", 1e6)))
     return before - unsent.size
   }
   return { ...server, modest: modest!, unsent, send }
@@ -79,6 +80,25 @@ it("clients that do not send their announced writes lose their room to the next 
   pass(250)
   service.review()
   expect(send()).toBe(3)
+})
+
+it("small writes cannot keep a large one out of the window", () => {
+  const { send, unsent, modest } = withLargeWrites()
+  for (const client of unsent) for (let xid = 1; xid <= 15; xid += 1) client.say(asking(xid, create("/small", 4000)))
+  expect([modest.announce(1e6), send()]).toEqual([true, 3])
+})
+
+it("slow clients are read without a reservation, and delay no complete write", () => {
+  const { send, flush, pass, service, unsent, modest } = withLargeWrites()
+  send()
+  flush()
+  const slow = [...unsent].find((client) => !client.isPaused())!
+  unsent.delete(slow)
+  pass(250)
+  service.review()
+  expect([slow.announce(1e6), modest.announce(5000, true)]).toEqual([true, true])
+  send()
+  expect(slow.announce(1e6, true)).toBe(false)
 })
 
 it("a write gets its turn while many ephemeral nodes expire", () => {
