@@ -18,7 +18,7 @@ import { remoteOf } from "../../platform/host-addresses.ts"
 import { type TimeSlices, timeSlicesOf } from "../../platform/time-slices.ts"
 import { readSystem, type Services } from "../system/services.ts"
 import type { Serving } from "./connection.ts"
-import { clientConnections, type Counters, type Reason } from "./connections.ts"
+import { clientConnections, type Counters } from "./connections.ts"
 import { type SecureArrivals, secureArrivals, type SecureOptions } from "./secure-arrivals.ts"
 import type { CheckClientNames } from "../tls/client-names.ts"
 import type { Renewals } from "../tls/renewal.ts"
@@ -162,7 +162,7 @@ export type ClientPortOptions = {
   readonly security: Security | null
   readonly serving: Serving
   /** Called each time the port closes a connection for one of the reasons in `Reason`. `why` contains details, and may be empty. */
-  readonly refused?: (address: string, reason: Reason | "authentication", why: string) => void
+  readonly refused?: (address: string, reason: string, why: string) => void
   /**
    * Limit for the unsent answers to all clients that read too slowly, in bytes. A separate limit of the same size applies to the incomplete
    * and waiting requests of all clients.

@@ -67,8 +67,9 @@ export type ConnectionOptions = {
   /**
    * Called when the connection begins to close. The server then processes no more requests. Some answers may still be unsent. `reason` is
    * set if the port closes the connection for one of the reasons in `Reason`, and undefined otherwise. `why` has details for the log.
+   * `ofService` is the service's reason.
    */
-  readonly closed: (reason?: Reason, why?: string) => void
+  readonly closed: (reason?: Reason, why?: string, ofService?: string) => void
 }
 
 export type Connection = {
@@ -135,7 +136,7 @@ export const connectionOver = ({
   const isBlocked = (): boolean => isClosed || isPaused || output.isBehind()
 
   /** Closes the connection after the last answers. Does not notify the service. */
-  const finish = (reason?: Reason, why?: string): void => {
+  const finish = (reason?: Reason, why?: string, ofService?: string): void => {
     if (isClosed) return
     isClosed = true
     slices.cancel(job)
@@ -143,7 +144,7 @@ export const connectionOver = ({
     socket.end()
     // Data that still arrives is discarded until the client closes its side.
     socket.resume()
-    closed(reason, why)
+    closed(reason, why, ofService)
   }
 
   /** Closes the connection after the last answers, and notifies the service. */
@@ -303,7 +304,7 @@ export const connectionOver = ({
       }
       output.send(bytes)
     },
-    close: (_reason, why) => finish(undefined, why),
+    close: (reason, why) => finish(undefined, why, reason),
     pause: () => {
       isPaused = true
     },

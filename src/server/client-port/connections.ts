@@ -67,7 +67,7 @@ type ConnectionsOptions = {
   readonly settings: ClientPortSettings
   readonly serving: Serving
   /** Called each time the port closes a connection for one of the reasons in `Reason`. `why` contains details, and may be empty. */
-  readonly refused: (address: string, reason: Reason | "authentication", why: string) => void
+  readonly refused: (address: string, reason: string, why: string) => void
   /**
    * Limit for the unsent answers to all clients that read too slowly, in bytes. A separate limit of the same size applies to the incomplete
    * and waiting requests of all clients.
@@ -167,7 +167,7 @@ export const clientConnections = ({
         slices,
         incoming,
         answered: () => sessionless.remove(connection),
-        closed: (reason, why = "") => {
+        closed: (reason, why = "", ofService) => {
           served.delete(connection)
           sessionless.remove(connection)
           flushing.add(socket)
@@ -175,7 +175,7 @@ export const clientConnections = ({
           // the end.
           sockets.get(kept)?.()
           if (reason !== undefined) count(address, reason, why)
-          else if (why !== "") refused(address, "authentication", why)
+          else if (why !== "") refused(address, ofService === "repeated_too_often" ? ofService : "authentication", why)
         },
       })
       served.add(connection)

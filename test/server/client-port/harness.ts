@@ -5,7 +5,6 @@ import * as Exit from "effect/Exit"
 import * as Scope from "effect/Scope"
 import { afterEach } from "vitest"
 import { type ClientPort, type ClientPortOptions, open } from "../../../src/server/client-port/client-port.ts"
-import type { Reason } from "../../../src/server/client-port/connections.ts"
 import { defaultServiceSettings } from "../../../src/server/config/service-settings.ts"
 import type { TimeSlices } from "../../../src/platform/time-slices.ts"
 import { nodeLayer } from "../../../src/server/system/services.ts"
@@ -23,7 +22,7 @@ export type Guest = {
 
 export type OpenPort = ClientPort & {
   readonly guests: Journal<Guest>
-  readonly refusals: Journal<{ readonly reason: Reason | "authentication"; readonly why: string }>
+  readonly refusals: Journal<{ readonly reason: string; readonly why: string }>
   /** Sets whether the service accepts clients. */
   readonly serve: (isServing: boolean) => void
   readonly guest: (index: number) => Promise<Guest>
@@ -59,7 +58,7 @@ export const framed = (body: Uint8Array): Uint8Array => {
 /** Opens a port, by default without TLS. Its service answers the four-letter words `ruok`, `long`, and `stat` in pieces. */
 export const openPort = async ({ settings = {}, security = null, answer, ...others }: PortOptions = {}): Promise<OpenPort> => {
   const guests = journal<Guest>()
-  const refusals = journal<{ readonly reason: Reason | "authentication"; readonly why: string }>()
+  const refusals = journal<{ readonly reason: string; readonly why: string }>()
   let isServing = true
   const scope = Scope.makeUnsafe()
   const close = (): Promise<void> => Effect.runPromise(Scope.close(scope, Exit.void))
