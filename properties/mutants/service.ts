@@ -159,11 +159,6 @@ store/service/confirming.ts
 store/service/connecting.ts
 -whenCurrent(context, owner, () => answer(false, context.proposed))
 +answer(false, context.proposed)`,
-  CommitOvertakesSync: mutant("a sync waits for its confirmation while later writes are committed", {
-    conditions: ["disturbances", "five"],
-  })`
-server/zab-host.ts
--    if (committed !== undefined) clients.committing(committed)`,
   SignedClientZxid: mutant("the zxid of a reconnecting client is compared as a signed number")`
 store/service/connecting.ts
 -counter > zxidLow >>> 0
@@ -306,6 +301,10 @@ store/service/flow.ts
 store/service/holding.ts
 -else if (hasFailedTooOften(context, connection))
 +else if (false)`,
+  SmallWritesFillWindow: mutant("small writes keep a large one out of the window", withOverload)`
+store/service/flow.ts
+-- flow.largeBytes
++- flow.bytes`,
   LaggingStaysMute: mutant("a server whose leases arrive too late keeps its clients", withOverload)`
 store/service/leaving.ts
 -withheldShare = 0.5

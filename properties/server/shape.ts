@@ -434,8 +434,10 @@ const overloadShape = (plan: Drawing): Shape => {
   const random = new Random(plan.seed * 10_000 + 9470)
   const { participants = pick(random, [3, 3, 5]) } = sizeIn(random, plan.conditions ?? [])
   const observers = random.between(0, 1)
+  const shape = disturbancesShape(plan)
   return {
-    ...disturbancesShape(plan),
+    ...shape,
+    settings: [...shape.settings, "maxClientCnxns=0"],
     participants,
     observers,
     hasOverload: true,

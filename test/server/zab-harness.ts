@@ -66,10 +66,10 @@ export type ZabServer = {
 /** Starts server 1 of three. `ports` are the quorum ports of the other two. */
 export const zabServer = async (
   ports: readonly [number, number] = [1, 1],
-  given: Partial<ConnectionsOptions["settings"]> & { readonly tickTimeMs?: number } = {},
+  given: Partial<ConnectionsOptions["settings"]> & { readonly tickTimeMs?: number; readonly clients?: Partial<ClientTraffic> } = {},
   dataDir = newFolder(),
 ): Promise<ZabServer> => {
-  const { tickTimeMs = 60_000, ...settings } = given
+  const { tickTimeMs = 60_000, clients, ...settings } = given
   const happened = journal<undefined>()
   const events: ConnectionEvent[] = []
   const delivered: Txn[] = []
@@ -119,7 +119,7 @@ export const zabServer = async (
           happened.add(undefined)
         },
         delivered: (txn) => void delivered.push(txn),
-        clients: nobody,
+        clients: { ...nobody, ...clients },
       }).pipe(Effect.provide(nodeLayer)),
       scope,
     ),

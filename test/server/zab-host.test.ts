@@ -41,6 +41,18 @@ describe("a leader", () => {
     expect(server.lost).toEqual([])
   })
 
+  it("lets the service answer the waiting syncs before it sends a COMMIT", async () => {
+    const committing = (): void => server.connections.with(2)?.send({ _tag: "SYNC", zxid: zxid(0, 0) })
+    const server = await zabServer(undefined, { clients: { committing } })
+    const learner = await led(server)
+    server.feed({ _tag: "Propose", payload: createOf(zxid(1, 1), "/a").payload })
+    await receives(learner, "PROPOSAL")
+    learner.send({ _tag: "ACK", zxid: zxid(1, 1) })
+    await receives(learner, "COMMIT")
+    const tags = learner.received.entries.map((one) => one._tag === "Packet" && one.packet._tag)
+    expect(tags[tags.indexOf("COMMIT") - 1]).toBe("SYNC")
+  })
+
   it("disconnects a learner that sends nothing for syncLimit, and stops leading without a quorum", async () => {
     const server = await zabServer(undefined, { syncLimitMs: 50 })
     const learner = await led(server)

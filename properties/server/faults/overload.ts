@@ -1,6 +1,7 @@
 /**
  * The fault of the condition `overload`: clients offer more than links and processors can take, in random amounts and at random servers.
- * `LoadOnlySlows`: this causes no election, each request is answered or its connection closed, and afterwards all servers work as before.
+ * `LoadOnlySlows`: this causes no election, each request is answered or its connection closed, no client starves, and afterwards all
+ * servers work as before.
  */
 import { setTimeout as sleep } from "node:timers/promises"
 import type { Request } from "../../../src/store/request/request.ts"
@@ -51,6 +52,33 @@ const prepareBurst = async (scene: Scene, member: SimulatedMember): Promise<() =
     Promise.all(handles.flatMap((handle, at) => Array.from({ length: count }, async () => handle?.ask(change(paths[at]!, bytes, version)))))
 }
 
+/** The most writes that another client may finish, one after the other, while a write waits: an earlier one, and one at the same time. */
+const overtakingMax = 2
+
+/** Sends one write beside a crowd that keeps sending writes of another size. */
+const writeBesideCrowd = async (scene: Scene, member: SimulatedMember): Promise<void> => {
+  const small = overloadValueBytes / 16
+  const { clients, depth, bytes, ownBytes } = pick(scene.random, [
+    { clients: 55, depth: 2, bytes: small, ownBytes: 2 * small },
+    { clients: 5, depth: 1, bytes: overloadValueBytes, ownBytes: small },
+  ])
+  const [own, ...crowd] = await Promise.all(Array.from({ length: clients + 1 }, () => openWithNode(scene, member, timeoutMs)))
+  if (own === undefined) return
+  let [answers, isAnswered] = [0, false]
+  /** Resolves to true if these writes have overtaken the single one too often. */
+  const keepWriting = async (handle: typeof own | undefined): Promise<boolean> => {
+    for (let overtaking = 0; overtaking <= overtakingMax;) {
+      if ((await handle?.ask(change("/", bytes, 7))) === undefined || isAnswered) return false
+      answers += 1
+      if (answers > clients) overtaking += 1
+      if (answers === clients) void own.ask(change("/", ownBytes, 7)).then(() => (isAnswered = true))
+    }
+    return true
+  }
+  const results = await Promise.all(crowd.flatMap((handle) => Array.from({ length: depth }, () => keepWriting(handle))))
+  if (results.every(Boolean)) found(scene, `a write of ${ownBytes} bytes starves at server ${member.id}, beside writes of ${bytes} bytes`)
+}
+
 /** Sends a write that a learner accepts, but its leader does not. The leader closes the learner's connection for it. */
 const exceedLimit = async (scene: Scene, limits: readonly number[]): Promise<void> => {
   const bytes = 2 * limits[scene.leader.id - 1]! + overloadValueBytes
@@ -86,6 +114,8 @@ const overload = async (scene: Scene, limits: readonly number[]): Promise<void> 
     return found(scene, `the servers have not finished the writes after ${seconds(drainMs)}`)
   await exceedLimit(scene, limits)
   if (!(await endsWithin(timeoutMs, recover()))) found(scene, "a server stays slow after the last write")
+  if (!(await endsWithin(drainMs, writeBesideCrowd(scene, pick(random, scene.learners)))))
+    found(scene, `the servers have not finished the writes of a crowd after ${seconds(drainMs)}`)
   const election = entries.slice(firstLine).find(({ text }) => text.includes(" - LEADING leader="))
   if (election !== undefined) found(scene, `server ${election.server} is elected at ${seconds(election.atMs)}, without any failure`)
 }

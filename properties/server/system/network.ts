@@ -90,6 +90,7 @@ export type Route = { readonly machine: Machine; readonly port: number; readonly
 
 const delayMs = 0.4
 const pieceBytes = 65_536
+const pieceMsMax = 250
 const unreadLimits = [512, 4096, 65_536, 65_536, 1_048_576]
 
 /** The time after which an attempt to reach a machine without power fails, in ms. */
@@ -142,6 +143,12 @@ export const networkOf = (
   const passes = ({ link, isCaller }: Endpoint): boolean => (isCaller ? link.state.forward : link.state.backward)
 
   const transmit = (from: Endpoint, item: Item): void => {
+    // On a slow link, long data arrives gradually, so the other side sees no silence.
+    const bytesMax = Math.ceil(rateOf(from) * pieceMsMax)
+    if (typeof item !== "string" && item.length > bytesMax) {
+      transmit(from, item.subarray(0, bytesMax))
+      return transmit(from, item.subarray(bytesMax))
+    }
     from.sent.push(item)
     const now = world.now()
     from.lastArrivalMs =
