@@ -10,6 +10,7 @@ import { planted, sourceMutants } from "./properties/server/loading/plant.ts"
 
 /** The modules that the simulation loads first: the complete server, the world of a thread, and the programs of threads that run mutants. */
 const entries = [
+  "leases/run",
   "server/runs",
   "server/system/install",
   "server/system/world",

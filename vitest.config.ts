@@ -47,7 +47,11 @@ const proof = "packages/tla/test/cli/prove.test.ts"
 const graphs = ["test/properties/protocol/**/graph-equality.test.ts"]
 
 /** Slow tests that the nightly job repeats with more rows and seeds. */
-const longerAtNight = ["test/properties/server/{core-steps,corpus,losses,members,operator}.test.ts", "test/testing/package.test.ts"]
+const longerAtNight = [
+  "test/properties/leases/property.test.ts",
+  "test/properties/server/{core-steps,corpus,losses,members,operator}.test.ts",
+  "test/testing/package.test.ts",
+]
 
 /**
  * These tests change no global state, so many files can share one process with its compiled modules. Most of them take

@@ -24,6 +24,7 @@ const otherNames = `Further simulations:
   machine         the state machine of complete servers: elections, Zab and disks together
   disk            crashes and damaged files of one server
   service         complete servers, with clients that move their sessions and send many requests at a time
+  leases          complete servers in short runs: leases, held connections and sync, judged by the specification
   members         complete servers, while their members change
   soak            complete servers in long runs, in which phases with and without faults alternate
 
@@ -97,6 +98,7 @@ const campaigns: ReadonlyMap<string, Run> = new Map<string, Run>([
   ["zab", zab("zab")],
   ["soak", (args) => (isForZab(args) ? zab("soak") : simulation("soak"))(args)],
   ["service", simulation("service")],
+  ["leases", async (args) => (await import("./leases/main.ts")).leasesCampaign(args)],
   ["members", simulation("members")],
   ["machine", async (args) => (await import("./protocol/machine/campaign/main.ts")).machine(args)],
   ["disk", async (args) => (await import("./store/disk/main.ts")).disk(args)],
@@ -146,7 +148,7 @@ const storing = [
 ]
 
 /** The other simulated campaigns. */
-const others = ["disk", "audit", "interruptions"]
+const others = ["disk", "audit", "interruptions", "leases"]
 
 const run = async (name: string, given: readonly string[]): Promise<number> => {
   const campaign = campaigns.get(known("campaign", name, [...campaigns.keys()]))

@@ -1,4 +1,5 @@
 /** `npm run campaign -- faults`: lists all seeded faults, with the stored results of the checks that find them. */
+import { leasesMutants } from "../mutants/leases.ts"
 import { helpOf, known, readWords, runWithHelp, say } from "../options.ts"
 import { linesOf, type Listing } from "../report/listing.ts"
 import { families, mutantTable as simulatedTable, type FamilyName, readKills } from "../server/mutants.ts"
@@ -24,6 +25,15 @@ export const listings = (): readonly Listing[] => [
   repairMutantTable(),
   diskMutantTable(storedKills()),
   ...(Object.keys(families) as readonly FamilyName[]).map((family) => simulatedTable(family, readKills(family))),
+  {
+    about: "Short runs of complete servers",
+    titles: ["search"],
+    rows: Object.entries(leasesMutants).map(([name, { description }]) => [
+      name,
+      description,
+      `npm run campaign -- leases --mutant ${name}`,
+    ]),
+  },
 ]
 
 /** Runs the command, and returns its exit code. */

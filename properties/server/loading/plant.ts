@@ -1,6 +1,7 @@
 /** Plants a mutant in the source files of the server while Node.js loads them. The files on the disk stay unchanged. */
 import * as nodeModule from "node:module"
 import { type Edit, edited, type SourceMutants } from "../../mutants/edit.ts"
+import { leasesMutants } from "../../mutants/leases.ts"
 import { membersMutants } from "../../mutants/members.ts"
 import { recipesMutants } from "../../mutants/recipes.ts"
 import { runtimeMutants } from "../../mutants/runtime.ts"
@@ -9,6 +10,7 @@ import { storageMutants } from "../../mutants/storage.ts"
 
 /** The mutants of the simulated server and of its clients, by name. */
 export const sourceMutants: SourceMutants = {
+  ...leasesMutants,
   ...serviceMutants,
   ...membersMutants,
   ...recipesMutants,

@@ -1,0 +1,125 @@
+/** The scenarios of the campaign `leases`: an ensemble, two or three clients, and a short schedule of requests and faults. */
+import * as fc from "fast-check"
+
+export const tickMs = 500
+
+/** `set` changes the data of the root, which each connection watches. `lock` creates the same ephemeral node for all clients. */
+export type Operation = "set" | "read" | "sync" | "lock" | "close"
+
+/** A server at the time of a step: the newest leader, or the server of the client with this number. */
+export type Target = "leader" | number
+
+export const faultKinds = ["late", "slow", "isolate", "depose", "reset", "pause", "hang", "restart", "hand over"] as const
+
+/** faults.ts describes the kinds, and the fields that they use. */
+export type Fault = {
+  readonly _tag: "Fault"
+  readonly kind: (typeof faultKinds)[number]
+  readonly target: Target
+  readonly direction: "both" | "in" | "out"
+  readonly ms: number
+}
+
+export type Act =
+  /** The client sends these requests without waiting in between. */
+  | { readonly _tag: "Send"; readonly client: number; readonly operations: readonly Operation[] }
+  /** The client resumes its session at the server whose id is higher by `by`. The former server notices that only if `closes` is true. */
+  | { readonly _tag: "Move"; readonly client: number; readonly by: number; readonly closes: boolean }
+  /** The client sends nothing for this time. */
+  | { readonly _tag: "Silence"; readonly client: number; readonly ms: number }
+  /** The client forgets its session, and begins another one. */
+  | { readonly _tag: "Crash"; readonly client: number }
+  | Fault
+
+export type Step = { readonly afterMs: number; readonly act: Act }
+
+export type Scenario = {
+  /** Decides the order of simultaneous events, and the small delays of disks and links. */
+  readonly seed: number
+  readonly voters: number
+  readonly observers: number
+  /** True if server 1 starts only when the others serve. */
+  readonly hasLateVoter: boolean
+  readonly timeoutMs: number
+  /** The least time of a packet between two servers. */
+  readonly latencyMs: number
+  /** For each client its first server, and the requests that it repeats instead of pings. */
+  readonly clients: readonly { readonly server: number; readonly routine: readonly Operation[] }[]
+  readonly steps: readonly Step[]
+}
+
+const weighted = <A>(...parts: readonly (readonly [weight: number, arbitrary: fc.Arbitrary<A>])[]): fc.Arbitrary<A> =>
+  fc.oneof(...parts.map(([weight, arbitrary]) => ({ weight, arbitrary })))
+
+const operations = weighted<readonly Operation[]>(
+  [4, fc.array(fc.constantFrom<Operation>("set", "read", "sync", "lock"), { minLength: 1, maxLength: 4 })],
+  [4, fc.constantFrom<readonly Operation[]>(["set"], ["sync", "read", "set"])],
+  [1, fc.constant(["set", "close"])],
+)
+
+/** Steps that concern one client and its server, or the leader. Independent steps would rarely meet within a round trip. */
+const episodes = (timeoutMs: number, client: number): fc.Arbitrary<readonly Step[]> => {
+  const brief = fc.nat(40)
+  const long = fc.integer({ min: timeoutMs, max: timeoutMs + 3 * tickMs })
+  const ms = weighted([1, fc.nat(200)], [3, fc.nat(timeoutMs)], [3, long])
+  const send = operations.map((all): Act => ({ _tag: "Send", client, operations: all }))
+  const move = fc.record({ by: fc.nat(4), closes: fc.boolean() }).map((to): Act => ({ _tag: "Move", client, ...to }))
+  const silence = long.map((time): Act => ({ _tag: "Silence", client, ms: time }))
+  const crash = fc.constant<Act>({ _tag: "Crash", client })
+  const faultOf = (...kinds: readonly Fault["kind"][]): fc.Arbitrary<Fault> =>
+    fc
+      .record({
+        kind: fc.constantFrom(...kinds),
+        target: fc.constantFrom<Target>(client, "leader"),
+        direction: fc.constantFrom("both", "in", "out"),
+        ms,
+      })
+      .map((fault) => ({ _tag: "Fault", ...fault }))
+  const fault = faultOf(...faultKinds)
+  const step = (afterMs: fc.Arbitrary<number>, act: fc.Arbitrary<Act>): fc.Arbitrary<Step> => fc.record({ afterMs, act })
+  const any = weighted<Act>([3, send], [2, move], [1, silence], [1, crash], [4, fault])
+  const later = fc.nat(timeoutMs)
+  const endOfRole = faultOf("reset", "depose", "restart", "hand over")
+  const soon = fc.nat(150)
+  const depose = faultOf("depose").map((one) => ({ ...one, ms: 3 * tickMs }))
+  const ofServer = (kind: Fault["kind"], time: number) => faultOf(kind).map((one) => ({ ...one, target: client, ms: time }))
+  const othersWrite = fc.constantFrom(1, 2).map((by): Act => ({ _tag: "Send", client: client + by, operations: ["set"] }))
+  const readsCurrent = fc.constant<Act>({ _tag: "Send", client, operations: ["sync", "read"] })
+  return fc.oneof(
+    fc.array(step(fc.oneof(brief, later), any), { minLength: 1, maxLength: 5 }),
+    // A role ends while requests are on their way.
+    fc.tuple(step(brief, send), step(brief, endOfRole), step(later, any)),
+    fc.tuple(step(brief, faultOf("late", "hang")), step(brief, send), step(brief, any), step(brief, endOfRole)),
+    // A server returns to a leader that has not committed its writes yet.
+    fc.tuple(step(brief, ofServer("hang", 2 * tickMs)), step(brief, send), step(soon, ofServer("reset", 0)), step(soon, any)),
+    // A client dies while the leader cannot ask its server.
+    fc.tuple(step(brief, ofServer("isolate", 2 * timeoutMs + 2 * tickMs)), step(brief, crash)),
+    // A fault meets the end of a timeout.
+    fc.tuple(step(brief, fc.oneof(silence, crash)), step(later, fault)),
+    // One side of a partition writes, and the other side reads.
+    fc.tuple(step(brief, depose), ...[0, 1, 2].flatMap(() => [step(soon, othersWrite), step(soon, readsCurrent)])),
+    // A new session moves between the two sides.
+    fc.tuple(step(brief, depose), step(soon, crash), step(fc.nat(tickMs), move), step(soon, move)),
+  )
+}
+
+const client = fc.record({
+  server: fc.nat(59),
+  routine: fc.constantFrom<readonly Operation[]>([], ["set"], ["sync", "read"], ["sync", "read", "set"], ["lock"]),
+})
+
+const scenariosWith = (timeoutMs: number): fc.Arbitrary<Scenario> =>
+  fc
+    .record({
+      schedule: fc.array(fc.oneof(...[0, 1, 2].map((number) => episodes(timeoutMs, number))), { minLength: 1, maxLength: 4 }),
+      clients: fc.array(client, { minLength: 2, maxLength: 3 }),
+      // Among three voters, a follower and its leader are a quorum. Only the other ensembles need confirmations for the syncs of learners.
+      size: fc.constantFrom({ voters: 3, observers: 0 }, { voters: 3, observers: 1 }, { voters: 5, observers: 0 }),
+      hasLateVoter: fc.nat(9).map((number) => number === 9),
+      latencyMs: fc.constantFrom(0, 5, 20),
+      seed: fc.noShrink(fc.nat()),
+    })
+    .map(({ size, schedule, ...rest }) => ({ ...rest, ...size, timeoutMs, steps: schedule.flat() }))
+
+/** With the longer timeout, a lease outlasts an election. */
+export const scenarios = weighted([3, scenariosWith(3 * tickMs)], [1, scenariosWith(6 * tickMs)])

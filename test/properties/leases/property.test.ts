@@ -1,0 +1,64 @@
+/** The specification allows the generated runs of the servers, and refuses those of mutants. Each test searches, so no stored run can get stale. */
+import { readFileSync } from "node:fs"
+import { expect, it, onTestFinished } from "vitest"
+import { falsify } from "../../../properties/campaign/falsify.ts"
+import { type Failure, leasesProperty, program } from "../../../properties/leases/property.ts"
+import { situations, timelineOf } from "../../../properties/leases/report.ts"
+import type { Recording, Runs } from "../../../properties/leases/run.ts"
+import type { Scenario } from "../../../properties/leases/scenarios.ts"
+import { edited } from "../../../properties/mutants/edit.ts"
+import { leasesMutants } from "../../../properties/mutants/leases.ts"
+import { simulationThreads } from "../../../properties/server/loading/threads.ts"
+import { isNightly, nightly } from "../../deep.ts"
+
+const searchOf = async (mutant: string | undefined, options: Parameters<typeof leasesProperty>[1]) => {
+  const threads = simulationThreads<Runs>(program, 1, mutant)
+  onTestFinished(threads.close)
+  const property = await leasesProperty(threads, options)
+  return (runs: number) =>
+    falsify<[Scenario], Failure>(
+      () => property,
+      { seed: 1, runs },
+      () => ({ others: 0, attempts: 0 }),
+    )
+}
+
+it("allows the runs of the servers, and a seed repeats its run", async () => {
+  const recordings: Recording[] = []
+  const search = await searchOf(undefined, { played: (recording) => void recordings.push(recording) })
+  const found = await search(isNightly ? 150 : 5)
+  expect(found && [found.path, found.property, ...found.run.explain()]).toBeUndefined()
+  const expected = isNightly ? Object.keys(situations) : ["the replies are compared with the log"]
+  expect(expected.filter((name) => !recordings.some(situations[name]!))).toEqual([])
+  await search(1)
+  expect(recordings.at(-1)).toEqual(recordings[0])
+})
+
+it("has mutants whose passages are in the source", () => {
+  for (const edit of Object.values(leasesMutants).flatMap(({ edits }) => edits))
+    expect(() => edited(edit, readFileSync(`src/${edit.file}`, "utf8"))).not.toThrow()
+})
+
+it.each<readonly [mutant: string, property: string]>([
+  ["CommitOvertakesSync", "ReadPrecedesWrite"],
+  ...nightly(
+    ["LeaseFromAnswer", "FailOverTrace"],
+    ["ReportNotRepeated", "FailOverTrace"],
+    ["ProbeNotConfirmed", "FailOverTrace"],
+    ["OpenRoundConfirms", "FailOverTrace"],
+    ["RepeatsWithoutBarrier", "FailOverTrace"],
+    ["WriteMadeTwice", "WritesHappenOnce"],
+    ["WriteNotRepeated", "RequestsAreAnswered"],
+    ["HeldMissesEvent", "EventsShowLog"],
+    ["LeaderTrustsRole", "SyncIsLatest"],
+    ["ExpiresEarly", "BeliefIsTrue"],
+    ["LeaseNeverLapses", "SilentSessionsEnd"],
+    ["QuorumDraws", "IdAwaitsVoters"],
+    ["LearnerDrawsId", "OneId"],
+  ),
+])("the mutant %s violates %s", async (mutant, only) => {
+  const found = await (await searchOf(mutant, { only }))(2000)
+  expect(found?.property).toBe(only)
+  expect(found!.run.explain()).not.toEqual([])
+  expect(timelineOf(found!.run).join("\n")).toContain("epoch 1 is established")
+})
