@@ -1,10 +1,22 @@
-/** `npm run mutants -- generated`: measures the properties of properties/invariants.ts with mutants that Stryker generates from src/protocol. */
+/** `npm run mutants -- generated`: measures the properties of fast-check with mutants that Stryker generates from the protocol or the service. */
 import { readdirSync, readFileSync } from "node:fs"
 import { Worker } from "node:worker_threads"
 import { Instrumenter } from "@stryker-mutator/instrumenter"
 import { Random } from "../../src/base/random.ts"
 import { resourceLimits } from "../campaign/search.ts"
-import { integer, jsonFlag, randomSeed, runCommand, say, seedOption, UsageError } from "../options.ts"
+import {
+  integer,
+  jsonFlag,
+  known,
+  listIn,
+  oneOf,
+  randomSeed,
+  runCommand,
+  say,
+  seedOption,
+  text as textOption,
+  UsageError,
+} from "../options.ts"
 
 /** A changed passage of a source file. `start` and `end` are offsets, and `file` is relative to the project. */
 export type Mutant = {
@@ -15,10 +27,18 @@ export type Mutant = {
   readonly replacement: string
 }
 
-/** The messages of generated-thread.ts: the end of a run, and the name of a violated property. */
+/** The messages of a thread: the end of a run, and the name of a violated property. */
 export type Message = { readonly violated?: string }
 
 const project = new URL("../../", import.meta.url)
+
+/** The code from which mutants are drawn, with the campaign and the thread that search for them. */
+const parts = {
+  protocol: { folder: "src/protocol", campaign: "invariants", thread: "generated-thread.ts" },
+  service: { folder: "src/store/service", campaign: "leases", thread: "generated-leases.ts" },
+}
+
+type Part = keyof typeof parts
 
 const sourceOf = (file: string): string => readFileSync(new URL(file, project), "utf8")
 
@@ -79,9 +99,9 @@ const processorSeconds = (): number => {
 export type Result = { readonly found: string | undefined; readonly seconds: number }
 
 /** Runs the properties with a mutant, or with the unchanged code. The time is that of the whole process, including compilation and garbage collection. */
-export const tryMutant = async (mutant: Mutant | undefined, seed: number, seconds: number): Promise<Result> => {
+export const tryMutant = async (mutant: Mutant | undefined, seed: number, seconds: number, part: Part = "protocol"): Promise<Result> => {
   const begun = processorSeconds()
-  const worker = new Worker(new URL("generated-thread.ts", import.meta.url), { workerData: { mutant, seed }, resourceLimits })
+  const worker = new Worker(new URL(parts[part].thread, import.meta.url), { workerData: { generated: mutant, seed }, resourceLimits })
   let [lastRun, timer] = [begun, undefined as NodeJS.Timeout | undefined]
   const found = await new Promise<string | undefined>((resolve, reject) => {
     worker.on("message", ({ violated }: Message) => (violated === undefined ? (lastRun = processorSeconds()) : resolve(violated)))
@@ -110,9 +130,12 @@ const mutantText = ({ file, line, start, end, replacement }: Mutant): string =>
 const command = {
   usage: "npm run mutants -- generated [options]",
   about: `Draws mutants from all changes of conditions and operators in src/protocol. The properties of npm run campaign -- invariants then search for
-each of them, without the property of the storage and without any unit test. Prints the share that they find, and the survivors.`,
+each of them, without the property of the storage and without any unit test. Prints the share that they find, and the survivors.
+With --part service, the mutants are from src/store/service, and npm run campaign -- leases searches for them.`,
   options: {
     seed: seedOption,
+    part: oneOf("the mutated code", Object.keys(parts) as Part[], "protocol"),
+    files: textOption("NAMES", "draws only from these files in the folder of the part, separated by commas"),
     count: integer("number of mutants", 1, 100),
     seconds: integer("limit of the processor time for each mutant", 1, 30),
     only: integer("tries only the mutant with this number", 1, undefined),
@@ -123,22 +146,26 @@ each of them, without the property of the storage and without any unit test. Pri
 }
 
 export const generatedCommand = (args: readonly string[]): Promise<number> =>
-  runCommand(args, command, async ({ seed = randomSeed(), count, seconds, only, from, json }) => {
-    const names = readdirSync(new URL("src/protocol", project), { recursive: true, encoding: "utf8" })
-    const all = await mutantsOf(names.filter((name) => name.endsWith(".ts")).map((name) => `src/protocol/${name.replaceAll("\\", "/")}`))
+  runCommand(args, command, async ({ seed = randomSeed(), part, files, count, seconds, only, from, json }) => {
+    const { folder, campaign } = parts[part]
+    const present = readdirSync(new URL(folder, project), { recursive: true, encoding: "utf8" })
+      .filter((name) => name.endsWith(".ts"))
+      .map((name) => name.replaceAll("\\", "/"))
+    const names = files === undefined ? present : listIn([files]).map((name) => known("--files", name, present))
+    const all = await mutantsOf(names.map((name) => `${folder}/${name}`))
     const numbered = sampleOf(all, seed, count).map((mutant, at) => ({ number: at + 1, mutant }))
     const chosen = numbered.filter(({ number }) => (only === undefined ? number >= from : number === only))
     if (chosen.length === 0) throw new UsageError(`--from and --only must be at most --count, which is ${count}`)
     if (!json) say(`${chosen.length} of ${all.length} mutants, seed ${seed}, at most ${seconds} s of processor time for each`)
     // A violation of the unchanged code would count for each mutant. It gets more time, because mutants can make runs shorter.
-    const control = await tryMutant(undefined, seed, 1.5 * seconds)
+    const control = await tryMutant(undefined, seed, 1.5 * seconds, part)
     if (control.found !== undefined) {
-      console.error(`the unchanged code fails with this seed: ${control.found}; npm run campaign -- invariants shows such violations`)
+      console.error(`the unchanged code fails with this seed: ${control.found}; npm run campaign -- ${campaign} shows such violations`)
       return 1
     }
     const results = []
     for (const { number, mutant } of chosen) {
-      const result = { number, text: mutantText(mutant), ...(await tryMutant(mutant, seed, seconds)) }
+      const result = { number, text: mutantText(mutant), ...(await tryMutant(mutant, seed, seconds, part)) }
       results.push(result)
       if (!json)
         say(`${String(number).padStart(4)} ${result.seconds.toFixed(1).padStart(5)} s  ${result.found ?? "SURVIVES"}  ${result.text}`)
