@@ -6,6 +6,8 @@ import { times } from "../protocol/election/election.ts"
 import { effectiveConfiguration, type Members } from "../protocol/machine/membership.ts"
 import type { Settings } from "../protocol/machine/state.ts"
 import { bootstrapMs, pauses } from "../protocol/machine/times.ts"
+import { contentBytesOf, treeBytesOf } from "../store/tree/limits.ts"
+import type { Tree } from "../store/tree/tree.ts"
 import { defaultLimits } from "../store/wire/quorum-packet.ts"
 import type { ServerConfig } from "./config/load.ts"
 import type { ElectionPortOptions } from "./election-port/election-port.ts"
@@ -68,8 +70,14 @@ export const stateMachineSettings = (
 }
 
 /** Settings of the quorum port. `isNew` is true for a server that has never led or followed a leader. */
-export const quorumPortSettings = ({ settings }: ServerConfig, isNew: boolean, machine: Machine): ConnectionsOptions["settings"] => {
+export const quorumPortSettings = (
+  { settings }: ServerConfig,
+  isNew: boolean,
+  machine: Machine,
+  tree: () => Tree,
+): ConnectionsOptions["settings"] => {
   const syncLimitMs = settings.syncLimitTicks * settings.tickTimeMs
+  const budget = budgetOf(machine, settings.service.clientPort.frameBytesMax)
   return {
     listenOnAllAddresses: settings.quorumListenOnAllIPs,
     bindAttempts: settings.electionPortBindRetryCount,
@@ -83,7 +91,8 @@ export const quorumPortSettings = ({ settings }: ServerConfig, isNew: boolean, m
     ...(isNew ? { firstCallerWaitMs: bootstrapMs } : {}),
     acceptWhileFollowing: settings.reconfigEnabled || settings.service.sessions.keepConnections,
     nonMembersMax,
-    queueBytesMax: budgetOf(machine, settings.service.clientPort.frameBytesMax).queueBytesMax,
+    queueBytesMax: () => budget.queueBytesMax(treeBytesOf(tree())),
+    treeBytes: () => contentBytesOf(tree()),
     limits: { ...defaultLimits, dataBytesMax: Math.max(defaultLimits.dataBytesMax, 2 * settings.service.clientPort.frameBytesMax) },
   }
 }

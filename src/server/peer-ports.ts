@@ -7,7 +7,6 @@ import { hasAnnounced } from "../protocol/machine/heartbeats.ts"
 import { isForeign, originOf } from "../protocol/machine/identity.ts"
 import { isNew } from "../protocol/machine/voting.ts"
 import type { Service } from "../store/service/service.ts"
-import { contentBytesOf } from "../store/tree/limits.ts"
 import { hasAlwaysBeenEmpty } from "../store/tree/reading.ts"
 import { type StopCheck, stopCheckOf } from "./administration/ok-to-stop.ts"
 import type { ServerStats } from "./administration/server-stats.ts"
@@ -101,8 +100,7 @@ export const openPeerPorts = Effect.fnUntraced(function* ({
     clients: service,
     questions: stopCheck.received,
     settings: {
-      ...quorumPortSettings(config, isNew(database.recovered), yield* Machine),
-      treeBytes: () => contentBytesOf(tree()),
+      ...quorumPortSettings(config, isNew(database.recovered), yield* Machine, tree),
       security,
     },
   }).pipe(Scope.provide(scope), Effect.provideService(Network, knownHosts.forConnections))

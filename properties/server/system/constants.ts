@@ -121,6 +121,7 @@ export const notLowered: Readonly<Record<string, RegExp>> = {
   "it is an estimate for the limits of memory": /^server\/connectionBytes$|^tree\/(?:nodesInPlaceMax|sessionBytes|quotaBytes)$/,
   "only logs of Apache ZooKeeper reach it": /^storage\/separateBytesMax$/,
   "runs reach it with the setting preAllocSize": /^storage\/(?:defaultPreallocBytes|unusedBytesMin)$/,
+  "runs with the condition `overload` reach it": /^server\/timedBytesMin$/,
   "above it, a login only fails, as simulated ones do": /^server\/waitingCallsMax$/,
   "the requests for revocations are not simulated": /^server\/keptMax$/,
   "above it, the server only closes a connection, as faults do at any time": /^server\/queueBytesMax$/,

@@ -9,6 +9,7 @@ import { isSentBy, type PacketLimits, type PacketSender } from "../../store/wire
 import { encodePacket, type WirePacket } from "../../store/wire/quorum-packet-contents.ts"
 import { plain } from "../../store/wire/quorum-packet-reading.ts"
 import { assert } from "../../base/assert.ts"
+import * as Zxid from "../../base/zxid.ts"
 import { diskBytesPerMs } from "../disk/file-waits.ts"
 import type { System } from "../system/system.ts"
 import type { ChannelCounters, Ending, EndingReason, Traffic } from "./connection.ts"
@@ -20,8 +21,8 @@ export type ChannelOptions = {
   /** The role of the other side. */
   readonly from: PacketSender
   readonly limits: PacketLimits
-  /** Limit for the bytes that wait to be sent. The synchronization of a learner does not count. */
-  readonly queueBytesMax: number
+  /** Returns the limit for the bytes that wait to be sent. The synchronization of a learner does not count. */
+  readonly queueBytesMax: () => number
   /**
    * Returns the current size of the tree, in bytes. Until the learner has caught up, the queue may exceed `queueBytesMax` by this size. See
    * `Settings`.
@@ -66,6 +67,9 @@ const turnMs = 20
 
 /** Reading the clock takes as long as a small packet, so a channel reads it only after this number of them. */
 const packetsPerReading = 8
+
+/** A channel measures the time of each request or transaction of this size, because one read brings only a few of them. */
+const timedBytesMin = 2048
 
 /** The last packet that a channel has sent, and its bytes. A leader sends the same packet to several learners, and encodes it once. */
 const last: { packet: WirePacket | undefined; bytes: Uint8Array } = { packet: undefined, bytes: new Uint8Array(0) }
@@ -185,11 +189,22 @@ export const channelOver = ({
 
   const take = (): ReturnType<typeof stream.next> => (closed || paused || usedMs >= turnMs ? null : stream.next())
 
+  let lastLargeZxid: Zxid.Zxid | undefined
+  /** True for a large packet, and for a COMMIT that may apply one. */
+  const mayTakeLong = (packet: WirePacket): boolean => {
+    if (packet._tag === "REQUEST") return packet.body.request.length >= timedBytesMin
+    if (packet._tag === "COMMIT") return lastLargeZxid !== undefined && Zxid.compare(packet.zxid, lastLargeZxid) <= 0
+    if ((packet._tag !== "PROPOSAL" && packet._tag !== "INFORM") || packet.txn.payload.length < timedBytesMin) return false
+    lastLargeZxid = packet.txn.zxid
+    return true
+  }
+
   /** Passes on received packets until none is left, or the channel is paused or closed. */
   const deliver = (): void => {
     if (delivering || usedMs >= turnMs) return
     delivering = true
-    let [count, readAtMs] = [0, 0]
+    let count = 0
+    let readAtMs: number | undefined
     for (let next = take(); next !== null; next = take()) {
       if (next._tag === "Violated") {
         end(next.reason, `${next.detail} (${next.field} at byte ${next.offset})`)
@@ -201,11 +216,13 @@ export const channelOver = ({
         if (next.packet._tag === "REQUEST") traffic.requests += 1
         if (next.packet._tag === "TRUNC") synchronizationBytes += treeBytes()
       }
+      const isTimed = next._tag === "Packet" && mayTakeLong(next.packet)
+      if (isTimed) readAtMs ??= clock.now()
       receive(next)
       count += 1
-      if (count % packetsPerReading !== 0) continue
+      if (!isTimed && count % packetsPerReading !== 0) continue
       const nowMs = clock.now()
-      if (count > packetsPerReading) usedMs += nowMs - readAtMs
+      usedMs += nowMs - (readAtMs ?? nowMs)
       readAtMs = nowMs
     }
     delivering = false
@@ -257,7 +274,7 @@ export const channelOver = ({
       if (isSynchronizing) synchronizationBytes += bytes.length
       if (packet._tag === "TRUNC") synchronizationBytes += treeBytes()
       if (packet._tag === "NEWLEADER") isSynchronizing = false
-      const bytesMax = queueBytesMax + (isCatchingUp ? Math.max(synchronizationBytes, treeBytes()) : 0)
+      const bytesMax = queueBytesMax() + (isCatchingUp ? Math.max(synchronizationBytes, treeBytes()) : 0)
       if (queue.length() > bytesMax) end("slow", `more than ${bytesMax} bytes wait to be sent`)
     },
     sendSnapshot: queue.putSnapshot,

@@ -47,8 +47,8 @@ export type Settings = {
   readonly nonMembersMax: number
   /** Size limits for packets. */
   readonly limits: PacketLimits
-  /** Limit for the bytes that wait to be sent on one connection. */
-  readonly queueBytesMax: number
+  /** Returns the limit for the bytes that wait to be sent on one connection. */
+  readonly queueBytesMax: () => number
   /**
    * Returns the current size of the tree, in bytes. Until a learner has caught up, its send queue may exceed `queueBytesMax` by this size.
    * If the leader closed the connection at a lower limit, the learner would have to synchronize again, probably with a snapshot of the
@@ -78,7 +78,7 @@ export const defaultSettings = {
   callersMax: 128,
   nonMembersMax: 0,
   limits: defaultLimits,
-  queueBytesMax,
+  queueBytesMax: () => queueBytesMax,
   treeBytes: () => 0,
   security: null,
 }

@@ -4,8 +4,8 @@
  *     │ process │ nodes of the tree ··· │ sessions ··· │ queues │ clients │
  *                                       └─────────── reserve ─────────────┘
  *
- * The tree and the queues have fixed limits. Clients share the *free* memory, which includes all that the tree does not use yet, because
- * most trees are small. `npm run campaign -- memory` checks the shares with real processes.
+ * Most trees are small, so the send queue and the clients also get the memory that the tree does not use yet. Clients share the *free*
+ * memory, which remains after the queues. `npm run campaign -- memory` checks the shares with real processes.
  */
 import type { Machine } from "../../platform/machine.ts"
 import { largestTree, nodesInPlaceMax, type TreeLimits } from "../../store/tree/limits.ts"
@@ -27,6 +27,12 @@ const smallReserveBytes = 224 * mebibyte
 
 const nodeBytesMin = 64 * mebibyte
 
+/** The sum of the usual sizes of unanswered requests, waiting transactions, withheld output and caches. */
+const smallQueuesBytes = 192 * mebibyte
+
+/** Clients get this much of the tree's unused memory first. The send queue gets half of the rest. */
+const clientsFirstBytes = 128 * mebibyte
+
 /**
  * The memory that a server needs in addition to `nodeBytesMax` if its tree may have more than `nodesInPlaceMax` nodes: 4 GiB for a copy of
  * all rows (src/store/tree/row-memory.ts), and 2 GiB for everything else.
@@ -39,8 +45,11 @@ const youngGenerationBytes = 192 * mebibyte
 /** The memory of an idle client connection, with its socket. */
 export const connectionBytes = 12 * 1024
 
-/** A limit for clients, given the bytes that the tree uses. */
-type ClientLimit = (treeBytes: number) => number
+/** A limit, given the bytes that the tree uses. */
+type LimitByTree = (treeBytes: number) => number
+
+/** The size of a tree that leaves no memory unused. */
+const full = Number.POSITIVE_INFINITY
 
 /** All sizes are in bytes. */
 export type Budget = {
@@ -52,8 +61,8 @@ export type Budget = {
   readonly windowBytesMax: number
   /** Unanswered requests. Each one has several copies on its way, and a leader gets those of all servers. */
   readonly outstandingBytesMax: number
-  /** Data that waits for another server, or for a leader's disk that hangs. The send queues share their large packets. */
-  readonly queueBytesMax: number
+  /** Data that waits for another server, or for a leader's disk. The send queues share their large packets. */
+  readonly queueBytesMax: LimitByTree
   /** Transactions that wait for a learner's disk. */
   readonly waitingTxnBytesMax: number
   /** Uncommitted transactions of a learner. Only its leader can slow them down, so this limit is the last resort. */
@@ -62,11 +71,11 @@ export type Budget = {
   readonly cacheBytesMax: number
   /** The withheld output at which connections are closed. */
   readonly withheldBytesMax: number
-  readonly watchBytesMax: ClientLimit
+  readonly watchBytesMax: LimitByTree
   /** Each of: one answer, all unread answers, and all incomplete requests. */
-  readonly bufferBytesMax: ClientLimit
-  readonly identitiesBytesMax: ClientLimit
-  readonly connectionsMax: ClientLimit
+  readonly bufferBytesMax: LimitByTree
+  readonly identitiesBytesMax: LimitByTree
+  readonly connectionsMax: LimitByTree
 }
 
 /**
@@ -80,22 +89,26 @@ export const budgetFor = (memoryBytes: number, heapLimitBytes: number, frameByte
   const nodeBytesMax = Math.min(Math.max(counted - wantedReserve, nodeBytesMin), largestTree.nodeBytesMax)
   const reserve = counted - nodeBytesMax
   const heapBytesMax = Math.min(reserve / 4, heapBytes / 4, largestTree.heapBytesMax)
-  // Queues have half of the reserve. The tree of a leader with more memory can exceed this server's limits.
-  const free = (treeBytes: number): number => counted - reserve / 2 - Math.min(treeBytes, nodeBytesMax + heapBytesMax)
+  // The tree of a leader with more memory can exceed this server's limits.
+  const unused: LimitByTree = (treeBytes) => Math.max(nodeBytesMax + heapBytesMax - treeBytes, 0)
+  const queue: LimitByTree = (treeBytes) => Math.min(reserve / 4 + Math.max(unused(treeBytes) - clientsFirstBytes, 0) / 2, 256 * mebibyte)
+  const windowBytesMax = Math.floor(reserve / 8)
+  const shared = reserve - heapBytesMax - windowBytesMax - Math.min(reserve / 8, smallQueuesBytes)
+  const free: LimitByTree = (treeBytes) => shared + unused(treeBytes) - queue(treeBytes)
   const forFrames = (bytes: number, mebibytesMax: number): number =>
     Math.floor(Math.min(Math.max(bytes, 4 * frameBytesMax), mebibytesMax * mebibyte))
   return {
     memoryBytes,
     countedBytesMax: counted,
     tree: { nodesMax: memoryBytes - nodeBytesMax < copyingBytes ? nodesInPlaceMax : largestTree.nodesMax, nodeBytesMax, heapBytesMax },
-    windowBytesMax: Math.floor(reserve / 8),
+    windowBytesMax,
     outstandingBytesMax: Math.floor(reserve / 32),
-    queueBytesMax: forFrames(reserve / 4, 256),
+    queueBytesMax: (treeBytes) => forFrames(queue(treeBytes), 256),
     waitingTxnBytesMax: Math.floor(reserve / 16),
     heldBytesMax: forFrames(counted / 2, 1000),
     cacheBytesMax: Math.floor(reserve / 32),
     withheldBytesMax: forFrames(reserve / 8, 64),
-    watchBytesMax: (treeBytes) => Math.min(free(treeBytes) / 4, heapBytes / 2, 1024 * mebibyte),
+    watchBytesMax: (treeBytes) => Math.min((free(treeBytes) * 5) / 16, heapBytes / 2, 1024 * mebibyte),
     bufferBytesMax: (treeBytes) => forFrames(free(treeBytes) / 8, 256),
     identitiesBytesMax: (treeBytes) => Math.min(free(treeBytes), heapBytes) / 16,
     connectionsMax: (treeBytes) => Math.floor(free(treeBytes) / 4 / connectionBytes),
@@ -120,7 +133,7 @@ export const sizesWithin = (budget: Budget, sizes: ServerSizes): ServerSizes => 
       protocol: {
         ...protocol,
         windowBytesMax: Math.min(protocol.windowBytesMax, budget.windowBytesMax),
-        unloggedBytesMax: Math.min(protocol.unloggedBytesMax, budget.queueBytesMax),
+        unloggedBytesMax: Math.min(protocol.unloggedBytesMax, budget.queueBytesMax(full)),
       },
       tree: { ...tree, parsedAclBytesMax: Math.min(tree.parsedAclBytesMax, budget.cacheBytesMax) },
       service: { ...service, allWithheldBytesPaused: Math.min(service.allWithheldBytesPaused, budget.cacheBytesMax) },
@@ -132,11 +145,10 @@ export const sizesWithin = (budget: Budget, sizes: ServerSizes): ServerSizes => 
 export const budgetText = (budget: Budget): string => {
   const { memoryBytes, tree, windowBytesMax, queueBytesMax, watchBytesMax, bufferBytesMax, connectionsMax } = budget
   const whole = (bytes: number): number => Math.floor(bytes / mebibyte)
-  const full = Number.POSITIVE_INFINITY
-  const range = (limit: ClientLimit): string => `${whole(limit(0))}/${whole(limit(full))}`
+  const range = (limit: LimitByTree): string => `${whole(limit(0))}/${whole(limit(full))}`
   return (
     `memory budget for ${whole(memoryBytes)} MiB: nodes ${whole(tree.nodeBytesMax)}, sessions ${whole(tree.heapBytesMax)}, ` +
-    `recent transactions ${whole(windowBytesMax)}, send queue ${whole(queueBytesMax)}; with an empty/full tree: ` +
+    `recent transactions ${whole(windowBytesMax)}; with an empty/full tree: send queue ${range(queueBytesMax)}, ` +
     `watches ${range(watchBytesMax)}, answers and requests ${range(bufferBytesMax)} each, ` +
     `and ${connectionsMax(0)}/${connectionsMax(full)} connections`
   )

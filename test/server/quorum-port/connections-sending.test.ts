@@ -1,6 +1,6 @@
 /** Sending packets and snapshots between two quorum ports, and to peers that do not read. */
 import fc from "fast-check"
-import { describe, expect, it, vi } from "vitest"
+import { describe, expect, it, onTestFinished, vi } from "vitest"
 import { deferred } from "../../../src/base/deferred.ts"
 import { freeze } from "../../../src/store/tree/snapshot.ts"
 import { emptyTree } from "../../../src/store/tree/tree.ts"
@@ -13,7 +13,9 @@ import {
   ack,
   commit,
   followerInfo,
+  type Hooks,
   leaderWithLearner,
+  rawLeader,
   type OpenConnections,
   openConnections,
   proposal,
@@ -136,9 +138,29 @@ describe("two quorum ports", () => {
   })
 })
 
+it("a large transaction that takes long ends the turn, and so does its COMMIT", async () => {
+  let nowMs = 0
+  const reading = vi.spyOn(performance, "now").mockImplementation(() => nowMs)
+  onTestFinished(() => reading.mockRestore())
+  const order: string[] = []
+  const elsewhere = await rawLeader()
+  const on: Hooks["on"] = (event) => {
+    if (event._tag !== "PacketReceived") return
+    nowMs += 100
+    order.push(event.packet._tag)
+    setImmediate(() => order.push("turn"))
+  }
+  const learner = await openConnections(1, [0, elsewhere.port, 1, 1], {}, { on })
+  learner.follow(2)
+  const leader = await elsewhere.call()
+  leader.send(proposal(1, 5000), commit(1), proposal(2))
+  await learner.event("PacketReceived", 3)
+  expect(order.slice(0, 5)).toEqual(["PROPOSAL", "turn", "COMMIT", "turn", "PROPOSAL"])
+})
+
 describe("a peer that does not read", () => {
   it("is disconnected when its queue exceeds the limit", async () => {
-    const { leader, learner, connection } = await leaderWithLearner({ queueBytesMax: 1_000_000 })
+    const { leader, learner, connection } = await leaderWithLearner({ queueBytesMax: () => 1_000_000 })
     learner.socket.pause()
     connection.send({ _tag: "NEWLEADER", epoch: 1, config: "" })
     connection.synchronized()
@@ -179,7 +201,7 @@ describe("a peer that does not read", () => {
   })
 
   it("may have a longer queue after a snapshot, up to the length of the snapshot", async () => {
-    const { leader, connection } = await leaderWithLearner({ queueBytesMax: 100_000 })
+    const { leader, connection } = await leaderWithLearner({ queueBytesMax: () => 100_000 })
     const [sent, ended] = [deferred<void>(), deferred<void>()]
     const pieces = async function* (): AsyncGenerator<Uint8Array> {
       yield snapshotBytes({ sessions: [], acls: [], nodes: [{ path: "/a", data: new Uint8Array(400_000) }] }).subarray(0, 300_000)
@@ -198,7 +220,7 @@ describe("a peer that does not read", () => {
   })
 
   it("stays connected during a synchronization that exceeds the limit, which applies again afterwards", async () => {
-    const { leader, learner, connection } = await leaderWithLearner({ queueBytesMax: 100_000 })
+    const { leader, learner, connection } = await leaderWithLearner({ queueBytesMax: () => 100_000 })
     learner.socket.pause()
     connection.send({ _tag: "DIFF", zxid: zxid(500) })
     // The buffers of the socket hold several megabytes.
@@ -219,7 +241,7 @@ describe("a peer that does not read", () => {
   })
 
   it("may have a queue as long as the tree while it truncates its log, until it has caught up", async () => {
-    const { leader, learner, connection } = await leaderWithLearner({ queueBytesMax: 100_000, treeBytes: () => 20_000_000 })
+    const { leader, learner, connection } = await leaderWithLearner({ queueBytesMax: () => 100_000, treeBytes: () => 20_000_000 })
     learner.socket.pause()
     connection.send({ _tag: "TRUNC", zxid: zxid(500) })
     connection.send({ _tag: "NEWLEADER", epoch: 1, config: "" })
