@@ -17,7 +17,7 @@ import * as ElectionPort from "./election-port/election-port.ts"
 import type { EventLog } from "./event-log.ts"
 import type { Inbox } from "./inbox.ts"
 import { openKnownHosts } from "./known-hosts.ts"
-import type { Log } from "./log/log.ts"
+import { type Log, warnOnce } from "./log/log.ts"
 import { openPeerLogins } from "./logins.ts"
 import { electionPortSettings, quorumPortSettings } from "./part-settings.ts"
 import { openPeerSecurity } from "./peer-security/peer-security.ts"
@@ -78,6 +78,7 @@ export const openPeerPorts = Effect.fnUntraced(function* ({
     connectionWith: (id) => zabHost.connections.with(id),
     propose: service.orderNothing,
   })
+  const warn = warnOnce(log)
   const reportDigest = watchDigests(database.state().wrongDigests, stats, log, true)
   /** True for a transaction of the present leader, if that is known to run zoocheck. */
   const isOfZoocheck = ({ epoch }: Zxid): boolean => epoch === state().zab.epoch && hasAnnounced(state(), state().zab.leader) === true
@@ -97,6 +98,7 @@ export const openPeerPorts = Effect.fnUntraced(function* ({
         stopCheck.compared(txn.zxid, stats.wrongDigestSince === undefined ? "matches" : "differs")
       reconfiguration.delivered(txn, isCommitted)
     },
+    waitsForDisk: () => warn("this leader's disk is behind its followers, so writes wait for it"),
     clients: service,
     questions: stopCheck.received,
     settings: {

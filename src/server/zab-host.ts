@@ -24,6 +24,7 @@ import { deliveriesOf } from "./deliveries.ts"
 import type { Database, DatabaseOptions } from "./disk/database.ts"
 import { type Connections, type ConnectionsOptions, open as openConnections, type QuorumPortError } from "./quorum-port/connections.ts"
 import type { Connection, ConnectionEvent, Ending } from "./quorum-port/connection.ts"
+import { defaultSettings } from "./quorum-port/settings.ts"
 import { fingerprintInMemory, historyProblem, packetsOfFingerprint } from "./fingerprints.ts"
 import { incomingOf, signature, withCompleteSnapshot } from "./incoming.ts"
 import { budgetOf } from "./system/budget.ts"
@@ -57,6 +58,8 @@ export type ZabHostOptions = {
   readonly on: (event: Exclude<ConnectionEvent, { _tag: "PacketReceived" | "SnapshotPiece" | "SnapshotEnd" }>) => void
   /** Called for each transaction that was applied to the tree. */
   readonly delivered: (txn: Txn, applied: Applied, isCommitted: boolean) => void
+  /** Called when a leader begins to wait for its own disk. */
+  readonly waitsForDisk?: () => void
   readonly clients: ClientTraffic
   /** Gets the packets about clients first, and returns true for those that belong to an operator's question. */
   readonly questions?: (connection: Connection, packet: WirePacket) => boolean
@@ -71,7 +74,7 @@ export type OpenZabHost = Pick<ServiceDependencies, "forward" | "revalidate" | "
   readonly connections: Connections
   readonly host: ZabHost &
     Required<Pick<Host, "acceptLearners" | "connect" | "disconnect" | "dropFollower" | "readLog" | "repair" | "requestTransaction">>
-  /** Must be called after every step. Continues to read from the leader once the disk has written enough. */
+  /** Must be called after every step. Continues to read from the leader, or to commit, once the disk has written enough. */
   readonly stepped: () => void
   /** Ignores later events. */
   readonly stop: () => void
@@ -116,6 +119,7 @@ export const openZabHost = Effect.fnUntraced(function* (
   const clock = yield* SystemClock
   const sizes = yield* readSizes
   const { heldBytesMax } = budgetOf(yield* Machine)
+  const { queueBytesMax = defaultSettings.queueBytesMax } = options.settings
   let stopped = false
   /** The leader's connection while reading from it is paused. */
   let paused: Connection | undefined
@@ -130,6 +134,7 @@ export const openZabHost = Effect.fnUntraced(function* (
     const { peer } = connection
     options.on({ _tag: "Disconnected", connection, ending })
     if (paused === connection) paused = undefined
+    delayed.delete(connection)
     clients.learnerLeft(peer)
     feed({ _tag: "ConnectionLost", other: peer, why: ending.detail, isReplaced: ending.reason === "replaced" })
   }
@@ -202,12 +207,35 @@ export const openZabHost = Effect.fnUntraced(function* (
     }
   }
 
+  /** The last ACK of each follower that waits for this leader's next flush. */
+  const delayed = new Map<Connection, WirePacket>()
+  let loggedAtDelay = Zxid.zero
+
+  /**
+   * Followers commit without their leader's disk, so nothing else slows the clients down if only that disk is slow. Once it is a full send
+   * queue behind, ACKs wait for its next flush. Returns true if this one waits.
+   */
+  const delay = (connection: Connection, ack: WirePacket): boolean => {
+    if (delayed.size === 0 && database.waitingBytes() <= queueBytesMax()) return false
+    if (connections.with(connection.peer) !== connection || senderOfClientTraffic(state(), connection.peer) !== "learner") return false
+    if (delayed.size === 0) {
+      loggedAtDelay = state().zab.lastLogged
+      options.waitsForDisk?.()
+    }
+    delayed.set(connection, ack)
+    return true
+  }
+  const takeDelayed = (): void => {
+    for (const [connection, ack] of delayed) if (!stopped) incoming.packet(connection, ack)
+    delayed.clear()
+  }
+
   /** The last ACK from each learner in this turn of the event loop. An ACK also acknowledges all earlier transactions. */
   const acknowledged = new Map<Connection, WirePacket>()
   const takeAcknowledgement = (connection: Connection): void => {
     const packet = acknowledged.get(connection)
     acknowledged.delete(connection)
-    if (packet !== undefined && !stopped) incoming.packet(connection, packet)
+    if (packet !== undefined && !stopped && !delay(connection, packet)) incoming.packet(connection, packet)
   }
 
   /**
@@ -327,6 +355,7 @@ export const openZabHost = Effect.fnUntraced(function* (
       connect: connections.follow,
       disconnect: () => {
         paused = undefined
+        delayed.clear()
         incoming.forget()
         connections.look()
       },
@@ -334,7 +363,10 @@ export const openZabHost = Effect.fnUntraced(function* (
       repair: database.submit,
       requestTransaction: () => toLeader({ _tag: "REQUEST", body: emptyWrite(options.self) }),
     },
-    stepped: resume,
+    stepped: () => {
+      resume()
+      if (delayed.size > 0 && !Zxid.equal(state().zab.lastLogged, loggedAtDelay)) queueMicrotask(takeDelayed)
+    },
     stop: () => {
       stopped = true
     },

@@ -1,8 +1,10 @@
 /** Time limits and data limits of leaders and learners. */
+import fs from "node:fs"
 import { setTimeout as pause } from "node:timers/promises"
 import { setFlagsFromString } from "node:v8"
 import { runInNewContext } from "node:vm"
 import { describe, expect, it, vi } from "vitest"
+import { deferred } from "../../src/base/deferred.ts"
 import { usualSizes } from "../../src/base/sizes.ts"
 import type { Zxid } from "../../src/base/zxid.ts"
 import { incomingOf } from "../../src/server/incoming.ts"
@@ -22,9 +24,13 @@ const receives = (end: RawEnd, tag: WirePacket["_tag"], times = 1): Promise<void
   end.received.until((arrivals) => arrivals.filter((one) => one._tag === "Packet" && one.packet._tag === tag).length >= times)
 
 /** Lets the server lead epoch 1, with a learner that has acknowledged NEWLEADER. */
-const led = async (server: ZabServer): Promise<RawEnd> => {
+const led = (server: ZabServer): Promise<RawEnd> => {
   server.elect(1)
-  const learner = await rawLearner(server.connections, introduction)
+  return joined(server, 2)
+}
+
+const joined = async (server: ZabServer, serverId: number): Promise<RawEnd> => {
+  const learner = await rawLearner(server.connections, { ...introduction, serverId })
   await receives(learner, "LEADERINFO")
   learner.send({ _tag: "ACKEPOCH", epoch: 0, lastZxid: zxid(0, 0) })
   await receives(learner, "NEWLEADER")
@@ -51,6 +57,33 @@ describe("a leader", () => {
     await receives(learner, "COMMIT")
     const tags = learner.received.entries.map((one) => one._tag === "Packet" && one.packet._tag)
     expect(tags[tags.indexOf("COMMIT") - 1]).toBe("SYNC")
+  })
+
+  it("commits without its slow disk, but waits for its next flush once it is a send queue behind", async () => {
+    const server = await zabServer(undefined, { queueBytesMax: () => 450_000 })
+    const learners = [await led(server), await joined(server, 3)]
+    const flush = deferred<void>()
+    const { fdatasync } = fs
+    const slow = vi.spyOn(fs, "fdatasync").mockImplementation((file, done) => void flush.promise.then(() => fdatasync(file, done)))
+    try {
+      for (const counter of [1, 2]) {
+        server.feed({ _tag: "Propose", payload: createOf(zxid(1, counter), `/n${counter}`, new Uint8Array(300_000)).payload })
+        for (const learner of learners) {
+          await receives(learner, "PROPOSAL", counter)
+          // The answer shows that the leader has read the ACK.
+          learner.send(
+            { _tag: "ACK", zxid: zxid(1, counter) },
+            { _tag: "REVALIDATE", zxid: zxid(0, 0), body: { sessionId: 1n, timeoutMs: 1 } },
+          )
+          await receives(learner, "REVALIDATE", counter)
+        }
+        expect(server.state().zab.processed).toEqual(zxid(1, 1))
+      }
+    } finally {
+      slow.mockRestore()
+      flush.resolve()
+    }
+    await server.until(({ zab }) => zab.processed.counter === 2)
   })
 
   it("disconnects a learner that sends nothing for syncLimit, and stops leading without a quorum", async () => {
