@@ -71,6 +71,9 @@ const packetsPerReading = 8
 /** A channel measures the time of each request or transaction of this size, because one read brings only a few of them. */
 const timedBytesMin = 2048
 
+/** The same for a request with this number of identities, which multiply the entries of its access control lists. */
+const timedIdentitiesMin = 16
+
 /** The last packet that a channel has sent, and its bytes. A leader sends the same packet to several learners, and encodes it once. */
 const last: { packet: WirePacket | undefined; bytes: Uint8Array } = { packet: undefined, bytes: new Uint8Array(0) }
 const encoded = writerOf(1024)
@@ -192,7 +195,8 @@ export const channelOver = ({
   let lastLargeZxid: Zxid.Zxid | undefined
   /** True for a large packet, and for a COMMIT that may apply one. */
   const mayTakeLong = (packet: WirePacket): boolean => {
-    if (packet._tag === "REQUEST") return packet.body.request.length >= timedBytesMin
+    if (packet._tag === "REQUEST")
+      return packet.body.request.length >= timedBytesMin || (packet.body.authinfo?.length ?? 0) >= timedIdentitiesMin
     if (packet._tag === "COMMIT") return lastLargeZxid !== undefined && Zxid.compare(packet.zxid, lastLargeZxid) <= 0
     if ((packet._tag !== "PROPOSAL" && packet._tag !== "INFORM") || packet.txn.payload.length < timedBytesMin) return false
     lastLargeZxid = packet.txn.zxid

@@ -7,7 +7,7 @@ import type { NodeState } from "../tree/node-state.ts"
 import { kind } from "../tree/owner.ts"
 import { writeBuffer, writeInt, writeText, writeVector } from "../wire/jute-writer.ts"
 import { permission, requestedAcl } from "./access.ts"
-import { changeNode, type Draft, isPermitted, isTooLong, nodeAt } from "./draft.ts"
+import { changeNode, type Draft, isListTooLong, isPermitted, isTooLong, nodeAt } from "./draft.ts"
 import { exceedsHeapLimits, exceedsNodeLimits, exceedsQuota } from "./limits.ts"
 import { closingPathBytes, ephemeralsAhead, ownerlessAhead, removeUntouched } from "./outstanding.ts"
 import { isBuiltIn, isFatalToApache, isPath, parentPath } from "./path.ts"
@@ -100,6 +100,7 @@ export const setAcl = (draft: Draft, { path, acl: requested, version }: Request<
   if (node === undefined) return errorCode.noNode
   if (!isPermitted(draft, node.acl, permission.admin)) return errorCode.noAuth
   if (isBadVersion(version, node.aversion)) return errorCode.badVersion
+  if (isListTooLong(draft, acl)) return errorCode.marshallingError
   const aversion = versionAfter(node.aversion)
   writeText(draft.writer, path)
   writeAcl(draft.writer, acl.list)

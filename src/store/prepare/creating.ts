@@ -9,7 +9,7 @@ import { containerHigh, type Kind, kind, ttlOwnerHigh } from "../tree/owner.ts"
 import { writeBoolean, writeBuffer, writeHalves, writeInt, writeText } from "../wire/jute-writer.ts"
 import { permission, requestedAcl } from "./access.ts"
 import { closingOverheadBytes } from "./changing.ts"
-import { type Draft, isTooLong, isPermitted, nodeAt, changeNode } from "./draft.ts"
+import { type Draft, isListTooLong, isTooLong, isPermitted, nodeAt, changeNode } from "./draft.ts"
 import { exceedsHeapLimits, exceedsNodeLimits, exceedsQuota } from "./limits.ts"
 import { closingBytesAhead, isEphemeral } from "./outstanding.ts"
 import { bytesIn, isFatalToApache, isPath, parentPath } from "./path.ts"
@@ -148,6 +148,7 @@ export const create = (draft: Draft, request: Create): number => {
   }
   if (isEphemeral(parent)) return errorCode.noChildrenForEphemerals
   if (exceedsQuota(draft, path, 1, request.data?.length ?? 0)) return errorCode.quotaExceeded
+  if (isListTooLong(draft, acl)) return errorCode.marshallingError
   const next = (parent.cversion + 1) | 0
   const parentCVersion = request.parentCVersionMin === undefined ? next : Math.max(next, request.parentCVersionMin)
   const node = write(draft, request, path, acl, parentCVersion)

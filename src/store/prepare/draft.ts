@@ -85,6 +85,10 @@ const digestBytes = 12
  */
 export const isTooLong = ({ writer, from, settings }: Draft): boolean => writer.at - from + digestBytes > settings.txnBytesMax
 
+/** True if the list alone is too long for a transaction. Its "auth" entries can have become gigabytes, so it must not be encoded first. */
+export const isListTooLong = ({ settings }: Draft, { list }: ParsedAcl): boolean =>
+  list !== null && list.length > 1 && list.reduce((sum, { scheme, id }) => sum + scheme.length + id.length, 0) > settings.txnBytesMax
+
 /** Records that this transaction changes a node from `before` to `after`. Undefined means that the node does not exist. */
 export const changeNode = ({ outstanding, zxidHigh, zxidLow }: Draft, before: NodeState | undefined, after: NodeState | undefined): void =>
   recordChange(outstanding, before, after, zxidHigh, zxidLow)

@@ -206,6 +206,9 @@ export const attempt = (outstanding: Outstanding, make: () => boolean): void => 
   outstanding.digestLow = digestLow
 }
 
+/** Takes the place of an applied change, whose path and access control list can need megabytes. */
+const applied: Change = { path: "", node: undefined, zxidHigh: 0, zxidLow: 0 }
+
 /** Removes the changes of transactions up to this zxid, which are now applied to the tree. Compacts the list after `appliedMax` of them. */
 export const removeApplied = (outstanding: Outstanding, zxidHigh: number, zxidLow: number, appliedMax: number): void => {
   const { changes, latest } = outstanding
@@ -213,6 +216,7 @@ export const removeApplied = (outstanding: Outstanding, zxidHigh: number, zxidLo
     const oldest = changes[outstanding.done] as Change
     if (oldest.zxidHigh > zxidHigh || (oldest.zxidHigh === zxidHigh && oldest.zxidLow >>> 0 > zxidLow >>> 0)) break
     if (latest.get(oldest.path) === oldest) replace(outstanding, oldest.path, oldest, undefined)
+    changes[outstanding.done] = applied
     outstanding.done += 1
   }
   if (outstanding.done === changes.length) changes.length = 0

@@ -25,6 +25,8 @@ export type Pending = {
    */
   awaits: "commit" | "sync" | "turn"
   /** The length of the request without its header. */
+  readonly length: number
+  /** The size for flow control. It includes many identities, because each request to the leader repeats them. */
   readonly bytes: number
   /**
    * The reader of a copy of the request, which begins at `from`. Undefined for a ping, and for a
@@ -142,9 +144,9 @@ export const firstPending = ({ pending, pendingFrom }: Connection): Pending | un
 const nothing = readerOf(new Uint8Array(0))
 
 /** A reader at the start of a request. It has no bytes if the request was not copied. */
-export const readerOfCopy = ({ copy, from, bytes }: Pending): Reader => {
+export const readerOfCopy = ({ copy, from, length }: Pending): Reader => {
   if (copy === undefined) return nothing
-  rewind(copy, from, from + bytes)
+  rewind(copy, from, from + length)
   return copy
 }
 

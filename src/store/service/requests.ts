@@ -207,6 +207,7 @@ export const receivePing = (
     receivedAtMs,
     identities: connection.identities,
     awaits: "turn",
+    length: 0,
     bytes: 0,
     copy: undefined,
     from: 0,
@@ -290,13 +291,25 @@ export const receiveRequest = (
     send(context, connection)
     return closeConnection(context, connection, "unknown_operation")
   }
-  const bytes = reader.end - reader.at
+  const length = reader.end - reader.at
+  const bytes = waitsFor === "turn" ? length : length + connection.identitiesBytes
   const { identities } = connection
   if (waitsFor === "turn" && isIdle(connection))
     return answerRequest(
       context,
       connection,
-      { xid, type, receivedAtMs, identities, awaits: waitsFor, bytes, copy: undefined, from: 0, create2Parts: noParts },
+      {
+        xid,
+        type,
+        receivedAtMs,
+        identities,
+        awaits: waitsFor,
+        length,
+        bytes,
+        copy: undefined,
+        from: 0,
+        create2Parts: noParts,
+      },
       reader,
     )
   const copy = context.copyRequest(reader)
@@ -307,6 +320,7 @@ export const receiveRequest = (
     receivedAtMs,
     identities,
     awaits: waitsFor,
+    length,
     bytes,
     copy,
     from: copy.at,

@@ -1,5 +1,7 @@
 import { describe, expect, it } from "vitest"
 import { errorCode } from "../../../src/store/request/error-code.ts"
+import { nothingOutstanding, recordChange, removeApplied } from "../../../src/store/prepare/outstanding.ts"
+import { stateAt } from "../../../src/store/tree/node-state.ts"
 import { openAcl, readOnlyAcl } from "../../../src/store/tree/acl.ts"
 import { largestTree, nodeBytesOf } from "../../../src/store/tree/limits.ts"
 import { creating, entry, leaderWith } from "./leader.ts"
@@ -17,6 +19,22 @@ const limitedLeader = (more: { readonly nodes?: number; readonly nodeBytes?: num
   }
   return { ...leaderWith({ limits, refused: (why) => void reasons.push(why) }), reasons }
 }
+
+it("a list that would have gigabytes is refused", () => {
+  const { ask } = leaderWith()
+  const identities = [{ scheme: "digest", id: `${"a".repeat(60_000)}:x` }]
+  const acl = Array.from({ length: 50_000 }, (_, perms) => entry(perms, "auth", ""))
+  expect(ask(creating("/a", { acl }), { identities })).toEqual(refusal)
+  expect(ask({ _tag: "setACL", path: "/", acl, version: -1 }, { identities })).toEqual(refusal)
+})
+
+it("a busy leader keeps no node of an applied change", () => {
+  const outstanding = nothingOutstanding()
+  const root = stateAt(leaderWith().tree, "/")
+  for (const counter of [1, 2]) recordChange(outstanding, root, root, 1, counter)
+  removeApplied(outstanding, 1, 1, 1000)
+  expect(outstanding.changes.filter(({ node }) => node !== undefined)).toHaveLength(1)
+})
 
 describe("a full tree", () => {
   it("accepts another node only after a deletion", () => {

@@ -12,6 +12,7 @@ it("unanswered requests are removed in order, and each one is copied at most onc
     type: 4,
     receivedAtMs: 0,
     awaits: "turn",
+    length: 0,
     bytes: 0,
     copy: undefined,
     from: 0,

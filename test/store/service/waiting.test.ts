@@ -28,6 +28,19 @@ it("outstanding requests are limited by their size, too", () => {
   expect(service.status.outstanding()).toBe(0)
 })
 
+it("the identities that each write carries count as its size", () => {
+  const authentication = { authenticate: () => [{ scheme: "digest", id: "a".repeat(20_000) }], sasl: undefined }
+  const { connect, flush } = alone({ holds: true, authentication, settings: { outstandingBytesMax: 10_000 } })
+  const client = connect()
+  client.say(connecting())
+  flush()
+  client.say(asking(-4, { _tag: "auth", scheme: "digest", auth: new Uint8Array(1) }))
+  client.say(asking(1, create("/a", 0)))
+  expect(client.isPaused()).toBe(true)
+  flush()
+  expect(client.isPaused()).toBe(false)
+})
+
 it("a client with large writes is paused before it delays the others much", () => {
   const { connect, flush } = alone({ holds: true })
   const [greedy, modest] = [connect(), connect()]
