@@ -109,7 +109,7 @@ const sessionTimeoutMs = 2000
 const secureSessionTimeoutMs = 20_000
 
 /** Tries once to open a session. @throws an error if the server does not open it, or does not answer in time */
-export const tryToOpenSession = (port: number, answerMs = sessionTimeoutMs): Promise<Session> =>
+export const tryToOpenSession = (port: number, answerMs = sessionTimeoutMs, answerMsMax = sessionTimeoutMs): Promise<Session> =>
   new Promise((resolve, reject) => {
     const socket = connect(port, () => void socket.write(connectFrame))
     const session: Session = {
@@ -122,7 +122,7 @@ export const tryToOpenSession = (port: number, answerMs = sessionTimeoutMs): Pro
     let isOpen = false
     socket.on("error", () => undefined)
     socket.setTimeout(
-      securePorts.has(port) ? secureSessionTimeoutMs : Math.min(answerMs, sessionTimeoutMs),
+      securePorts.has(port) ? secureSessionTimeoutMs : Math.min(answerMs, answerMsMax),
       () => void (isOpen || socket.destroy()),
     )
     socket.once("close", () => {

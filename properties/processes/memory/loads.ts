@@ -1,28 +1,68 @@
-/** Clients that drive the limits of docs/operations.md beyond their ends. Each load goes to all servers. */
-import { setTimeout as pause } from "node:timers/promises"
-import { frameOf, type Session, tryToOpenSession } from "../../../bench/service/connection.ts"
+/** Loads that drive the limits of docs/operations.md beyond their ends. */
+import type { Socket } from "node:net"
+import { frameOf, type Session } from "../../../bench/service/connection.ts"
+import { zero } from "../../../src/base/zxid.ts"
 import { errorCode } from "../../../src/store/request/error-code.ts"
 import type { Request } from "../../../src/store/request/request.ts"
+import { encodeHandshake } from "../../../src/store/wire/handshake.ts"
+import { encodePacket } from "../../../src/store/wire/quorum-packet-contents.ts"
+import { startConnections, startSessions } from "./clients.ts"
+import type { Server } from "./servers.ts"
 
 /** The node with a value of almost `jute.maxbuffer`. */
 export const largePath = "/large"
 export const largeValue = Buffer.alloc(1_000_000, 1)
 
+/** Records an observation of a client, such as the error code of an answer. */
+type Note = (seen: number | string) => void
+
 export type Load = {
-  /** The number of clients of each server. */
-  readonly clients: number
-  /** Uses a new session. `answered` gets the error code of each answer. */
-  readonly use: (session: Session, answered: (code: number) => void) => void
-  /** The sign that a limit is reached: an error code, or a reason for closed connections. Limits that only slow clients down have none. */
-  readonly sign?: number | string
+  /** Starts the load on one server, and returns the function that ends it. */
+  readonly start: (server: Server, note: Note) => () => void
+  /** True if the server, or the notes of this load's clients, show that the limit is reached. */
+  readonly isReached: (server: Server, notes: ReadonlySet<number | string>) => boolean
+  /** The only server that gets this load. Such a follower may lose its leader. */
+  readonly only?: "leader" | "follower"
 }
+
+type Sign = Load["isReached"]
+const noted =
+  (seen: number | string): Sign =>
+  (_server, notes) =>
+    notes.has(seen)
+const logged =
+  (line: RegExp): Sign =>
+  (server) =>
+    line.test(server.log())
+const closed =
+  (reason: string): Sign =>
+  (server) =>
+    server.metric(`${reason}_connection_closed_count`) > 0 || server.log().includes(`: ${reason}\n`)
+
+/** The server has read at least `least` requests, but at most half of those that its clients keep unanswered. */
+const readsOnly =
+  (least: number, sent: number): Sign =>
+  ({ metric }, notes) =>
+    notes.has(errorCode.ok) && metric("outstanding_requests") >= least && metric("outstanding_requests") <= sent / 2
+
+type Use = (session: Session, answered: Note) => void
+
+const sessions = (count: number, isReached: Sign, use: Use): Load => ({
+  isReached,
+  start: ({ ports }, note) => startSessions(ports.client, count, (session) => use(session, note)),
+})
+
+const callers = (port: keyof Server["ports"], count: number, isReached: Sign, use: (socket: Socket, note: Note) => void): Load => ({
+  isReached,
+  start: ({ ports }, note) => startConnections(ports[port], count, (socket) => use(socket, note)),
+})
 
 let serial = 0
 const newName = (length: number, letter = "x"): string => String((serial += 1)).padEnd(length, letter)
 
 /** Keeps `depth` requests unanswered. */
 const repeat =
-  (depth: number, next: () => Uint8Array): Load["use"] =>
+  (depth: number, next: () => Uint8Array): Use =>
   (session, answered) => {
     session.onAnswer = (_xid, code) => {
       answered(code)
@@ -31,81 +71,150 @@ const repeat =
     for (let count = 0; count < depth; count += 1) session.send(next())
   }
 
-const requests = (depth: number, next: () => Request): Load["use"] => repeat(depth, () => frameOf(1, next()))
+const requests = (depth: number, next: () => Request): Use => repeat(depth, () => frameOf(1, next()))
 
 const anyone = { perms: 31, scheme: "world", id: "anyone" }
-const creation = (bytes: number, acl = [anyone]): Request => ({
-  _tag: "create",
-  path: `/${newName(10)}`,
-  data: largeValue.subarray(0, bytes),
-  acl,
-  flags: 0,
-  ttl: -1n,
-})
+const creation = (bytes: number, acl = [anyone], flags = 0, nameLength = 10) =>
+  ({
+    _tag: "create",
+    path: `/${newName(nameLength)}`,
+    data: largeValue.subarray(0, bytes),
+    acl,
+    flags,
+    ttl: -1n,
+  }) as const
 const largeWrite = frameOf(1, { _tag: "setData", path: largePath, data: largeValue, version: -1 })
 const largeRead = { _tag: "getData", path: largePath, watch: false } as const
 /** A write would wait in its socket instead. */
 const incomplete = frameOf(1, { _tag: "sasl", token: largeValue }).subarray(0, -1)
 const users = (count: number) => Array.from({ length: count }, () => ({ perms: 1, scheme: "digest", id: `${newName(8)}:x` }))
 
+const login = (length: number): Request => ({ _tag: "auth", scheme: "digest", auth: Buffer.from(`${newName(length)}:x`) })
+const smallWrites = requests(500, () => ({ _tag: "setData", path: "/", data: null, version: -1 }))
+const ephemeral = 1
+const refused = noted(errorCode.marshallingError)
+
+/** Each entry with the scheme `auth` stands for all identities of the client. Each answer to a login adds an unanswered request. */
+const expandedLists =
+  (entries: number, identities: number, nameLength: number): Use =>
+  (session, answered) => {
+    for (let count = 0; count < identities; count += 1) session.send(frameOf(1, login(nameLength)))
+    const acl = Array.from({ length: entries }, (_, perms) => ({ perms, scheme: "auth", id: "" }))
+    requests(1, () => creation(0, acl))(session, answered)
+  }
+
+const unreadAnswers =
+  (count: number): Use =>
+  (session) => {
+    session.stopReading()
+    const frame = frameOf(1, largeRead)
+    session.send(Buffer.alloc(count * frame.length, frame))
+  }
+
+const httpStart = (headerBytes: number): string => `GET / HTTP/1.1\r\nHost: localhost\r\nFill: ${"x".repeat(headerBytes)}`
+
+/** No time limit closes a connection within its first seconds. */
+const idleHttp = (port: "admin" | "metrics"): Load =>
+  callers(port, 100, noted("closed early"), (socket, note) => {
+    socket.write(httpStart(7000))
+    socket.once("connect", () => {
+      const earlyMs = performance.now() + 3000
+      socket.once("end", () => note(performance.now() < earlyMs ? "closed early" : "closed"))
+    })
+  })
+
+const strangerId = (): number => 100 + (serial += 1)
+const fullQueue = logged(/bytes wait to be sent/)
+
 export const loads = {
-  writes: { clients: 50, use: repeat(1, () => largeWrite) },
-  "small-writes": { clients: 20, use: requests(500, () => ({ _tag: "setData", path: "/", data: null, version: -1 })) },
-  unread: {
-    clients: 100,
-    sign: "too_slow",
-    use: (session) => {
-      session.stopReading()
-      for (let count = 0; count < 3000; count += 1) session.send(frameOf(1, largeRead))
-    },
-  },
-  incomplete: {
-    clients: 100,
-    sign: "too_slow",
-    use: (session) => session.send(incomplete),
-  },
-  answers: {
-    clients: 1,
-    sign: errorCode.marshallingError,
-    use: requests(1, () => ({ _tag: "multiRead", operations: Array.from({ length: 2 ** ((serial += 1) % 9) }, () => largeRead) })),
-  },
-  watches: { clients: 2, sign: "too_many_watches", use: requests(500, () => ({ _tag: "exists", path: `/${newName(100)}`, watch: true })) },
-  "long-watches": {
-    clients: 2,
-    sign: "too_many_watches",
-    use: requests(20, () => ({ _tag: "addWatch", path: `/ж${newName(5000)}`, mode: 1 })),
-  },
-  identities: {
-    clients: 200,
-    sign: errorCode.authFailed,
-    use: requests(2, () => ({ _tag: "auth", scheme: "digest", auth: Buffer.from(`${newName(500)}:x`) })),
-  },
-  connections: { clients: 4000, sign: "too_many", use: () => undefined },
-  lists: { clients: 1, sign: errorCode.marshallingError, use: requests(2, () => creation(0, users(10_000))) },
-  "small-lists": { clients: 2, sign: errorCode.marshallingError, use: requests(200, () => creation(0, users(1))) },
-  nodes: { clients: 2, sign: errorCode.marshallingError, use: requests(100, () => creation(16_000)) },
+  writes: sessions(
+    50,
+    readsOnly(3, 50),
+    repeat(1, () => largeWrite),
+  ),
+  "one-writer": sessions(
+    1,
+    readsOnly(2, 20),
+    repeat(20, () => largeWrite),
+  ),
+  "small-writes": sessions(20, readsOnly(1000, 20 * 500), smallWrites),
+  // Beside large writes, the limit for bytes can come before the one for the number.
+  "further-writes": sessions(20, readsOnly(20, 20 * 500), smallWrites),
+  unread: sessions(100, closed("too_slow"), unreadAnswers(10_000)),
+  incomplete: sessions(100, closed("too_slow"), (session) => session.send(incomplete)),
+  answers: sessions(1, refused, (session, answered) => {
+    let round = 0
+    requests(1, () => ({ _tag: "multiRead", operations: Array.from({ length: 2 ** ((round += 1) % 9) }, () => largeRead) }))(
+      session,
+      answered,
+    )
+  }),
+  watches: sessions(
+    2,
+    closed("too_many_watches"),
+    requests(500, () => ({ _tag: "exists", path: `/${newName(100)}`, watch: true })),
+  ),
+  "long-watches": sessions(
+    2,
+    closed("too_many_watches"),
+    requests(20, () => ({ _tag: "addWatch", path: `/ж${newName(5000)}`, mode: 1 })),
+  ),
+  "own-identities": sessions(
+    1,
+    noted(errorCode.authFailed),
+    requests(2, () => login(500)),
+  ),
+  // Each connection stays below its own limit.
+  identities: sessions(200, noted(errorCode.authFailed), (session, answered) => {
+    session.onAnswer = (_xid, code) => answered(code)
+    for (let count = 0; count < 100; count += 1) session.send(frameOf(1, login(500)))
+  }),
+  sasl: sessions(20, noted(errorCode.authFailed), (session, answered) => {
+    session.send(frameOf(1, { _tag: "sasl", token: new Uint8Array(0) }))
+    requests(1, () => ({ _tag: "sasl", token: largeValue.subarray(0, 100_000) }))(session, answered)
+  }),
+  "list-entries": sessions(1, noted(errorCode.invalidACL), expandedLists(201, 500, 8)),
+  transaction: sessions(1, refused, expandedLists(10_000, 1, 50_000)),
+  ephemerals: sessions(
+    1,
+    refused,
+    requests(2, () => creation(0, [anyone], ephemeral, 50_000)),
+  ),
+  connections: sessions(4000, closed("too_many"), () => undefined),
+  lists: sessions(
+    1,
+    logged(/nodes of the tree would need/),
+    requests(2, () => creation(0, users(10_000))),
+  ),
+  "small-lists": sessions(
+    2,
+    logged(/quotas need/),
+    requests(4, () => ({ _tag: "multi", operations: Array.from({ length: 100 }, () => creation(0, users(1))) })),
+  ),
+  nodes: sessions(
+    2,
+    logged(/nodes of the tree would need/),
+    requests(2, () => ({ _tag: "multi", operations: Array.from({ length: 20 }, () => creation(16_000)) })),
+  ),
+  "admin-port": idleHttp("admin"),
+  "metrics-port": idleHttp("metrics"),
+  headers: callers("admin", 5, noted("HTTP/1.1 431"), (socket, note) => {
+    socket.once("data", (answer) => note(answer.toString().slice(0, 12))).write(httpStart(9000))
+  }),
+  "quorum-port": callers("quorum", 200, logged(/quorum port: .*: flood/), () => undefined),
+  "election-port": callers("election", 200, logged(/handshake-flood/), () => undefined),
+  "election-strangers": callers("election", 100, logged(/stranger-flood/), (socket) => {
+    socket.write(encodeHandshake({ layout: "id", sid: strangerId(), addresses: [] }))
+  }),
+  "quorum-strangers": callers("quorum", 30, logged(/other such servers are connected already/), (socket) => {
+    socket.write(
+      encodePacket({ _tag: "OBSERVERINFO", acceptedEpoch: 0, serverId: strangerId(), protocolVersion: 0x1_0000, configVersion: zero }),
+    )
+  }),
+  "paused-follower": { only: "follower", start: (server) => server.pause(), isReached: fullQueue },
+  // The leader's queue fills only because the follower has stopped reading.
+  "follower-disk": { only: "follower", start: (server) => server.slowDisk(), isReached: fullQueue },
+  "leader-disk": { only: "leader", start: (server) => server.slowDisk(), isReached: logged(/disk is behind its followers/) },
 } satisfies Record<string, Load>
 
-const reconnectMs = 1000
-
-/** Starts clients that connect again when they are disconnected. Returns the function that ends them. */
-export const startClients = (port: number, count: number, use: (session: Session) => void): (() => void) => {
-  const open = new Set<Session>()
-  const over = new AbortController()
-  const run = async (index: number): Promise<void> => {
-    for (await pause(2 * index); !over.signal.aborted; await pause(reconnectMs)) {
-      const session = await tryToOpenSession(port).catch(() => undefined)
-      if (session === undefined) continue
-      if (over.signal.aborted) return session.close()
-      open.add(session)
-      use(session)
-      await new Promise<void>((ended) => void (session.onEnd = ended))
-      open.delete(session)
-    }
-  }
-  for (let index = 0; index < count; index += 1) void run(index)
-  return () => {
-    over.abort()
-    for (const session of open) session.close()
-  }
-}
+export type LoadName = keyof typeof loads

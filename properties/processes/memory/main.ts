@@ -1,107 +1,142 @@
 /** `npm run campaign -- memory`: three servers in small containers, whose clients exceed the limits. */
 import { spawnSync } from "node:child_process"
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs"
+import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { setTimeout as pause } from "node:timers/promises"
-import { ask } from "../../../src/audit/live/clients/status.ts"
+import { frameOf, tryToOpenSession } from "../../../bench/service/connection.ts"
 import { connect } from "../../../src/client/index.ts"
-import { ensemble } from "../../../src/testing/index.ts"
+import { errorCode } from "../../../src/store/request/error-code.ts"
+import { loopback } from "../../../src/testing/local-layout.ts"
 import { integer, jsonFlag, runCommand, someOf, UsageError } from "../../options.ts"
-import { largePath, largeValue, type Load, loads, startClients } from "./loads.ts"
+import { largePath, largeValue, type Load, type LoadName, loads } from "./loads.ts"
+import { type Server, startServers } from "./servers.ts"
 
 const mebibyte = 2 ** 20
 const containerMib = 384
 
-/** A stage lasts until its limits are reached, but at most this long. */
-const stageMsMax = 120_000
+/** The longest wait for the limits of a stage, and for the servers after it. */
+const waitMsMax = 90_000
 
 /** Loads that run at the same time. */
-type Stage = readonly Load[]
+type Stage = readonly LoadName[]
 
-// Idle connections would lock the other clients out. The tree's limits would refuse their sessions.
-const together = Object.values<Load>(loads).filter(
-  (load) => ![loads.connections, loads.lists, loads["small-lists"], loads.nodes].some((one) => one === load),
-)
-const withoutSign = ({ clients, use }: Load): Load => ({ clients, use })
+const ports: Stage = ["admin-port", "metrics-port", "headers", "quorum-port", "election-port", "election-strangers", "quorum-strangers"]
+/** Clients that keep reconnecting delay all new connections, so they come last. */
+const together: readonly Stage[] = [
+  ports,
+  ["answers", "watches", "long-watches"],
+  ["writes"],
+  ["further-writes"],
+  ["unread", "incomplete", "identities", "sasl"],
+]
+const alone: Stage = [
+  "writes",
+  "one-writer",
+  "small-writes",
+  "unread",
+  "incomplete",
+  "answers",
+  "watches",
+  "long-watches",
+  "identities",
+  "connections",
+  "lists",
+  "small-lists",
+  "nodes",
+]
 
+/** Each stage begins when the one before has reached its limits, and adds its loads to those that run. */
 const rows: Readonly<Record<string, readonly Stage[]>> = {
-  ...Object.fromEntries(Object.entries(loads).map(([name, load]) => [name, [[load]]])),
-  together: [together.map(withoutSign)],
-  "full-tree": [[loads.nodes], Object.values(loads).map(withoutSign)],
+  ...Object.fromEntries(alone.map((name) => [name, [[name]]])),
+  refusals: [["own-identities", "sasl", "list-entries", "transaction", "ephemerals"]],
+  ports: [ports],
+  "paused-follower": [["writes"], ["paused-follower"]],
+  "follower-disk": [["writes"], ["follower-disk"]],
+  "leader-disk": [["writes"], ["leader-disk"]],
+  together,
+  // Idle connections lock other clients out, so they come last.
+  "full-tree": [["nodes"], ...together, ["connections"]],
 }
 
-/** The highest resident memory of a process, without the files that the system can read again. */
-const peakMibOf = (pid: string): number => {
-  const status = readFileSync(`/proc/${pid}/status`, "latin1")
-  const kibOf = (name: string): number => Number(new RegExp(`${name}:\\s+(\\d+)`).exec(status)?.[1])
-  return Math.ceil((kibOf("VmHWM") - kibOf("RssFile")) / 1024)
+const waitFor = async (isOver: () => boolean | Promise<boolean>): Promise<boolean> => {
+  for (const endMs = performance.now() + waitMsMax; performance.now() < endMs; await pause(100)) if (await isOver()) return true
+  return false
+}
+
+/** True if a new client of the server can write. */
+const takesWrite = async (server: Server): Promise<boolean> => {
+  const session = await tryToOpenSession(server.ports.client).catch(() => undefined)
+  if (session === undefined) return false
+  session.send(frameOf(1, { _tag: "setData", path: "/", data: null, version: -1 }))
+  return new Promise<boolean>((resolve) => {
+    session.onAnswer = (_xid, code) => resolve(code === errorCode.ok)
+    session.onEnd = () => resolve(false)
+  }).finally(session.close)
+}
+
+const playStages = async (servers: readonly Server[], stages: readonly Stage[], seconds: number) => {
+  const wrong = new Set<string>()
+  const reached: LoadName[] = []
+  const follower = servers.find(({ isLeader }) => !isLeader)
+  const targetsOf = ({ only }: Load) =>
+    servers.filter((server) => only === undefined || (only === "leader" ? server.isLeader : server === follower))
+  const disturbsFollower = stages.flat().some((name) => loads[name].only === "follower")
+  const steady = servers.filter((server) => server !== follower || !disturbsFollower)
+  await Promise.all(servers.map((server) => server.readMetrics()))
+  const looked = steady.map(({ metric }) => metric("looking_count"))
+
+  let [countedMib, mntrMs] = [0, 0]
+  const over = new AbortController()
+  const watching = steady.map(async ({ id, metric, readMetrics }) => {
+    for (; !over.signal.aborted; await pause(250)) {
+      const askedAtMs = performance.now()
+      await readMetrics()
+      mntrMs = Math.max(mntrMs, Math.ceil(performance.now() - askedAtMs))
+      countedMib = Math.max(countedMib, Math.ceil(metric("memory_counted_bytes") / mebibyte))
+      if (metric("memory_counted_bytes") > metric("memory_budget_bytes")) wrong.add(`server ${id} has counted more than its budget`)
+    }
+  })
+
+  const ends: (() => void)[] = []
+  const drive = async (name: LoadName): Promise<void> => {
+    const load: Load = loads[name]
+    const notes = new Set<number | string>()
+    for (const server of targetsOf(load)) ends.push(load.start(server, (seen) => void notes.add(seen)))
+    if (await waitFor(() => servers.some((server) => load.isReached(server, notes)))) reached.push(name)
+    else wrong.add(`the load ${name} has not reached its limit`)
+  }
+  for (const stage of stages) await Promise.all(stage.map(drive))
+  await pause(1000 * seconds)
+  for (const end of ends) end()
+  over.abort()
+  await Promise.all(watching)
+
+  // Access control lists that have filled the memory for sessions keep new clients out.
+  const takesSessions = !reached.includes("small-lists")
+  for (const server of servers) {
+    const serves = async (): Promise<boolean> => (!takesSessions || (await takesWrite(server))) && server.readMetrics()
+    if (server.peakMib() === 0) wrong.add(`server ${server.id} has ended`)
+    else if (!(await waitFor(serves))) wrong.add(`server ${server.id} does not serve after the load`)
+  }
+  for (const { id, peakMib } of servers) if (peakMib() > containerMib) wrong.add(`server ${id} has exceeded its memory`)
+  for (const [at, { id, metric, log }] of steady.entries())
+    if (metric("looking_count") !== looked[at])
+      wrong.add(`server ${id} has looked for a leader: ${/(?:lost its|resigned).*/.exec(log())?.[0] ?? ""}`)
+  return { peakMib: servers.map(({ peakMib }) => peakMib()), countedMib, mntrMs, reached, wrong: [...wrong] }
 }
 
 /** Plays one row with a new ensemble. */
 const playRow = async (stages: readonly Stage[], seconds: number) => {
   const dataDir = mkdtempSync(join(tmpdir(), "zoocheck-memory-"))
-  const running = await ensemble(3, {
-    config: { dataDir, tickTime: 2000, initLimit: 10, syncLimit: 5, maxClientCnxns: 0, forceSync: "yes" },
-  })
-  const servers = running.servers.map(({ id, connectString }) => ({
-    id,
-    port: Number(connectString.split(":").at(-1)),
-    pid: readFileSync(join(dataDir, `server-${id}`, "version-2", "zoocheck.pid"), "utf8").split("\n")[0] ?? "",
-    metrics: new Map<string, number>(),
-  }))
-  const wrong = new Set<string>()
-  let countedMib = 0
-
-  /** Returns false if a server has not answered. */
-  const readMetrics = async (): Promise<boolean> => {
-    const answers = await Promise.all(servers.map(({ port }) => ask(port, "mntr", 10_000)))
-    for (const [at, { id, metrics }] of servers.entries()) {
-      for (const [, name = "", value] of (answers[at] ?? "").matchAll(/^zk_(\w+)\t(\d+)$/gm)) metrics.set(name, Number(value))
-      const counted = metrics.get("memory_counted_bytes") ?? 0
-      countedMib = Math.max(countedMib, Math.ceil(counted / mebibyte))
-      if (counted > (metrics.get("memory_budget_bytes") ?? 0)) wrong.add(`server ${id} has counted more than its budget`)
-    }
-    return answers.every((answer) => answer.startsWith("zk_"))
-  }
-
-  const playStage = async (stage: Stage): Promise<void> => {
-    const codes = new Set<number>()
-    const ends = stage.flatMap(({ clients, use }) =>
-      servers.map(({ port }) => startClients(port, clients, (session) => use(session, (code) => void codes.add(code)))),
-    )
-    const isReached = ({ sign }: Load): boolean =>
-      typeof sign === "string"
-        ? servers.some(({ metrics }) => metrics.has(`${sign}_connection_closed_count`))
-        : sign === undefined || codes.has(sign)
-    const waitFor = async (isOver: () => boolean, ms: number): Promise<void> => {
-      for (const endMs = performance.now() + ms; !isOver() && performance.now() < endMs; await pause(250)) await readMetrics()
-    }
-    await waitFor(() => stage.every(isReached), stageMsMax)
-    await waitFor(() => false, 1000 * seconds)
-    for (const end of ends) end()
-    await waitFor(() => false, 2000)
-    if (!(await readMetrics())) wrong.add("a server does not serve after the load")
-    if (!stage.every(isReached)) wrong.add("the load has not reached its limit")
-  }
-
+  const { servers, stop } = await startServers(dataDir)
   try {
-    const client = await connect(running.connectString)
+    const client = await connect(servers.map((server) => `${loopback}:${server.ports.client}`).join(","))
     await client.create(largePath, largeValue)
     await client.close()
-    await readMetrics()
-    const looked = servers.map(({ metrics }) => metrics.get("looking_count"))
-    for (const stage of stages) await playStage(stage)
-    const peakMib = servers.map(({ id, pid, metrics }, at) => {
-      if (metrics.get("looking_count") !== looked[at]) wrong.add(`server ${id} has looked for a leader`)
-      const peak = existsSync(`/proc/${pid}`) ? peakMibOf(pid) : 0
-      if (peak === 0) wrong.add(`server ${id} has ended`)
-      if (peak > containerMib) wrong.add(`server ${id} has exceeded its memory`)
-      return peak
-    })
-    return { peakMib, countedMib, wrong: [...wrong] }
+    return await playStages(servers, stages, seconds)
   } finally {
-    await running.stop()
+    await stop()
     rmSync(dataDir, { recursive: true })
   }
 }
@@ -137,10 +172,10 @@ const repeatWithLimit = (): number => {
 const command = {
   usage: "npm run campaign -- memory [options]",
   about: `Tells three servers that their containers have ${containerMib} MiB, and lets clients exceed the limits, one by one and together. The campaign
-fails if a server needs more memory, ends, or looks for a leader, or if a single load does not reach its limit.`,
+fails if a server needs more memory, ends, or looks for a leader, or if a load does not reach its limit.`,
   options: {
     row: someOf("loads", Object.keys(rows), "all"),
-    seconds: integer("time for which a load continues at its limit", 1, 20),
+    seconds: integer("time for which a load continues at its limit", 1, 5),
     json: jsonFlag,
   },
   notes: `Needs Linux with user namespaces, and 13,000 open files.
@@ -153,7 +188,7 @@ export const memory = (args: readonly string[]): Promise<number> =>
     let code = 0
     for (const row of names) {
       const report = await playRow(rows[row] ?? [], seconds)
-      const figures = `${row.padEnd(13)} peaks of ${report.peakMib.join(", ")} MiB; counted up to ${report.countedMib} MiB`
+      const figures = `${row.padEnd(15)} peaks of ${report.peakMib.join(", ")} MiB; counted up to ${report.countedMib} MiB; mntr within ${report.mntrMs} ms; limits reached: ${report.reached.length}`
       const text = [figures, ...report.wrong.map((what) => `WRONG: ${what}`)].join("\n")
       process.stdout.write(`${json ? JSON.stringify({ row, ...report }) : text}\n`)
       if (report.wrong.length > 0) code = 1

@@ -1,0 +1,48 @@
+/** Sessions and plain connections that return when a server has closed them. */
+import { connect, type Socket } from "node:net"
+import { setTimeout as pause } from "node:timers/promises"
+import { type Session, tryToOpenSession } from "../../../bench/service/connection.ts"
+import { loopback } from "../../../src/testing/local-layout.ts"
+
+const reconnectMs = 1000
+
+/** A client that gives up early would never get to offer its load to a busy server. */
+const connectMs = 30_000
+
+type Client = Pick<Session, "close" | "onEnd">
+
+const keepOpen = <C extends Client>(count: number, openOne: () => Promise<C>, use: (client: C) => void): (() => void) => {
+  const open = new Set<C>()
+  const over = new AbortController()
+  const run = async (index: number): Promise<void> => {
+    for (await pause(2 * index); !over.signal.aborted; await pause(reconnectMs)) {
+      const client = await openOne().catch(() => undefined)
+      if (client === undefined) continue
+      if (over.signal.aborted) return client.close()
+      open.add(client)
+      use(client)
+      await new Promise<void>((ended) => void (client.onEnd = ended))
+      open.delete(client)
+    }
+  }
+  for (let index = 0; index < count; index += 1) void run(index)
+  return () => {
+    over.abort()
+    for (const client of open) client.close()
+  }
+}
+
+/** Returns the function that ends the sessions. */
+export const startSessions = (port: number, count: number, use: (session: Session) => void): (() => void) =>
+  keepOpen(count, () => tryToOpenSession(port, connectMs, connectMs), use)
+
+/** Returns the function that ends the connections. */
+export const startConnections = (port: number, count: number, use: (socket: Socket) => void): (() => void) => {
+  const openOne = async (): Promise<Client & { readonly socket: Socket }> => {
+    const socket = connect(port, loopback).on("error", () => undefined)
+    const client = { socket, close: () => void socket.destroy(), onEnd: () => undefined }
+    socket.once("close", () => client.onEnd()).resume()
+    return client
+  }
+  return keepOpen(count, openOne, ({ socket }) => use(socket))
+}
