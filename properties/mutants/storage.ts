@@ -156,6 +156,13 @@ server/disk/setting-aside.ts
 server/disk/setting-aside.ts
 -? copy : link)
 +? link : link)`,
+  TruncationCopiesLogs: mutant("a routine truncation keeps a copy of whole logs")`
+server/disk/setting-aside.ts
+-await keepRemoved(change, zxid)
++await keepAs(replacedPrefix, files, snapshot, cut)`,
+  TailNotKept: mutant("a routine truncation does not keep the end of the log that it cuts")`
+server/disk/setting-aside.ts
+-    if (removal.tail !== undefined) await copyTail(removal.tail, after)`,
   DiscardedPushedOut: mutant("an ordinary synchronization removes the files of a lost history")`
 server/disk/setting-aside.ts
 -name.startsWith(replacedPrefix)

@@ -108,7 +108,9 @@ export const properties = {
   CrashIsNoLoss: "an intact server reports no loss after a crash",
   RemembersLoss: "a server reports its loss at every start, until the loss is cleared",
   KeepsDamagedFiles: "damaged files, saved trees and files that were set aside are not deleted or changed",
-  KeepsReplacedHistory: "before a leader's history removes nodes, the server sets files aside that contain its whole tree",
+  KeepsReplacedHistory:
+    "before a leader's history removes nodes, the server sets files aside that contain its whole tree, or the tail that a truncation without a warning removes",
+  KeepsOnlyTail: "a truncation without a warning keeps no logged transaction that it does not remove",
   FewFilesSuffice: "the newest snapshot and the three newest logs of an idle server contain its whole tree",
   WarnsOfLoss: "a server warns if it loses a committed node, and not if it loses only an uncommitted tail",
 } as const

@@ -3,22 +3,37 @@ import { posix } from "node:path"
 import { isDeepStrictEqual } from "node:util"
 import * as Zxid from "../../../src/base/zxid.ts"
 import type { SetAside } from "../../../src/server/disk/setting-aside.ts"
-import { directoryOf, oneDirectory, readFiles } from "../../../src/store/storage/directory.ts"
+import { directoryOf, logsIn, oneDirectory, readFiles, snapshotName } from "../../../src/store/storage/directory.ts"
+import { scanLog } from "../../../src/store/storage/log-scan.ts"
 import { defaultRecovery, recovery } from "../../../src/store/storage/recovery.ts"
 import { treeReplica } from "../../../src/store/storage/replica.ts"
+import { snapshotParts } from "../../../src/store/storage/snapshot-frame.ts"
 import { contentOf, type Znode } from "../../../src/store/tree/content.ts"
 import { digestOfBytes, filesIn, type Image } from "./images.ts"
-import { fingerprintAfter, fingerprintOf, type History, stateAfter, type Violation } from "./judging.ts"
+import { countUpto, fingerprintAfter, fingerprintOf, type History, stateAfter, type Violation } from "./judging.ts"
+
+type KeptFile = { readonly name: string; readonly bytes: Uint8Array }
 
 /** True if a server that gets these files as a backup has the tree of this history. */
-export const restores = (files: readonly { readonly name: string; readonly bytes: Uint8Array }[], history: History): boolean => {
+export const restores = (files: readonly KeptFile[], history: History): boolean => {
   const directories = oneDirectory(directoryOf(new Map(files.map(({ name, bytes }) => [name, bytes]))))
   const found = readFiles(directories, recovery(directories, treeReplica(), defaultRecovery))
   return found._tag === "Recovered" && fingerprintOf(found.state) === fingerprintAfter(history)
 }
 
-/** Restores the files in a report as docs/disks.md describes it. Also returns their digests. */
-export const judgeKept = (image: Image, { tree, patterns }: SetAside, history: History) => {
+/** The snapshot of a history up to a zxid. Other properties demand that the server's own files still contain this tree. */
+const snapshotAt = (history: History, zxid: Zxid.Zxid): KeptFile => ({
+  name: snapshotName(zxid),
+  bytes: Uint8Array.from(
+    Buffer.concat(Array.from(snapshotParts(treeReplica().save(stateAfter(history.slice(0, countUpto(history, zxid)))).body, undefined))),
+  ),
+})
+
+const hasTxnUpTo = ({ name, bytes }: KeptFile, zxid: Zxid.Zxid): boolean =>
+  logsIn([name]).length > 0 && scanLog(bytes, (epoch, counter) => Zxid.compare({ epoch, counter }, zxid) > 0).why._tag === "Stopped"
+
+/** Restores the files in a report as docs/disks.md describes it. Also returns their digests. `cut` is the zxid of a truncation. */
+export const judgeKept = (image: Image, { why, tree, patterns }: SetAside, history: History, cut: Zxid.Zxid | undefined) => {
   const all = filesIn(image)
   const files = patterns.flatMap((pattern) => {
     const prefix = posix.basename(pattern).slice(0, -1)
@@ -27,9 +42,14 @@ export const judgeKept = (image: Image, { tree, patterns }: SetAside, history: H
       .map(({ name, bytes }) => ({ name: name.slice(prefix.length), bytes }))
   })
   const saved = all.filter(({ name }) => tree?.endsWith(`/${name}`)).map(({ name, bytes }) => ({ name: name.split("-")[1] ?? "", bytes }))
-  const wrong = restores(files, history) ? (tree === undefined || restores(saved, history) ? undefined : tree) : patterns.join(" and ")
+  const isRoutine = why === undefined && cut !== undefined
+  const backup = isRoutine ? [...files, snapshotAt(history, cut)] : files
+  const wrong = restores(backup, history) ? (tree === undefined || restores(saved, history) ? undefined : tree) : patterns.join(" and ")
+  const needless = isRoutine ? files.find((file) => hasTxnUpTo(file, cut)) : undefined
   const violation: Violation | undefined =
-    wrong === undefined ? undefined : { property: "KeepsReplacedHistory", what: `the tree cannot be restored from ${wrong}` }
+    wrong === undefined
+      ? needless && { property: "KeepsOnlyTail", what: `the kept ${needless.name} has transactions that the truncation does not remove` }
+      : { property: "KeepsReplacedHistory", what: `the tree cannot be restored from ${wrong}` }
   return { digests: [...files, ...saved].map(({ bytes }) => digestOfBytes(bytes)), violation }
 }
 

@@ -164,6 +164,8 @@ export const serverRun = ({ random, root, system }: Machine, { script, from, bef
   /** The first transaction in the tree that is possibly not committed. */
   let uncommitted: Zxid.Zxid | undefined
   let replaced: DiskResult | undefined
+  /** The zxid of the last replacement, if that is a truncation. */
+  let cut: Zxid.Zxid | undefined
   let { kept } = before
   /** Undefined for an intact server, and for a new one. */
   let loss: Expectation["loss"] | undefined = before.loss
@@ -222,6 +224,7 @@ export const serverRun = ({ random, root, system }: Machine, { script, from, bef
   /** Executes a task that replaces the history. `label` is the zxid after which the log continues. */
   const replace = async (database: Database, task: DiskTask, next: History, label = lastOf(next)): Promise<void> => {
     replaced = undefined
+    cut = task._tag === "Truncate" ? task.zxid : undefined
     aside = undefined
     possible = [
       { history, least: Math.min(flushed, countUpto(history, label)) },
@@ -370,7 +373,7 @@ export const serverRun = ({ random, root, system }: Machine, { script, from, bef
         done(opened, result)
       },
       setAside: (report) => {
-        const { digests, violation } = judgeKept(root, report, history)
+        const { digests, violation } = judgeKept(root, report, history, cut)
         if (violation !== undefined && !isFaulty) fail(new Failed(violation.property, violation.what))
         if (report.tree !== undefined) kept = [...kept, ...digests]
         aside = { report, digests }

@@ -49,7 +49,7 @@ import { makeFolder, readFolders } from "./folders.ts"
 import { purgeFolders } from "./purging.ts"
 import type { ScrubbedFiles } from "./scrubbing.ts"
 import { certainDefect, defectIn, mayBeRestored, repairOf, usableData } from "./repair.ts"
-import { keeperOf, type SetAside, spaceFreerOf } from "./setting-aside.ts"
+import { type Change, keeperOf, type SetAside, spaceFreerOf } from "./setting-aside.ts"
 import { type SnapshotInterval, snapshotsOf } from "./snapshots.ts"
 
 export type DatabaseOptions = {
@@ -183,7 +183,7 @@ const diffBytesMax = ({ tree }: ReplayedTree, { sizes: { missingBytesMax } }: Sy
 
 /**
  * Ends the open log before a truncation that no recovery follows: marks its entries as durable, and removes the preallocated space, which
- * clients would wait for while the log is copied.
+ * clients would wait for while the tail is copied.
  */
 const endOfLog = (writer: LogWriter): readonly FileStep[] =>
   writer.open === undefined ? [] : [truncateTo(inLog(writer.open.name), writer.open.end), ...roll(writer).steps]
@@ -353,9 +353,9 @@ export const openDatabase = async ({
 
   const keeper = keeperOf({ ...options, system, folders, waits, disk, names }, repair.found === undefined ? Zxid.zero : first.last)
 
-  /** Must be called before the history is truncated after `zxid`, or replaced by the tree `next`. */
-  const keepFiles = (zxid: Zxid.Zxid, next?: ReplayedTree): Promise<void> =>
-    keeper.keep({ tree: state.tree, last: writer.last, snapshot: lastSnapshot, epoch: epochs.accepted }, zxid, next?.tree)
+  /** Must be called before the history is truncated after `zxid`, or replaced by a tree. */
+  const keepFiles = (zxid: Zxid.Zxid, change: Change): Promise<void> =>
+    keeper.keep({ tree: state.tree, last: writer.last, snapshot: lastSnapshot, epoch: epochs.accepted }, zxid, change)
 
   /** Appends transactions to the log, and makes them durable with one `fdatasync`. */
   const log = async (txns: readonly Txn[]): Promise<DiskResult> => {
@@ -398,7 +398,7 @@ export const openDatabase = async ({
     const window = plan.steps.some(removesSnapshot) || keeper.isDemanded(epochs.accepted) ? undefined : options.dropTail?.(zxid)
     if (window === undefined) options.replacing?.()
     else await write(endOfLog(writer))
-    await keepFiles(zxid)
+    await keepFiles(zxid, plan)
     await disk.run(plan.steps)
     // The server serves no clients now. So the old tree can be released before the new one is read, and memory contains only one of them.
     if (window === undefined) state = replica.empty()

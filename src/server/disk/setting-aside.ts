@@ -4,15 +4,18 @@
  *
  * - `discarded-*`: the server loses more than an uncommitted tail. It also saves its tree, and only an operator deletes these files.
  * - `replaced-*`: nothing shows such a loss, but nothing excludes it either. Only the files of the last synchronization are kept, and
- *   only until the disk is full.
+ *   only until the disk is full. A truncation keeps only what it removes.
  */
 import { join } from "node:path"
 import * as Zxid from "../../base/zxid.ts"
-import { type FileNames, logsAfter, logsIn, snapshotsIn } from "../../store/storage/directory.ts"
-import { create, datasync, type FileName, inData, inLog, syncDirectory, unlink, writePart } from "../../store/storage/file-step.ts"
+import { type FileNames, logName, logsAfter, logsIn, snapshotsIn } from "../../store/storage/directory.ts"
+import { create, datasync, type FileName, inData, inLog, syncDirectory, unlink, writeAt, writePart } from "../../store/storage/file-step.ts"
+import { headerBytes, linkOf, logHeader } from "../../store/storage/log-entry.ts"
 import { discardedName, discardedPrefix, discardedSnapshot, replacedPrefix } from "../../store/storage/loss.ts"
 import { compareWithPrefix, compareWithTree, type Comparison, reasonToKeep } from "../../store/storage/lost-changes.ts"
 import { saveAs } from "../../store/storage/snapshot-writing.ts"
+import { lastUsed } from "../../store/storage/torn-tail.ts"
+import type { LogTail, Removal } from "../../store/storage/truncation.ts"
 import { digestOf } from "../../store/tree/apply.ts"
 import { freeze } from "../../store/tree/snapshot.ts"
 import type { Tree } from "../../store/tree/tree.ts"
@@ -32,11 +35,14 @@ export type SetAside = {
   readonly tree: string | undefined
   /** The paths of the snapshots and logs, as a pattern for each folder. */
   readonly patterns: readonly string[]
+  /** The zxid after which the files continue the server's remaining history; undefined if they contain a whole tree. */
+  readonly after?: Zxid.Zxid
 }
 
 /** The lines for the server's log. */
-export const linesFor = ({ why, tree, patterns }: SetAside): readonly (readonly ["INFO" | "WARN" | "ERROR", string])[] => {
-  const kept = `the former snapshots and logs are kept as ${patterns.join(" and ")}`
+export const linesFor = ({ why, tree, patterns, after }: SetAside): readonly (readonly ["INFO" | "WARN" | "ERROR", string])[] => {
+  const content = after === undefined ? "the former snapshots and logs" : `the removed transactions after ${Zxid.format(after)}`
+  const kept = `${content} are kept as ${patterns.join(" and ")}`
   const shortly = `${kept}, until the leader's data replaces them again`
   if (why === undefined) return [["INFO", shortly]]
   const lost = `acknowledged writes may be lost: ${why}`
@@ -98,6 +104,9 @@ type Present = {
   readonly epoch: number
 }
 
+/** The leader's tree, or the plan of a truncation. */
+export type Change = { readonly tree: Tree } | Removal
+
 export type Keeper = {
   /** Notes that the history up to this transaction is committed. */
   readonly committed: (zxid: Zxid.Zxid) => void
@@ -105,11 +114,17 @@ export type Keeper = {
   readonly demand: (why: string, epoch: number) => void
   /** True if `demand` was called for this epoch. */
   readonly isDemanded: (epoch: number) => boolean
-  /** Sets the files aside, if necessary, before the history is truncated after `zxid`, or replaced by the tree `next`. */
-  readonly keep: (present: Present, zxid: Zxid.Zxid, next: Tree | undefined) => Promise<void>
+  /** Sets the files aside, if necessary, before the history is truncated after `zxid`, or replaced by a tree. */
+  readonly keep: (present: Present, zxid: Zxid.Zxid, change: Change) => Promise<void>
 }
 
 const lower = (one: Zxid.Zxid, other: Zxid.Zxid): Zxid.Zxid => (Zxid.compare(one, other) < 0 ? one : other)
+
+/** The snapshots and logs that a truncation removes as a whole. */
+const removedFiles = ({ steps }: Removal): readonly FileName[] =>
+  steps
+    .flatMap((step) => (step._tag === "Unlink" ? step.file : []))
+    .filter(({ name }) => logsIn([name]).length + snapshotsIn([name]).length > 0)
 
 /** Creates the keeper of a server. `restoredAtStart` is the end of the data that the server has found without valid epoch files. */
 export const keeperOf = ({ system, folders, waits, disk, names, setAside }: KeeperOptions, restoredAtStart: Zxid.Zxid): Keeper => {
@@ -128,38 +143,65 @@ export const keeperOf = ({ system, folders, waits, disk, names, setAside }: Keep
     }
   }
 
-  /** Copies a file, but leaves holes for its zeros: most of a log is preallocated. */
-  const copy = async (from: FileName, to: FileName): Promise<void> => {
-    const path = pathOf(from)
+  /** Reads a file from `start` on. Leaves out all parts but the last that are only zeros: most of a log is preallocated. */
+  const readParts = async (file: FileName, start: number, visit: (offset: number, bytes: Uint8Array) => Promise<void>): Promise<void> => {
+    const path = pathOf(file)
     const handle = await waits.during("read", path, promises.open(path, "r"))
     try {
       const { size } = await waits.during("stat", path, handle.stat())
       const [part, zeros] = [Buffer.alloc(sizes.snapshotPartBytes), Buffer.alloc(sizes.snapshotPartBytes)]
-      await disk.run([create(to)])
-      for (let offset = 0; offset < size;) {
+      for (let offset = start; offset < size;) {
         const { bytesRead } = await waits.during("read", path, handle.read(part, 0, part.length, offset))
         if (bytesRead === 0) throw new Error(`${path} has become shorter while it was copied`)
         const isHole = offset + bytesRead < size && part.equals(zeros)
-        if (!isHole) await disk.run(writePart(to, offset, part.subarray(0, bytesRead), sizes))
+        if (!isHole) await visit(offset, part.subarray(0, bytesRead))
         offset += bytesRead
       }
-      await disk.run([datasync(to)])
     } finally {
       await handle.close()
     }
+  }
+
+  const copy = async (from: FileName, to: FileName): Promise<void> => {
+    await disk.run([create(to)])
+    await readParts(from, 0, (offset, bytes) => disk.run(writePart(to, offset, bytes, sizes)))
+    await disk.run([datasync(to)])
+  }
+
+  /** Copies the end of a log to a log of its own, without the preallocated space. */
+  const copyTail = async (tail: LogTail, after: Zxid.Zxid): Promise<void> => {
+    const to = inLog(replacedPrefix + logName(tail.first))
+    await disk.run([create(to), writeAt(to, 0, logHeader(linkOf(after)))])
+    await readParts(inLog(tail.name), tail.offset, async (offset, bytes) => {
+      const used = bytes.subarray(0, lastUsed(bytes) + 1)
+      if (used.length > 0) await disk.run(writePart(to, headerBytes + offset - tail.offset, used, sizes))
+    })
+    await disk.run([datasync(to)])
   }
 
   /** Gives a file a second name, which takes neither time nor space. Some file systems have no hard links. */
   const link = (from: FileName, to: FileName): Promise<void> =>
     waits.during("linking", pathOf(from), promises.link(pathOf(from), pathOf(to))).catch(() => copy(from, to))
 
+  /** Makes the new names durable, and returns their patterns. */
+  const finish = async (prefix: string): Promise<string[]> => {
+    await disk.run(distinct.map(syncDirectory))
+    return distinct.map((folder) => pathOf({ folder, name: `${prefix}*` }))
+  }
+
   /** Keeps the snapshots from `base` on, and their logs. The logs up to `cut` stay in use, and a truncation would also cut a link. */
   const keepAs = async (prefix: string, { data, log }: FileNames, base: Zxid.Zxid, cut: Zxid.Zxid | undefined): Promise<string[]> => {
     for (const { name, zxid } of snapshotsIn(data.names)) if (Zxid.compare(zxid, base) >= 0) await link(inData(name), inData(prefix + name))
     for (const { name, zxid } of logsAfter(base, logsIn(log.names)))
       await (cut !== undefined && Zxid.compare(zxid, cut) <= 0 ? copy : link)(inLog(name), inLog(prefix + name))
-    await disk.run(distinct.map(syncDirectory))
-    return distinct.map((folder) => pathOf({ folder, name: `${prefix}*` }))
+    return finish(prefix)
+  }
+
+  /** Keeps only what a truncation removes. The history up to `after` stays in the server's own files. */
+  const keepRemoved = async (removal: Removal, after: Zxid.Zxid): Promise<string[]> => {
+    for (const file of removedFiles(removal)) await link(file, { ...file, name: replacedPrefix + file.name })
+    if (removal.tail !== undefined) await copyTail(removal.tail, after)
+    return finish(replacedPrefix)
   }
 
   const removeAll = (isRemoved: (name: string) => boolean, files: FileNames): Promise<void> =>
@@ -182,7 +224,8 @@ export const keeperOf = ({ system, folders, waits, disk, names, setAside }: Keep
     return name
   }
 
-  const keep: Keeper["keep"] = async ({ tree, last, snapshot = Zxid.zero, epoch }, zxid, next) => {
+  const keep: Keeper["keep"] = async ({ tree, last, snapshot = Zxid.zero, epoch }, zxid, change) => {
+    const next = "tree" in change ? change.tree : undefined
     const comparison = await compare(tree, zxid, next)
     const why = demanded?.epoch === epoch ? demanded.why : reasonToKeep(comparison, { last, committed, restored, epoch })
     demanded = undefined
@@ -199,8 +242,11 @@ export const keeperOf = ({ system, folders, waits, disk, names, setAside }: Keep
     }
     await removeAll(isReplaced, files)
     try {
-      const patterns = await keepAs(replacedPrefix, files, snapshot, cut)
-      setAside?.({ why, tree: undefined, patterns })
+      const kept =
+        why === undefined && "steps" in change
+          ? { patterns: await keepRemoved(change, zxid), after: zxid }
+          : { patterns: await keepAs(replacedPrefix, files, snapshot, cut) }
+      setAside?.({ why, tree: undefined, ...kept })
     } catch (error) {
       // A precaution must not keep a server from its leader.
       if (why !== undefined || !isFull(error)) throw error

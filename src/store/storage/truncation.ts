@@ -25,9 +25,15 @@ import { recordLog } from "./log-record.ts"
 import { scanEntries } from "./log-scan.ts"
 import { reachOf } from "./snapshot-file.ts"
 
+/** The end of a log that a truncation cuts off: its offset, and its first transaction. */
+export type LogTail = { readonly name: string; readonly offset: number; readonly first: Zxid.Zxid }
+
+/** The steps of a truncation. `tail` is undefined if they only remove whole files. */
+export type Removal = { readonly steps: readonly FileStep[]; readonly tail?: LogTail | undefined }
+
 /** The steps of a truncation, or the reason why it is impossible. */
 export type Truncation =
-  | { readonly _tag: "Steps"; readonly steps: readonly FileStep[] }
+  | ({ readonly _tag: "Steps" } & Removal)
   /** The server cannot return to this zxid and must request a snapshot. */
   | { readonly _tag: "Unreachable"; readonly what: string }
   | Refusal
@@ -38,8 +44,8 @@ type Cut = {
   readonly at: number
   /** The zxid of the last transaction that stays; undefined if none stays. */
   readonly last: Zxid.Zxid | undefined
-  /** True if the log contains later transactions, which must be removed. */
-  readonly cutsOff: boolean
+  /** The later transactions, which must be removed; undefined if there are none. */
+  readonly tail: LogTail | undefined
 }
 
 /** Finds the end of the last transaction up to `zxid` in a log. Accepts an incomplete last entry, because a crash can leave one. */
@@ -50,16 +56,18 @@ function* cutOf(
   const input = fileInput(inLog(name))
   let at = 0
   let last: Zxid.Zxid | undefined
-  let cutsOff = false
+  let tail: LogTail | undefined
   const end = yield* scanEntries(input, (epoch, counter, _, to) => {
-    cutsOff = Zxid.compare({ epoch, counter }, zxid) > 0
-    if (cutsOff) return false
+    if (Zxid.compare({ epoch, counter }, zxid) > 0) {
+      tail = { name, offset: Math.max(at, headerBytes), first: { epoch, counter } }
+      return false
+    }
     last = { epoch, counter }
     at = input.offset + to + 1
     return true
   })
   if (end.why._tag === "Damaged") return { offset: end.offset, record: end.records + 1, what: end.why.what }
-  return { at, last, cutsOff }
+  return { at, last, tail }
 }
 
 /**
@@ -67,10 +75,7 @@ function* cutOf(
  * and makes each removal durable before the next, so that a crash never leaves a gap. Then truncates the file that contains
  * `zxid`. Before all of this, records that file as the newest log.
  */
-function* cutLogs(
-  { data, log }: FileNames,
-  zxid: Zxid.Zxid,
-): FileReading<{ readonly steps: readonly FileStep[]; readonly last: Zxid.Zxid | undefined } | Refusal> {
+function* cutLogs({ data, log }: FileNames, zxid: Zxid.Zxid): FileReading<(Removal & { readonly last: Zxid.Zxid | undefined }) | Refusal> {
   const logs = logsIn(log.names)
   const later = logs.filter((one) => Zxid.compare(one.zxid, zxid) > 0).toReversed()
   const removal = later.flatMap(({ name }) => [unlink(inLog(name)), syncDirectory("log")])
@@ -85,10 +90,10 @@ function* cutLogs(
       return { _tag: "Refused", file, offset: undefined, record: undefined, what: error.message, remedy: "repair the disk" }
     }
     if ("what" in cut) return { _tag: "Refused", file, ...cut, remedy: `a crash cannot cause this; ${restoreAdvice}` }
-    const { last, cutsOff } = cut
-    if (last === undefined && !cutsOff) continue
+    const { last, tail } = cut
+    if (last === undefined && tail === undefined) continue
     const record = recordLog(data.names, last === undefined ? undefined : first)
-    return { steps: [...record, ...removal, ...(cutsOff ? [truncateTo(file, cut.at), datasync(file)] : [])], last }
+    return { steps: [...record, ...removal, ...(tail === undefined ? [] : [truncateTo(file, cut.at), datasync(file)])], last, tail }
   }
   return { steps: [...recordLog(data.names, undefined), ...removal], last: undefined }
 }
@@ -159,7 +164,7 @@ export function* planTruncation(directories: FileNames, zxid: Zxid.Zxid): FileRe
     return { _tag: "Unreachable", what: `the log does not contain ${Zxid.format(zxid)}; ${before}` }
   }
   const removal = removed.map((name) => unlink(inData(name)))
-  return { _tag: "Steps", steps: [...removal, ...(removal.length > 0 ? [syncDirectory("data")] : []), ...cut.steps] }
+  return { _tag: "Steps", steps: [...removal, ...(removal.length > 0 ? [syncDirectory("data")] : []), ...cut.steps], tail: cut.tail }
 }
 
 /** Plans a truncation of files in memory. */

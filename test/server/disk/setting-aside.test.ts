@@ -3,15 +3,18 @@ import { readdirSync, readFileSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
 import type { Zxid } from "../../../src/base/zxid.ts"
+import { runRescue } from "../../../src/cli/audit/rescue.ts"
 import type { DiskTask } from "../../../src/protocol/zab/disk-task.ts"
 import type { Txn } from "../../../src/protocol/zab/packet.ts"
 import type { DatabaseOptions } from "../../../src/server/disk/database.ts"
 import { linesFor, type SetAside } from "../../../src/server/disk/setting-aside.ts"
 import { nodeSystem } from "../../../src/server/system/system.ts"
+import { entryFrameBytes, headerBytes } from "../../../src/store/storage/log-entry.ts"
 import { treeReplica } from "../../../src/store/storage/replica.ts"
 import { openAcl } from "../../../src/store/tree/acl.ts"
 import type { Txn as Change } from "../../../src/store/tree/txn.ts"
 import { encodeTxn } from "../../../src/store/tree/txn-codec.ts"
+import { printed } from "../../cli/audit/copies.ts"
 import { newFolder, openAsFound, type Opened, openIn, txn, write } from "./folder.ts"
 
 const folderOf = (dataDir: string): string => join(dataDir, "version-2")
@@ -139,6 +142,35 @@ describe("kept files", () => {
       ["WARN", expect.stringContaining(` kept as ${folder}/discarded-100000002_*; `)],
       ["ERROR", expect.stringContaining(`${lost}; the former snapshots and logs are kept as ${folder}/replaced-*, `)],
     ])
+  })
+
+  it("of a routine truncation are only its tail, which continues the rescued history", async () => {
+    const tail = [at(1, 3, create("/app/b", 2)), txn(4, 300_000)]
+    const { dataDir, database, reports } = await memberWith([...common, ...tail])
+    const digest = database.digest()
+    await execute(database, trunc({ epoch: 1, counter: 2 }))
+    await logAll(database, [laterEpoch], true)
+    expect(reports.flatMap(linesFor)).toEqual([["INFO", expect.stringContaining("the removed transactions after 0x100000002 are kept")]])
+    expect(namesIn(dataDir, /^replaced/)).toEqual(["replaced-log.100000003"])
+    const kept = readFileSync(join(folderOf(dataDir), "replaced-log.100000003"))
+    expect(kept.length).toBe(tail.reduce((sum, { payload }) => sum + entryFrameBytes + (payload as Uint8Array).length, headerBytes))
+
+    const to = join(newFolder(), "backup")
+    const given = { paths: [dataDir], logPaths: [], to, until: "0x100000002", json: false, html: false }
+    expect(await printed((out, err) => runRescue(given, out, err))).toMatchObject({ status: 0 })
+    write(to, { "log.100000003": kept })
+    expect((await openAsFound(to, { alone: true })).digest()).toBe(digest)
+  })
+
+  it("of a truncation of committed data are a whole backup, also beside five lost histories", async () => {
+    const { dataDir, database } = await memberWith([...withB, laterEpoch])
+    const digest = database.digest()
+    for (let number = 1; number <= 5; number += 1) write(dataDir, { [`discarded-snapshot.${number}`]: Buffer.of(1) })
+    await execute(database, trunc({ epoch: 1, counter: 2 }))
+    const backup = newFolder()
+    for (const name of namesIn(dataDir, /^replaced/))
+      write(backup, { [name.replace("replaced-", "")]: readFileSync(join(folderOf(dataDir), name)) })
+    expect((await openAsFound(backup, { alone: true })).digest()).toBe(digest)
   })
 
   it("include an own snapshot with the name of the received one", async () => {
