@@ -80,7 +80,10 @@ const bytesExpected = (request: SubmittedRequest["request"], { transactionBytesM
 
 const begin = (draft: Draft, tree: Tree, { session, cxid, identities, request }: SubmittedRequest, zxid: Zxid, timeMs: number): void => {
   const expected = bytesExpected(request, draft.sizes)
-  if (draft.writer.at + expected > draft.writer.bytes.length) draft.writer = writerOf(Math.max(expected, draft.sizes.sharedArrayBytes))
+  const { at, bytes } = draft.writer
+  // An array that has grown is not shared, or each long multi could double it again.
+  if (at + expected > bytes.length || bytes.length > draft.sizes.sharedArrayBytes)
+    draft.writer = writerOf(Math.max(expected, draft.sizes.sharedArrayBytes))
   const { writer } = draft
   const from = writer.at
   writeLong(writer, session)
@@ -99,6 +102,10 @@ const begin = (draft: Draft, tree: Tree, { session, cxid, identities, request }:
   writeHalves(writer, draft.timeHigh, draft.timeLow)
   beginChanges(draft.outstanding, tree)
 }
+
+/** A view keeps its whole array in memory, so a transaction that leaves much of a large array unused is copied. */
+const transactionIn = ({ writer: { bytes, at }, from, sizes }: Draft): Uint8Array =>
+  bytes.length > sizes.sharedArrayBytes && at - from < 0.75 * bytes.length ? bytes.slice(from, at) : bytes.subarray(from, at)
 
 const newDraft = (tree: Tree, settings: PrepareSettings, quotaErrors: Map<string, number>, sizes: Sizes["prepare"]): Draft => ({
   settings,
@@ -142,7 +149,7 @@ export const preparationOf = (
         if (err !== errorCode.ok) refuse(draft, err)
         else if (settings.digestEnabled) writeDigest(draft)
       }
-      return draft.writer.bytes.subarray(draft.from, draft.writer.at)
+      return transactionIn(draft)
     },
     applied: ({ epoch, counter }) => {
       if (draft !== undefined) removeApplied(draft.outstanding, epoch, counter, sizes.appliedMax)

@@ -1,10 +1,12 @@
 import { describe, expect, it } from "vitest"
 import { errorCode } from "../../../src/store/request/error-code.ts"
 import { nothingOutstanding, recordChange, removeApplied } from "../../../src/store/prepare/outstanding.ts"
+import { preparationOf } from "../../../src/store/prepare/prepare.ts"
 import { stateAt } from "../../../src/store/tree/node-state.ts"
 import { openAcl, readOnlyAcl } from "../../../src/store/tree/acl.ts"
 import { largestTree, nodeBytesOf } from "../../../src/store/tree/limits.ts"
 import { creating, entry, leaderWith } from "./leader.ts"
+import { settings } from "./requests.ts"
 
 const refusal = { _tag: "error", err: errorCode.marshallingError }
 
@@ -34,6 +36,17 @@ it("a busy leader keeps no node of an applied change", () => {
   for (const counter of [1, 2]) recordChange(outstanding, root, root, 1, counter)
   removeApplied(outstanding, 1, 1, 1000)
   expect(outstanding.changes.filter(({ node }) => node !== undefined)).toHaveLength(1)
+})
+
+it("long multis and refused large writes keep little more memory than their transactions have", () => {
+  const { tree } = leaderWith()
+  const { prepare } = preparationOf(() => tree, settings)
+  const write = { _tag: "setData", path: "/", data: new Uint8Array(100_000), version: -1 } as const
+  for (let counter = 1; counter <= 20; counter += 1) {
+    const request = counter <= 10 ? ({ _tag: "multi", operations: [write, write, write] } as const) : { ...write, path: "/missing" }
+    const txn = prepare({ session: 1n, cxid: counter, request, identities: [] }, { epoch: 1, counter }, 0)
+    expect(txn.buffer.byteLength).toBeLessThan(1.5 * txn.length)
+  }
 })
 
 describe("a full tree", () => {
