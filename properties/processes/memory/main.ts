@@ -55,8 +55,9 @@ const rows: Readonly<Record<string, readonly Stage[]>> = {
   "follower-disk": [["writes"], ["follower-disk"]],
   "leader-disk": [["writes"], ["leader-disk"]],
   together,
-  // Idle connections lock other clients out, so they come last.
-  "full-tree": [["nodes"], ...together, ["connections"]],
+  "full-tree": [["nodes"], ...together],
+  // Under all loads, a slow machine accepts too few connections to reach their limit.
+  "full-port": [["nodes"], ["long-watches"], ["connections"]],
 }
 
 const waitFor = async (isOver: () => boolean | Promise<boolean>): Promise<boolean> => {
