@@ -4,6 +4,12 @@ import { listIn, type Option } from "./options.ts"
 const presentNames: ReadonlyMap<string, string> = new Map([
   ["CommittedAgree", "PrefixAgreement"],
   ["RecoveryIsMemory", "RecoveryIsPrefixInMemory"],
+  // These judged single timers and lines of the log. The present ones judge their effects.
+  ["WaitsOnlyForVotes", "FailOverIsBrief"],
+  ["CallsAreDue", "RecoveryIsBrief"],
+  ["PausesHaveGrounds", "RecoveryIsBrief"],
+  ["FirstElectionAsks", "HistoryStays"],
+  ["RefusalIsLoggedOnce", "RefusalsAreLogged"],
 ])
 
 export const presentNameOf = (property: string): string => presentNames.get(property) ?? property

@@ -261,13 +261,14 @@ RoleEpoch(s) == IF leader[s] \in established /\ Epoch(s) = Epoch(leader[s]) THEN
 \* The fitness of a server with a role depends only on links.
 Heartbeat(s) ==
     [state |-> IF Looks(s) THEN "LOOKING" ELSE IF Leads(s) THEN "LEADING" ELSE "FOLLOWING",
-     epoch |-> RoleEpoch(s), history |-> HistoryOf(s), intact |-> TRUE,
+     epoch |-> RoleEpoch(s), history |-> HistoryOf(s), intact |-> TRUE, appointed |-> FALSE,
      free |-> Free(s), ready |-> Ready(s), fit |-> IF Looks(s) THEN Fit(s) ELSE ReachesQuorum(s)]
 
 View(s) ==
     [self |-> s, leader |-> leader[s], epoch |-> RoleEpoch(s), history |-> HistoryOf(s),
      silent |-> Voter \ links[s], learners |-> {t \in Voter \ {s} : leader[t] = s},
-     peers |-> [t \in links[s] \ {s} |-> Heartbeat(t)]]
+     peers |-> [t \in links[s] \ {s} |-> Heartbeat(t)],
+     weightless |-> {}, looked |-> IF Looks(s) THEN Contract!VotingBeats ELSE 0]
 
 (***************************************************************************)
 (* The contract lets a server report, lead, follow and hand over as in     *)
@@ -278,7 +279,13 @@ View(s) ==
 ViewsAgree ==
     \A s \in Voter :
         LET v == View(s)
-        IN  /\ Contract!MayReport(v, Free(s), Ready(s))
+        IN  /\ Contract!MaySend(v, Heartbeat(s))
+            /\ Contract!MustLeave(v, Heartbeat(s)) => ENABLED LeaveRole(s)
+            \* The heartbeats of an elected leader do not say that it has met newer histories.
+            /\ Looks(s) /\ Choice(s) # s /\ (\A t \in links[s] : IsElected(t) => Fit(t)) =>
+                   /\ Contract!Choice(v) = Choice(s)
+                   /\ \A t \in Voter : Contract!MayChoose(v, None, t) <=> MayFollow(s, t)
+                   /\ Contract!MustJoin(v, Heartbeat(s), Choice(s)) <=> ENABLED Follow(s)
             /\ v.epoch # 0 => /\ Contract!MayBeFree(v) => Free(s)
                               /\ Contract!MayLeave(v) => ENABLED LeaveRole(s)
                               /\ Free(s) /\ (\E t \in links[s] : Ready(t)) => Contract!MayLeave(v)

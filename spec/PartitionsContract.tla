@@ -1,10 +1,10 @@
 ------------------------- MODULE PartitionsContract -------------------------
 (***************************************************************************)
 (* The decisions of module Partitions, as one server takes them from the   *)
-(* heartbeats that it has received. Module ElectionTrace judges the        *)
-(* decisions of the code by these operators. ViewsAgree in module          *)
-(* Partitions shows that they are its own rules, if the heartbeats are up  *)
-(* to date.                                                                *)
+(* heartbeats that it has received. Module ElectionTrace and the runs with *)
+(* a clock judge the decisions of the code by these operators. ViewsAgree  *)
+(* in module Partitions compares them with its own rules, if the           *)
+(* heartbeats are up to date.                                              *)
 (***************************************************************************)
 EXTENDS Naturals
 
@@ -68,4 +68,68 @@ MayHandOver(v, successor, logged, proposed) ==
     /\ v.leader = v.self /\ v.epoch # 0
     /\ successor \in (v.learners \cap Voter) \ v.silent
     /\ logged >= proposed
+-----------------------------------------------------------------------------
+\* The rules below need facts that traces lack: `own`, the server's own heartbeat, the flag
+\* `appointed` of heartbeats, and two more fields of the view:
+\*   weightless   the servers that never lead
+\*   looked       the beats for which the server has looked for a leader; 0 if it has a role
+
+\* For this number of beats, the votes alone find the newest history.
+VotingBeats  == 4
+IsOverdue(v) == v.looked >= VotingBeats
+
+ReachesQuorum(v) == QuorumWith(v, Voter \ v.silent)
+
+\* The server reaches a quorum without newer histories. Of the servers that are not intact, only `fillers` count.
+Fit(v, fillers) ==
+    LET Refuses(t) == IF v.peers[t].intact THEN ~NotNewer(v.peers[t].history, v.history) ELSE t \notin fillers
+    IN  QuorumWith(v, (Voter \ v.silent) \ {t \in HeardVoters(v) : Refuses(t)})
+
+\* The whole heartbeat. The contract leaves open which servers under repair count for the fitness.
+MaySend(v, own) ==
+    /\ MayReport(v, own.free, own.ready)
+    /\ own.ready <=> own.free /\ own.intact /\ v.self \in Voter \ v.weightless /\ ReachesFreeQuorum(v)
+    /\ IF ~IsOverdue(v) THEN own.fit <=> ReachesQuorum(v)
+       ELSE IF own.fit THEN Fit(v, Voter) ELSE ~Fit(v, {})
+    /\ own.epoch = v.epoch
+    /\ own.state = "LOOKING" \/ (v.leader = v.self /\ v.epoch = 0) => own.history = v.history
+
+\* The votes for the candidate c count.
+Accepts(v, c) == c \notin v.silent /\ (c \in DOMAIN v.peers => v.peers[c].fit)
+
+\* The best other candidate, or 0.
+Choice(v) ==
+    LET Stands(c)    == LET peer == v.peers[c]
+                        IN  /\ peer.epoch = 0 /\ NotNewer(v.history, peer.history)
+                            /\ MayJoin(v, c) \/ (peer.state = "LOOKING" /\ peer.fit /\ peer.intact)
+        candidates   == {c \in HeardVoters(v) \ v.weightless : Stands(c)}
+        Better(a, b) == IF v.peers[a].history = v.peers[b].history THEN a > b
+                        ELSE NotNewer(v.peers[b].history, v.peers[a].history)
+    IN  IF candidates = {} THEN 0 ELSE CHOOSE c \in candidates : \A d \in candidates : ~Better(d, c)
+
+\* Of the leaders that are not established yet, a server joins only its choice, that of its vote, or a successor.
+MayChoose(v, vote, l) ==
+    /\ MayJoin(v, l)
+    /\ \/ v.peers[l].epoch # 0
+       \/ v.peers[l].appointed /\ NotNewer(v.history, v.peers[l].history)
+       \/ l \in {vote, Choice(v)} /\ (IsOverdue(v) \/ ~ReachesQuorum(v))
+
+\* The successor can lead, and the learners that hear its name are a quorum with the leader.
+MayName(v, successor) ==
+    LET able == {t \in v.learners \ v.silent : t \in DOMAIN v.peers => v.peers[t].intact}
+    IN  successor \in (able \cap Voter) \ v.weightless /\ QuorumWith(v, able)
+
+\* The server sends no votes for a while.
+MayAbstain(v) == ~QuorumWith(v, HeardVoters(v))
+
+\* The fair steps of module Partitions. After a beat, none of these is true.
+MustLeave(v, own) == own.free /\ v.leader # 0 /\ (own.ready \/ \E t \in HeardVoters(v) : v.peers[t].ready)
+
+MustJoin(v, own, vote) ==
+    LET unfit == v.self \in Voter /\ ~own.fit
+    IN  /\ own.intact /\ (unfit \/ IsOverdue(v))
+        /\ \E l \in Voter : MayJoin(v, l) /\ (v.peers[l].epoch # 0 \/ l = IF unfit THEN Choice(v) ELSE vote)
+
+\* A quorum of votes is left to the ordinary election.
+MustLead(v, own, vote, voters) == own.ready /\ own.fit /\ vote = v.self /\ MayLead(v, voters) /\ ~QuorumWith(v, voters)
 =============================================================================

@@ -12,6 +12,7 @@ import { type InvariantName, invariants } from "../../invariants.ts"
 import { operationText } from "../../store/disk/script.ts"
 import type { Bound } from "../machine/bounds.ts"
 import type { World } from "../machine/world.ts"
+import { loadContract } from "../timed/contract.ts"
 import { momentJudge, propertyNames } from "../timed/judge.ts"
 import { endingAtViolation, type MomentJudge, throughEvents } from "../timed/walk.ts"
 import type { World as TimedWorld } from "../timed/world.ts"
@@ -58,12 +59,14 @@ const shortenedByEnsemble = async (found: Counterexample<EnsembleRun>, mutant: s
   const holds = propertyNames.includes(property) ? undefined : await formulaIn(run.first, property)
   const ofState: Judge<World> = (world) => (holds!(world) ? undefined : property)
   if (!hasClock(run.constants)) return findingsOf(holds ? { ...walk, judges: () => () => ofState } : walk).findingOf(found, { mutant })
-  const judgeOf = (): MomentJudge => (holds ? ({ after }) => ofState(after) : momentJudge(run.first as TimedWorld, property).judge)
+  const contract = await loadContract()
+  const judgeOf = (): MomentJudge =>
+    holds ? ({ after }) => ofState(after) : momentJudge(contract, run.first as TimedWorld, property).judge
   const judges = () => () => throughEvents(judgeOf()) as Judge<World>
   const finding = await findingsOf({ ...walk, judges }).findingOf(found, { mutant })
-  const { judge, course } = momentJudge(run.first as TimedWorld, property)
+  const { judge, course } = momentJudge(contract, run.first as TimedWorld, property)
   const ended = endingAtViolation(finding as Parameters<typeof endingAtViolation>[0], holds ? judgeOf() : judge)
-  return course.remark === undefined ? ended : { ...ended, difference: [course.remark] }
+  return course.remark === undefined ? ended : { ...ended, difference: course.remark.split("\n") }
 }
 
 /** The steps of the servers in these events. */

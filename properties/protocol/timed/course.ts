@@ -4,6 +4,7 @@ import { lastKnown } from "../../../src/protocol/zab/state.ts"
 import { isBeyondProof } from "../machine/loss.ts"
 import { readerOf } from "../machine/running.ts"
 import { historyOf } from "../zab/world/world.ts"
+import type { Contract } from "./contract.ts"
 import { Agenda } from "./due.ts"
 import { type Disturbance, isDisturbance } from "./events.ts"
 import { isComplete, isHealthy, isSettled, needsNoOperator, workingLeader } from "./situation.ts"
@@ -73,6 +74,7 @@ const hasTrial = (world: World): boolean =>
   positionsOf(world.stage).some((at) => Number.isFinite(processAt(world, at).deadlines[alarms.indexOf("trial")]))
 
 export class Course {
+  readonly contract: Contract
   /** The time of the last disturbance or delay. */
   calmSinceMs = 0
   /** The leader when the ensemble was last at rest, and the servers that disturbances have concerned since, as bits. */
@@ -113,12 +115,14 @@ export class Course {
   readonly savers = new Set<Position>()
   readonly conducts = new Map<number, Conduct>()
   readonly probed = new Map<string, readonly string[]>()
-  /** For each id, the beats for which the server has waited for its disk after a role. */
-  readonly diskBeats: number[] = []
   /** For each id, the notifications and new statuses since the last beat, and the beats in a row at which these had reached their limit. */
-  readonly bursts: { statuses: number; readonly sent: Map<number, number>; readonly fullBeats: number }[] = []
+  readonly bursts: { statuses: number; readonly sent: number[]; readonly fullBeats: number }[] = []
   #settledSinceMs: number | undefined
   #delayedSinceMs: number | undefined
+
+  constructor(contract: Contract) {
+    this.contract = contract
+  }
 
   #disturb(world: World, troubled: number): void {
     this.calmSinceMs = surroundingsOf(world).nowMs
@@ -182,7 +186,8 @@ export class Course {
     }
     if (event.isLate) return
     const isCalm = isSettled(before)
-    this.#settledSinceMs = isCalm && isComplete(before) && !hasTrial(before) ? (this.#settledSinceMs ?? nowMs) : undefined
+    this.#settledSinceMs =
+      isCalm && isComplete(before) && !hasTrial(before) && this.handOvers.size === 0 ? (this.#settledSinceMs ?? nowMs) : undefined
     if (!isCalm) return
     if (this.#delayedSinceMs !== undefined) this.addedMs = Math.max(this.addedMs, 3 * (nowMs - this.#delayedSinceMs + 600))
     this.#delayedSinceMs = undefined

@@ -2,7 +2,7 @@
 import { judgeFrom as untimedJudge, propertyNames as untimedNames } from "../machine/campaign/walk.ts"
 import { ofServers } from "../machine/invariants.ts"
 import type { InvariantName } from "../zab/checks/invariants.ts"
-import { ofElections } from "./checks/elections.ts"
+import { ofDecisions } from "./checks/decisions.ts"
 import { ofFailOver } from "./checks/fail-over.ts"
 import { ofHeartbeats } from "./checks/heartbeats.ts"
 import { ofLog } from "./checks/log.ts"
@@ -12,19 +12,20 @@ import { ofProbes } from "./checks/probes.ts"
 import { ofRareInputs } from "./checks/rare-inputs.ts"
 import { ofRecords } from "./checks/records.ts"
 import { ofRoles } from "./checks/roles.ts"
+import type { Contract } from "./contract.ts"
 import { Course } from "./course.ts"
 import { workingLeader } from "./situation.ts"
 import { stepsAtOnceMax } from "./step.ts"
 import { type Moment, type World } from "./world.ts"
 
 const timedProperties = {
+  ...ofDecisions,
   ...ofFailOver,
   ...ofOutputs,
   ...ofOperations,
   ...ofProbes,
   ...ofRareInputs,
   ...ofHeartbeats,
-  ...ofElections,
   ...ofRoles,
   ...ofRecords,
   ...ofLog,
@@ -63,7 +64,7 @@ const isRoutine = ({ event: { _tag }, taken }: Moment): boolean =>
 type OutputCheck = (emitted: object, moment: Moment, course: Course) => boolean
 
 /** Returns a function that gets all steps of a run, and returns the first violated property. With `only`, it ignores all others. */
-export const momentJudge = (first: World, only: string | undefined) => {
+export const momentJudge = (contract: Contract, first: World, only: string | undefined) => {
   const { stage } = first
   const chosen = (names: readonly string[]): readonly string[] => names.filter((name) => (only ?? name) === name)
   // A leader extends its window with transactions from its log.
@@ -74,7 +75,7 @@ export const momentJudge = (first: World, only: string | undefined) => {
   )
   let unproved: typeof proved | undefined
   const properties = Object.entries(timedProperties).filter(([name]) => (only ?? name) === name)
-  const course = new Course()
+  const course = new Course(contract)
   let atOnce = 0
 
   const ofQuiet = properties.flatMap(([name, { whenQuiet: holds }]) => (holds === undefined ? [] : [{ name, holds }]))

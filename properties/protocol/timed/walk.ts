@@ -2,6 +2,7 @@
 import type { Finding } from "../../campaign/walk/finding.ts"
 import { type Judge, type RunOptions, stepsFrom, type Walk, walkCounters } from "../../campaign/walk/walk.ts"
 import { machineWalk } from "../machine/campaign/walk.ts"
+import { loadContract } from "./contract.ts"
 import type { Event } from "./events.ts"
 import { momentJudge } from "./judge.ts"
 import { aboutText, linesOf, notableIn } from "./report.ts"
@@ -45,7 +46,10 @@ export const timedWalk: Walk<World, Event, Constants, RunOptions, ReturnType<typ
   scenarios: () => allScenarios,
   beginning: (constants, { mutant }) => beginning(constants, mutant),
   step: after,
-  judges: (first, only) => () => throughEvents(momentJudge(first, only).judge),
+  judges: async (first, only) => {
+    const contract = await loadContract()
+    return () => throughEvents(momentJudge(contract, first, only).judge)
+  },
   // The schedule itself ends all faults, and the judge knows the time.
   faultFree: () => () => undefined,
   settle: () => [],

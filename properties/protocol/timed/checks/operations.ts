@@ -17,7 +17,7 @@ import type { Properties, Property } from "./property.ts"
 // Lost and foreign files
 
 /** The time in which servers meet one that has started, or that they reach again. */
-const meetingMs = 3000
+export const meetingMs = 3000
 
 const warnsOnlyOfLoss: Property = {
   ofOutput: {

@@ -1,8 +1,7 @@
 /**
- * The form of the properties of runs with a clock. spec/properties.md has their promises. Those about the ensemble judge by the faults and the
- * outputs. Those about a single step state the grounds that a decision needs, because a timeout often makes up for a wrong one.
+ * The form of the properties of runs with a clock. spec/properties.md has their promises. They judge by a module of the specification,
+ * or by the faults, disks and outputs of the run. A copy of a decision would share its errors.
  */
-import { type Ensemble, isQuorumOf } from "../../../../src/base/ensemble.ts"
 import type { Output, State, Step } from "../../../../src/protocol/machine/state.ts"
 import type { Course } from "../course.ts"
 import type { Moment, Position, World } from "../world.ts"
@@ -42,10 +41,6 @@ export const outputsOf = <Tag extends Output["_tag"]>({ outputs }: Pick<Step, "o
 /** The packets that a step sends on the quorum port. */
 export const packetsOf = (step: Pick<Step, "outputs">) =>
   outputsOf(step, "Zab").flatMap(({ output }) => (output._tag === "Send" ? output : []))
-
-/** True if a server is a quorum with the others that pass a test. */
-export const isQuorumWith = ({ ensemble, self }: { readonly ensemble: Ensemble; readonly self: number }, passes: (id: number) => boolean) =>
-  isQuorumOf(ensemble, (id) => id === self || passes(id))
 
 /** A leader's record of a learner; undefined if it is not connected. */
 export const learnerOf = ({ zab }: State, id: number) => zab.learners[zab.settings.ensemble.positions.get(id) ?? -1]

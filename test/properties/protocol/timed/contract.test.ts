@@ -1,0 +1,37 @@
+/** Module PartitionsContract judges the runs with a clock. */
+import * as fc from "fast-check"
+import { expect, it } from "vitest"
+import { runScenario } from "../../../../properties/campaign/walk/walk.ts"
+import { allScenarios } from "../../../../properties/protocol/timed/scenarios.ts"
+import { timedWalk } from "../../../../properties/protocol/timed/walk.ts"
+import type { State } from "../../../../src/protocol/machine/state.ts"
+
+/** The first violation of servers whose states are changed after each step. */
+const violationWith = async (only: string, changed: (state: State) => State): Promise<string | undefined> => {
+  const beginning: typeof timedWalk.beginning = (constants, tested) => {
+    const { stage, parts } = timedWalk.beginning(constants, tested)
+    const step: typeof stage.machine.step = (state, input) => {
+      const result = stage.machine.step(state, input)
+      return { ...result, state: changed(result.state) }
+    }
+    return { stage: { ...stage, machine: { ...stage.machine, step } }, parts }
+  }
+  for (const scenario of fc.sample(allScenarios, { seed: 1, numRuns: 20, unbiased: true })) {
+    const { violated } = await runScenario({ ...timedWalk, beginning }, { only, mutant: undefined, validate: 0 }, scenario)
+    if (violated !== undefined) return violated
+  }
+  return undefined
+}
+
+it.each(["isFree", "isReady", "isFit"] as const)("the module refuses a server that never reports %s", async (flag) => {
+  const without = ({ heartbeats, ...state }: State): State => ({
+    ...state,
+    heartbeats: heartbeats?.told && { ...heartbeats, told: { ...heartbeats.told, [flag]: false } },
+  })
+  expect(await violationWith("StatusIsTrue", without)).toBe("StatusIsTrue")
+})
+
+it("the module refuses an abstention of a server that hears a quorum", async () => {
+  const abstaining = (state: State): State => (state.zab.phase === "BROADCAST" ? { ...state, abstainsMs: state.abstainsMs + 1 } : state)
+  expect(await violationWith("RoundsHaveGrounds", abstaining)).toBe("RoundsHaveGrounds")
+})
