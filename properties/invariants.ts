@@ -10,17 +10,25 @@
  */
 import * as fc from "fast-check"
 import { Violated } from "./campaign/falsify.ts"
-import { type Ensemble, formulaIn, scenarios, violatedAt } from "./protocol/invariants/ensemble.ts"
+import { type AnyScenario, type Ensemble, fitsFormulas, formulaIn, scenarios, violatedAt } from "./protocol/invariants/ensemble.ts"
 import { diskPlans, operationsOf, type Storage } from "./protocol/invariants/storage.ts"
 
-/** A formula of spec/SyncProperties.tla holds after every step of every run. packages/tla evaluates it. */
-const always = (name: string) => (ensemble: Ensemble) =>
-  fc.asyncProperty(scenarios.any, async (scenario) => {
+/**
+ * Formulas of spec/SyncProperties.tla hold after every step of every run. packages/tla evaluates them. A run costs more than its checks, so all
+ * promises of the ensemble judge it, unless `--property` names one.
+ */
+const inAllRuns = (drawn: fc.Arbitrary<AnyScenario>, formulas: readonly string[]) => (ensemble: Ensemble) =>
+  fc.asyncProperty(drawn, async (scenario) => {
     const run = await ensemble.run(scenario)
-    const holds = await formulaIn(run.first, name)
-    const broken = run.steps.find(({ after }) => !holds(after))
-    if (broken !== undefined) throw violatedAt(name, run, broken)
+    if (!fitsFormulas(run)) return
+    for (const name of new Set([...formulas, ...ensemble.sharedFormulas])) {
+      const holds = await formulaIn(run.first, name)
+      const broken = run.steps.find(({ after }) => !holds(after))
+      if (broken !== undefined) throw violatedAt(name, run, broken)
+    }
   })
+
+const always = (name: string) => inAllRuns(scenarios.any, [name])
 
 /** One leader: no epoch is established twice, neither by two leaders nor by the same one. */
 const oneLeaderPerEpoch = always("OneLeaderPerEpoch")
@@ -48,7 +56,7 @@ const recoveryIsPrefix = (ensemble: Ensemble, storage: Storage) =>
  *
  * These runs have a clock, so *eventually* is a time limit. `Progress` in protocol/timed/checks/fail-over.ts judges each moment at which the clock advances.
  */
-const progress = (ensemble: Ensemble) => fc.asyncProperty(scenarios.timed, async (scenario) => void (await ensemble.run(scenario)))
+const progress = inAllRuns(scenarios.timed, [])
 
 export const invariants = {
   OneLeaderPerEpoch: oneLeaderPerEpoch,

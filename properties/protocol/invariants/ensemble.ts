@@ -1,6 +1,7 @@
 /** Runs the state machines of an ensemble for properties/invariants.ts, and evaluates formulas of the specification in their states. */
 import * as fc from "fast-check"
 import type { Cause } from "../../../packages/tla/src/index.ts"
+import { actions } from "../../../src/protocol/machine/state.ts"
 import { causeIn } from "../../campaign/cause.ts"
 import { isChosen, notNext } from "../../campaign/conformance.ts"
 import { Violated } from "../../campaign/falsify.ts"
@@ -12,9 +13,9 @@ import { machineWalk, untimedScenarios } from "../machine/campaign/walk.ts"
 import type { World } from "../machine/world.ts"
 import { asZabWorld, zabWorldAfter } from "../machine/zab-checks.ts"
 import { leavesProofs } from "../timed/course.ts"
-import { allScenarios, briefScenarios, timedScenarios } from "../timed/scenarios.ts"
-import { timedWalk } from "../timed/walk.ts"
-import type { Moment, World as TimedWorld } from "../timed/world.ts"
+import { allScenarios, briefScenarios, denseScenarios, extremeScenarios, operatorScenarios, timedScenarios } from "../timed/scenarios.ts"
+import { timedWalk, walkWithoutProbes } from "../timed/walk.ts"
+import { type Moment, specifiedCounterMax, type World as TimedWorld } from "../timed/world.ts"
 import { specificationFor } from "../zab/checks/specification.ts"
 import { abstraction, variables } from "../zab/world/abstraction.ts"
 
@@ -26,8 +27,8 @@ export type AnyScenario = Scenario<World, Event, Bound>
 export const hasClock = (constants: Bound): boolean => "tickMs" in constants
 
 /** The walk that plays runs with these constants. */
-export const walkOf = (constants: Bound) =>
-  (hasClock(constants) ? timedWalk : machineWalk) as unknown as Walk<World, Event, Bound, RunOptions, WalkTally>
+export const walkOf = (constants: Bound, timed = timedWalk) =>
+  (hasClock(constants) ? timed : machineWalk) as unknown as Walk<World, Event, Bound, RunOptions, WalkTally>
 
 const { usual, losses, identities, adapted } = untimedScenarios
 
@@ -40,21 +41,28 @@ const mixed = (...parts: readonly (readonly [weight: number, arbitrary: fc.Arbit
  * ten times shorter, so there are more of them.
  */
 export const scenarios = {
-  any: mixed([3, timedScenarios], [4, usual], [2, losses], [2, identities], [1, adapted]),
-  timed: mixed([1, allScenarios]),
+  any: mixed([8, denseScenarios], [2, timedScenarios], [2, operatorScenarios], [4, usual], [2, losses], [2, identities], [1, adapted]),
+  timed: mixed([30, allScenarios], [15, denseScenarios], [1, extremeScenarios]),
   /** Short runs in which no server loses files. */
-  intact: mixed([3, briefScenarios], [1, usual]),
+  intact: mixed([3, briefScenarios], [1, usual], [1, extremeScenarios]),
 }
 
 export type EnsembleRun = Run<Event, Bound> & {
   readonly first: World
   /** The steps of the servers, as long as the proofs cover the run. Each has the number of the events until then. */
   readonly steps: readonly (Pick<Step<World, Event>, "before" | "after"> & { readonly events: number })[]
+  /** The number of steps in which a server takes an action of the specification. */
+  readonly actions: number
   /** All steps of a run with a clock, for each of its events. */
   readonly moments: readonly (readonly Moment[])[]
 }
 
+/** False for a run with longer epochs than the specification's zxids allow. The twins of the formulas in TypeScript judge it. */
+export const fitsFormulas = ({ constants }: EnsembleRun): boolean => constants.lastCounter === specifiedCounterMax
+
 export type Ensemble = {
+  /** The formulas that judge the runs of all properties. */
+  readonly sharedFormulas: readonly string[]
   /**
    * Plays the schedule, and continues without faults until all servers serve. The supporting invariants, the rules of the proofs and the
    * properties in time judge each step, and the specification's Next those of some runs.
@@ -69,6 +77,33 @@ const validateShare = ({ stage }: World, constants: Bound): number => {
   return stage.count === 3 ? ofThree : ofOthers
 }
 
+/** One of this number of runs has probes. Most runs pass the same stages, in which the probes only repeat themselves. */
+const probeShare = 4
+
+const actionNames: ReadonlySet<string> = new Set(actions.filter((name) => name !== "Ignore"))
+
+const actionsIn = (taken: readonly Step<World, Event>[]): number => {
+  let count = 0
+  for (const { after, action } of taken) {
+    const { through } = after as TimedWorld
+    if (through === undefined) count += Number(actionNames.has(action))
+    else for (const moment of through) for (const step of moment.taken) count += Number(step.action !== "Ignore" || step.moves !== undefined)
+  }
+  return count
+}
+
+const provedSteps = (taken: readonly Step<World, Event>[]): EnsembleRun["steps"] => {
+  const steps: EnsembleRun["steps"][number][] = []
+  for (const [at, step] of taken.entries()) {
+    const { through } = step.after as TimedWorld
+    for (const one of through ?? [step]) {
+      if (through !== undefined && leavesProofs(one as Moment)) return steps
+      steps.push({ before: one.before, after: one.after, events: at + 1 })
+    }
+  }
+  return steps
+}
+
 /** The error for a property that is false after a step. */
 export const violatedAt = (property: string, run: EnsembleRun, { events }: EnsembleRun["steps"][number]): Violated<EnsembleRun> =>
   new Violated(property, { ...run, events: run.events.slice(0, events) }, events)
@@ -81,17 +116,15 @@ export const ensembleWith = (
   { mutant, only }: Pick<RunOptions, "mutant" | "only">,
   onRun: (run: EnsembleRun, validated: number) => void,
 ): Ensemble => ({
+  sharedFormulas: only === undefined ? ["OneLeaderPerEpoch", "PrefixAgreement"] : [],
   run: async (scenario) => {
-    const walk = walkOf(scenario.constants)
+    const walk = walkOf(scenario.constants, scenario.seed % probeShare === 0 ? timedWalk : walkWithoutProbes)
     const options = { mutant, only, validate: 0 }
     const taken: Step<World, Event>[] = []
     const played = await runScenario(walk, options, scenario, (step) => taken.push(step))
     const first = taken[0]?.before ?? walk.beginning(played.constants, options)
     const moments = taken.map(({ after }) => (after as TimedWorld).through ?? [])
-    const all = taken.flatMap((step, at) => ((step.after as TimedWorld).through ?? [step]).map((one) => ({ one, events: at + 1 })))
-    const beyond = hasClock(played.constants) ? all.findIndex(({ one }) => leavesProofs(one as Moment)) : -1
-    const steps = (beyond < 0 ? all : all.slice(0, beyond)).map(({ one: { before, after }, events }) => ({ before, after, events }))
-    const run = { ...played, first, steps, moments }
+    const run = { ...played, first, steps: provedSteps(taken), actions: actionsIn(taken), moments }
     const isCompared =
       played.violated === undefined &&
       only === undefined &&

@@ -67,10 +67,11 @@ the log, recovery from snapshot and log, and progress. The supporting invariants
     lines: [
       `${count(tally.runs)} runs, ${count(tally.steps)} steps, ${count(tally.images)} recoveries`,
       `${count(tally.cpuMs / 1000)} s of processor time in ${count(seconds)} s, ${threads} threads`,
-      `${count(tally.validatedSteps)} steps were validated against the specification`,
+      `${count(tally.validatedSteps)} steps were validated against the specification, of ${count(tally.actions)} that are actions in it`,
     ],
     tables: {
       "runs of each property": names.map((name) => [name, tally.properties[name]]),
+      ...(tally.judged.elections > 0 && { "judged by the promises of the ensemble": Object.entries(tally.judged) }),
       sometimes: situationsOf(names).map((name) => [name, tally.sometimes[name]!]),
     },
     json: tally,

@@ -16,7 +16,8 @@ import { loadContract } from "../timed/contract.ts"
 import { momentJudge, propertyNames } from "../timed/judge.ts"
 import { endingAtViolation, type MomentJudge, throughEvents } from "../timed/walk.ts"
 import type { World as TimedWorld } from "../timed/world.ts"
-import { type AnyScenario, type EnsembleRun, ensembleWith, type Event, formulaIn, hasClock, walkOf } from "./ensemble.ts"
+import { type AnyScenario, type EnsembleRun, ensembleWith, type Event, fitsFormulas, formulaIn, hasClock, walkOf } from "./ensemble.ts"
+import { riskNames, risksIn } from "./risks.ts"
 import { ofEnsembles, ofLongRuns, ofStorage } from "./situations.ts"
 import { type DiskPlan, operationsOf, storageWith } from "./storage.ts"
 
@@ -28,8 +29,9 @@ const recovery = "RecoveryIsPrefix"
 export const situationsOf = (names: readonly InvariantName[]): readonly string[] =>
   Object.keys({ ...ofEnsembles, ...(names.some((name) => name !== recovery) && ofLongRuns), ...(names.includes(recovery) && ofStorage) })
 
-export const counters = countersOf(["runs", "steps", "validatedSteps", "images", "cpuMs"], [], {
+export const counters = countersOf(["runs", "steps", "actions", "validatedSteps", "images", "cpuMs"], [], {
   properties: invariantNames,
+  judged: riskNames,
   sometimes: situationsOf(invariantNames),
 })
 
@@ -86,6 +88,11 @@ export const openInvariants = ({ mutant, only }: Tested, tallyOf: () => Tally) =
     tally.runs += 1
     tally.properties[counted] += 1
     tally.steps += run.steps.length
+    if (counted !== recovery && fitsFormulas(run)) {
+      const risks = risksIn(run.steps)
+      for (const name of riskNames) tally.judged[name] += risks[name]
+    }
+    tally.actions += run.actions
     tally.validatedSteps += validated
     for (const [name, isIn] of Object.entries({ ...ofEnsembles, ...ofLongRuns })) if (isIn(run)) tally.sometimes[name]! += 1
   }

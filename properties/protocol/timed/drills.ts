@@ -208,3 +208,26 @@ export function* changes(present: () => World, seed: number): Generator<Event> {
     yield* run(scene, { ms: 10 })
   }
 }
+
+/** The faults that servers notice at once, each with the steps that it causes. */
+const suddenFaults: readonly (readonly [Act, readonly Aim[]])[] = [
+  ["lost proposals", ["a truncation"]],
+  ["lost proposals", ["a truncation", "a promise", "NEWLEADER"]],
+  ["lost files", ["a repair", "a snapshot"]],
+  ["lost files", ["a repair", "a proposal", "an established epoch"]],
+  ["power loss", ["the end of a role", "a new role", "a promise", "NEWLEADER"]],
+]
+
+/** The leader fails, and the ensemble recovers without waiting for a timeout. A second fault can fall into the recovery. */
+export function* suddenFailure(present: () => World, seed: number): Generator<Event> {
+  const scene = { present, random: new Random(seed) }
+  const { random } = scene
+  const [act, caused] = pick(random, suddenFaults)
+  yield* recovery(scene)
+  if (random.chance(0.3)) yield* load(scene, 1)
+  yield* acts[act](scene, victimOf(scene, "leader"))
+  if (random.chance(0.6)) return
+  yield* starts(scene)
+  yield* run(scene, { ms: 600, until: pick(random, caused), skipped: random.between(0, 1), isSlow: random.chance(0.3) })
+  yield* acts[pick<Act>(random, ["restart", "power loss", "reset", "lost files"])](scene, victimOf(scene, pick(random, ["actor", "leader"])))
+}

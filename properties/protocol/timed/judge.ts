@@ -18,13 +18,14 @@ import { workingLeader } from "./situation.ts"
 import { stepsAtOnceMax } from "./step.ts"
 import { type Moment, type World } from "./world.ts"
 
+const probes = { ...ofProbes, ...ofRareInputs }
+
 const timedProperties = {
   ...ofDecisions,
   ...ofFailOver,
   ...ofOutputs,
   ...ofOperations,
-  ...ofProbes,
-  ...ofRareInputs,
+  ...probes,
   ...ofHeartbeats,
   ...ofRoles,
   ...ofRecords,
@@ -64,7 +65,7 @@ const isRoutine = ({ event: { _tag }, taken }: Moment): boolean =>
 type OutputCheck = (emitted: object, moment: Moment, course: Course) => boolean
 
 /** Returns a function that gets all steps of a run, and returns the first violated property. With `only`, it ignores all others. */
-export const momentJudge = (contract: Contract, first: World, only: string | undefined) => {
+export const momentJudge = (contract: Contract, first: World, only: string | undefined, hasProbes = true) => {
   const { stage } = first
   const chosen = (names: readonly string[]): readonly string[] => names.filter((name) => (only ?? name) === name)
   // A leader extends its window with transactions from its log.
@@ -74,7 +75,7 @@ export const momentJudge = (contract: Contract, first: World, only: string | und
     stage.constants.spares === undefined ? chosen(untimedNames) : chosen([...ofEachServer, ...withAnyMembers]),
   )
   let unproved: typeof proved | undefined
-  const properties = Object.entries(timedProperties).filter(([name]) => (only ?? name) === name)
+  const properties = Object.entries(timedProperties).filter(([name]) => (only ?? name) === name && (hasProbes || !(name in probes)))
   const course = new Course(contract)
   let atOnce = 0
 
@@ -95,10 +96,11 @@ export const momentJudge = (contract: Contract, first: World, only: string | und
     }
     for (const step of taken) {
       const at = step.state.zab.settings.self - 1
-      let violated = ofSteps.find(({ holds }) => !holds(step, moment, course))?.name
-      for (const output of step.outputs)
-        violated ??= ofOutputTags.get(output._tag)?.find(({ holds }) => !holds({ output, step, at }, moment, course))?.name
-      if (violated !== undefined) return violated
+      for (const { name, holds } of ofSteps) if (!holds(step, moment, course)) return name
+      for (const output of step.outputs) {
+        const emitted = { output, step, at }
+        for (const { name, holds } of ofOutputTags.get(output._tag) ?? []) if (!holds(emitted, moment, course)) return name
+      }
     }
     return undefined
   }

@@ -288,3 +288,22 @@ export const allScenarios: fc.Arbitrary<Scenario<World, Event, Constants>> = fc.
 
 /** Short runs in which leaders often end with proposals of their own, so that their logs are truncated. */
 export const briefScenarios = scenariosWith(fc.constant({ windowSize: 5 }), frequent(30, "lost proposals"), 2)
+
+/** One fail-over follows the other, so that few steps are idle heartbeats. */
+export const denseScenarios: fc.Arbitrary<Scenario<World, Event, Constants>> = fc
+  .tuple(usual, among(...times(11, 3), 5), fc.array(bits, { minLength: 1, maxLength: 10, size: "max" }), bits)
+  .map(([drawn, voters, seeds, seed]) => {
+    const scripts = seeds.map((one): Script<World, Event> => (present) => Drills.suddenFailure(present, one))
+    const changed = { voters, observers: 0, weighting: "even", apache: [], windowSize: 5, tickMs: 2000, losses: "minority" } as const
+    return { constants: { ...drawn, ...changed }, phases: [[...scripts, (present) => ending(present, seed)]], seed }
+  })
+
+/** The smallest and the largest ensemble. Each report expects them, and `usual` draws them too seldom for a minute. */
+export const extremeScenarios = drill(ofSizes({}, 1, 7), Drills.secondFailure)
+
+/** The same for the work of operators, with epochs that the specification can have. */
+export const operatorScenarios = fc.oneof(
+  drill(ofSizes({ spares: 0 }, 3, 4), Drills.changes),
+  drill(ofSizes({}, 3), Drills.handOvers),
+  drill(ofSizes({}, 3), Drills.mixUp),
+)

@@ -33,6 +33,11 @@ export const endingAtViolation = (finding: Finding<Event, Constants>, judge: Mom
   return last?._tag !== "Run" || found < 0 ? finding : { ...finding, events: [...events.slice(0, -1), { ...last, stepsMax: found + 1 }] }
 }
 
+const judgesWith = (hasProbes: boolean) => async (first: World, only: string | undefined) => {
+  const contract = await loadContract()
+  return () => throughEvents(momentJudge(contract, first, only, hasProbes).judge)
+}
+
 const counters = walkCounters({})
 
 /** The most steps that a diagram shows. */
@@ -46,10 +51,7 @@ export const timedWalk: Walk<World, Event, Constants, RunOptions, ReturnType<typ
   scenarios: () => allScenarios,
   beginning: (constants, { mutant }) => beginning(constants, mutant),
   step: after,
-  judges: async (first, only) => {
-    const contract = await loadContract()
-    return () => throughEvents(momentJudge(contract, first, only).judge)
-  },
+  judges: judgesWith(true),
   // The schedule itself ends all faults, and the judge knows the time.
   faultFree: () => () => undefined,
   settle: () => [],
@@ -78,3 +80,5 @@ export const timedWalk: Walk<World, Event, Constants, RunOptions, ReturnType<typ
     summary: () => ({ lines: [], tables: {} }),
   },
 }
+
+export const walkWithoutProbes: typeof timedWalk = { ...timedWalk, judges: judgesWith(false) }
