@@ -28,10 +28,12 @@ import * as Voting from "./voting.ts"
  * The members with which this server exchanges heartbeats. Two observers have no connection, so
  * they exchange none.
  */
-const partnersOf = ({ election: { settings } }: State): readonly ServerId[] =>
-  settings.ensemble.members.flatMap(({ id }) =>
-    id !== settings.self && (isVoter(settings.ensemble, id) || isVoter(settings.ensemble, settings.self)) ? id : [],
-  )
+const partnersOf = ({
+  election: {
+    settings: { ensemble, self },
+  },
+}: State): readonly ServerId[] =>
+  ensemble.members.map(({ id }) => id).filter((id) => id !== self && (isVoter(ensemble, id) || isVoter(ensemble, self)))
 
 /** True if a server asks for an answer at each beat. A follower need not while it hears its leader. */
 const asksAll = ({ state, suspectsLeader }: PeerStatus): boolean => suspectsLeader || state === "LEADING"
@@ -39,13 +41,13 @@ const asksAll = ({ state, suspectsLeader }: PeerStatus): boolean => suspectsLead
 const send = (step: Draft, to: ServerId, own: PeerStatus, asks: boolean): void => {
   const { heartbeats, identity } = step.state
   if (heartbeats === undefined || Links.hasAnnounced(step.state, to) !== true) return
-  const heartbeat = {
-    ...asSent(own),
-    asks,
-    silentBeats: Links.linkOf(heartbeats, to).silentBeats,
-    busyMs: heartbeats.busyMs,
-    ...(identity && { ensembleId: identity.id }),
-  }
+  const { silentBeats } = Links.linkOf(heartbeats, to)
+  // V8 is slow to add fields to a spread copy.
+  const heartbeat = Object.assign(
+    asSent(own),
+    { asks, silentBeats, busyMs: heartbeats.busyMs },
+    identity && { ensembleId: identity.id },
+  )
   step.outputs.push({ _tag: "Heartbeat", to, heartbeat })
 }
 
@@ -72,7 +74,8 @@ const isSame = (one: SentStatus, other: SentStatus | undefined): boolean =>
 const reviewElection = (step: Draft): void => {
   if (Reach.isForUnelectable(step.state, { state: step.state.election.state, leader: step.state.election.vote.leader }))
     startRound(step, "LookForLeader")
-  const leader = Reach.appointedLeader(step.state, Reach.ownStatus(step.state))
+  const isLooking = step.state.election.state === "LOOKING"
+  const leader = isLooking ? Reach.appointedLeader(step.state, Reach.ownStatus(step.state)) : undefined
   if (leader !== undefined) {
     elect(step, { _tag: "Appointed", leader })
     // The last role can have ended in this step. With its beats, a leader would resign at once.

@@ -199,9 +199,12 @@ export const mustWait = (
 
 /** The votes that wait, with their senders. */
 export const waitingVotes = (peers: Peers): readonly (readonly [ServerId, Notification])[] =>
-  Object.entries(peers).flatMap(([id, { isWaiting, last }]) =>
-    isWaiting && last !== undefined ? [[Number(id), last] as const] : [],
-  )
+  // Each heartbeat asks, and mostly none waits. `Object.entries` is slow for numeric keys.
+  Object.values(peers).some(({ isWaiting }) => isWaiting)
+    ? Object.entries(peers).flatMap(([id, { isWaiting, last }]) =>
+        isWaiting && last !== undefined ? [[Number(id), last] as const] : [],
+      )
+    : []
 
 /**
  * The votes of the present round that have arrived while this server still had its role. Their
