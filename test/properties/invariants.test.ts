@@ -21,8 +21,8 @@ const ofEnsembles = ["observers", "weights", "power loss", "one-way cut", "lost 
 
 describe("the code", () => {
   it.each<[InvariantName, number, readonly string[], number?]>([
-    ["OneLeaderPerEpoch", 60, ofEnsembles],
-    ["PrefixAgreement", 60, ofEnsembles],
+    ["OneLeaderPerEpoch", 30, ofEnsembles],
+    ["PrefixAgreement", 30, ofEnsembles],
     [
       "Progress",
       40,

@@ -44,7 +44,7 @@ export const scenarios = {
   any: mixed([8, denseScenarios], [2, timedScenarios], [2, operatorScenarios], [4, usual], [2, losses], [2, identities], [1, adapted]),
   timed: mixed([30, allScenarios], [15, denseScenarios], [1, extremeScenarios]),
   /** Short runs in which no server loses files. */
-  intact: mixed([3, briefScenarios], [1, usual], [1, extremeScenarios]),
+  intact: mixed([6, briefScenarios], [2, usual], [1, extremeScenarios]),
 }
 
 export type EnsembleRun = Run<Event, Bound> & {
@@ -87,7 +87,8 @@ const actionsIn = (taken: readonly Step<World, Event>[]): number => {
   for (const { after, action } of taken) {
     const { through } = after as TimedWorld
     if (through === undefined) count += Number(actionNames.has(action))
-    else for (const moment of through) for (const step of moment.taken) count += Number(step.action !== "Ignore" || step.moves !== undefined)
+    else
+      for (const moment of through) for (const step of moment.taken) count += Number(step.action !== "Ignore" || step.moves !== undefined)
   }
   return count
 }

@@ -4,7 +4,9 @@ import { partOf, type World } from "../machine/world.ts"
 export const riskNames = ["elections", "truncations", "repairs"] as const
 
 /** An election counts when its epoch is established, and the others when they are complete. */
-export const risksIn = (steps: readonly { readonly before: World; readonly after: World }[]): Record<(typeof riskNames)[number], number> => {
+export const risksIn = (
+  steps: readonly { readonly before: World; readonly after: World }[],
+): Record<(typeof riskNames)[number], number> => {
   const counts = { elections: 0, truncations: 0, repairs: 0 }
   for (const { before, after } of steps) {
     const { layout, count } = after.stage

@@ -229,5 +229,8 @@ export function* suddenFailure(present: () => World, seed: number): Generator<Ev
   if (random.chance(0.6)) return
   yield* starts(scene)
   yield* run(scene, { ms: 600, until: pick(random, caused), skipped: random.between(0, 1), isSlow: random.chance(0.3) })
-  yield* acts[pick<Act>(random, ["restart", "power loss", "reset", "lost files"])](scene, victimOf(scene, pick(random, ["actor", "leader"])))
+  yield* acts[pick<Act>(random, ["restart", "power loss", "reset", "lost files"])](
+    scene,
+    victimOf(scene, pick(random, ["actor", "leader"])),
+  )
 }

@@ -293,8 +293,12 @@ export const briefScenarios = scenariosWith(fc.constant({ windowSize: 5 }), freq
 export const denseScenarios: fc.Arbitrary<Scenario<World, Event, Constants>> = fc
   .tuple(usual, among(...times(11, 3), 5), fc.array(bits, { minLength: 1, maxLength: 10, size: "max" }), bits)
   .map(([drawn, voters, seeds, seed]) => {
-    const scripts = seeds.map((one): Script<World, Event> => (present) => Drills.suddenFailure(present, one))
-    const changed = { voters, observers: 0, weighting: "even", apache: [], windowSize: 5, tickMs: 2000, losses: "minority" } as const
+    const scripts = seeds.map(
+      (one): Script<World, Event> =>
+        (present) =>
+          Drills.suddenFailure(present, one),
+    )
+    const changed = { voters, observers: 0, weighting: "even", apache: [], windowSize: 5, tickMs: 600, losses: "minority" } as const
     return { constants: { ...drawn, ...changed }, phases: [[...scripts, (present) => ending(present, seed)]], seed }
   })
 
