@@ -17,6 +17,7 @@ import {
   text as textOption,
   UsageError,
 } from "../options.ts"
+import { countByKind } from "./check-kinds.ts"
 
 /** A changed passage of a source file. `start` and `end` are offsets, and `file` is relative to the project. */
 export type Mutant = {
@@ -172,11 +173,13 @@ export const generatedCommand = (args: readonly string[]): Promise<number> =>
     }
     const survivors = results.filter(({ found }) => found === undefined)
     const found = results.length - survivors.length
-    if (json) say(JSON.stringify({ seed, seconds, all: all.length, found, results }, undefined, 2))
+    const foundBy = part === "protocol" ? countByKind(results.flatMap((result) => result.found ?? [])) : undefined
+    if (json) say(JSON.stringify({ seed, seconds, all: all.length, found, foundBy, results }, undefined, 2))
     else {
       if (survivors.length > 0)
         say(["", "survivors:", ...survivors.map(({ number, text }) => `${String(number).padStart(4)}  ${text}`)].join("\n"))
       say(`\nthe properties find ${found} of ${results.length} mutants (seed ${seed})`)
+      for (const [kind, number] of Object.entries(foundBy ?? {})) say(`${String(number).padStart(4)}  ${kind}`)
     }
     return 0
   })

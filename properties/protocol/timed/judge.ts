@@ -18,7 +18,7 @@ import { workingLeader } from "./situation.ts"
 import { stepsAtOnceMax } from "./step.ts"
 import { type Moment, type World } from "./world.ts"
 
-const probes = { ...ofProbes, ...ofRareInputs }
+export const probes = { ...ofProbes, ...ofRareInputs }
 
 const timedProperties = {
   ...ofDecisions,

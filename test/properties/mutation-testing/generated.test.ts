@@ -1,6 +1,7 @@
 /** Generated mutants are planted where Stryker puts them, and the properties tell a harmful one from the unchanged code. */
 import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
+import { countByKind } from "../../../properties/mutation-testing/check-kinds.ts"
 import { mutantsOf, tryMutant } from "../../../properties/mutation-testing/generated.ts"
 
 const file = "src/protocol/machine/rules.ts"
@@ -15,4 +16,13 @@ it("a server that leaves its role only while its disk is busy is found", async (
 
 it("the unchanged code survives", async () => {
   expect((await tryMutant(undefined, 1, 3)).found).toBeUndefined()
+})
+
+it.each([
+  ["specification", ["Next", "StatusIsTrue", "PrefixAgreement"]],
+  ["outcome", ["Progress", "ServesAtRest", "FallsSilent"]],
+  ["probe", ["IgnoresStaleInputs"]],
+  ["exception", ["AssertionsHold", "TypeError: no function", "a run does not end"]],
+] as const)("the kind %s has %j", (kind, findings) => {
+  expect(countByKind(findings)[kind]).toBe(findings.length)
 })
