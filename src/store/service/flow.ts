@@ -7,6 +7,7 @@
  * processor is the limit, and leases and ACKs do not wait long behind data. A repeated write keeps
  * its room. (Apache counts only the requests.)
  */
+import { opCode } from "../request/request.ts"
 import type { Connection, Pending } from "./connection.ts"
 import type { ServiceContext } from "./service-context.ts"
 
@@ -14,7 +15,7 @@ export type Flow = {
   /** The number and the size of the unanswered requests of all connections. */
   count: number
   bytes: number
-  /** The large ones among them. Small ones take no room in the window, or they could keep it full. */
+  /** The part of that size in the window. */
   largeBytes: number
   /** The size of the recently answered requests. Older ones count less. */
   answeredBytes: number
@@ -126,12 +127,17 @@ export const admits = (
   return false
 }
 
+/** True for a request that has asked for room. Others take none, or they could keep the window full. */
+const isInWindow = ({ sizes }: ServiceContext, { length, awaits, type }: Pending): boolean =>
+  length > sizes.smallWriteBytes && (awaits === "commit" || type === opCode.sync)
+
 /** Counts a request that must wait for its answer. */
-export const addOutstanding = (context: ServiceContext, connection: Connection, { bytes }: Pending): void => {
-  const { flow, sizes } = context
+export const addOutstanding = (context: ServiceContext, connection: Connection, pending: Pending): void => {
+  const { flow } = context
+  const { bytes } = pending
   flow.count += 1
   flow.bytes += bytes
-  if (bytes > sizes.smallWriteBytes) flow.largeBytes += bytes
+  if (isInWindow(context, pending)) flow.largeBytes += bytes
   connection.outstandingBytes += bytes
   const isBeyondLimits = exceeds(context, 1)
   if (isBeyondLimits) flow.paused.add(connection)
@@ -139,11 +145,12 @@ export const addOutstanding = (context: ServiceContext, connection: Connection, 
 }
 
 /** Frees the room of a request that is answered or dropped. `connection` is undefined if it is closed. */
-export const removeOutstanding = (context: ServiceContext, { bytes }: Pending, connection?: Connection): void => {
+export const removeOutstanding = (context: ServiceContext, pending: Pending, connection?: Connection): void => {
   const { flow, sizes } = context
+  const { bytes } = pending
   flow.count -= 1
   flow.bytes -= bytes
-  if (bytes > sizes.smallWriteBytes) flow.largeBytes -= bytes
+  if (isInWindow(context, pending)) flow.largeBytes -= bytes
   if (connection === undefined) return
   flow.answeredBytes += bytes
   connection.outstandingBytes -= bytes

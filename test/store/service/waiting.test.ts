@@ -95,10 +95,11 @@ it("clients that do not send their announced writes lose their room to the next 
   expect(send()).toBe(3)
 })
 
-it("small writes cannot keep a large one out of the window", () => {
-  const { send, unsent, modest } = withLargeWrites()
+it("small writes, and large reads behind them, cannot keep a large write out of the window", () => {
+  const { unsent, modest } = withLargeWrites()
   for (const client of unsent) for (let xid = 1; xid <= 15; xid += 1) client.say(asking(xid, create("/small", 4000)))
-  expect([modest.announce(1e6), send()]).toEqual([true, 3])
+  for (const client of unsent) client.say(asking(16, { _tag: "exists", path: "/".padEnd(100_000, "a"), watch: false }))
+  expect(modest.announce(1e6)).toBe(true)
 })
 
 it("slow clients are read without a reservation, and delay no complete write", () => {
