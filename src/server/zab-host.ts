@@ -207,21 +207,18 @@ export const openZabHost = Effect.fnUntraced(function* (
     }
   }
 
-  /** The last ACK of each follower that waits for this leader's next flush. */
+  /** The last ACK of each follower that waits for this leader's disk. */
   const delayed = new Map<Connection, WirePacket>()
-  let loggedAtDelay = Zxid.zero
+  const isDiskBehind = (): boolean => database.waitingBytes() > queueBytesMax()
 
   /**
-   * Followers commit without their leader's disk, so nothing else slows the clients down if only that disk is slow. Once it is a full send
-   * queue behind, ACKs wait for its next flush. Returns true if this one waits.
+   * Followers commit without their leader's disk, so nothing else slows the clients down if only that disk is slow. ACKs wait while it is
+   * more than a send queue behind. Returns true if this one waits.
    */
   const delay = (connection: Connection, ack: WirePacket): boolean => {
-    if (delayed.size === 0 && database.waitingBytes() <= queueBytesMax()) return false
+    if (delayed.size === 0 && !isDiskBehind()) return false
     if (connections.with(connection.peer) !== connection || senderOfClientTraffic(state(), connection.peer) !== "learner") return false
-    if (delayed.size === 0) {
-      loggedAtDelay = state().zab.lastLogged
-      options.waitsForDisk?.()
-    }
+    if (delayed.size === 0) options.waitsForDisk?.()
     delayed.set(connection, ack)
     return true
   }
@@ -365,7 +362,7 @@ export const openZabHost = Effect.fnUntraced(function* (
     },
     stepped: () => {
       resume()
-      if (delayed.size > 0 && !Zxid.equal(state().zab.lastLogged, loggedAtDelay)) queueMicrotask(takeDelayed)
+      if (delayed.size > 0 && !isDiskBehind()) queueMicrotask(takeDelayed)
     },
     stop: () => {
       stopped = true

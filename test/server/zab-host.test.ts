@@ -59,7 +59,7 @@ describe("a leader", () => {
     expect(tags[tags.indexOf("COMMIT") - 1]).toBe("SYNC")
   })
 
-  it("commits without its slow disk, but waits for its next flush once it is a send queue behind", async () => {
+  it("commits without its slow disk, but waits for it while it is a send queue behind", async () => {
     const server = await zabServer(undefined, { queueBytesMax: () => 450_000 })
     const learners = [await led(server), await joined(server, 3)]
     const flush = deferred<void>()

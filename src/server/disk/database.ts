@@ -200,10 +200,17 @@ type InternalTask =
 
 type Task = DiskTask | RepairTask | InternalTask
 
-/** Removes all consecutive transactions from the front of the queue, so that they can be logged together. */
+/** A longer backlog takes several flushes. Otherwise a slow disk would finish nothing for so long that it counts as hung. */
+const flushBytesMax = 8 * 1024 * 1024
+
+/** Removes consecutive transactions from the front of the queue, so that they can be logged together. */
 const takeTransactions = (tasks: Task[]): readonly Txn[] => {
   const txns: Txn[] = []
-  for (let task = tasks[0]; task?._tag === "Append"; task = tasks[txns.length]) txns.push(task.txn)
+  let bytes = 0
+  for (let task = tasks[0]; task?._tag === "Append" && bytes < flushBytesMax; task = tasks[txns.length]) {
+    txns.push(task.txn)
+    bytes += bytesOf(task.txn).length
+  }
   tasks.splice(0, txns.length)
   return txns
 }

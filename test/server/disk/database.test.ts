@@ -331,3 +331,12 @@ it("fails without a result if the sync of the log fails", async () => {
   await expect(database.results.until((results) => lastLogged(results) === 2)).rejects.toThrow("EIO")
   expect(lastLogged(database.results.entries)).toBe(1)
 })
+
+it("a long backlog is logged in several flushes", async () => {
+  const database = await openIn(newFolder())
+  for (let counter = 1; counter <= 20; counter += 1) database.submit({ _tag: "Append", txn: txn(counter, 1_000_000) })
+  await database.results.until(() => database.waitingBytes() === 0)
+  const flushes = database.results.entries.map((result) => (result._tag === "Logged" ? result.zxids : []))
+  expect(Math.max(...flushes.map(({ length }) => length))).toBe(9)
+  expect(flushes.flat().map(({ counter }) => counter)).toEqual(Array.from({ length: 20 }, (_, at) => at + 1))
+})
