@@ -80,6 +80,7 @@ const episodes = (timeoutMs: number, client: number): fc.Arbitrary<readonly Step
   const any = weighted<Act>([3, send], [2, move], [1, silence], [1, crash], [4, fault])
   const later = fc.nat(timeoutMs)
   const endOfRole = faultOf("reset", "depose", "restart", "hand over")
+  const overdueMs = 1.5 * timeoutMs + 3 * tickMs
   const soon = fc.nat(150)
   const depose = faultOf("depose").map((one) => ({ ...one, ms: 3 * tickMs }))
   const ofServer = (kind: Fault["kind"], time: number) => faultOf(kind).map((one) => ({ ...one, target: client, ms: time }))
@@ -92,8 +93,14 @@ const episodes = (timeoutMs: number, client: number): fc.Arbitrary<readonly Step
     fc.tuple(step(brief, faultOf("late", "hang")), step(brief, send), step(brief, any), step(brief, endOfRole)),
     // A server returns to a leader that has not committed its writes yet.
     fc.tuple(step(brief, ofServer("hang", 2 * tickMs)), step(brief, send), step(soon, ofServer("reset", 0)), step(soon, any)),
-    // A client dies while the leader cannot ask its server.
-    fc.tuple(step(brief, ofServer("isolate", 2 * timeoutMs + 2 * tickMs)), step(brief, crash)),
+    // A client dies, perhaps while the leader cannot ask its server. A later write shows if the session has ended.
+    fc.tuple(
+      step(brief, fc.oneof(send, ofServer("isolate", overdueMs + tickMs))),
+      step(brief, crash),
+      step(fc.constant(overdueMs), othersWrite),
+    ),
+    // A role ends between the move of a session and its check.
+    fc.tuple(step(brief, fc.constant<Act>({ _tag: "Move", client, by: 0, closes: true })), step(fc.nat(120), ofServer("reset", 0))),
     // A fault meets the end of a timeout.
     fc.tuple(step(brief, fc.oneof(silence, crash)), step(later, fault)),
     // One side of a partition writes, and the other side reads.
