@@ -40,6 +40,8 @@ export type TimeSlices = {
   readonly later: (job: Job) => void
   /** Removes the job from the schedule. */
   readonly cancel: (job: Job) => void
+  /** Ends the scheduled turn after the time of one slice, because other work waits for further turns of the event loop. */
+  readonly shortenTurn: () => void
 }
 
 export type TimeSlicesOptions = {
@@ -100,6 +102,7 @@ export const timeSlicesOf = ({
   /** True if the running job must run again. */
   let isLeft = false
   let isScheduled = false
+  let isShort = false
 
   const begin = (): boolean => {
     if (waiting.length > 0 || usedMs >= turnMs) return false
@@ -151,7 +154,9 @@ export const timeSlicesOf = ({
   const turn = (): void => {
     isScheduled = false
     usedMs = 0
-    for (let job = waiting.pop(); job !== undefined; job = usedMs < turnMs ? waiting.pop() : undefined) {
+    const limitMs = isShort ? sliceMs : turnMs
+    isShort = false
+    for (let job = waiting.pop(); job !== undefined; job = usedMs < limitMs ? waiting.pop() : undefined) {
       job.isWaiting = false
       usedMin = Math.max(usedMin, job.used)
       beganMs = readClock()
@@ -176,6 +181,9 @@ export const timeSlicesOf = ({
       if (job === running) isLeft = true
       else if (!job.isWaiting) put(job)
       schedule()
+    },
+    shortenTurn: () => {
+      isShort = isScheduled
     },
     cancel: (job) => {
       if (job === running) isLeft = false

@@ -39,6 +39,13 @@ const requests = ({ slices, spend }: ReturnType<typeof simulation>, count: numbe
 }
 
 describe("time slices", () => {
+  it("shorten one turn for connections that wait to be accepted", () => {
+    const world = simulation()
+    world.slices.later(requests(world, Number.POSITIVE_INFINITY, 0.25, () => undefined))
+    world.slices.shortenTurn()
+    expect([1, 2].map(() => world.turn() && world.now())).toEqual([1, 11])
+  })
+
   it("serve a client with one request next, even if 600 others have endless work", () => {
     const world = simulation()
     const { slices, turn } = world

@@ -132,6 +132,8 @@ export const clientConnections = ({
   return {
     counters,
     admit: (socket) => {
+      // Node.js accepts only one connection in each turn, and thousands can wait behind this one.
+      slices.shortenTurn()
       counters.accepted += 1
       const remote = remoteOf(socket)
       const { address } = remote
