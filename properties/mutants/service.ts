@@ -313,6 +313,10 @@ store/service/leaving.ts
 store/service/granting.ts
 -nodesLeft <= 0
 +false`,
+  WatchesFillMemory: mutant("the memory of watches has no limit", withOverload)`
+store/service/watching.ts
+-if (watches.bytes <= bytesMax) return
++if (bytesMax > 0) return`,
   EndlessTurns: mutant("a server answers all waiting reads before it handles packets of other servers", withNeighbours)`
 platform/time-slices.ts
 -turnMs = 10,

@@ -27,7 +27,7 @@ import {
 import { disturbanceFaults } from "./faults/disturbances.ts"
 import { failOverFaults, handOverFault } from "./faults/fail-over.ts"
 import { advanceClocks, alone, drawFaults, lateData, longFaults, type SimulatedFault, simulatedFaults, zoneCut } from "./faults/faults.ts"
-import { volumeBytesOf } from "./system/disk-sizes.ts"
+import { drawDisk } from "./system/disk-sizes.ts"
 import { phases } from "./system/event-queue.ts"
 import { fileTree } from "./system/file-tree.ts"
 import { growthOf } from "./faults/growth.ts"
@@ -44,7 +44,7 @@ import { minorityFaults } from "./faults/minority-faults.ts"
 import { answerCostMs, neighbourFaults } from "./faults/neighbours.ts"
 import { nameOf, simulatedNames } from "./system/names.ts"
 import { addressChanges, rowsOfSuccessors, rowsWithoutNames } from "./faults/outside.ts"
-import { overloadFaults } from "./faults/overload.ts"
+import { containerBytesOf, overloadFaults } from "./faults/overload.ts"
 import { speedOf } from "./system/speeds.ts"
 import { idOf, networkOf } from "./system/network.ts"
 import { playOperator } from "./operator/run.ts"
@@ -320,7 +320,8 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
         })
         for (const { id, machine } of ensemble.members)
           machine.speed = speedOf(seed, id, !hasOverload ? "usual" : id > shape.participants ? "scarce observer" : "scarce voter")
-        for (const { id, machine } of ensemble.members) tree.diskOf(machine.host).volumeBytes = volumeBytesOf(seed, id)
+        for (const { id, machine } of ensemble.members) drawDisk(tree.diskOf(machine.host), seed, id, hasOverload)
+        if (hasOverload) for (const { id, machine } of ensemble.members) machine.memoryBytes = containerBytesOf(seed, id)
         repairs = repairsOf(tree, ensemble, {
           keepsQuorum: !hasShortages && standalone === undefined && (hasLosses || !shape.reconfigures),
           removesFiles: standalone === "shrunk",

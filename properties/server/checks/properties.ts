@@ -42,6 +42,7 @@ const general = {
   ClientsMoveInTime: /^after a cut /,
   WritesAreFair: /^among many clients, /,
   LoadOnlySlows: /^under load, /,
+  MemoryWithinBudget: /, but its budget is \d+$/,
   MainThreadIsFree: /waits in its main thread/,
   QuorumCommits: /^no write was acknowledged/,
   StalledFollowersLeave: /still follows, but has acknowledged nothing/,

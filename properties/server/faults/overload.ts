@@ -1,11 +1,13 @@
 /**
- * The fault of the condition `overload`: clients offer more than links and processors can take, in random amounts and at random servers.
+ * The fault of the condition `overload`: clients offer more than links, disks, processors and memory can take, at random servers.
  * `LoadOnlySlows`: this causes no election, each request is answered or its connection closed, no client starves, and afterwards all
  * servers work as before.
  */
 import { setTimeout as sleep } from "node:timers/promises"
+import { Random } from "../../../src/base/random.ts"
 import type { Request } from "../../../src/store/request/request.ts"
 import { pick } from "../../campaign/ensembles.ts"
+import { memoryProblem } from "../checks/memory.ts"
 import type { SimulatedMember, Simulation } from "../ensemble.ts"
 import { someOf } from "../shape.ts"
 import { overloadValueBytes } from "../system/constants.ts"
@@ -22,6 +24,9 @@ const burstRequests = 1000
 /** The time in which the slowest link carries the bursts of two servers, in both directions. */
 const drainMs = (4 * burstBytes) / (scarceBytesPerMs / 3)
 
+/** Draws the memory of a server's container. Unlike the other amounts, it has its real size. */
+export const containerBytesOf = (seed: number, id: number): number => pick(new Random(seed * 10_000 + 9900 + id), [256, 320, 384]) * 2 ** 20
+
 const found = (scene: Scene, what: string): void => scene.found(`LoadOnlySlows: under load, ${what}`)
 
 /** Resolves to false if the work takes longer than `ms`. */
@@ -37,6 +42,22 @@ const keepReading = async (scene: Scene, member: SimulatedMember): Promise<void>
     if (!(await endsWithin((2 * timeoutMs) / 3, handle.ask({ _tag: "exists", path: "/", watch: false }))))
       return found(scene, `server ${member.id} neither answers a read of ${seconds(sentAtMs)} nor closes its connection`)
   }
+}
+
+const keepCheckingMemory = async (scene: Scene, member: SimulatedMember): Promise<void> => {
+  for (; !scene.isOver(); await sleep(1000)) {
+    const problem = await memoryProblem(member)
+    if (problem !== undefined) return scene.found(problem)
+  }
+}
+
+/** Sets watches until their paths would fill the container, or until the server closes the connection. */
+const fillWithWatches = async (scene: Scene, member: SimulatedMember): Promise<void> => {
+  const handle = await openWithNode(scene, member, timeoutMs, scene.newPath(), "Java")
+  // V8 hashes a string of more than 16,383 characters only by its length, which would make the run slow.
+  const name = "w".repeat(16_000)
+  for (let bytes = 0; handle?.isOpen() === true && bytes < (member.machine.memoryBytes ?? 0); bytes += name.length)
+    await handle.ask({ _tag: "exists", path: `/${bytes}${name}`, watch: true })
 }
 
 /** Opens the clients of a server. Returns the function that sends all their writes at once. */
@@ -109,9 +130,12 @@ const overload = async (scene: Scene, limits: readonly number[]): Promise<void> 
   const firstLine = entries.length
   const recover = () => Promise.all(members.map((member) => untilQuick(scene, member)))
   for (const member of members) void keepReading(scene, member)
+  for (const member of members) void keepCheckingMemory(scene, member)
   const bursts = await Promise.all(someOf(random, members, random.between(1, 2)).map((member) => prepareBurst(scene, member)))
+  const watching = random.chance(1 / 3) ? fillWithWatches(scene, pick(random, members)) : undefined
   if (!(await endsWithin(drainMs, Promise.all(bursts.map((send) => send())).then(recover))))
     return found(scene, `the servers have not finished the writes after ${seconds(drainMs)}`)
+  await watching
   await exceedLimit(scene, limits)
   if (!(await endsWithin(timeoutMs, recover()))) found(scene, "a server stays slow after the last write")
   if (!(await endsWithin(drainMs, writeBesideCrowd(scene, pick(random, scene.learners)))))

@@ -4,9 +4,14 @@
  */
 import { Random } from "../../../src/base/random.ts"
 import type { File, Folder, Node } from "./disk.ts"
+import type { DiskState } from "./file-tree.ts"
+import { diskRateOf } from "./speeds.ts"
 
-/** Draws the size of a server's volumes, between 4 KiB and 1 MiB. */
-export const volumeBytesOf = (seed: number, id: number): number => 2 ** new Random(seed * 10_000 + 9700 + id).between(12, 20)
+/** Draws the rate of a server's disk, and the size of its volumes, between 4 KiB and 1 MiB. */
+export const drawDisk = (disk: DiskState, seed: number, id: number, isScarce = false): void => {
+  disk.volumeBytes = 2 ** new Random(seed * 10_000 + 9700 + id).between(12, 20)
+  disk.bytesPerMs = diskRateOf(seed, id, isScarce)
+}
 
 /** True if `file` in this folder cannot grow to `end` bytes. Several names of a file take its space once. */
 export const lacksSpace = ({ written }: Folder, volumeBytes: number, file: File, end: number): boolean => {

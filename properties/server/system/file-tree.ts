@@ -62,6 +62,10 @@ export type DiskState = {
   fileBytesMax: number
   /** The size of each volume (disk-sizes.ts); undefined for no limit. */
   volumeBytes?: number
+  /** The rate of writing; undefined for no limit. */
+  bytesPerMs?: number
+  /** The simulated time at which the disk has written all bytes so far. */
+  busyUntilMs?: number
   /** True if the disk reports little free space. Writes still succeed. */
   isNearlyFull?: boolean
   /** True if the disk reports a sync without doing it. */

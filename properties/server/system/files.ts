@@ -52,6 +52,11 @@ export const filesOf = (world: World, tree: FileTree) => {
         (ms, { calls, concerns, untilMs }) => (calls.test(name) && concerns.test(path) ? Math.max(ms, untilMs - world.now()) : ms),
         0,
       )
+  /** The time for which a call waits. Writes go to the cache, and a sync waits for those of all files that its usual time does not cover. */
+  const waitMs = (process: SimulatedProcess, name: string, path: string): number => {
+    const { busyUntilMs = 0 } = tree.diskOf(process.machine.host)
+    return Math.max(hangMs(process, name, path), name.endsWith("sync") ? busyUntilMs - world.now() - syncMs : 0)
+  }
   /** The path of a descriptor, or the path itself. */
   const pathOf = (target: string | number): string =>
     typeof target === "string" ? target : (filesOfProcess(world.current() as SimulatedProcess).get(target)?.path ?? "")
@@ -62,7 +67,7 @@ export const filesOf = (world: World, tree: FileTree) => {
       // The kernel answers these calls from its memory.
       if (pathOf(target).startsWith("/proc/")) return call(target, ...rest)
       const process = world.current() as SimulatedProcess
-      const ms = hangMs(process, name, pathOf(target))
+      const ms = waitMs(process, name, pathOf(target))
       process.atBlockingCall?.(name, pathOf(target))
       if (ms > 0) world.block(ms)
       return call(target, ...rest)
@@ -82,7 +87,7 @@ export const filesOf = (world: World, tree: FileTree) => {
       }
       const done = random.chance(0.5) ? attempt() : undefined
       const { delayMs } = tree.diskOf(process.machine.host)
-      const ms = hangMs(process, name, path) + random.fraction() * random.fraction() * (longestMs + delayMs)
+      const ms = waitMs(process, name, path) + random.fraction() * random.fraction() * (longestMs + delayMs)
       world.schedule(process, ms, phases.arrival, () => (done ?? attempt())())
     })
   }
@@ -152,10 +157,11 @@ export const filesOf = (world: World, tree: FileTree) => {
     const file = fileOf(one, "write")
     const bytes = typeof given === "string" ? Buffer.from(given) : given
     const position = one.appends ? bytesOf(file).length : (at ?? one.position)
-    const room = tree.diskOf(process.machine.host).fileBytesMax - position
+    const disk = tree.diskOf(process.machine.host)
+    const room = disk.fileBytesMax - position
     if (room <= 0) throw systemError("ENOSPC", "write", one.path)
     const length = Math.min(count ?? bytes.length - from, room)
-    const { volumeBytes } = tree.diskOf(process.machine.host)
+    const { volumeBytes, bytesPerMs, busyUntilMs = 0 } = disk
     const folder = tree.find(dirname(one.path))
     if (volumeBytes !== undefined && folder?._tag === "Folder" && lacksSpace(folder, volumeBytes, file, position + length))
       throw systemError("ENOSPC", "write", one.path)
@@ -164,6 +170,7 @@ export const filesOf = (world: World, tree: FileTree) => {
     const part = length > 1 && random.chance(0.01) ? random.between(1, length) : length
     const written = length > indivisibleBytes ? part : length
     write(file, position, bytes.subarray(from, from + written), world.now())
+    if (bytesPerMs !== undefined) disk.busyUntilMs = Math.max(busyUntilMs, world.now()) + written / bytesPerMs
     if (at === undefined || at === null) one.position = position + written
     return written
   }

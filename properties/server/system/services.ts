@@ -58,7 +58,7 @@ export const simulatedSystem = (scene: Scene, sizes: ServerSizes, gss?: Gss): Sy
     machine: {
       hostName: () => world.current()?.machine.host ?? "",
       userName: () => "root",
-      memoryBytes: () => memoryBytes,
+      memoryBytes: () => world.current()?.machine.memoryBytes ?? memoryBytes,
       heap: () => heap,
       // Faults end and pause a process without signals.
       onSignal: () => () => undefined,

@@ -25,3 +25,7 @@ export const speedOf = (seed: number, id: number, kind: "usual" | "scarce voter"
   const factor = pick(random, kind === "scarce voter" ? [1, 4, 30] : [1 / 3, 1])
   return { bytesPerMs: factor * scarceBytesPerMs, workMs: pick(random, [0.016, 0.2, 0.6]) }
 }
+
+/** Draws the rate at which a server's disk writes, in bytes per ms. */
+export const diskRateOf = (seed: number, id: number, isScarce: boolean): number =>
+  pick(new Random(seed * 10_000 + 9800 + id), isScarce ? [2, 8, 60].map((factor) => factor * scarceBytesPerMs) : [20_000, 125_000, 500_000])

@@ -12,6 +12,8 @@ export type Machine = {
   /** The address of the machine, which is also the name of its folder. */
   readonly host: string
   speed: Speed
+  /** The memory limit of a container; undefined for a large machine. */
+  memoryBytes?: number
   /** False after a power loss, until a process starts. */
   isUp: boolean
   /** The difference between the machine's wall clock and the simulated time, in ms. */
