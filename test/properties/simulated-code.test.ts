@@ -50,7 +50,7 @@ const isCheck = (module: string): boolean => /^(?:packages|src\/(?:audit|page|cl
 /** Functions that prepare a simulation or read its result. No server needs them. */
 const instruments = new Set([
   "src/base/random.ts: Random",
-  // Only for stored runs of earlier versions.
+  // Only for stored runs and inputs of earlier versions.
   "src/protocol/adapter.ts: createServer",
   "src/base/plural.ts: counted",
   "src/protocol/machine/state.ts: actions",

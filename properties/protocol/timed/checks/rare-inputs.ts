@@ -1,14 +1,15 @@
 /** Probes with inputs that need a reaction, and that few runs have: the end of a long wait, a foreign server, and the inputs of `zoocheck/protocol`. */
 import { isQuorumOf, isVoter, weightOf } from "../../../../src/base/ensemble.ts"
 import * as Zxid from "../../../../src/base/zxid.ts"
-import * as Exported from "../../../../src/protocol/adapter.ts"
+import type * as Exported from "../../../../src/protocol/adapter.ts"
+import { createServer as createExported } from "../../../../src/protocol/adapter.ts"
 import { standing } from "../../../../src/protocol/election/election.ts"
 import { noId, type Notification, type Origin } from "../../../../src/protocol/election/notification.ts"
 import { extendedPing } from "../../../../src/protocol/machine/extensions.ts"
 import { statusOf } from "../../../../src/protocol/machine/heartbeats.ts"
 import { hasEnded, senderOfClientTraffic } from "../../../../src/protocol/machine/roles.ts"
 import { rules } from "../../../../src/protocol/machine/rules.ts"
-import { server } from "../../../../src/protocol/machine/server.ts"
+import { createServer } from "../../../../src/protocol/machine/server.ts"
 import type { Input, Output, State, StepResult } from "../../../../src/protocol/machine/state.ts"
 import { otherVoters, peerOf } from "../../../../src/protocol/machine/voting.ts"
 import type { Packet } from "../../../../src/protocol/zab/packet.ts"
@@ -211,7 +212,8 @@ const joinsOnlyAgreedLeader: Property = {
   },
 }
 
-const exported = Exported.createServer(rules)
+const exported = createExported(rules)
+const server = createServer(rules)
 
 const tagsOf = ({ outputs }: Pick<Exported.StepResult, "outputs">): string => outputs.map(({ _tag }) => _tag).join()
 
