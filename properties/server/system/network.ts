@@ -262,7 +262,8 @@ export const networkOf = (
     else if (!endpoint.isShut) transmit(endpoint, "end")
   }
   const endpointOf = (process: SimulatedProcess, link: Link, isCaller: boolean, ends: readonly [Address, Address]): Endpoint => {
-    const unreadMax = Math.max(pick(random, unreadLimits), link.latencyMs > 0 ? pieceBytes : 0)
+    const drawn = Math.max(pick(random, unreadLimits), link.latencyMs > 0 ? pieceBytes : 0)
+    const unreadMax = Math.min(drawn, process.machine.speed.socketBytesMax ?? drawn)
     const endpoint = new Endpoint(process, link, isCaller, ends, unreadMax)
     endpointsOf(process).add(endpoint)
     link.endpoints.add(endpoint)

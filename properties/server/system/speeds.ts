@@ -7,6 +7,8 @@ export type Speed = {
   readonly bytesPerMs: number
   /** The processor time before each reading of the clock. A server reads it for each request and each transaction. */
   readonly workMs: number
+  /** The most unread bytes of a connection. Runs with scaled amounts need it, or a socket would hide a whole burst from its sender. */
+  readonly socketBytesMax?: number
 }
 
 /** The speed of the clients' machines, so that only servers delay a request. */
@@ -23,7 +25,7 @@ export const speedOf = (seed: number, id: number, kind: "usual" | "scarce voter"
   const random = new Random(seed * 10_000 + 9600 + id)
   if (kind === "usual") return { bytesPerMs: pick(random, [5000, 25_000, 125_000]), workMs: pick(random, [0.001, 0.004, 0.016]) }
   const factor = pick(random, kind === "scarce voter" ? [1, 4, 30] : [1 / 3, 1])
-  return { bytesPerMs: factor * scarceBytesPerMs, workMs: pick(random, [0.016, 0.2, 0.6]) }
+  return { bytesPerMs: factor * scarceBytesPerMs, workMs: pick(random, [0.016, 0.2, 0.6]), socketBytesMax: 65_536 }
 }
 
 /** Draws the rate at which a server's disk writes, in bytes per ms. */

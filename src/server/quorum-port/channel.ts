@@ -132,6 +132,8 @@ export const channelOver = ({
   let isCatchingUp = from === "learner"
   /** True on a leader until the socket has taken the whole synchronization, which ends with NEWLEADER. */
   let isSendingSynchronization = from === "learner"
+  /** True on a leader that has sent INFORM. An observer answers only PINGs, which can wait behind these transactions for any time. */
+  let isToObserver = false
   /** True after NEWLEADER is acknowledged. */
   let isSynchronized = false
 
@@ -160,6 +162,7 @@ export const channelOver = ({
       synchronizationBytes += snapshotBytes
       // The system takes a few new transactions at once, also if the connection is broken. So they count only if the queue is longer.
       if (isCatchingUp && (isSendingSynchronization || hasMore)) recordSign()
+      else if (isToObserver && hasMore && queue.length() > sizes.caughtUpBytes) recordSign()
       if (!isSynchronizing && !hasMore) isSendingSynchronization = false
       if (!isSynchronized || queue.length() > sizes.caughtUpBytes) return
       isCatchingUp = false
@@ -277,6 +280,7 @@ export const channelOver = ({
       counters.bytesSent += bytes.length
       if (isSynchronizing) synchronizationBytes += bytes.length
       if (packet._tag === "TRUNC") synchronizationBytes += treeBytes()
+      if (packet._tag === "INFORM") isToObserver = true
       if (packet._tag === "NEWLEADER") isSynchronizing = false
       const bytesMax = queueBytesMax() + (isCatchingUp ? Math.max(synchronizationBytes, treeBytes()) : 0)
       if (queue.length() > bytesMax) end("slow", `more than ${bytesMax} bytes wait to be sent`)
