@@ -4,7 +4,7 @@ import * as Zxid from "../../../../src/base/zxid.ts"
 import { extensionOf } from "../../../../src/protocol/machine/extensions.ts"
 import { historyOf, isPrefix } from "../../zab/world/world.ts"
 import { isConnected } from "../due.ts"
-import { isHealthy } from "../situation.ts"
+import { isHealthy, isIntact } from "../situation.ts"
 import { isApache, isLinked, serverAt, surroundingsOf } from "../world.ts"
 import { allHold, type Properties, type Property } from "./property.ts"
 
@@ -12,7 +12,8 @@ const stallsAreReal: Property = {
   ofOutput: {
     DropFollower: ({ output: { follower }, at, step: { input } }, { before }, course) => {
       const surroundings = surroundingsOf(before)
-      const works = isHealthy(before, follower - 1) && isLinked(surroundings, at, follower - 1)
+      // A server that has lost files must acknowledge no proposal.
+      const works = isHealthy(before, follower - 1) && isIntact(before, follower - 1) && isLinked(surroundings, at, follower - 1)
       return allHold(course, {
         "a leader drops no follower whose disk and link work":
           input?._tag !== "HalfTick" || !works || surroundings.nowMs - course.calmSinceMs <= before.stage.role.tickMs,
