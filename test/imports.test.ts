@@ -78,7 +78,7 @@ it("the folders of the server do not depend on each other in a circle", () => {
 })
 
 it("a forbidden import and a cycle would be found", () => {
-  const [zab, election] = ["src/protocol/zab/a.ts", "src/protocol/election/b.ts"]
+  const [zab, election] = ["src/protocol/zookeeper/zab/a.ts", "src/protocol/zookeeper/election/b.ts"]
   const planted: Graph = new Map([
     [zab, ["src/base/zxid.ts", election, "libraries"]],
     [election, [zab]],

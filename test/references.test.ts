@@ -16,7 +16,7 @@ import type { Action as ZabWorldAction } from "../properties/protocol/zab/world/
 import { protocol } from "../properties/protocol/zab/world/world.ts"
 import { loadFiles } from "../packages/tla/src/index.ts"
 import { effects } from "../src/page/effects.ts"
-import { actions as zabActions } from "../src/protocol/zab/state.ts"
+import { actions as zabActions } from "../src/protocol/zookeeper/zab/state.ts"
 
 const root = fileURLToPath(new URL("..", import.meta.url))
 const read = (file: string): string => readFileSync(join(root, file), "utf8")
@@ -58,7 +58,7 @@ describe("references to the specification", () => {
     expect(named.filter(({ name }) => !known.has(name))).toEqual([])
   })
 
-  it.each(["src/protocol/election/rules.ts", "src/protocol/zab/rules.ts", "src/protocol/machine/rules.ts"])(
+  it.each(["src/protocol/zookeeper/election/rules.ts", "src/protocol/zookeeper/zab/rules.ts", "src/protocol/machine/rules.ts"])(
     "explain every decision in %s",
     (file) => {
       const [, rules = ""] = /^export type Rules = \{\n(.*?)^\}/ms.exec(read(file)) ?? []

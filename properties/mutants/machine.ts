@@ -10,7 +10,7 @@
  *   server lead whose history is the newest in some quorum.
  */
 import { type RepairRules, repairRules } from "../../src/protocol/machine/repair.ts"
-import { isEstablished } from "../../src/protocol/zab/state.ts"
+import { isEstablished } from "../../src/protocol/zookeeper/zab/state.ts"
 import { rules as electionWorld, type Rules as ElectionWorldRules } from "../protocol/elections/world/quorum-peer.ts"
 import type { Rules } from "../protocol/machine/world.ts"
 import * as Zab from "../protocol/zab/world/world.ts"

@@ -3,9 +3,9 @@
  */
 import { isVoter, weightOf } from "../../src/base/ensemble.ts"
 import * as Zxid from "../../src/base/zxid.ts"
-import type { Vote } from "../../src/protocol/election/notification.ts"
-import type { Rules as ElectionRules } from "../../src/protocol/election/rules.ts"
-import { equal, mayLead } from "../../src/protocol/election/vote.ts"
+import type { Vote } from "../../src/protocol/zookeeper/election/notification.ts"
+import type { Rules as ElectionRules } from "../../src/protocol/zookeeper/election/rules.ts"
+import { equal, mayLead } from "../../src/protocol/zookeeper/election/vote.ts"
 import type { BoundName } from "../protocol/elections/bounds/bounds.ts"
 import type { Rules } from "../protocol/elections/world/quorum-peer.ts"
 import { type RuleMutant, ruleMutant } from "./rules.ts"

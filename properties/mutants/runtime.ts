@@ -125,11 +125,11 @@ server/zab-host.ts
 +      queueMicrotask(() => takeAcknowledgement(connection))
 +      acknowledged.set(connection, packet)`,
   EarlyAckIsNewLeaders: mutant("a leader takes the first acknowledgement of a learner for that of NEWLEADER")`
-protocol/zab/leader.ts
+protocol/zookeeper/zab/leader.ts
 -    if (!Zxid.equal(zxid, markerOf(state.epoch))) {
 +    if (Zxid.isMarker(zxid) && !Zxid.equal(zxid, markerOf(state.epoch))) {`,
   EarlyAckRefused: mutant("a leader closes the connection of a learner that acknowledges a proposal before NEWLEADER")`
-protocol/zab/leader.ts
+protocol/zookeeper/zab/leader.ts
 -      return ignored(
 -        Zxid.compare(zxid, learner.told) > 0 ? withLearner(state, position, { ...learner, told: zxid }) : state,
 -      )

@@ -3,7 +3,7 @@
  */
 import { isMarker, type Zxid } from "../../src/base/zxid.ts"
 import { active, awaitsDisk } from "../../src/protocol/machine/roles.ts"
-import type { Packet } from "../../src/protocol/zab/packet.ts"
+import type { Packet } from "../../src/protocol/zookeeper/zab/packet.ts"
 import type { Input, Output, Server as StateMachine, State, StepResult } from "../../src/protocol/machine/state.ts"
 import type { Rules as ServerRules } from "../../src/protocol/machine/rules.ts"
 import type { BoundName } from "../protocol/machine/bounds.ts"

@@ -1,7 +1,7 @@
 /** Wrong steps of Zab, for mutants that differ from the protocol in more than one decision. Each function wraps the correct steps. */
 import * as Zxid from "../../src/base/zxid.ts"
-import { type Packet, protocolVersion, type Txn } from "../../src/protocol/zab/packet.ts"
-import { above, type State, withoutRole } from "../../src/protocol/zab/state.ts"
+import { type Packet, protocolVersion, type Txn } from "../../src/protocol/zookeeper/zab/packet.ts"
+import { above, type State, withoutRole } from "../../src/protocol/zookeeper/zab/state.ts"
 import type { Input, Machine, Output, StepResult, Task } from "../protocol/zab/world/machine.ts"
 
 type Step = (correct: Machine) => Machine

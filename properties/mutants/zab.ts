@@ -3,8 +3,8 @@
  * of the server. Module SyncMutants in `spec/` has a fault of the same name.
  */
 import * as Zxid from "../../src/base/zxid.ts"
-import { upTo } from "../../src/protocol/zab/state.ts"
-import { type Decide, type Decision, diff, lastCommitted, snap } from "../../src/protocol/zab/sync-decision.ts"
+import { upTo } from "../../src/protocol/zookeeper/zab/state.ts"
+import { type Decide, type Decision, diff, lastCommitted, snap } from "../../src/protocol/zookeeper/zab/sync-decision.ts"
 import type { BoundName } from "../protocol/zab/explorer/bounds.ts"
 import type { Machine } from "../protocol/zab/world/machine.ts"
 import type { Rules } from "../protocol/zab/world/world.ts"

@@ -1,7 +1,7 @@
 /** Predicts the next election: the leader, and the transactions that the servers would lose or commit because of it. */
 import { type Ensemble, isQuorum, isQuorumOf } from "../base/ensemble.ts"
 import * as Zxid from "../base/zxid.ts"
-import { outranks, mayLead } from "../protocol/election/vote.ts"
+import { outranks, mayLead } from "../protocol/zookeeper/election/vote.ts"
 import type { Shared } from "./common-state.ts"
 import type { Server } from "./data-folders.ts"
 import type { Facts } from "./facts.ts"

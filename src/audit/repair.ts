@@ -1,8 +1,8 @@
 /** Predicts which servers of zoocheck are under repair after a start of all servers, and whether the others are a quorum. */
 import { type Ensemble, isVoter } from "../base/ensemble.ts"
 import * as Zxid from "../base/zxid.ts"
-import type { Vote } from "../protocol/election/notification.ts"
-import { outranks, mayLead, notificationOf } from "../protocol/election/vote.ts"
+import type { Vote } from "../protocol/zookeeper/election/notification.ts"
+import { outranks, mayLead, notificationOf } from "../protocol/zookeeper/election/vote.ts"
 import {
   areAllRestored,
   atStart,

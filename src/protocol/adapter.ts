@@ -22,8 +22,8 @@ import type {
   State as ProcessState,
   StepResult as ProcessStep,
 } from "./machine/state.ts"
-import type { Input as ZabInput } from "./zab/state.ts"
-import { createZab, type Zab } from "./zab/zab.ts"
+import type { Input as ZabInput } from "./zookeeper/zab/state.ts"
+import { createZab, type Zab } from "./zookeeper/zab/zab.ts"
 
 /** Conclusions that a process draws itself, from connections, timers and transactions. */
 type Conclusion =

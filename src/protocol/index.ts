@@ -18,7 +18,7 @@ export {
 } from "../base/ensemble.ts"
 export { compare as compareZxids, type Zxid } from "../base/zxid.ts"
 
-export { createElection, initial as initialElection, times as electionTimes } from "./election/election.ts"
+export { createElection, initial as initialElection, times as electionTimes } from "./zookeeper/election/election.ts"
 export type {
   Action as ElectionAction,
   Input as ElectionInput,
@@ -26,11 +26,11 @@ export type {
   Settings as ElectionSettings,
   State as ElectionState,
   StepResult as ElectionStep,
-} from "./election/election.ts"
-export type { Notification, ServerState as ElectionRole, Vote } from "./election/notification.ts"
-export type { Rules as ElectionRules } from "./election/rules.ts"
+} from "./zookeeper/election/election.ts"
+export type { Notification, ServerState as ElectionRole, Vote } from "./zookeeper/election/notification.ts"
+export type { Rules as ElectionRules } from "./zookeeper/election/rules.ts"
 
-export { initial as initialZab } from "./zab/state.ts"
+export { initial as initialZab } from "./zookeeper/zab/state.ts"
 export type {
   Action as ZabAction,
   Input as ZabInput,
@@ -39,11 +39,11 @@ export type {
   Settings as ZabSettings,
   State as ZabState,
   StepResult as ZabStep,
-} from "./zab/state.ts"
-export type { DiskResult, DiskTask } from "./zab/disk-task.ts"
-export type { LeaderPacket, LearnerPacket, Packet, Txn } from "./zab/packet.ts"
-export type { Rules as ZabRules } from "./zab/rules.ts"
-export { createZab, type Zab } from "./zab/zab.ts"
+} from "./zookeeper/zab/state.ts"
+export type { DiskResult, DiskTask } from "./zookeeper/zab/disk-task.ts"
+export type { LeaderPacket, LearnerPacket, Packet, Txn } from "./zookeeper/zab/packet.ts"
+export type { Rules as ZabRules } from "./zookeeper/zab/rules.ts"
+export { createZab, type Zab } from "./zookeeper/zab/zab.ts"
 
 export { pauses as rolePauses } from "./machine/times.ts"
 export { type Rules, rules } from "./machine/rules.ts"

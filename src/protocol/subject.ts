@@ -8,17 +8,17 @@ import type {
   Output as ElectionOutput,
   Settings as ElectionSettings,
   State as ElectionState,
-} from "./election/election.ts"
+} from "./zookeeper/election/election.ts"
 import type { Output as OwnOutput } from "./machine/state.ts"
-import type { DiskTask } from "./zab/disk-task.ts"
-import type { Txn } from "./zab/packet.ts"
+import type { DiskTask } from "./zookeeper/zab/disk-task.ts"
+import type { Txn } from "./zookeeper/zab/packet.ts"
 import type {
   Input as ZabInput,
   Output as ZabOutput,
   Recovered,
   Settings as ZabSettings,
   State as ZabState,
-} from "./zab/state.ts"
+} from "./zookeeper/zab/state.ts"
 import type { Input as ServerInput, Settings as ServerSettings, State as ServerState } from "./adapter.ts"
 
 /** The names of the parts. `follower` is the learner's half of Zab. */

@@ -4,8 +4,8 @@
  * answer or event must be taken back, and no tree must be read from the disk.
  */
 import * as Zxid from "../base/zxid.ts"
-import type { Txn } from "../protocol/zab/packet.ts"
-import { above, upTo } from "../protocol/zab/state.ts"
+import type { Txn } from "../protocol/zookeeper/zab/packet.ts"
+import { above, upTo } from "../protocol/zookeeper/zab/state.ts"
 
 export type DeliveriesOptions = {
   readonly apply: (txn: Txn, isCommitted: boolean) => void

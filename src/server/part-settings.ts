@@ -2,7 +2,7 @@
 import type { Sizes } from "../base/sizes.ts"
 import { epochMax } from "../base/zxid.ts"
 import type { Machine } from "../platform/machine.ts"
-import { times } from "../protocol/election/election.ts"
+import { times } from "../protocol/zookeeper/election/election.ts"
 import { effectiveConfiguration, type Members } from "../protocol/machine/membership.ts"
 import type { Settings } from "../protocol/machine/state.ts"
 import { bootstrapMs, pauses } from "../protocol/machine/times.ts"

@@ -4,8 +4,8 @@
  */
 import { firstCounter, type Zxid } from "../base/zxid.ts"
 import type { Applied } from "../store/tree/apply.ts"
-import type { Txn } from "../protocol/zab/packet.ts"
-import type { DiskResult } from "../protocol/zab/disk-task.ts"
+import type { Txn } from "../protocol/zookeeper/zab/packet.ts"
+import type { DiskResult } from "../protocol/zookeeper/zab/disk-task.ts"
 import type { Database } from "./disk/database.ts"
 
 export type StandaloneLog = {

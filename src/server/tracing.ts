@@ -6,7 +6,7 @@ import type { Recovered, Step } from "../protocol/machine/state.ts"
 import { changesElection, eventsOf, recoveredEvent } from "../protocol/trace/steps.ts"
 import { traceHeader } from "../protocol/trace/writing.ts"
 import { repairEvent, tracedMembers, zabEventIn, zabHeader, zabStart, type ZabStep } from "../protocol/trace/zab-steps.ts"
-import type { Zab } from "../protocol/zab/zab.ts"
+import type { Zab } from "../protocol/zookeeper/zab/zab.ts"
 import type { Log } from "./log/log.ts"
 import type { TraceFile, TraceFileError } from "./trace-file.ts"
 

@@ -1,7 +1,7 @@
 /** Waits until running servers agree on a leader. Errors contain the last vote of each server. */
 import { setTimeout as pause } from "node:timers/promises"
 import { format } from "../../src/base/zxid.ts"
-import type { Notification } from "../../src/protocol/election/notification.ts"
+import type { Notification } from "../../src/protocol/zookeeper/election/notification.ts"
 import type { ServerFiles } from "./ensemble-files.ts"
 import { probe } from "./probe.ts"
 import type { ServerProcess } from "./server-process.ts"

@@ -5,7 +5,7 @@
 import { connect } from "node:net"
 import { nobody } from "../../src/base/ensemble.ts"
 import { none } from "../../src/base/zxid.ts"
-import type { Notification } from "../../src/protocol/election/notification.ts"
+import type { Notification } from "../../src/protocol/zookeeper/election/notification.ts"
 import { decodeNotification, encodeNotification, frame, takeFrame } from "../../src/store/wire/notification.ts"
 import { encodeHandshake } from "../../src/store/wire/handshake.ts"
 

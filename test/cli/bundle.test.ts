@@ -56,17 +56,17 @@ describe("bin/zoocheck", () => {
 
   it("runs the sources after one was changed or removed", () => {
     put(source, 0)
-    put("src/protocol/election/vote.ts", 0)
+    put("src/protocol/zookeeper/election/vote.ts", 0)
     put(bundle, 1)
     expect(output()).toBe(bundle)
-    put("src/protocol/election/vote.ts", 2)
+    put("src/protocol/zookeeper/election/vote.ts", 2)
     expect(output()).toBe(source)
     put(bundle, 3)
     expect(output()).toBe(bundle)
     put("packages/tla/src/index.ts", 4)
     expect(output()).toBe(source)
     put(bundle, 5)
-    unlinkSync(join(root, "src/protocol/election/vote.ts"))
+    unlinkSync(join(root, "src/protocol/zookeeper/election/vote.ts"))
     expect(output()).toBe(source)
   })
 

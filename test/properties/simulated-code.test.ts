@@ -93,8 +93,8 @@ describe("simulations and explorations", () => {
     ["server/runs.ts", "src/cli/zk-server/start.ts"],
     ["protocol/machine/world.ts", "src/protocol/machine/server.ts"],
     ["store/disk/server.ts", "src/server/disk/database.ts"],
-    ["protocol/zab/world/world.ts", "src/protocol/zab/zab.ts"],
-    ["protocol/elections/world/quorum-peer.ts", "src/protocol/election/election.ts"],
+    ["protocol/zab/world/world.ts", "src/protocol/zookeeper/zab/zab.ts"],
+    ["protocol/elections/world/quorum-peer.ts", "src/protocol/zookeeper/election/election.ts"],
   ])("%s runs %s", (file, module) => {
     expect([...loadedFrom(fromDisk, join("properties", file)).keys()]).toContain(module)
     expect([...server.keys()]).toContain(module)

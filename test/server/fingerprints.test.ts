@@ -1,6 +1,6 @@
 /** A learner compares its history with the fingerprint of its leader. */
 import { expect, it } from "vitest"
-import type { Txn } from "../../src/protocol/zab/packet.ts"
+import type { Txn } from "../../src/protocol/zookeeper/zab/packet.ts"
 import { fingerprintInMemory, historyProblem } from "../../src/server/fingerprints.ts"
 import { errorCode } from "../../src/store/request/error-code.ts"
 import { digestOf } from "../../src/store/tree/apply.ts"

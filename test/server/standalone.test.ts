@@ -11,7 +11,7 @@ import { type ConfigurationRefused, loadServerConfig } from "../../src/server/co
 import { openDatabase } from "../../src/server/disk/database.ts"
 import { foldersOf } from "../../src/server/disk/folders.ts"
 import { openStandalone, type StandaloneServer } from "../../src/server/standalone.ts"
-import { emptySnapshot } from "../../src/protocol/zab/learner.ts"
+import { emptySnapshot } from "../../src/protocol/zookeeper/zab/learner.ts"
 import { nodeLayer } from "../../src/server/system/services.ts"
 import { nodeSystem } from "../../src/server/system/system.ts"
 import { folder } from "./running.ts"

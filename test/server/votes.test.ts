@@ -2,8 +2,8 @@
 import { describe, expect, it, vi } from "vitest"
 import type { ServerId } from "../../src/base/ensemble.ts"
 import type { Zxid } from "../../src/base/zxid.ts"
-import { notificationOf } from "../../src/protocol/election/vote.ts"
-import type { Notification } from "../../src/protocol/election/notification.ts"
+import { notificationOf } from "../../src/protocol/zookeeper/election/vote.ts"
+import type { Notification } from "../../src/protocol/zookeeper/election/notification.ts"
 import { introducedCaller, type RawPeer, rawServer } from "./election-port/raw-peer.ts"
 import { ensemble, type Ensemble, type Running } from "./running.ts"
 

@@ -1,6 +1,6 @@
 /** Structures that clients can make large are limited in bytes. */
 import { expect, it } from "vitest"
-import { bytesIn, lastAfter, type TxnList } from "../../src/protocol/zab/txn-list.ts"
+import { bytesIn, lastAfter, type TxnList } from "../../src/protocol/zookeeper/zab/txn-list.ts"
 import { watchesOf } from "../../src/store/service/watch/watches.ts"
 import { RecentTxns } from "../../src/store/storage/window.ts"
 

@@ -4,9 +4,9 @@
  */
 import { isVoter, type ServerId } from "../../../src/base/ensemble.ts"
 import type { Input } from "../../../src/protocol/machine/state.ts"
-import type { DiskTask } from "../../../src/protocol/zab/disk-task.ts"
-import type { Packet, Txn } from "../../../src/protocol/zab/packet.ts"
-import { above, lastZxidOf, type State as ZabState } from "../../../src/protocol/zab/state.ts"
+import type { DiskTask } from "../../../src/protocol/zookeeper/zab/disk-task.ts"
+import type { Packet, Txn } from "../../../src/protocol/zookeeper/zab/packet.ts"
+import { above, lastZxidOf, type State as ZabState } from "../../../src/protocol/zookeeper/zab/state.ts"
 
 /** The inputs that replace the oldest `count` packets of a connection. */
 type Replacement = { readonly inputs: readonly Input[]; readonly count: number }

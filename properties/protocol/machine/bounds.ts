@@ -1,6 +1,6 @@
 /** The bounds of the exploration of complete servers. */
 import { ensembleOf } from "../../../src/base/ensemble.ts"
-import type { Txn } from "../../../src/protocol/zab/packet.ts"
+import type { Txn } from "../../../src/protocol/zookeeper/zab/packet.ts"
 import { membersOf, type Shape } from "../../campaign/ensembles.ts"
 import { counterLimit } from "../elections/abstraction/state.ts"
 import { type Faults, noFaults } from "../zab/world/world.ts"

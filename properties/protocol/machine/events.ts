@@ -2,7 +2,7 @@
 import { isQuorum } from "../../../src/base/ensemble.ts"
 import { ignores, isUnderRepair } from "../../../src/protocol/machine/repair.ts"
 import { awaitsDisk, isWithdrawn } from "../../../src/protocol/machine/roles.ts"
-import { isSynchronized } from "../../../src/protocol/zab/state.ts"
+import { isSynchronized } from "../../../src/protocol/zookeeper/zab/state.ts"
 import { pairBit } from "../zab/world/world.ts"
 import { type Reader, whole } from "../../explorer/cached.ts"
 import { hasIntactQuorum, isBeyondProof, losses } from "./loss.ts"

@@ -5,7 +5,7 @@
 import type { Ensemble, ServerId } from "../../../src/base/ensemble.ts"
 import { membersAtStart } from "../../../src/protocol/machine/membership.ts"
 import type { Settings } from "../../../src/protocol/machine/state.ts"
-import type { Packet } from "../../../src/protocol/zab/packet.ts"
+import type { Packet } from "../../../src/protocol/zookeeper/zab/packet.ts"
 
 const versionOf = (epoch: number, counter: number): bigint => (BigInt(epoch) << 32n) + BigInt(counter)
 

@@ -2,7 +2,7 @@
 import { isQuorum, meetsEveryQuorum } from "../../../src/base/ensemble.ts"
 import type { Loss } from "../../../src/protocol/machine/repair.ts"
 import type { State } from "../../../src/protocol/machine/state.ts"
-import { lastZxidOf } from "../../../src/protocol/zab/state.ts"
+import { lastZxidOf } from "../../../src/protocol/zookeeper/zab/state.ts"
 import type { Reader } from "../../explorer/cached.ts"
 import { type Disk, durableOf, historyOf } from "../zab/world/world.ts"
 import type { Position, Server, Stage } from "./world.ts"

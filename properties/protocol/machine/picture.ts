@@ -1,8 +1,8 @@
 /** Shows runs of complete servers on a page. Each server has separate lanes for its memory, its queue of disk tasks, and its disk. */
-import type { Notification } from "../../../src/protocol/election/notification.ts"
+import type { Notification } from "../../../src/protocol/zookeeper/election/notification.ts"
 import { type Change, standing } from "../../../packages/viewer/run.ts"
 import { awaitsDisk } from "../../../src/protocol/machine/roles.ts"
-import type { Packet } from "../../../src/protocol/zab/packet.ts"
+import type { Packet } from "../../../src/protocol/zookeeper/zab/packet.ts"
 import { runOf } from "../../report/picture.ts"
 import { pageLabel, pageStanding, pageText } from "../elections/report/words.ts"
 import { diskValues, laneOf, lanesOf, memoryValues, signs } from "../zab/report/picture.ts"

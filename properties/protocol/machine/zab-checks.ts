@@ -1,7 +1,7 @@
 /** Checks states of complete servers with the properties of Zab: each state corresponds to a state of the simulation of Zab. */
 import type { Inspector } from "../../../packages/tla/src/index.ts"
-import type { Packet } from "../../../src/protocol/zab/packet.ts"
-import { withoutRole } from "../../../src/protocol/zab/state.ts"
+import type { Packet } from "../../../src/protocol/zookeeper/zab/packet.ts"
+import { withoutRole } from "../../../src/protocol/zookeeper/zab/state.ts"
 import type { RowChecks } from "../../explorer/state-space.ts"
 import { Memo } from "../../explorer/memo.ts"
 import { Packing as ZabPacking } from "../zab/explorer/packing.ts"

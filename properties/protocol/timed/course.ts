@@ -1,6 +1,6 @@
 /** The past of a run, as far as the properties in time need it: its disturbances, and the open requests. */
-import type { Txn } from "../../../src/protocol/zab/packet.ts"
-import { lastKnown } from "../../../src/protocol/zab/state.ts"
+import type { Txn } from "../../../src/protocol/zookeeper/zab/packet.ts"
+import { lastKnown } from "../../../src/protocol/zookeeper/zab/state.ts"
 import { isBeyondProof } from "../machine/loss.ts"
 import { readerOf } from "../machine/running.ts"
 import { historyOf } from "../zab/world/world.ts"

@@ -2,7 +2,7 @@
 import { type Ensemble, isQuorumOf, isVoter, meetsEveryQuorum, type Member, weightOf } from "../../../src/base/ensemble.ts"
 import * as Zxid from "../../../src/base/zxid.ts"
 import { isRetiring } from "../../../src/protocol/machine/roles.ts"
-import { lastZxidOf } from "../../../src/protocol/zab/state.ts"
+import { lastZxidOf } from "../../../src/protocol/zookeeper/zab/state.ts"
 import { historyOf } from "../zab/world/world.ts"
 import { isConnected } from "./due.ts"
 import { ghostsOf, has, isApache, isLinked, type Position, positionsOf, processAt, serverAt, surroundingsOf, type World } from "./world.ts"

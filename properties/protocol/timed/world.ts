@@ -2,7 +2,7 @@
  * The world of properties/protocol/machine with a clock. Its servers have the settings of a process: heartbeats, timers that end at their time,
  * and the id of their ensemble. The further parts of a state are the present faults, and the timers and ports of each process.
  */
-import type { Heartbeat, Notification } from "../../../src/protocol/election/notification.ts"
+import type { Heartbeat, Notification } from "../../../src/protocol/zookeeper/election/notification.ts"
 import type { VersionedConfiguration } from "../../../src/protocol/machine/membership.ts"
 import type { Unfinished } from "../../../src/protocol/machine/reconfiguration-plan.ts"
 import type { RoleSettings } from "../../../src/protocol/machine/roles.ts"

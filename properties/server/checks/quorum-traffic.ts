@@ -2,7 +2,7 @@
  * Checks the claims in the packets that servers send to each other. A server may acknowledge only transactions and epochs that a power loss cannot take
  * from its disk, and a leader may commit only what is durable on a majority.
  */
-import { fillerVersion } from "../../../src/protocol/zab/packet.ts"
+import { fillerVersion } from "../../../src/protocol/zookeeper/zab/packet.ts"
 import { packetText } from "../../../src/audit/wire/observed-connection.ts"
 import type { EpochFile } from "../../../src/store/storage/number-file.ts"
 import { txnType } from "../../../src/store/tree/txn.ts"

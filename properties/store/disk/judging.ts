@@ -4,7 +4,7 @@ import * as Zxid from "../../../src/base/zxid.ts"
 import type { Loss } from "../../../src/protocol/machine/repair.ts"
 import { type ReplayedTree, treeReplica } from "../../../src/store/storage/replica.ts"
 import { contentOf } from "../../../src/store/tree/content.ts"
-import type { Txn } from "../../../src/protocol/zab/packet.ts"
+import type { Txn } from "../../../src/protocol/zookeeper/zab/packet.ts"
 import { once } from "../../protocol/plain.ts"
 
 /** All transactions of a server in order, beginning with the first one. */

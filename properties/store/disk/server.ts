@@ -11,8 +11,8 @@ import type { FileStep } from "../../../src/store/storage/file-step.ts"
 import { type ReplayedTree, treeReplica } from "../../../src/store/storage/replica.ts"
 import { reachOf } from "../../../src/store/storage/snapshot-file.ts"
 import { contentOf } from "../../../src/store/tree/content.ts"
-import type { DiskResult, DiskTask } from "../../../src/protocol/zab/disk-task.ts"
-import type { Txn } from "../../../src/protocol/zab/packet.ts"
+import type { DiskResult, DiskTask } from "../../../src/protocol/zookeeper/zab/disk-task.ts"
+import type { Txn } from "../../../src/protocol/zookeeper/zab/packet.ts"
 import {
   applyTo,
   countUpto,

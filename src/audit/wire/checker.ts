@@ -3,7 +3,7 @@
  * the order in which they pass: an answer after the packet that has caused it.
  */
 import type { Ensemble, ServerId } from "../../base/ensemble.ts"
-import type { Notification } from "../../protocol/election/notification.ts"
+import type { Notification } from "../../protocol/zookeeper/election/notification.ts"
 import type { PacketSender } from "../../store/wire/quorum-packet.ts"
 import type { WirePacket } from "../../store/wire/quorum-packet-contents.ts"
 import { lastMessages, nameOf, notificationText, type ObservedConnection, packetText } from "./observed-connection.ts"

@@ -4,7 +4,7 @@
  * Learner.registerWithLeader, Learner.syncWithLeader, LearnerHandler.run.)
  */
 import type { ServerId } from "../../base/ensemble.ts"
-import { fillerVersion } from "../../protocol/zab/packet.ts"
+import { fillerVersion } from "../../protocol/zookeeper/zab/packet.ts"
 import { fingerprintIn } from "../../server/fingerprints.ts"
 import type { PacketSender } from "../../store/wire/quorum-packet.ts"
 import type { WirePacket } from "../../store/wire/quorum-packet-contents.ts"

@@ -1,5 +1,5 @@
 /** Reads the bytes between servers as handshakes, packets and notifications. */
-import type { Notification } from "../../protocol/election/notification.ts"
+import type { Notification } from "../../protocol/zookeeper/election/notification.ts"
 import { type Decoding, type StreamDecoding, viewOf } from "../../store/wire/decoding.ts"
 import { type Handshake, takeHandshake } from "../../store/wire/handshake.ts"
 import { isHeartbeat } from "../../store/wire/heartbeat.ts"

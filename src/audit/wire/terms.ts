@@ -6,7 +6,7 @@
 import { type Ensemble, isQuorum, meetsEveryQuorum, type ServerId } from "../../base/ensemble.ts"
 import { nounFor } from "../../base/plural.ts"
 import { firstCounter } from "../../base/zxid.ts"
-import type { Notification } from "../../protocol/election/notification.ts"
+import type { Notification } from "../../protocol/zookeeper/election/notification.ts"
 import { isWithoutVote, skippedEpochs } from "../../protocol/machine/repair.ts"
 import { epochOf, zxidText } from "../live/clients/history.ts"
 import { type Problem, problem, problemExcept, type WireRule } from "./violation.ts"

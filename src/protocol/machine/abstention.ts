@@ -12,7 +12,7 @@
  * heartbeats come from a quorum. (Spec: module Links, which can lose any notification.)
  */
 import { isQuorum } from "../../base/ensemble.ts"
-import type { State as Election } from "../election/election.ts"
+import type { State as Election } from "../zookeeper/election/election.ts"
 
 /**
  * The longest abstention. It exceeds initLimit, after which the other voters return from their vain

@@ -1,8 +1,8 @@
 /** A step while it is taken, and the small changes of which all steps consist. */
 import { assert } from "../../base/assert.ts"
 import type { ServerId } from "../../base/ensemble.ts"
-import { type createElection, type Output as ElectionOutput, standing } from "../election/election.ts"
-import type { Zab } from "../zab/zab.ts"
+import { type createElection, type Output as ElectionOutput, standing } from "../zookeeper/election/election.ts"
+import type { Zab } from "../zookeeper/zab/zab.ts"
 import { mayNotify, withNotification } from "./pacing.ts"
 import * as Repair from "./repair.ts"
 import { hasEnded, type RolePhase } from "./roles.ts"

@@ -4,14 +4,14 @@
  */
 import { isVoter, type ServerId } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
-import { standing } from "../election/election.ts"
+import { standing } from "../zookeeper/election/election.ts"
 import {
   type Heartbeat,
   heartbeatVersion,
   type Notification,
   type SentStatus,
   statusFlags,
-} from "../election/notification.ts"
+} from "../zookeeper/election/notification.ts"
 import { type Draft, greet, isRemembered, record, update } from "./draft.ts"
 import * as Links from "./heartbeats.ts"
 import { burstMax, noMessages, uninformed } from "./pacing.ts"

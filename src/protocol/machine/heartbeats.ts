@@ -12,7 +12,7 @@
  * delays that the link has shown, and with the longest step that the other process expects.
  */
 import type { ServerId } from "../../base/ensemble.ts"
-import { type Heartbeat, heartbeatVersion, type SentStatus } from "../election/notification.ts"
+import { type Heartbeat, heartbeatVersion, type SentStatus } from "../zookeeper/election/notification.ts"
 import { type PeerStatus, statusIn } from "./peer-status.ts"
 import type { State } from "./state.ts"
 import { beatMs, outageBeats, silenceMinMs, usualBeats } from "./times.ts"

@@ -3,10 +3,10 @@
  * has the decisions.
  */
 import type { ServerId } from "../../base/ensemble.ts"
-import { type Heartbeat, noId } from "../election/notification.ts"
-import type { Packet } from "../zab/packet.ts"
-import { isFollowing } from "../zab/learner.ts"
-import { isEstablished } from "../zab/state.ts"
+import { type Heartbeat, noId } from "../zookeeper/election/notification.ts"
+import type { Packet } from "../zookeeper/zab/packet.ts"
+import { isFollowing } from "../zookeeper/zab/learner.ts"
+import { isEstablished } from "../zookeeper/zab/state.ts"
 import { type Draft, greet, isRemembered, remember, submit, taskFinished, update } from "./draft.ts"
 import { extendedPing } from "./extensions.ts"
 import { connectionEnded } from "./heartbeat-steps.ts"

@@ -19,7 +19,7 @@
  */
 import { type Ensemble, isQuorumOf, type Member, type ServerId } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
-import { noId, type Notification, type Origin } from "../election/notification.ts"
+import { noId, type Notification, type Origin } from "../zookeeper/election/notification.ts"
 import type { State } from "./state.ts"
 import { otherVoters, peerOf } from "./voting.ts"
 

@@ -17,11 +17,16 @@ import {
   withGuest,
   withRoles,
 } from "../../base/ensemble.ts"
-import { initial as electionInitial, type State as ElectionState } from "../election/election.ts"
-import type { ServerState } from "../election/notification.ts"
-import type { DiskTask } from "../zab/disk-task.ts"
-import type { Txn } from "../zab/packet.ts"
-import { type Input as ZabInput, noLearners, type State as ZabState, type StepResult as ZabStep } from "../zab/state.ts"
+import { initial as electionInitial, type State as ElectionState } from "../zookeeper/election/election.ts"
+import type { ServerState } from "../zookeeper/election/notification.ts"
+import type { DiskTask } from "../zookeeper/zab/disk-task.ts"
+import type { Txn } from "../zookeeper/zab/packet.ts"
+import {
+  type Input as ZabInput,
+  noLearners,
+  type State as ZabState,
+  type StepResult as ZabStep,
+} from "../zookeeper/zab/state.ts"
 import { attemptMs } from "./times.ts"
 
 /** The members, and the configuration text that defines them. */

@@ -9,8 +9,8 @@
  * ask none. (Spec: a loss in module Links, and then Greet in module ElectionExtensions.)
  */
 import type { ServerId } from "../../base/ensemble.ts"
-import type { Notification } from "../election/notification.ts"
-import { equal } from "../election/vote.ts"
+import type { Notification } from "../zookeeper/election/notification.ts"
+import { equal } from "../zookeeper/election/vote.ts"
 
 /** The most new statuses between two beats, and the most notifications to one server. */
 export const burstMax = 32

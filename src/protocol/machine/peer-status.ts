@@ -2,7 +2,7 @@
  * The facts that a server reports about itself in each heartbeat. reach.ts computes them, and draws
  * the conclusions.
  */
-import type { SentStatus, ServerState, Vote } from "../election/notification.ts"
+import type { SentStatus, ServerState, Vote } from "../zookeeper/election/notification.ts"
 
 /** The situation of a server. `zxid` and `peerEpoch` are its history while it may become leader. */
 export type PeerStatus = Pick<Vote, "zxid" | "peerEpoch"> & {

@@ -17,9 +17,9 @@ import {
   quorumsMeet,
   type ServerId,
 } from "../../base/ensemble.ts"
-import type { Txn } from "../zab/packet.ts"
-import type { State as ZabState } from "../zab/state.ts"
-import { arrayOf } from "../zab/txn-list.ts"
+import type { Txn } from "../zookeeper/zab/packet.ts"
+import type { State as ZabState } from "../zookeeper/zab/state.ts"
+import { arrayOf } from "../zookeeper/zab/txn-list.ts"
 
 /**
  * A reconfiguration that needs several transactions. `version` is that of its last configuration so

@@ -1,5 +1,5 @@
 /** The steps of a server under repair, until it counts again. repair.ts has the decisions. */
-import type { Packet } from "../zab/packet.ts"
+import type { Packet } from "../zookeeper/zab/packet.ts"
 import { clearLoss, type Draft, taskFinished, update } from "./draft.ts"
 import * as Membership from "./membership.ts"
 import { hearsReadyCandidate } from "./reach.ts"

@@ -4,7 +4,7 @@
  */
 import type { ServerId } from "../../base/ensemble.ts"
 import { usualSizes } from "../../base/sizes.ts"
-import { isEstablished, type State as ZabState } from "../zab/state.ts"
+import { isEstablished, type State as ZabState } from "../zookeeper/zab/state.ts"
 import { isBroken, statusOf } from "./heartbeats.ts"
 import { lacksIntactVoters, reasonToLeave } from "./reach.ts"
 import { isWithoutVote } from "./repair.ts"

@@ -13,8 +13,8 @@
  */
 import { isVoter, positionOf, type ServerId } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
-import { hasQuorum } from "../zab/leader.ts"
-import { type Action as ZabAction, isEstablished, lastKnown, type State as ZabState } from "../zab/state.ts"
+import { hasQuorum } from "../zookeeper/zab/leader.ts"
+import { type Action as ZabAction, isEstablished, lastKnown, type State as ZabState } from "../zookeeper/zab/state.ts"
 import { setTimer, type SetTimer, type State } from "./state.ts"
 
 /** The time limits of roles, in ms. */

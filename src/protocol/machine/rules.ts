@@ -4,9 +4,9 @@
  * seeded fault, replaces one of them; the steps stay the same.
  */
 import type * as Zxid from "../../base/zxid.ts"
-import { type Rules as ElectionRules, rules as electionRules } from "../election/rules.ts"
-import { type Rules as ZabRules, rules as zabRules } from "../zab/rules.ts"
-import type { Input as ZabInput, State as ZabState } from "../zab/state.ts"
+import { type Rules as ElectionRules, rules as electionRules } from "../zookeeper/election/rules.ts"
+import { type Rules as ZabRules, rules as zabRules } from "../zookeeper/zab/rules.ts"
+import type { Input as ZabInput, State as ZabState } from "../zookeeper/zab/state.ts"
 import { repairRules, type RepairRules } from "./repair.ts"
 
 /** The decisions that a mutant can replace. */

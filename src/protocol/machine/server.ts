@@ -12,11 +12,11 @@
  * disk has finished all tasks, so that its next vote matches its disk.
  */
 import type { Zxid } from "../../base/zxid.ts"
-import { createElection, initial as electionInitial } from "../election/election.ts"
-import { nextZxid } from "../zab/leader.ts"
-import { isFollowing } from "../zab/learner.ts"
-import { initial as zabInitial } from "../zab/state.ts"
-import { createZab, type Zab } from "../zab/zab.ts"
+import { createElection, initial as electionInitial } from "../zookeeper/election/election.ts"
+import { nextZxid } from "../zookeeper/zab/leader.ts"
+import { isFollowing } from "../zookeeper/zab/learner.ts"
+import { initial as zabInitial } from "../zookeeper/zab/state.ts"
+import { createZab, type Zab } from "../zookeeper/zab/zab.ts"
 import * as Confirmation from "./confirmation.ts"
 import { add, type Draft, isRemembered, type Parts, remember, update } from "./draft.ts"
 import { continueHandOver, continueTrial, handOverRequested, stopRequested, successorTried } from "./hand-over.ts"

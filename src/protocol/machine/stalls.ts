@@ -9,7 +9,7 @@
  */
 import { isQuorum, type ServerId } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
-import { isSynchronized, lastKnown, type State as ZabState } from "../zab/state.ts"
+import { isSynchronized, lastKnown, type State as ZabState } from "../zookeeper/zab/state.ts"
 import { isBroken } from "./heartbeats.ts"
 import { limitsOf, participantsBehind } from "./roles.ts"
 import type { State } from "./state.ts"

@@ -7,9 +7,9 @@ import {
   type Output as ElectionOutput,
   type Settings as ElectionSettings,
   type State as ElectionState,
-} from "../election/election.ts"
-import type { Heartbeat, Origin } from "../election/notification.ts"
-import type { Packet, Txn } from "../zab/packet.ts"
+} from "../zookeeper/election/election.ts"
+import type { Heartbeat, Origin } from "../zookeeper/election/notification.ts"
+import type { Packet, Txn } from "../zookeeper/zab/packet.ts"
 import {
   actions as zabActions,
   type Input as ZabInput,
@@ -17,8 +17,8 @@ import {
   type Recovered as ZabRecovered,
   type Settings as ZabSettings,
   type State as ZabState,
-} from "../zab/state.ts"
-import type { HeldSnapshot } from "../zab/arrival.ts"
+} from "../zookeeper/zab/state.ts"
+import type { HeldSnapshot } from "../zookeeper/zab/arrival.ts"
 import type { Confirmation } from "./confirmation.ts"
 import type { Heartbeats } from "./heartbeats.ts"
 import type { FoundIdentity, Identity } from "./identity.ts"

@@ -1,7 +1,7 @@
 /** Texts about the steps of a server, for its log. */
 import { nobody, type ServerId } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
-import { noId } from "../election/notification.ts"
+import { noId } from "../zookeeper/election/notification.ts"
 import { idText, type Refusal } from "./identity.ts"
 import { isUnderRepair, shortageOf } from "./repair.ts"
 import { hasEnded, isWithdrawn, participantsBehind } from "./roles.ts"

@@ -6,14 +6,14 @@
  */
 import { assert } from "../../base/assert.ts"
 import { isVoter, nobody, type ServerId } from "../../base/ensemble.ts"
-import type { Input as ElectionInput } from "../election/election.ts"
-import type { Notification } from "../election/notification.ts"
+import type { Input as ElectionInput } from "../zookeeper/election/election.ts"
+import type { Notification } from "../zookeeper/election/notification.ts"
 import {
   type Action as ZabAction,
   type Input as ZabInput,
   isEstablished,
   type Output as ZabOutput,
-} from "../zab/state.ts"
+} from "../zookeeper/zab/state.ts"
 import * as Abstention from "./abstention.ts"
 import { add, clearLoss, type Draft, enter, isRemembered, nameStep, notify, record, remember, update } from "./draft.ts"
 import { isBroken } from "./heartbeats.ts"

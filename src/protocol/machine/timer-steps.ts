@@ -1,5 +1,5 @@
 /** The steps at each half tick, and at the end of each timer. */
-import { isSynchronized, lastKnown } from "../zab/state.ts"
+import { isSynchronized, lastKnown } from "../zookeeper/zab/state.ts"
 import * as Confirmation from "./confirmation.ts"
 import { add, type Draft, enter, update } from "./draft.ts"
 import { handOverTimerEnded } from "./hand-over.ts"

@@ -5,7 +5,7 @@ import { isBroken, linkOf, missedBeats, statusOf } from "../machine/heartbeats.t
 import type { PeerStatus } from "../machine/peer-status.ts"
 import { hasEnded } from "../machine/roles.ts"
 import type { ElectionMove, State } from "../machine/state.ts"
-import { lastKnown } from "../zab/state.ts"
+import { lastKnown } from "../zookeeper/zab/state.ts"
 import type { FailOverStep, TracedHeartbeat, TracedView } from "./event.ts"
 import { peerStateOf } from "./peer-state.ts"
 import { tracedServer } from "./writing.ts"

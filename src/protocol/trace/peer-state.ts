@@ -4,7 +4,7 @@
  * Traces record this state.
  */
 import type * as Zxid from "../../base/zxid.ts"
-import type { State as ElectionState } from "../election/election.ts"
+import type { State as ElectionState } from "../zookeeper/election/election.ts"
 import type { State } from "../machine/state.ts"
 
 /** The data that survives a crash. */

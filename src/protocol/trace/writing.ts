@@ -1,9 +1,9 @@
 /** Converts the state of servers into trace events, for simulations and real processes alike. */
 import { type Ensemble, positionOf, type ServerId } from "../../base/ensemble.ts"
 import { format } from "../../base/zxid.ts"
-import type { Output } from "../election/election.ts"
-import type { Notification, Vote } from "../election/notification.ts"
-import type { Table } from "../election/rules.ts"
+import type { Output } from "../zookeeper/election/election.ts"
+import type { Notification, Vote } from "../zookeeper/election/notification.ts"
+import type { Table } from "../zookeeper/election/rules.ts"
 import {
   extendedSteps,
   ownSteps,

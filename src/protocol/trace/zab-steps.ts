@@ -4,8 +4,8 @@ import { format, uninitialized } from "../../base/zxid.ts"
 import { acknowledgedBy, isUnderRepair } from "../machine/repair.ts"
 import type { Recovered, Step } from "../machine/state.ts"
 import { peerOf } from "../machine/voting.ts"
-import { fillerVersion, type Packet } from "../zab/packet.ts"
-import type { Input, Output, State, StepResult } from "../zab/state.ts"
+import { fillerVersion, type Packet } from "../zookeeper/zab/packet.ts"
+import type { Input, Output, State, StepResult } from "../zookeeper/zab/state.ts"
 import {
   type RepairEvent,
   type TracedMember,

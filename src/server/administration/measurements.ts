@@ -1,6 +1,6 @@
 /** Collects the current values of all metrics: from the service for clients, the tree, and the registry in metrics.ts. */
 import { isUnderRepair } from "../../protocol/machine/repair.ts"
-import { bytesIn } from "../../protocol/zab/txn-list.ts"
+import { bytesIn } from "../../protocol/zookeeper/zab/txn-list.ts"
 import { treeBytesOf } from "../../store/tree/limits.ts"
 import { type Latency, noLatency } from "../../store/service/statistics.ts"
 import { quotaTotals } from "../../store/tree/quota.ts"

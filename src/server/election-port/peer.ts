@@ -8,7 +8,13 @@
  */
 import type { Socket } from "node:net"
 import type { ServerId } from "../../base/ensemble.ts"
-import { type Heartbeat, heartbeatVersion, type Notification, type Origin, originVersion } from "../../protocol/election/notification.ts"
+import {
+  type Heartbeat,
+  heartbeatVersion,
+  type Notification,
+  type Origin,
+  originVersion,
+} from "../../protocol/zookeeper/election/notification.ts"
 import type { Address } from "../../store/wire/address.ts"
 import type { Refused } from "../../store/wire/decoding.ts"
 import { decodeNotification, encodeNotification, frame, takeFrame } from "../../store/wire/notification.ts"

@@ -8,7 +8,7 @@
  */
 import { assert } from "../../base/assert.ts"
 import type { ServerId } from "../../base/ensemble.ts"
-import type { Heartbeat, Notification } from "../../protocol/election/notification.ts"
+import type { Heartbeat, Notification } from "../../protocol/zookeeper/election/notification.ts"
 import { type Address, isWildcard } from "../../store/wire/address.ts"
 import type { Handshake } from "../../store/wire/handshake.ts"
 import type { Connection } from "./connection.ts"

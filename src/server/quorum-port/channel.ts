@@ -1,6 +1,6 @@
 /**
  * Sends and receives packets on one TCP connection between leader and learner. Closes the connection if no data arrives for too long.
- * src/protocol/zab checks the order of the packets. (Apache: LearnerHandler, Learner.readPacket, writePacket.)
+ * src/protocol/zookeeper/zab checks the order of the packets. (Apache: LearnerHandler, Learner.readPacket, writePacket.)
  */
 import type { Socket } from "node:net"
 import { writerOf } from "../../store/wire/jute-writer.ts"

@@ -8,7 +8,7 @@
  * then always counts as 0. Only versions above 1 have a configuration.
  */
 import { assert } from "../../base/assert.ts"
-import type { Notification, ServerState } from "../../protocol/election/notification.ts"
+import type { Notification, ServerState } from "../../protocol/zookeeper/election/notification.ts"
 import {
   decoded,
   type Decoding,

@@ -36,7 +36,7 @@ export const bareTypes = ["ACK", "COMMIT", "SYNC", "DIFF", "TRUNC", "SNAP"] as c
 type BareType = (typeof bareTypes)[number]
 
 /**
- * A packet of the quorum port. The type `Packet` in `src/protocol/zab` has the same fields, except that a SNAP contains the snapshot there. On the
+ * A packet of the quorum port. The type `Packet` in `src/protocol/zookeeper/zab` has the same fields, except that a SNAP contains the snapshot there. On the
  * wire, the snapshot follows the SNAP packet.
  */
 export type WirePacket =

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest"
 import { majority } from "../../../src/base/ensemble.ts"
 import { uninitialized } from "../../../src/base/zxid.ts"
-import { fillerVersion } from "../../../src/protocol/zab/packet.ts"
+import { fillerVersion } from "../../../src/protocol/zookeeper/zab/packet.ts"
 import { wireChecker } from "../../../src/audit/wire/checker.ts"
 import { transactionsSeen } from "../../../src/audit/wire/transactions.ts"
 import { type WireRule, wireRules, type WireViolation } from "../../../src/audit/wire/violation.ts"

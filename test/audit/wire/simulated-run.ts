@@ -10,7 +10,7 @@ import { findings } from "../../properties/protocol/zab/runs.ts"
 
 export type PlayedRun = { readonly mutant?: string; readonly constants: Constants; readonly events: readonly Event[] }
 
-/** Repeats a run of `src/protocol/zab`. A packet passes when it arrives, but the first one of a connection when it is sent. */
+/** Repeats a run of `src/protocol/zookeeper/zab`. A packet passes when it arrives, but the first one of a connection when it is sent. */
 export const simulatedRun = ({ mutant, constants, events }: PlayedRun): { readonly run: ObservedRun; readonly ensemble: Ensemble } => {
   const recorder = runRecorder()
   const connections = new Map<string, ReturnType<typeof recorder.connects>>()

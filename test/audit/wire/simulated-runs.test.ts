@@ -1,5 +1,5 @@
 /**
- * The specification allows the packets of every simulated run of `src/protocol/zab`, and refuses those of faulty protocols. Some of these faults break
+ * The specification allows the packets of every simulated run of `src/protocol/zookeeper/zab`, and refuses those of faulty protocols. Some of these faults break
  * no rule for single packets.
  */
 import { readFileSync } from "node:fs"

@@ -1,5 +1,5 @@
 /**
- * The rules accept every packet of the specified protocol, and find faulty protocols. The packets come from simulated runs of `src/protocol/zab`, whose
+ * The rules accept every packet of the specified protocol, and find faulty protocols. The packets come from simulated runs of `src/protocol/zookeeper/zab`, whose
  * state graph is that of the module Synchronization (graph-equality.test.ts).
  */
 import { readFileSync } from "node:fs"
@@ -12,7 +12,7 @@ import { termsOf } from "../../../src/audit/wire/terms.ts"
 import { transactionsSeen } from "../../../src/audit/wire/transactions.ts"
 import { type WireRule, wireRules } from "../../../src/audit/wire/violation.ts"
 import type { WirePacket } from "../../../src/store/wire/quorum-packet-contents.ts"
-import type { Packet } from "../../../src/protocol/zab/packet.ts"
+import type { Packet } from "../../../src/protocol/zookeeper/zab/packet.ts"
 import { runs } from "../../deep.ts"
 import { firstSeed, zabRun } from "../../properties/protocol/zab/runs.ts"
 

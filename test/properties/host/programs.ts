@@ -44,8 +44,8 @@ export const programWith = (fault?: Fault): string => {
     `${file}.mjs`,
     `import { createInterface } from "node:readline"
 import { ensembleOf } from ${source("base/ensemble.ts")}
-import { createElection, initial } from ${source("protocol/election/election.ts")}
-import { rules } from ${source("protocol/election/rules.ts")}
+import { createElection, initial } from ${source("protocol/zookeeper/election/election.ts")}
+import { rules } from ${source("protocol/zookeeper/election/rules.ts")}
 const step = createElection(rules)
 const servers = new Map()
 let calls = -1

@@ -11,12 +11,12 @@ import * as ServerWorld from "../../../properties/protocol/machine/world.ts"
 import { mutantNamed, type MutantName } from "../../../properties/mutants/registry.ts"
 import * as ElectionWorld from "../../../properties/protocol/elections/world/world.ts"
 import type { Zxid } from "../../../src/base/zxid.ts"
-import * as Election from "../../../src/protocol/election/election.ts"
+import * as Election from "../../../src/protocol/zookeeper/election/election.ts"
 import type { Answer, ElectionPart, FollowerPart, PartName, ServerPart, VisibleServer, ZabPart } from "../../../src/protocol/subject.ts"
 import { createServer, type Input as ServerInput, type State as AdaptedState } from "../../../src/protocol/adapter.ts"
 import type { Input, Output, Server, State as ServerState, StepResult } from "../../../src/protocol/machine/state.ts"
-import { initial, type State } from "../../../src/protocol/zab/state.ts"
-import { createZab } from "../../../src/protocol/zab/zab.ts"
+import { initial, type State } from "../../../src/protocol/zookeeper/zab/state.ts"
+import { createZab } from "../../../src/protocol/zookeeper/zab/zab.ts"
 
 /** The state machine of a mutant, or the correct one. */
 const machineOf = (mutant: ZabMutantName | undefined): Machine => {

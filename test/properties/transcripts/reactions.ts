@@ -1,6 +1,6 @@
 /** The outputs of servers as the lines of a transcript. */
 import { type Moment, surroundingsOf } from "../../../properties/protocol/timed/world.ts"
-import { type SentStatus, statusFlags } from "../../../src/protocol/election/notification.ts"
+import { type SentStatus, statusFlags } from "../../../src/protocol/zookeeper/election/notification.ts"
 import { extensionOf } from "../../../src/protocol/machine/extensions.ts"
 import type { Output, Step } from "../../../src/protocol/machine/state.ts"
 import { newRefusalTexts, shortageText, stepText } from "../../../src/protocol/machine/step-text.ts"

@@ -1,8 +1,8 @@
 /** Replies to notifications, which do not depend on the own election (Apache: FastLeaderElection.Messenger.WorkerReceiver), and votes after an election. */
 import { describe, expect, it } from "vitest"
 import { nobody, withGuest } from "../../../src/base/ensemble.ts"
-import { standing, type State } from "../../../src/protocol/election/election.ts"
-import { noVote } from "../../../src/protocol/election/vote.ts"
+import { standing, type State } from "../../../src/protocol/zookeeper/election/election.ts"
+import { noVote } from "../../../src/protocol/zookeeper/election/vote.ts"
 import { after, hear, look, looking, says, sent, step, three, timer, voteFor, waitingForThree } from "./conversation.ts"
 
 const following = (): State => after(looking(1), [2, says("FOLLOWING", voteFor(3), 7)], [3, says("LEADING", voteFor(3), 7)])

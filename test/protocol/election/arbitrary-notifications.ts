@@ -2,8 +2,8 @@
 import fc from "fast-check"
 import type { Zxid } from "../../../src/base/zxid.ts"
 import * as Zxids from "../../../src/base/zxid.ts"
-import type { Notification, ServerState, Vote } from "../../../src/protocol/election/notification.ts"
-import { noVote } from "../../../src/protocol/election/vote.ts"
+import type { Notification, ServerState, Vote } from "../../../src/protocol/zookeeper/election/notification.ts"
+import { noVote } from "../../../src/protocol/zookeeper/election/vote.ts"
 
 export const states: readonly ServerState[] = ["LOOKING", "FOLLOWING", "LEADING", "OBSERVING"]
 

@@ -10,10 +10,10 @@ import {
   type Settings,
   type State,
   type StepResult,
-} from "../../../src/protocol/election/election.ts"
-import type { Notification, Vote } from "../../../src/protocol/election/notification.ts"
-import { rules } from "../../../src/protocol/election/rules.ts"
-import { notificationOf } from "../../../src/protocol/election/vote.ts"
+} from "../../../src/protocol/zookeeper/election/election.ts"
+import type { Notification, Vote } from "../../../src/protocol/zookeeper/election/notification.ts"
+import { rules } from "../../../src/protocol/zookeeper/election/rules.ts"
+import { notificationOf } from "../../../src/protocol/zookeeper/election/vote.ts"
 
 export const step = createElection(rules)
 

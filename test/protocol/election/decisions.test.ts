@@ -1,6 +1,6 @@
 /** Notifications of FOLLOWING and LEADING servers to a LOOKING one. (Apache: FastLeaderElection.lookForLeader, checkLeader) */
 import { describe, expect, it } from "vitest"
-import type { Notification } from "../../../src/protocol/election/notification.ts"
+import type { Notification } from "../../../src/protocol/zookeeper/election/notification.ts"
 import { after, five, hear, look, looking, says, sent, timer, voteFor } from "./conversation.ts"
 
 const level = { zxid: "0x100000005", peerEpoch: 1 }

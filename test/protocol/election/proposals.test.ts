@@ -1,6 +1,6 @@
 /** Votes between LOOKING servers, and the end of a round. (Apache: FastLeaderElection.lookForLeader) */
 import { describe, expect, it } from "vitest"
-import { standing } from "../../../src/protocol/election/election.ts"
+import { standing } from "../../../src/protocol/zookeeper/election/election.ts"
 import * as Zxid from "../../../src/base/zxid.ts"
 import { after, five, hear, look, looking, says, sent, timer, timerEnds, voteFor, waitingForThree } from "./conversation.ts"
 

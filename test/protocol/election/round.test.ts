@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest"
 import { ensembleOf, majority, nobody } from "../../../src/base/ensemble.ts"
 import * as Zxid from "../../../src/base/zxid.ts"
-import { initial, standing, type State, times } from "../../../src/protocol/election/election.ts"
+import { initial, standing, type State, times } from "../../../src/protocol/zookeeper/election/election.ts"
 import { after, five, hear, look, looking, says, sent, settingsOf, step, three, timer, timerEnds, voteFor, zxid } from "./conversation.ts"
 
 const history = { zxid: "0x100000007", peerEpoch: 1 }

@@ -1,7 +1,7 @@
 /** The timer of an election: repeated notifications with growing intervals. (Apache: FastLeaderElection.lookForLeader) */
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { standing, type State } from "../../../src/protocol/election/election.ts"
+import { standing, type State } from "../../../src/protocol/zookeeper/election/election.ts"
 import { notifications } from "./arbitrary-notifications.ts"
 import { after, hear, look, looking, says, sent, timer, timerEnds, voteFor, waitingForThree } from "./conversation.ts"
 

@@ -2,7 +2,7 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import type { Ensemble } from "../../../src/base/ensemble.ts"
-import { actions, initial, type Input, type Output, type State } from "../../../src/protocol/election/election.ts"
+import { actions, initial, type Input, type Output, type State } from "../../../src/protocol/zookeeper/election/election.ts"
 import { decodeNotification, encodeNotification } from "../../../src/store/wire/notification.ts"
 import { ensembles } from "../../base/arbitrary-ensembles.ts"
 import { anyNotifications, longs } from "./arbitrary-notifications.ts"

@@ -4,9 +4,18 @@ import { beforeAll, describe, expect, it } from "vitest"
 import { plainNotification } from "../../../properties/protocol/elections/abstraction/state.ts"
 import { ensembleOf, nobody } from "../../../src/base/ensemble.ts"
 import * as Zxid from "../../../src/base/zxid.ts"
-import type { Notification, Vote } from "../../../src/protocol/election/notification.ts"
-import { rules } from "../../../src/protocol/election/rules.ts"
-import { outranks, equal, mayLead, notificationOf, noVote, sameVote, sameVoteInRound, voteIn } from "../../../src/protocol/election/vote.ts"
+import type { Notification, Vote } from "../../../src/protocol/zookeeper/election/notification.ts"
+import { rules } from "../../../src/protocol/zookeeper/election/rules.ts"
+import {
+  outranks,
+  equal,
+  mayLead,
+  notificationOf,
+  noVote,
+  sameVote,
+  sameVoteInRound,
+  voteIn,
+} from "../../../src/protocol/zookeeper/election/vote.ts"
 import type { PlainData, Spec } from "../../../packages/tla/src/index.ts"
 import { ask, quorumConstants } from "../../base/spec-text.ts"
 import { longs, notifications, votes } from "./arbitrary-notifications.ts"

@@ -1,6 +1,6 @@
 /** The trial before a hand-over. Server 1 of three leads, and both others follow it. */
 import { expect, it } from "vitest"
-import { heartbeatVersion } from "../../../src/protocol/election/notification.ts"
+import { heartbeatVersion } from "../../../src/protocol/zookeeper/election/notification.ts"
 import type { Input, State } from "../../../src/protocol/machine/state.ts"
 import { says, voteFor } from "../election/conversation.ts"
 import { ack, at, heartbeat, joins, leading, logged, propose, received, type Run, run, tags } from "./leading.ts"

@@ -1,7 +1,7 @@
 /** The time after which a follower gives up a silent leader. Server 1 of three follows server 3. */
 import { expect, it } from "vitest"
 import { afterBeat, afterMessage, linkOf } from "../../../src/protocol/machine/heartbeats.ts"
-import { type Heartbeat, heartbeatVersion } from "../../../src/protocol/election/notification.ts"
+import { type Heartbeat, heartbeatVersion } from "../../../src/protocol/zookeeper/election/notification.ts"
 import type { Input, State } from "../../../src/protocol/machine/state.ts"
 import { says, voteFor } from "../election/conversation.ts"
 import { heartbeat, leading, logged, looking, propose, type Run, run, tags, vote as voteOf } from "./leading.ts"

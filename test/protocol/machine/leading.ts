@@ -1,10 +1,10 @@
 /** Conversations with a leader. Server 1 of three leads epoch 3, and server 2 follows it. */
-import type { Heartbeat } from "../../../src/protocol/election/notification.ts"
+import type { Heartbeat } from "../../../src/protocol/zookeeper/election/notification.ts"
 import type { Zxid } from "../../../src/base/zxid.ts"
 import { server as protocolServer } from "../../../src/protocol/machine/server.ts"
 import type { Input, Output, Settings, State, Step } from "../../../src/protocol/machine/state.ts"
 import { stepText } from "../../../src/protocol/machine/step-text.ts"
-import type { Packet } from "../../../src/protocol/zab/packet.ts"
+import type { Packet } from "../../../src/protocol/zookeeper/zab/packet.ts"
 import { says, settingsOf, three, voteFor } from "../election/conversation.ts"
 import { roleSettings } from "./role-settings.ts"
 

@@ -2,8 +2,8 @@
 import { describe, expect, it } from "vitest"
 import { type Ensemble, isVoter, majority, weightOf, withRoles } from "../../../src/base/ensemble.ts"
 import { reconfigurationError } from "../../../src/protocol/machine/reconfiguration-plan.ts"
-import { successorAmong } from "../../../src/protocol/zab/leader.ts"
-import { initial, type LearnerState, type State as ZabState } from "../../../src/protocol/zab/state.ts"
+import { successorAmong } from "../../../src/protocol/zookeeper/zab/leader.ts"
+import { initial, type LearnerState, type State as ZabState } from "../../../src/protocol/zookeeper/zab/state.ts"
 import {
   committedConfiguration,
   effectiveConfiguration,

@@ -1,6 +1,6 @@
 /** The limit on messages between two beats. Server 1 of three is the sender. */
 import { expect, it } from "vitest"
-import { heartbeatVersion, type Notification } from "../../../src/protocol/election/notification.ts"
+import { heartbeatVersion, type Notification } from "../../../src/protocol/zookeeper/election/notification.ts"
 import { burstMax } from "../../../src/protocol/machine/pacing.ts"
 import type { Input } from "../../../src/protocol/machine/state.ts"
 import { says, voteFor } from "../election/conversation.ts"

@@ -3,7 +3,7 @@ import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { type Ensemble, ensembleOf, isQuorum, isVoter, majority, type Member, withRoles } from "../../../src/base/ensemble.ts"
 import { type Leading, nextMembers, type ReconfigurationError } from "../../../src/protocol/machine/reconfiguration-plan.ts"
-import { initial } from "../../../src/protocol/zab/state.ts"
+import { initial } from "../../../src/protocol/zookeeper/zab/state.ts"
 import { ensembles } from "../../base/arbitrary-ensembles.ts"
 
 const ids = [1, 2, 3, 4, 5, 6, 7, 8, 9]

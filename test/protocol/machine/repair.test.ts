@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest"
 import { type Ensemble, ensembleOf, majority } from "../../../src/base/ensemble.ts"
 import { uninitialized, zero, type Zxid } from "../../../src/base/zxid.ts"
-import type { Notification } from "../../../src/protocol/election/notification.ts"
+import type { Notification } from "../../../src/protocol/zookeeper/election/notification.ts"
 import type { Loss } from "../../../src/protocol/machine/repair.ts"
 import { server } from "../../../src/protocol/machine/server.ts"
 import type { Input, Recovered, State } from "../../../src/protocol/machine/state.ts"

@@ -2,8 +2,8 @@
 import { expect, it } from "vitest"
 import { majority, nobody } from "../../../src/base/ensemble.ts"
 import { none, zero } from "../../../src/base/zxid.ts"
-import { times } from "../../../src/protocol/election/election.ts"
-import type { Notification } from "../../../src/protocol/election/notification.ts"
+import { times } from "../../../src/protocol/zookeeper/election/election.ts"
+import type { Notification } from "../../../src/protocol/zookeeper/election/notification.ts"
 import { quorumPeer } from "../../../properties/protocol/elections/world/quorum-peer.ts"
 import { stepEvent } from "../../../src/protocol/trace/writing.ts"
 

@@ -7,9 +7,9 @@ import { type ReplayedTree, treeReplica } from "../../../src/store/storage/repli
 import { openAcl } from "../../../src/store/tree/acl.ts"
 import { contentOf, znodeAt } from "../../../src/store/tree/content.ts"
 import { encodeTxn } from "../../../src/store/tree/txn-codec.ts"
-import { arrival, type HeldSnapshot } from "../../../src/protocol/zab/arrival.ts"
-import { initial, type State } from "../../../src/protocol/zab/state.ts"
-import type { LeaderPacket, Packet, Txn } from "../../../src/protocol/zab/packet.ts"
+import { arrival, type HeldSnapshot } from "../../../src/protocol/zookeeper/zab/arrival.ts"
+import { initial, type State } from "../../../src/protocol/zookeeper/zab/state.ts"
+import type { LeaderPacket, Packet, Txn } from "../../../src/protocol/zookeeper/zab/packet.ts"
 import { readBytes } from "../../../src/store/wire/input.ts"
 
 const at = (counter: number): Zxid => ({ epoch: 2, counter })

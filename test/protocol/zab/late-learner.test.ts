@@ -9,9 +9,9 @@ import { openServerTrace } from "../../../properties/traces/zab/server-trace.ts"
 import { majority, type ServerId } from "../../../src/base/ensemble.ts"
 import { format, zero, type Zxid } from "../../../src/base/zxid.ts"
 import { zabEvent, zabHeader, zabStart } from "../../../src/protocol/trace/zab-steps.ts"
-import { type LearnerPacket, learnerVersion, protocolVersion } from "../../../src/protocol/zab/packet.ts"
-import { initial, type Input, type Output } from "../../../src/protocol/zab/state.ts"
-import { zab } from "../../../src/protocol/zab/zab.ts"
+import { type LearnerPacket, learnerVersion, protocolVersion } from "../../../src/protocol/zookeeper/zab/packet.ts"
+import { initial, type Input, type Output } from "../../../src/protocol/zookeeper/zab/state.ts"
+import { zab } from "../../../src/protocol/zookeeper/zab/zab.ts"
 
 const ensemble = majority([1, 2, 3], [4])
 const zxid = (epoch: number, counter: number): Zxid => ({ epoch, counter })

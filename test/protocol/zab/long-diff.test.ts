@@ -2,9 +2,9 @@
 import { expect, it } from "vitest"
 import { majority } from "../../../src/base/ensemble.ts"
 import { zero } from "../../../src/base/zxid.ts"
-import { learnerVersion, type Packet, protocolVersion } from "../../../src/protocol/zab/packet.ts"
-import { initial, type Input, type State } from "../../../src/protocol/zab/state.ts"
-import { zab } from "../../../src/protocol/zab/zab.ts"
+import { learnerVersion, type Packet, protocolVersion } from "../../../src/protocol/zookeeper/zab/packet.ts"
+import { initial, type Input, type State } from "../../../src/protocol/zookeeper/zab/state.ts"
+import { zab } from "../../../src/protocol/zookeeper/zab/zab.ts"
 
 const count = 150_000
 const txns = Array.from({ length: count }, (_, at) => ({ zxid: { epoch: 1, counter: at + 1 }, payload: at }))

@@ -3,9 +3,23 @@ import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { majority } from "../../../src/base/ensemble.ts"
 import * as Zxid from "../../../src/base/zxid.ts"
-import { type LeaderPacket, type LearnerPacket, type Packet, protocolVersion, type Txn } from "../../../src/protocol/zab/packet.ts"
-import { actions, type Input, initial, type Phase, type Role, type Settings, type State } from "../../../src/protocol/zab/state.ts"
-import { zab } from "../../../src/protocol/zab/zab.ts"
+import {
+  type LeaderPacket,
+  type LearnerPacket,
+  type Packet,
+  protocolVersion,
+  type Txn,
+} from "../../../src/protocol/zookeeper/zab/packet.ts"
+import {
+  actions,
+  type Input,
+  initial,
+  type Phase,
+  type Role,
+  type Settings,
+  type State,
+} from "../../../src/protocol/zookeeper/zab/state.ts"
+import { zab } from "../../../src/protocol/zookeeper/zab/zab.ts"
 
 const ensemble = majority([1, 2, 3], [4])
 

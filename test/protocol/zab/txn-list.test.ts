@@ -1,8 +1,8 @@
 // Tests that lists of transactions behave like arrays that are copied for each change, also if several lists continue the same one.
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import type { Txn } from "../../../src/protocol/zab/packet.ts"
-import { appended, arrayOf, lastAfter, type TxnList, withoutFirst } from "../../../src/protocol/zab/txn-list.ts"
+import type { Txn } from "../../../src/protocol/zookeeper/zab/packet.ts"
+import { appended, arrayOf, lastAfter, type TxnList, withoutFirst } from "../../../src/protocol/zookeeper/zab/txn-list.ts"
 
 /** Changes the list with the number `of`, which is taken modulo the number of existing lists. */
 const changes = fc.record({

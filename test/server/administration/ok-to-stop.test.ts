@@ -8,7 +8,7 @@ import { afterMessage, linkOf, noHeartbeats, withLink } from "../../../src/proto
 import { asSent } from "../../../src/protocol/machine/peer-status.ts"
 import { ownStatus } from "../../../src/protocol/machine/reach.ts"
 import type { State } from "../../../src/protocol/machine/state.ts"
-import type { LearnerProgress } from "../../../src/protocol/zab/state.ts"
+import type { LearnerProgress } from "../../../src/protocol/zookeeper/zab/state.ts"
 import { runAwaitedCommand } from "../../../src/server/administration/commands.ts"
 import { failureTolerance, toleranceOf } from "../../../src/server/administration/failure-tolerance.ts"
 import { fourLetterWord } from "../../../src/server/administration/four-letter-words.ts"

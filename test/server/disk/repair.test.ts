@@ -6,7 +6,7 @@ import { foldersOf } from "../../../src/server/disk/folders.ts"
 import { directoryOf, oneDirectory } from "../../../src/store/storage/directory.ts"
 import { recover } from "../../../src/store/storage/recovery.ts"
 import { treeReplica } from "../../../src/store/storage/replica.ts"
-import type { DiskTask } from "../../../src/protocol/zab/disk-task.ts"
+import type { DiskTask } from "../../../src/protocol/zookeeper/zab/disk-task.ts"
 import { newFolder, openAsFound, type Opened, openIn, txn, write } from "./folder.ts"
 
 const pathIn = (dataDir: string, name: string): string => join(dataDir, "version-2", name)

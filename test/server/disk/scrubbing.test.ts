@@ -7,7 +7,7 @@ import * as Scope from "effect/Scope"
 import { describe, expect, it, onTestFinished, vi } from "vitest"
 import { newMetrics } from "../../../src/server/log/metrics.ts"
 import { openScrubbing, type ScrubbingOptions } from "../../../src/server/disk/scrubbing.ts"
-import { emptySnapshot } from "../../../src/protocol/zab/learner.ts"
+import { emptySnapshot } from "../../../src/protocol/zookeeper/zab/learner.ts"
 import { usualServerSizes } from "../../../src/server/system/sizes.ts"
 import { lastLogged, newFolder, type Opened, openIn, txn } from "./folder.ts"
 

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, vi } from "vitest"
 import { InvariantViolation } from "../../../src/base/assert.ts"
 import { defaultSettings } from "../../../src/server/election-port/election-port.ts"
-import { type Origin, originVersion } from "../../../src/protocol/election/notification.ts"
+import { type Origin, originVersion } from "../../../src/protocol/zookeeper/election/notification.ts"
 import { encodeNotification, frame } from "../../../src/store/wire/notification.ts"
 import { withOrigin } from "../../../src/store/wire/origin.ts"
 import { encodeHandshake } from "../../../src/store/wire/handshake.ts"

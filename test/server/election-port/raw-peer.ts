@@ -1,6 +1,6 @@
 /** Raw connections to and from an election port, which can send arbitrary bytes. */
 import { type AddressInfo, connect, createServer, type Socket } from "node:net"
-import type { Notification } from "../../../src/protocol/election/notification.ts"
+import type { Notification } from "../../../src/protocol/zookeeper/election/notification.ts"
 import type { ServerId } from "../../../src/base/ensemble.ts"
 import { decodeNotification, encodeNotification, frame, takeFrame } from "../../../src/store/wire/notification.ts"
 import { encodeHandshake, type Handshake, takeHandshake } from "../../../src/store/wire/handshake.ts"

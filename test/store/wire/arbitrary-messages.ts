@@ -1,7 +1,7 @@
 /** Generators of valid and invalid messages, and of divisions of a stream. */
 import fc from "fast-check"
 import type { Zxid } from "../../../src/base/zxid.ts"
-import type { Notification } from "../../../src/protocol/election/notification.ts"
+import type { Notification } from "../../../src/protocol/zookeeper/election/notification.ts"
 import type { Address } from "../../../src/store/wire/address.ts"
 import type { Handshake } from "../../../src/store/wire/handshake.ts"
 import { goldenMessages } from "./golden-streams.ts"

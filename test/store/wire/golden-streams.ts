@@ -1,6 +1,6 @@
 /** The recorded streams of Apache ZooKeeper's election ports; see golden/README.md. */
 import { readFileSync } from "node:fs"
-import type { Notification, ServerState } from "../../../src/protocol/election/notification.ts"
+import type { Notification, ServerState } from "../../../src/protocol/zookeeper/election/notification.ts"
 import { parse } from "../../../src/base/zxid.ts"
 
 type Fields = {

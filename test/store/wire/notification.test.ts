@@ -1,7 +1,7 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { InvariantViolation } from "../../../src/base/assert.ts"
-import type { Notification } from "../../../src/protocol/election/notification.ts"
+import type { Notification } from "../../../src/protocol/zookeeper/election/notification.ts"
 import { decodeNotification, encodeNotification } from "../../../src/store/wire/notification.ts"
 import { arbitraryMutation, arbitraryNotification } from "./arbitrary-messages.ts"
 

@@ -1,7 +1,7 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { InvariantViolation } from "../../../src/base/assert.ts"
-import type { Packet } from "../../../src/protocol/zab/packet.ts"
+import type { Packet } from "../../../src/protocol/zookeeper/zab/packet.ts"
 import { defaultLimits, isSentBy, packetTypes, type RawPacket } from "../../../src/store/wire/quorum-packet.ts"
 import { encodePacket, readContents, type WirePacket } from "../../../src/store/wire/quorum-packet-contents.ts"
 import { takeRawPacket } from "../../../src/store/wire/quorum-packet-reading.ts"
@@ -36,7 +36,7 @@ describe("a packet", () => {
     )
   })
 
-  it("has the type of src/protocol/zab; the snapshot of a SNAP follows the packet", () => {
+  it("has the type of src/protocol/zookeeper/zab; the snapshot of a SNAP follows the packet", () => {
     // The compiler checks this: the decoded packet needs no conversion.
     const asZab = (packet: WirePacket, content: unknown): Packet => (packet._tag === "SNAP" ? { ...packet, content } : packet)
     expect(asZab({ _tag: "SNAP", zxid }, "the tree")).toEqual({ _tag: "SNAP", zxid, content: "the tree" })

@@ -1,5 +1,5 @@
 /** Fingerprints of the specification's variables: a sum with a number for each server or link, so that a step changes only a few of them. */
-import type { Notification, ServerState, Vote } from "../../../../src/protocol/election/notification.ts"
+import type { Notification, ServerState, Vote } from "../../../../src/protocol/zookeeper/election/notification.ts"
 import { spread } from "../../../explorer/tuples.ts"
 import type { FinalVote, Server, World } from "../world/world.ts"
 

@@ -11,7 +11,7 @@
  */
 import { nobody } from "../../../../src/base/ensemble.ts"
 import type * as Zxid from "../../../../src/base/zxid.ts"
-import type { Notification, Vote } from "../../../../src/protocol/election/notification.ts"
+import type { Notification, Vote } from "../../../../src/protocol/zookeeper/election/notification.ts"
 import type { PlainData } from "../../../../packages/tla/src/index.ts"
 import type { Part } from "../../../campaign/formulas.ts"
 import { cutPairs, ofEachServer, once, overPairs, overServers } from "../../plain.ts"

@@ -1,5 +1,5 @@
 /** The events, actions and situations that every campaign must reach. If one never occurs, the campaign no longer tests it, and fails. */
-import type { ServerState } from "../../../../src/protocol/election/notification.ts"
+import type { ServerState } from "../../../../src/protocol/zookeeper/election/notification.ts"
 import type { PeerState } from "../../../../src/protocol/trace/peer-state.ts"
 import type { Step } from "../../../campaign/walk/walk.ts"
 import { replacedIn } from "../report/lines.ts"

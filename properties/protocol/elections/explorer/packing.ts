@@ -2,7 +2,7 @@
  * Encodes states as short rows of numbers. A row has one place for each server, for each link, for the last message of each link if it is
  * recorded, and for the rest of the state.
  */
-import type { Notification } from "../../../../src/protocol/election/notification.ts"
+import type { Notification } from "../../../../src/protocol/zookeeper/election/notification.ts"
 import { Store } from "../../../explorer/cached.ts"
 import { contentOf, Parts } from "../../../explorer/parts.ts"
 import type { Server, Stage, Wire, World } from "../world/world.ts"

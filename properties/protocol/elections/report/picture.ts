@@ -1,6 +1,6 @@
 /** Shows runs of elections on a page, with one lane for each server. */
 import type * as Zxid from "../../../../src/base/zxid.ts"
-import type { Notification } from "../../../../src/protocol/election/notification.ts"
+import type { Notification } from "../../../../src/protocol/zookeeper/election/notification.ts"
 import { type Change, standing } from "../../../../packages/viewer/run.ts"
 import { runOf } from "../../../report/picture.ts"
 import { zxidText } from "../../../report/zxid-text.ts"

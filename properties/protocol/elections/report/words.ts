@@ -1,8 +1,8 @@
 /** Short descriptions of servers, votes and messages, for lines and diagrams. */
 import { nobody } from "../../../../src/base/ensemble.ts"
 import * as Zxid from "../../../../src/base/zxid.ts"
-import type { State } from "../../../../src/protocol/election/election.ts"
-import type { Notification, Vote } from "../../../../src/protocol/election/notification.ts"
+import type { State } from "../../../../src/protocol/zookeeper/election/election.ts"
+import type { Notification, Vote } from "../../../../src/protocol/zookeeper/election/notification.ts"
 import { zxidText } from "../../../report/zxid-text.ts"
 import type { Position, World } from "../world/world.ts"
 

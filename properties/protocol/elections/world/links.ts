@@ -1,6 +1,6 @@
 /** The links between election ports: one queue for each ordered pair of servers. (Spec: module Links.) */
-import type { Notification } from "../../../../src/protocol/election/notification.ts"
-import type { Output } from "../../../../src/protocol/election/election.ts"
+import type { Notification } from "../../../../src/protocol/zookeeper/election/notification.ts"
+import type { Output } from "../../../../src/protocol/zookeeper/election/election.ts"
 import { isCut, isUp, type Position, type Wire, type World } from "./world.ts"
 
 const same = (a: Notification, b: Notification): boolean =>

@@ -11,9 +11,9 @@ import {
   initial,
   type Output,
   type Settings,
-} from "../../../../src/protocol/election/election.ts"
-import type { Notification } from "../../../../src/protocol/election/notification.ts"
-import type { Rules as ElectionRules } from "../../../../src/protocol/election/rules.ts"
+} from "../../../../src/protocol/zookeeper/election/election.ts"
+import type { Notification } from "../../../../src/protocol/zookeeper/election/notification.ts"
+import type { Rules as ElectionRules } from "../../../../src/protocol/zookeeper/election/rules.ts"
 import { rules as serverRules } from "../../../../src/protocol/machine/rules.ts"
 import type { Disk, PeerState } from "../../../../src/protocol/trace/peer-state.ts"
 import type { ElectionSubject } from "./subject.ts"
@@ -47,7 +47,7 @@ export type Action = (typeof actions)[number]
 
 export type StepResult = { readonly state: State; readonly outputs: readonly Output[]; readonly action: Action }
 
-/** The decisions of a server that a mutant can replace to reproduce a bug; see `src/protocol/election/rules.ts`. */
+/** The decisions of a server that a mutant can replace to reproduce a bug; see `src/protocol/zookeeper/election/rules.ts`. */
 export type Rules = {
   readonly election: ElectionRules
   /** The epoch in a member's vote after `epoch` is established. It was `voted` before. (Spec: RaisedVote.) */
@@ -56,7 +56,7 @@ export type Rules = {
   readonly processedWhenElected: (processed: Zxid.Zxid, disk: Disk) => Zxid.Zxid
   /** True if a server reads notifications while it waits for a better vote. (Spec: Polls.) */
   readonly polls: boolean
-  /** Another implementation of the election, which replaces that of src/protocol/election. */
+  /** Another implementation of the election, which replaces that of src/protocol/zookeeper/election. */
   readonly subject?: ElectionSubject
 }
 

@@ -1,5 +1,5 @@
 /** The events of a simulated ensemble, and their effects. Its actions have the names of the specification. (Spec: Next.) */
-import type { Output } from "../../../../src/protocol/election/election.ts"
+import type { Output } from "../../../../src/protocol/zookeeper/election/election.ts"
 import type { Action as PeerAction, Input, State, StepResult } from "./quorum-peer.ts"
 import { linksAfter, linksOf, repeated, take } from "./links.ts"
 import { type Bits, has, leaderOf, maximalInSomeQuorum, nextEpoch } from "./terms.ts"

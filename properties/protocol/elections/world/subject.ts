@@ -1,5 +1,5 @@
 /**
- * Runs another implementation of the election in simulated ensembles. The states of its servers have the fields of src/protocol/election, because worlds,
+ * Runs another implementation of the election in simulated ensembles. The states of its servers have the fields of src/protocol/zookeeper/election, because worlds,
  * checks and reports read them. Fields that the implementation does not show are empty.
  */
 import { isVoter, majority } from "../../../../src/base/ensemble.ts"
@@ -12,9 +12,9 @@ import {
   type State,
   type StepResult,
   times,
-} from "../../../../src/protocol/election/election.ts"
-import type { Notification } from "../../../../src/protocol/election/notification.ts"
-import type { Table } from "../../../../src/protocol/election/rules.ts"
+} from "../../../../src/protocol/zookeeper/election/election.ts"
+import type { Notification } from "../../../../src/protocol/zookeeper/election/notification.ts"
+import type { Table } from "../../../../src/protocol/zookeeper/election/rules.ts"
 import type { Declared, VisibleElection } from "../../../../src/protocol/subject.ts"
 import type { CheckedPart } from "../../../host/checked-part.ts"
 import { once } from "../../plain.ts"

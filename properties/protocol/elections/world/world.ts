@@ -3,8 +3,8 @@
  * Election.) Servers are identified by their position in the ensemble.
  */
 import type { Ensemble } from "../../../../src/base/ensemble.ts"
-import { type Settings, times } from "../../../../src/protocol/election/election.ts"
-import type { Notification } from "../../../../src/protocol/election/notification.ts"
+import { type Settings, times } from "../../../../src/protocol/zookeeper/election/election.ts"
+import type { Notification } from "../../../../src/protocol/zookeeper/election/notification.ts"
 import { type Disk, type QuorumPeer, createQuorumPeer, rules as protocolRules, type Rules, type State } from "./quorum-peer.ts"
 import { checkSize, isCut, pairBit, type Position } from "../../pairs.ts"
 

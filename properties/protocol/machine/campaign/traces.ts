@@ -12,7 +12,7 @@ import {
   type Output as ZabOutput,
   type State as ZabState,
   type StepResult,
-} from "../../../../src/protocol/zab/state.ts"
+} from "../../../../src/protocol/zookeeper/zab/state.ts"
 import type { Rejection } from "../../../campaign/conformance.ts"
 import { validateTrace } from "../../../traces/embedded.ts"
 import type { TraceFile } from "../../../traces/reading.ts"

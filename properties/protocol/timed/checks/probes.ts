@@ -4,12 +4,12 @@
  */
 import { isVoter } from "../../../../src/base/ensemble.ts"
 import * as Zxid from "../../../../src/base/zxid.ts"
-import { standing } from "../../../../src/protocol/election/election.ts"
+import { standing } from "../../../../src/protocol/zookeeper/election/election.ts"
 import { isBroken } from "../../../../src/protocol/machine/heartbeats.ts"
 import { awaitsDisk, isRetiring } from "../../../../src/protocol/machine/roles.ts"
 import { type Input, type Server as StateMachine, type State, timerNames } from "../../../../src/protocol/machine/state.ts"
-import { learnerVersion, type Packet, protocolVersion } from "../../../../src/protocol/zab/packet.ts"
-import type { LearnerProgress } from "../../../../src/protocol/zab/state.ts"
+import { learnerVersion, type Packet, protocolVersion } from "../../../../src/protocol/zookeeper/zab/packet.ts"
+import type { LearnerProgress } from "../../../../src/protocol/zookeeper/zab/state.ts"
 import type { Course } from "../course.ts"
 import type { Properties, Property } from "./property.ts"
 

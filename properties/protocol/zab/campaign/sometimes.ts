@@ -1,7 +1,7 @@
 /** Situations that every campaign must reach sometimes. If one never occurs, the campaign no longer tests it, and fails. */
 import * as Zxid from "../../../../src/base/zxid.ts"
-import type { Packet } from "../../../../src/protocol/zab/packet.ts"
-import { actions as ofServers, type Mode } from "../../../../src/protocol/zab/state.ts"
+import type { Packet } from "../../../../src/protocol/zookeeper/zab/packet.ts"
+import { actions as ofServers, type Mode } from "../../../../src/protocol/zookeeper/zab/state.ts"
 import type { Step } from "../report/lines.ts"
 import type { Action } from "../world/step.ts"
 import { channelOf, leaderOf, type Server } from "../world/world.ts"

@@ -1,7 +1,7 @@
 /** Random runs of Zab in the world of the exploration, without its bounds. fast-check draws the ensemble and the schedule. */
 import * as fc from "fast-check"
 import { ensembleOf, type Member } from "../../../../src/base/ensemble.ts"
-import type { Txn } from "../../../../src/protocol/zab/packet.ts"
+import type { Txn } from "../../../../src/protocol/zookeeper/zab/packet.ts"
 import { isChosen, notNext } from "../../../campaign/conformance.ts"
 import { membersOf } from "../../../campaign/ensembles.ts"
 import {

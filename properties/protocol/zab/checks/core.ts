@@ -5,8 +5,8 @@
  */
 import { type Ensemble, isQuorum } from "../../../../src/base/ensemble.ts"
 import * as Zxid from "../../../../src/base/zxid.ts"
-import type { Txn } from "../../../../src/protocol/zab/packet.ts"
-import { lastZxidOf } from "../../../../src/protocol/zab/state.ts"
+import type { Txn } from "../../../../src/protocol/zookeeper/zab/packet.ts"
+import { lastZxidOf } from "../../../../src/protocol/zookeeper/zab/state.ts"
 import { type Position, sameTxn, type Server as Simulated, type World } from "../world/world.ts"
 import { durableOn } from "./histories.ts"
 

@@ -5,13 +5,13 @@
  */
 import { isQuorum, isVoter } from "../../../../src/base/ensemble.ts"
 import * as Zxid from "../../../../src/base/zxid.ts"
-import type { Txn } from "../../../../src/protocol/zab/packet.ts"
-import { above, lastZxidOf, type LearnerState, type State } from "../../../../src/protocol/zab/state.ts"
+import type { Txn } from "../../../../src/protocol/zookeeper/zab/packet.ts"
+import { above, lastZxidOf, type LearnerState, type State } from "../../../../src/protocol/zookeeper/zab/state.ts"
 import { channelOf, type Established, idOf, isOpen, type Position, type Server, type World } from "../world/world.ts"
 import { type Change, changed, pairChanged } from "./change.ts"
 import { comparable, contains, durableOn, endsWith, equal, historyOn, holdsAt, joined, prefixOf } from "./histories.ts"
 import { isServing, knownTo } from "./servers.ts"
-import { arrayOf } from "../../../../src/protocol/zab/txn-list.ts"
+import { arrayOf } from "../../../../src/protocol/zookeeper/zab/txn-list.ts"
 
 /** True if the epochs that were established in the last step agree with all others. */
 const newestAgree = ({ before, world: { initial } }: Change, agree: (one: Established, other: Established) => boolean): boolean => {

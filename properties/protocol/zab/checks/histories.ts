@@ -1,7 +1,7 @@
 /** Functions for comparing histories. (Spec: module Histories.) */
 import * as Zxid from "../../../../src/base/zxid.ts"
-import type { Txn } from "../../../../src/protocol/zab/packet.ts"
-import { follows, lastZxidOf } from "../../../../src/protocol/zab/state.ts"
+import type { Txn } from "../../../../src/protocol/zookeeper/zab/packet.ts"
+import { follows, lastZxidOf } from "../../../../src/protocol/zookeeper/zab/state.ts"
 import { type Disk, recovered, sameTxn } from "../world/world.ts"
 
 /** Joins two histories. Avoids a copy if one of them is empty. */

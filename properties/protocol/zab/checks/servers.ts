@@ -3,12 +3,12 @@
  * a state. A test compares both. I1 to I18 are the numbers in spec/properties.md.
  */
 import * as Zxid from "../../../../src/base/zxid.ts"
-import { follows, lastZxidOf, type State } from "../../../../src/protocol/zab/state.ts"
-import type { Packet, Txn } from "../../../../src/protocol/zab/packet.ts"
+import { follows, lastZxidOf, type State } from "../../../../src/protocol/zookeeper/zab/state.ts"
+import type { Packet, Txn } from "../../../../src/protocol/zookeeper/zab/packet.ts"
 import { channelOf, isOpen, leaderOf, type Position, sameTxn, type Server, type World } from "../world/world.ts"
 import { type Change, changed, channelChanged, pairChanged } from "./change.ts"
 import { contains, durableOn, endsWith, equal, gapless, historyOn, holdsAt, joined, ordered, prefixOf } from "./histories.ts"
-import { arrayOf } from "../../../../src/protocol/zab/txn-list.ts"
+import { arrayOf } from "../../../../src/protocol/zookeeper/zab/txn-list.ts"
 
 /** True if a server is in broadcast. (Spec: Serving.) */
 export const isServing = (peer: State | undefined): peer is State => peer?.phase === "BROADCAST"

@@ -1,6 +1,6 @@
 /** The bounds of the exploration of Zab. Those with the names of models have their constants, which tests check. */
 import { ensembleOf } from "../../../../src/base/ensemble.ts"
-import type { Txn } from "../../../../src/protocol/zab/packet.ts"
+import type { Txn } from "../../../../src/protocol/zookeeper/zab/packet.ts"
 import { membersOf } from "../../../campaign/ensembles.ts"
 import { counterLimit } from "../../elections/abstraction/state.ts"
 import { type Faults, first, noFaults, type Rules, type Setting, stageOf, started, type World } from "../world/world.ts"

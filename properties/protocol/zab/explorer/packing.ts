@@ -2,11 +2,11 @@
  * Encodes states of Zab as rows of numbers: one for each server and channel, one for `rest`, and one for `ghosts`. A step reads only the parts
  * that matter, so that the search can reuse its result.
  */
-import type { Packet } from "../../../../src/protocol/zab/packet.ts"
+import type { Packet } from "../../../../src/protocol/zookeeper/zab/packet.ts"
 import { type Place, Store, whole } from "../../../explorer/cached.ts"
 import { contentOf, Parts } from "../../../explorer/parts.ts"
 import { noFaults, type Position, type Server, type Stage, type World } from "../world/world.ts"
-import type { State } from "../../../../src/protocol/zab/state.ts"
+import type { State } from "../../../../src/protocol/zookeeper/zab/state.ts"
 import type { Step } from "../../../explorer/drafts.ts"
 import { placesOf } from "../report/words.ts"
 import { type Event, applyEvent } from "../world/step.ts"

@@ -4,9 +4,9 @@
  */
 import type { FollowerRecovered, ZabPartInput, ZabPartOutput } from "../../../../src/protocol/subject.ts"
 import { isVoter } from "../../../../src/base/ensemble.ts"
-import { learnerVersion } from "../../../../src/protocol/zab/packet.ts"
-import type { State } from "../../../../src/protocol/zab/state.ts"
-import { arrayOf } from "../../../../src/protocol/zab/txn-list.ts"
+import { learnerVersion } from "../../../../src/protocol/zookeeper/zab/packet.ts"
+import type { State } from "../../../../src/protocol/zookeeper/zab/state.ts"
+import { arrayOf } from "../../../../src/protocol/zookeeper/zab/txn-list.ts"
 import type { Tested } from "../../../campaign/replay.ts"
 import type { CheckedPart } from "../../../host/checked-part.ts"
 import { type OpenSubject, subjectIn } from "../../../host/subject.ts"

@@ -4,9 +4,17 @@
  */
 import { isQuorum } from "../../../../src/base/ensemble.ts"
 import * as Zxid from "../../../../src/base/zxid.ts"
-import type { Packet, Txn } from "../../../../src/protocol/zab/packet.ts"
-import { above, lastOf, lastZxidOf, type LearnerState, type State, upTo, withoutRole } from "../../../../src/protocol/zab/state.ts"
-import { arrayOf } from "../../../../src/protocol/zab/txn-list.ts"
+import type { Packet, Txn } from "../../../../src/protocol/zookeeper/zab/packet.ts"
+import {
+  above,
+  lastOf,
+  lastZxidOf,
+  type LearnerState,
+  type State,
+  upTo,
+  withoutRole,
+} from "../../../../src/protocol/zookeeper/zab/state.ts"
+import { arrayOf } from "../../../../src/protocol/zookeeper/zab/txn-list.ts"
 import type { Action, Input, Output } from "../world/machine.ts"
 
 /** The name of a step in the specification, and the fields of the state that it changes. */

@@ -1,13 +1,13 @@
 /** Shows runs of Zab on a page. Each server has separate lanes for its memory, its queue of disk tasks, and its disk. */
-import type { Packet, Txn } from "../../../../src/protocol/zab/packet.ts"
-import type { State } from "../../../../src/protocol/zab/state.ts"
+import type { Packet, Txn } from "../../../../src/protocol/zookeeper/zab/packet.ts"
+import type { State } from "../../../../src/protocol/zookeeper/zab/state.ts"
 import { type Change, type Lane, standing } from "../../../../packages/viewer/run.ts"
 import { runOf } from "../../../report/picture.ts"
 import { zxidText } from "../../../report/zxid-text.ts"
 import { historyOf, idOf, type Server, type World } from "../world/world.ts"
 import type { Step } from "./lines.ts"
 import { contentText, eventText, historyText, placesOf, roleText, treeText, txnsText } from "./words.ts"
-import { arrayOf } from "../../../../src/protocol/zab/txn-list.ts"
+import { arrayOf } from "../../../../src/protocol/zookeeper/zab/txn-list.ts"
 
 const parts = ["memory", "queue", "disk"] as const
 

@@ -1,6 +1,6 @@
 /** Short texts for servers, packets and disk tasks, used in lists and diagrams. */
-import type { Packet, Txn } from "../../../../src/protocol/zab/packet.ts"
-import { lastZxidOf, type State } from "../../../../src/protocol/zab/state.ts"
+import type { Packet, Txn } from "../../../../src/protocol/zookeeper/zab/packet.ts"
+import { lastZxidOf, type State } from "../../../../src/protocol/zookeeper/zab/state.ts"
 import { zxidText } from "../../../report/zxid-text.ts"
 import type { Task } from "../world/machine.ts"
 import type { Event } from "../world/step.ts"

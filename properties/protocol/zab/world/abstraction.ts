@@ -3,14 +3,14 @@
  * `lastLogged` follow from the disk and its tasks, and `base` is the zxid of the snapshot.
  */
 import * as Zxid from "../../../../src/base/zxid.ts"
-import type { Packet, Txn } from "../../../../src/protocol/zab/packet.ts"
-import type { LearnerState } from "../../../../src/protocol/zab/state.ts"
+import type { Packet, Txn } from "../../../../src/protocol/zookeeper/zab/packet.ts"
+import type { LearnerState } from "../../../../src/protocol/zookeeper/zab/state.ts"
 import type { PlainData } from "../../../../packages/tla/src/index.ts"
 import { zxidNumber } from "../../elections/abstraction/state.ts"
 import { cutPairs, ofEachServer, once, overPairs, overServers } from "../../plain.ts"
 import type { Task } from "./machine.ts"
 import type { Server, Stage, World } from "./world.ts"
-import { arrayOf } from "../../../../src/protocol/zab/txn-list.ts"
+import { arrayOf } from "../../../../src/protocol/zookeeper/zab/txn-list.ts"
 
 const plainTxn = ({ zxid, payload }: Txn): PlainData => ({ zxid: zxidNumber(zxid), by: payload as number })
 

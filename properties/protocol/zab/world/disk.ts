@@ -1,6 +1,6 @@
 /** Executes the tasks of a server's log thread on a simulated disk. (Spec: the tasks of module Synchronization.) */
-import type { DiskResult, DiskTask } from "../../../../src/protocol/zab/disk-task.ts"
-import { lastZxidOf, upTo } from "../../../../src/protocol/zab/state.ts"
+import type { DiskResult, DiskTask } from "../../../../src/protocol/zookeeper/zab/disk-task.ts"
+import { lastZxidOf, upTo } from "../../../../src/protocol/zookeeper/zab/state.ts"
 import { type Disk, historyOf, type Server, type Stage, windowOf } from "./world.ts"
 
 /** The disk and the tree after a task, and the input that reports the result to the server. */

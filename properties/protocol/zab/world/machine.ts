@@ -1,9 +1,9 @@
 /**
- * The state machine of src/protocol/zab, as a simulated ensemble runs it. Apache's servers and mutants need a few inputs and outputs more than the
+ * The state machine of src/protocol/zookeeper/zab, as a simulated ensemble runs it. Apache's servers and mutants need a few inputs and outputs more than the
  * servers of src/.
  */
 import type { ZabPartInput, ZabPartOutput } from "../../../../src/protocol/subject.ts"
-import { type Action as ZabAction, type Input as ZabInput, lastOf, type State } from "../../../../src/protocol/zab/state.ts"
+import { type Action as ZabAction, type Input as ZabInput, lastOf, type State } from "../../../../src/protocol/zookeeper/zab/state.ts"
 
 /** `Apply` applies one transaction of the commit queue: see `withCommitThread`. */
 export type Input = ZabInput | ZabPartInput

@@ -6,10 +6,18 @@
 import type { Ensemble } from "../../../../src/base/ensemble.ts"
 import * as Zxid from "../../../../src/base/zxid.ts"
 import type { Declared } from "../../../../src/protocol/subject.ts"
-import type { Packet, Txn } from "../../../../src/protocol/zab/packet.ts"
-import { type Rules as ZabRules, rules as zabRules } from "../../../../src/protocol/zab/rules.ts"
-import { above, initial, lastOf, lastZxidOf, type Recovered, type Settings, type State } from "../../../../src/protocol/zab/state.ts"
-import { createZab } from "../../../../src/protocol/zab/zab.ts"
+import type { Packet, Txn } from "../../../../src/protocol/zookeeper/zab/packet.ts"
+import { type Rules as ZabRules, rules as zabRules } from "../../../../src/protocol/zookeeper/zab/rules.ts"
+import {
+  above,
+  initial,
+  lastOf,
+  lastZxidOf,
+  type Recovered,
+  type Settings,
+  type State,
+} from "../../../../src/protocol/zookeeper/zab/state.ts"
+import { createZab } from "../../../../src/protocol/zookeeper/zab/zab.ts"
 import { checkSize, isCut, pairBit, type Position } from "../../pairs.ts"
 import { type Machine, type Task, withCommitThread } from "./machine.ts"
 
@@ -24,7 +32,7 @@ export type Faults = {
   readonly txns: number
 }
 
-/** The rules for disks and restarts, which are outside of src/protocol/zab: those of the protocol or of a mutant. */
+/** The rules for disks and restarts, which are outside of src/protocol/zookeeper/zab: those of the protocol or of a mutant. */
 export type DiskRules = {
   /** True if a server starts although its last transaction has a later epoch than currentEpoch. */
   readonly startsAheadOfEpoch: boolean

@@ -9,7 +9,7 @@ import { tracingOf, zabTracingOf } from "../../../../src/server/tracing.ts"
 import { rules } from "../../../../src/protocol/machine/rules.ts"
 import { createServer } from "../../../../src/protocol/machine/server.ts"
 import type { Recovered, Server, Settings, Step } from "../../../../src/protocol/machine/state.ts"
-import { createZab } from "../../../../src/protocol/zab/zab.ts"
+import { createZab } from "../../../../src/protocol/zookeeper/zab/zab.ts"
 import type { Loose } from "../../../traces/traces.ts"
 
 /** The lines of both traces of a server. */

@@ -1,4 +1,4 @@
-// The state machine of src/protocol/zab runs as a subject in the simulated ensemble, which sees only its packets, disk tasks and tree.
+// The state machine of src/protocol/zookeeper/zab runs as a subject in the simulated ensemble, which sees only its packets, disk tasks and tree.
 import { describe, expect, it } from "vitest"
 import { openSubject } from "../../../../properties/host/subject.ts"
 import { stepsOf } from "../../../../properties/protocol/zab/report/lines.ts"

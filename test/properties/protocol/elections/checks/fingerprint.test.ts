@@ -8,7 +8,7 @@ import { Fingerprints, ofNotification } from "../../../../../properties/protocol
 import { abstraction } from "../../../../../properties/protocol/elections/abstraction/state.ts"
 import { dark, type FinalVote, type Stage, stageOf, type World } from "../../../../../properties/protocol/elections/world/world.ts"
 import { nobody } from "../../../../../src/base/ensemble.ts"
-import type { Notification } from "../../../../../src/protocol/election/notification.ts"
+import type { Notification } from "../../../../../src/protocol/zookeeper/election/notification.ts"
 import { quorumPeer } from "../../../../../properties/protocol/elections/world/quorum-peer.ts"
 import { choices, stages, walk } from "../world/random-worlds.ts"
 

@@ -5,8 +5,8 @@ import type { Parts } from "../../../../../properties/explorer/parts.ts"
 import { partsOfElection } from "../../../../../properties/protocol/elections/explorer/packing.ts"
 import type { Server } from "../../../../../properties/protocol/elections/world/world.ts"
 import { majority } from "../../../../../src/base/ensemble.ts"
-import { times } from "../../../../../src/protocol/election/election.ts"
-import type { Notification } from "../../../../../src/protocol/election/notification.ts"
+import { times } from "../../../../../src/protocol/zookeeper/election/election.ts"
+import type { Notification } from "../../../../../src/protocol/zookeeper/election/notification.ts"
 import { quorumPeer, type State } from "../../../../../properties/protocol/elections/world/quorum-peer.ts"
 
 const note: Notification = {

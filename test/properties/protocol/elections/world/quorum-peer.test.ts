@@ -1,8 +1,8 @@
 // Tests a server before and after its election: its start, changes of its role, and ignored inputs.
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { standing } from "../../../../../src/protocol/election/election.ts"
-import type { Notification } from "../../../../../src/protocol/election/notification.ts"
+import { standing } from "../../../../../src/protocol/zookeeper/election/election.ts"
+import type { Notification } from "../../../../../src/protocol/zookeeper/election/notification.ts"
 import {
   actions,
   type Disk,

@@ -1,7 +1,7 @@
 /** Correct states with one wrong change. They test the invariants that no mutant violates first. */
 import * as Zxid from "../../../../../src/base/zxid.ts"
-import type { Txn } from "../../../../../src/protocol/zab/packet.ts"
-import type { State } from "../../../../../src/protocol/zab/state.ts"
+import type { Txn } from "../../../../../src/protocol/zookeeper/zab/packet.ts"
+import type { State } from "../../../../../src/protocol/zookeeper/zab/state.ts"
 import type { Server, World } from "../../../../../properties/protocol/zab/world/world.ts"
 
 /** Replaces one server of a world. */

@@ -9,7 +9,7 @@ import { CoreRun } from "../../../../../properties/protocol/zab/checks/core.ts"
 import type { World } from "../../../../../properties/protocol/zab/world/world.ts"
 import { machineWalk } from "../../../../../properties/protocol/machine/campaign/walk.ts"
 import { asZabWorld } from "../../../../../properties/protocol/machine/zab-checks.ts"
-import type { Txn } from "../../../../../src/protocol/zab/packet.ts"
+import type { Txn } from "../../../../../src/protocol/zookeeper/zab/packet.ts"
 import { isQuorum } from "../../../../../src/base/ensemble.ts"
 import {
   loadGrammar,

@@ -1,7 +1,7 @@
 /** Simulated runs of Zab: repeatability, allowed steps, shortening, and the phase without faults at the end. */
 import { describe, expect, it } from "vitest"
 import { Random } from "../../../../../src/base/random.ts"
-import { rules as zabRules } from "../../../../../src/protocol/zab/rules.ts"
+import { rules as zabRules } from "../../../../../src/protocol/zookeeper/zab/rules.ts"
 import { played, shorten } from "../../../../../properties/campaign/shrinking.ts"
 import { runFaultFreePhase, scenarioOf } from "../../../../../properties/campaign/walk/walk.ts"
 import { type Constants, type TopicName, topics, zabWalk } from "../../../../../properties/protocol/zab/campaign/walk.ts"

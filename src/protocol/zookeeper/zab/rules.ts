@@ -2,9 +2,9 @@
  * The decisions of Zab, separate from the steps that use them. `rules` contains the decisions of
  * the protocol. A mutant replaces one of them to reproduce a historic bug; the steps stay the same.
  */
-import { type Ensemble, isQuorum } from "../../base/ensemble.ts"
-import { compareHistories } from "../../base/history.ts"
-import * as Zxid from "../../base/zxid.ts"
+import { type Ensemble, isQuorum } from "../../../base/ensemble.ts"
+import { compareHistories } from "../../../base/history.ts"
+import * as Zxid from "../../../base/zxid.ts"
 import type { LearnerPacket, Txn } from "./packet.ts"
 import { type LearnerProgress, type State, upTo } from "./state.ts"
 import { decide, type Decide } from "./sync-decision.ts"

@@ -2,9 +2,9 @@
  * The order and the equality of votes. (Spec: module Votes.
  * Apache: FastLeaderElection.totalOrderPredicate, Vote.equals.)
  */
-import { type Ensemble, isVoter, nobody, weightOf } from "../../base/ensemble.ts"
-import { compareHistories } from "../../base/history.ts"
-import * as Zxid from "../../base/zxid.ts"
+import { type Ensemble, isVoter, nobody, weightOf } from "../../../base/ensemble.ts"
+import { compareHistories } from "../../../base/history.ts"
+import * as Zxid from "../../../base/zxid.ts"
 import type { Notification, ServerState, Vote } from "./notification.ts"
 
 /** Long.MIN_VALUE: the epoch in the vote of a server that does not vote. */

@@ -7,9 +7,9 @@
  *   NEWLEADER  → log all received transactions → write currentEpoch → apply the committed ones → ACK
  *   UPTODATE   → ACK, then the ACKs of all logged proposals that are not committed yet
  */
-import { assert } from "../../base/assert.ts"
-import { isVoter, type ServerId } from "../../base/ensemble.ts"
-import * as Zxid from "../../base/zxid.ts"
+import { assert } from "../../../base/assert.ts"
+import { isVoter, type ServerId } from "../../../base/ensemble.ts"
+import * as Zxid from "../../../base/zxid.ts"
 import { fillerVersion, type LeaderPacket, learnerVersion, type LearnerPacket, type Txn } from "./packet.ts"
 import type { Rules } from "./rules.ts"
 import {

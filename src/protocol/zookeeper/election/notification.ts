@@ -2,8 +2,8 @@
  * Notifications, the messages of an election. (Spec: module Votes.
  * Apache: FastLeaderElection.Notification, Vote.)
  */
-import type { ServerId } from "../../base/ensemble.ts"
-import type { Zxid } from "../../base/zxid.ts"
+import type { ServerId } from "../../../base/ensemble.ts"
+import type { Zxid } from "../../../base/zxid.ts"
 
 /** The role of a server. (Apache: QuorumPeer.ServerState.) */
 export type ServerState = "LOOKING" | "FOLLOWING" | "LEADING" | "OBSERVING"

@@ -4,7 +4,7 @@
  * whole tree. (Spec: module SyncDecision. Apache: LearnerHandler.syncFollower,
  * queueCommittedProposals.)
  */
-import * as Zxid from "../../base/zxid.ts"
+import * as Zxid from "../../../base/zxid.ts"
 import type { Txn } from "./packet.ts"
 import { above, follows, lastZxidOf, upTo } from "./state.ts"
 import { arrayOf, type TxnList } from "./txn-list.ts"

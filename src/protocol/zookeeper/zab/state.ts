@@ -2,8 +2,8 @@
  * The state of one server between two elections, its inputs and its outputs. (Spec: the variables
  * of module SyncState.)
  */
-import type { Ensemble, ServerId } from "../../base/ensemble.ts"
-import * as Zxid from "../../base/zxid.ts"
+import type { Ensemble, ServerId } from "../../../base/ensemble.ts"
+import * as Zxid from "../../../base/zxid.ts"
 import type { NewMembers, Packet, Txn } from "./packet.ts"
 import type { DiskResult, DiskTask } from "./disk-task.ts"
 import { arrayOf, type TxnList } from "./txn-list.ts"

@@ -12,8 +12,8 @@
  * (Apache: LearnerHandler.run, which sends the tree before it queues NEWLEADER;
  * Learner.syncWithLeader.)
  */
-import { isVoter } from "../../base/ensemble.ts"
-import * as Zxid from "../../base/zxid.ts"
+import { isVoter } from "../../../base/ensemble.ts"
+import * as Zxid from "../../../base/zxid.ts"
 import { awaitsSynchronization } from "./learner.ts"
 import type { Packet, Txn } from "./packet.ts"
 import { follows, isEstablished, type State } from "./state.ts"

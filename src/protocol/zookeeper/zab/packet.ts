@@ -2,8 +2,8 @@
  * Packets between a leader and its learners on the quorum port, with ZooKeeper's fields. (Spec: the
  * packets of module SyncState. Apache: QuorumPacket, LearnerInfo, Leader's packet types.)
  */
-import type { Ensemble, ServerId } from "../../base/ensemble.ts"
-import type * as Zxid from "../../base/zxid.ts"
+import type { Ensemble, ServerId } from "../../../base/ensemble.ts"
+import type * as Zxid from "../../../base/zxid.ts"
 
 /** A transaction. Zab never reads the payload; on a real server it is the serialized transaction. */
 export type Txn = {

@@ -14,8 +14,8 @@
  * observers with its proposal, and not with the vote of its previous election. After some time
  * without messages, it always sends its proposal again.
  */
-import { type Ensemble, isVoter, nobody, type ServerId } from "../../base/ensemble.ts"
-import * as Zxid from "../../base/zxid.ts"
+import { type Ensemble, isVoter, nobody, type ServerId } from "../../../base/ensemble.ts"
+import * as Zxid from "../../../base/zxid.ts"
 import type { Notification, ServerState, Vote } from "./notification.ts"
 import type { Rules, Table } from "./rules.ts"
 import { mayLead, notificationOf, noVote, voteIn } from "./vote.ts"

@@ -10,7 +10,7 @@
  * epoch. It counts for the first two quorums if their other members meet every quorum. It is
  * synchronized after these members, and is intact from then on. (Spec: module RepairCore.)
  */
-import { assert } from "../../base/assert.ts"
+import { assert } from "../../../base/assert.ts"
 import {
   type Ensemble,
   isQuorum,
@@ -19,8 +19,8 @@ import {
   positionOf,
   type ServerId,
   weightOf,
-} from "../../base/ensemble.ts"
-import * as Zxid from "../../base/zxid.ts"
+} from "../../../base/ensemble.ts"
+import * as Zxid from "../../../base/zxid.ts"
 import {
   fillerVersion,
   type LeaderPacket,

@@ -4,7 +4,7 @@
  * (Spec: the tasks of module SyncState. Apache: SyncRequestProcessor and the writes of Learner and
  * Leader.)
  */
-import type * as Zxid from "../../base/zxid.ts"
+import type * as Zxid from "../../../base/zxid.ts"
 import type { Txn } from "./packet.ts"
 
 /** One task. */

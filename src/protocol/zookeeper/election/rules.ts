@@ -3,7 +3,7 @@
  * decisions of the protocol. A mutant replaces one of them to reproduce a historic bug; the steps
  * stay the same.
  */
-import { type Ensemble, isQuorum, isVoter, type ServerId } from "../../base/ensemble.ts"
+import { type Ensemble, isQuorum, isVoter, type ServerId } from "../../../base/ensemble.ts"
 import type { Notification, Vote } from "./notification.ts"
 import { outranks, mayLead, sameVote, sameVoteInRound } from "./vote.ts"
 
