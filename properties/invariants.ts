@@ -14,7 +14,7 @@ import { type AnyScenario, type Ensemble, fitsFormulas, formulaIn, scenarios, vi
 import { diskPlans, operationsOf, type Storage } from "./protocol/invariants/storage.ts"
 
 /**
- * Formulas of spec/SyncProperties.tla hold after every step of every run. packages/tla evaluates them. A run costs more than its checks, so all
+ * Formulas of spec/zab/SyncProperties.tla hold after every step of every run. packages/tla evaluates them. A run costs more than its checks, so all
  * promises of the ensemble judge it, unless `--property` names one.
  */
 const inAllRuns = (drawn: fc.Arbitrary<AnyScenario>, formulas: readonly string[]) => (ensemble: Ensemble) =>
@@ -37,7 +37,7 @@ const oneLeaderPerEpoch = always("OneLeaderPerEpoch")
 const prefixAgreement = always("PrefixAgreement")
 
 /**
- * Recovery: snapshot and log restore exactly the tree after a prefix of the history (spec/RecoveryProperties.tla).
+ * Recovery: snapshot and log restore exactly the tree after a prefix of the history (spec/recovery/RecoveryProperties.tla).
  *
  * The real storage code repeats all that one server of the run has done with its disk: appends, flushes, epochs, truncations and received snapshots.
  * It also writes its own snapshots, and purges old files. Between any two changes of its files, the server is killed or loses power, and another one

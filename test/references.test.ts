@@ -14,9 +14,10 @@ import { boundNamed, firstWorld } from "../properties/protocol/zab/explorer/boun
 import { variables as zabVariables } from "../properties/protocol/zab/world/abstraction.ts"
 import type { Action as ZabWorldAction } from "../properties/protocol/zab/world/step.ts"
 import { protocol } from "../properties/protocol/zab/world/world.ts"
-import { loadFiles } from "../packages/tla/src/index.ts"
 import { effects } from "../src/page/effects.ts"
 import { actions as zabActions } from "../src/protocol/zookeeper/zab/state.ts"
+import { moduleFiles } from "../src/cli/spec/files.ts"
+import { loadModelNamed } from "../src/cli/spec/load.ts"
 
 const root = fileURLToPath(new URL("..", import.meta.url))
 const read = (file: string): string => readFileSync(join(root, file), "utf8")
@@ -32,13 +33,8 @@ const references = (file: string): readonly string[] =>
   )
 
 const code = [...filesIn("src", ".ts"), ...filesIn("properties", ".ts")]
-const modules = filesIn("spec", ".tla")
-const specification = modules.map(read).join("\n")
-
-const specOf = (module: string, model: string) => {
-  const spec = join(root, "spec")
-  return loadFiles({ module: join(spec, `models/MC${module}.tla`), config: join(spec, `models/${model}.cfg`), searchPath: [spec] })
-}
+const modules = moduleFiles()
+const specification = modules.map((file) => readFileSync(file, "utf8")).join("\n")
 
 describe("references to the specification", () => {
   it("name existing modules, operators, constants and variables", () => {
@@ -72,7 +68,7 @@ describe("references to the specification", () => {
 describe("the actions of the specification", () => {
   it("are those of elections in the code", async () => {
     const faults = { Crash: 1, Cut: 1, Heal: 1, Lose: 1 } satisfies Record<Exclude<ElectionWorldAction, (typeof peerActions)[number]>, 1>
-    const { actions, variables } = await specOf("Election", "crash")
+    const { actions, variables } = await loadModelNamed("crash")
     expect(actions.toSorted()).toEqual([...peerActions.filter((name) => name !== "Ignore"), ...Object.keys(faults)].toSorted())
     expect(variables.toSorted()).toEqual(Object.keys(electionVariables).toSorted())
     expect(actions.filter((name) => effects[name] === undefined)).toEqual([])
@@ -96,7 +92,7 @@ describe("the actions of the specification", () => {
     ["Reconfiguration", "reconfig"],
     ["Sessions", "session"],
   ])("in module %s are referred to by the code that takes them", async (module, model) => {
-    const { actions } = await specOf(module, model)
+    const { actions } = await loadModelNamed(model)
     const texts = code.flatMap(references)
     const isNamed = (name: string): boolean =>
       texts.some((text) => new RegExp(`\\b${name}\\b.*\\bmodule ${module}\\b|\\bmodule ${module}, action ${name}\\b`).test(text))

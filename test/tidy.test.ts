@@ -1,8 +1,9 @@
 /** Checks the source files for faults that a reviewer should not have to find. */
 import { readdirSync, readFileSync } from "node:fs"
-import { join, relative, sep } from "node:path"
+import { join, posix, relative, sep } from "node:path"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
+import { specManifest } from "../src/cli/spec/files.ts"
 
 const root = fileURLToPath(new URL("..", import.meta.url))
 
@@ -75,7 +76,7 @@ describe("spec/properties.md", () => {
     [...text.replaceAll(/\\\*.*/g, "").matchAll(/^(?:INVARIANT|PROPERT)(?:S|Y|IES)?\b((?:\s+(?![A-Z_]+\b(?![a-z]))\w+)*)/gm)].flatMap(
       (match) => (match[1] ?? "").split(/\s+/).filter((name) => name !== ""),
     )
-  const configs = ending(".cfg").filter((file) => file.startsWith("spec/models/"))
+  const configs = ending(".cfg").filter((file) => /^spec\/.+\/models\//.test(file))
   const checked = new Set(configs.flatMap((file) => checkedBy(read(file))))
 
   it("lists every property that a model checks", () => {
@@ -90,16 +91,20 @@ describe("spec/properties.md", () => {
       .filter((line) => line.startsWith("| `"))
       .flatMap((line) => [...(line.split("|").at(-2) ?? "").matchAll(/`([^`]+)`/g)].map((match) => match[1] ?? ""))
     expect(mutants.length).toBeGreaterThan(0)
-    expect(mutants.filter((name) => !files.includes(`spec/models/mutant-${name}.cfg`))).toEqual([])
+    expect(mutants.filter((name) => !specManifest().models.some(({ model }) => model === `mutant-${name}`))).toEqual([])
   })
 })
 
 describe("the manifest", () => {
+  it("has every folder with modules in its library, and their names are unique", () => {
+    const modules = ending(".tla").filter((file) => /^spec\/(?!models\/).+\//.test(file))
+    expect(new Set(specManifest().library)).toEqual(new Set(modules.map((file) => posix.relative("spec", posix.dirname(file)))))
+    expect(new Set(modules.map((file) => posix.basename(file))).size).toBe(modules.length)
+  })
+
   it("lists every configuration of a model", () => {
-    const { models } = JSON.parse(read("spec/manifest.json")) as {
-      readonly models: readonly { readonly config: string }[]
-    }
-    const configs = files.filter((file) => file.startsWith("spec/models/") && file.endsWith(".cfg"))
+    const { models } = specManifest()
+    const configs = files.filter((file) => /^spec\/.+\/models\//.test(file) && file.endsWith(".cfg"))
     const listed = new Set(models.map(({ config }) => join("spec", config)))
     expect(configs.length).toBeGreaterThan(0)
     expect(configs.filter((config) => !listed.has(config))).toEqual([])

@@ -3,16 +3,17 @@ import { readFileSync } from "node:fs"
 import { loadFiles, parseConfig, type Spec } from "../../packages/tla/src/index.ts"
 import { causeIn, causeText } from "../campaign/cause.ts"
 import { stateOf } from "../campaign/formulas.ts"
-import { specFolder, validateTrace } from "../traces/embedded.ts"
+import { validateTrace } from "../traces/embedded.ts"
 import { openFailOverTrace } from "../traces/fail-over.ts"
 import { observationOf } from "./observation.ts"
 import type { Recording } from "./run.ts"
 import type { Scenario } from "./scenarios.ts"
+import { specFolder, specSearchPath } from "../../src/cli/spec/files.ts"
 
 const files = {
   module: `${specFolder}traces/ClientOutcomes.tla`,
   config: `${specFolder}traces/client-outcomes.cfg`,
-  searchPath: [specFolder],
+  searchPath: specSearchPath(),
 }
 
 /** The names of all properties. */

@@ -29,7 +29,7 @@ const divides = (steps: readonly string[]): CoreRun => ({ violates: "OneLeaderPe
 export const coreMutants: Readonly<Record<string, CoreMutant>> = {
   NeverRefuses: {
     ...mutant("a candidate counts the promises of servers with a newer history")`
-../spec/ZabCore.tla
+../spec/proofs/ZabCore.tla
 -    /\\ ~MoreRecent(f, l)
 +    /\\ TRUE`,
     breaks: ["AcceptEpoch", "CandidatesComplete"],
@@ -37,7 +37,7 @@ export const coreMutants: Readonly<Record<string, CoreMutant>> = {
   },
   EpochBeforeHistory: {
     ...mutant("a learner writes currentEpoch before it has the history", { issues: [4643] })`
-../spec/ZabCore.tla
+../spec/proofs/ZabCore.tla
 -    /\\ Prefix(initial[e], history[f])
 -    /\\ Prefix(history[f], log[e])
 -    /\\ currentEpoch' = [currentEpoch EXCEPT ![f] = e]
@@ -50,7 +50,7 @@ export const coreMutants: Readonly<Record<string, CoreMutant>> = {
   },
   AckBeforeHistory: {
     ...mutant("a learner acknowledges NEWLEADER before it has the history", { issues: [3911] })`
-../spec/ZabCore.tla
+../spec/proofs/ZabCore.tla
 -    /\\ Prefix(initial[e], history[f])
 -    /\\ Prefix(history[f], log[e])
 -    /\\ currentEpoch' = [currentEpoch EXCEPT ![f] = e]
@@ -62,7 +62,7 @@ export const coreMutants: Readonly<Record<string, CoreMutant>> = {
   },
   AckBeforeFlush: {
     ...mutant("a server acknowledges a proposal that is not on its disk", { issues: [4646] })`
-../spec/ZabCore.tla
+../spec/proofs/ZabCore.tla
 -          /\\ Prefix(history[s], h)
 -          /\\ history' = [history EXCEPT ![s] = h]
 +          /\\ history' = history`,
@@ -71,7 +71,7 @@ export const coreMutants: Readonly<Record<string, CoreMutant>> = {
   },
   OldEpochAccepted: {
     ...mutant("a learner promises an epoch again, or a lower one")`
-../spec/ZabCore.tla
+../spec/proofs/ZabCore.tla
 -    /\\ e > acceptedEpoch[f]
 -    /\\ ~MoreRecent(f, l)
 +    /\\ ~MoreRecent(f, l)`,
@@ -80,7 +80,7 @@ export const coreMutants: Readonly<Record<string, CoreMutant>> = {
   },
   OldLeaderFollowed: {
     ...mutant("a server logs for an epoch after it has promised a later one")`
-../spec/ZabCore.tla
+../spec/proofs/ZabCore.tla
 -Log(s, e) ==
 -    /\\ acceptedEpoch[s] = e
 +Log(s, e) ==`,
@@ -101,22 +101,22 @@ export const coreMutants: Readonly<Record<string, CoreMutant>> = {
   },
   LeaderEpochLate: {
     ...mutant("a candidate writes its own promise only when it adopts the epoch", { issues: [1291] })`
-../spec/ZabCore.tla
+../spec/proofs/ZabCore.tla
 -    /\\ acceptedEpoch' = [acceptedEpoch EXCEPT ![l] = e]
 -    /\\ promised' = [promised EXCEPT ![e][l] = @ \\cup {l}]
 -    /\\ UNCHANGED <<currentEpoch
 +    /\\ promised' = [promised EXCEPT ![e][l] = @ \\cup {l}]
 +    /\\ UNCHANGED <<acceptedEpoch, currentEpoch
-../spec/ZabCore.tla
+../spec/proofs/ZabCore.tla
 -    /\\ acceptedEpoch[l] = e
 -    /\\ e > acceptedEpoch[f]
 +    /\\ e > acceptedEpoch[f]
-../spec/ZabCore.tla
+../spec/proofs/ZabCore.tla
 -    /\\ acceptedEpoch[l] = e
 -    /\\ l \\notin leaders[e]
 +    /\\ l \\notin leaders[e]
 +    /\\ acceptedEpoch' = [acceptedEpoch EXCEPT ![l] = e]
-../spec/ZabCore.tla
+../spec/proofs/ZabCore.tla
 -    /\\ UNCHANGED <<acceptedEpoch, history, promised, committed, shown>>
 +    /\\ UNCHANGED <<history, promised, committed, shown>>`,
     breaks: ["ChooseEpoch", "PromisesKept"],
@@ -124,7 +124,7 @@ export const coreMutants: Readonly<Record<string, CoreMutant>> = {
   },
   AdoptWithoutQuorum: {
     ...mutant("a candidate adopts its epoch without the promises of a quorum")`
-../spec/ZabCore.tla
+../spec/proofs/ZabCore.tla
 -    /\\ \\A s \\in q : s \\in promised[e][l]
 +    /\\ l \\in promised[e][l]`,
     breaks: ["AdoptEpoch", "LeadersArePromised"],
@@ -132,7 +132,7 @@ export const coreMutants: Readonly<Record<string, CoreMutant>> = {
   },
   CommitWithoutQuorum: {
     ...mutant("a leader commits what one server has acknowledged")`
-../spec/ZabCore.tla
+../spec/proofs/ZabCore.tla
 -                /\\ \\A s \\in q : h \\in acked
 +                /\\ \\E s \\in q : h \\in acked`,
     breaks: ["Commit", "CommitsAcknowledged"],
@@ -140,7 +140,7 @@ export const coreMutants: Readonly<Record<string, CoreMutant>> = {
   },
   StaleAcksCount: {
     ...mutant("a learner removes transactions although its acknowledgements still count")`
-../spec/ZabCore.tla
+../spec/proofs/ZabCore.tla
 -(Prefix(g, initial[e]) \\/ g \\in acked[f][e]) => Prefix(g, h)
 +(Prefix(g, initial[e]) \\/ g \\in committed[e]) => Prefix(g, h)`,
     breaks: ["TakeHistory", "AcksComplete"],
@@ -148,7 +148,7 @@ export const coreMutants: Readonly<Record<string, CoreMutant>> = {
   },
   TruncatesInitial: {
     ...mutant("a learner empties its log before it copies that of the leader")`
-../spec/ZabCore.tla
+../spec/proofs/ZabCore.tla
 -(Prefix(g, initial[e]) \\/ g \\in acked[f][e]) => Prefix(g, h)
 +g \\in acked[f][e] => Prefix(g, h)`,
     breaks: ["TakeHistory", "DisksComplete"],
@@ -156,7 +156,7 @@ export const coreMutants: Readonly<Record<string, CoreMutant>> = {
   },
   ProposeEarly: {
     ...mutant("control: a leader proposes before its epoch is established")`
-../spec/ZabCore.tla
+../spec/proofs/ZabCore.tla
 -Propose(e, h) ==
 -    /\\ initial[e] \\in committed[e]
 +Propose(e, h) ==

@@ -13,7 +13,7 @@ export const changes = (epoch: number, ...all: readonly Servers[]): { readonly h
 export const changingMutants: Readonly<Record<string, MutantWithRun<ChangingRun>>> = {
   AnyConfiguration: {
     ...mutant("a candidate counts a quorum of any configuration")`
-../spec/ReconfigurationCore.tla
+../spec/proofs/ReconfigurationCore.tla
 -    /\\ Elects(q, history[l])
 +    /\\ \\E h \\in History : Elects(q, h)`,
     breaks: ["DoAdoptEpoch", "Elected"],
@@ -36,7 +36,7 @@ export const changingMutants: Readonly<Record<string, MutantWithRun<ChangingRun>
   },
   AnyChange: {
     ...mutant("quorums before and after a change share no server")`
-../spec/ReconfigurationCore.tla
+../spec/proofs/ReconfigurationCore.tla
 -    /\\ Near(ConfigOf(log[e]), ConfigOf(h))
 +    /\\ TRUE`,
     breaks: ["Reconfigure", "ChangesNear"],
@@ -49,7 +49,7 @@ export const changingMutants: Readonly<Record<string, MutantWithRun<ChangingRun>
   },
   ChangesOverlap: {
     ...mutant("a leader proposes a change before the previous one is committed")`
-../spec/ReconfigurationCore.tla
+../spec/proofs/ReconfigurationCore.tla
 -    /\\ NoChangeAfter(k, e)
 +    /\\ TRUE`,
     breaks: ["Reconfigure", "ChangesNear"],
@@ -68,13 +68,13 @@ export const changingMutants: Readonly<Record<string, MutantWithRun<ChangingRun>
   },
   BeforeEstablished: {
     ...mutant("a leader changes the voters before its epoch is established, and establishes it with the new ones")`
-../spec/ReconfigurationCore.tla
+../spec/proofs/ReconfigurationCore.tla
 -    /\\ k \\in committed[e] /\\ Prefix(initial[e], k)
 +    /\\ k \\in committed[e] \\/ k = initial[e]
-../spec/ReconfigurationCore.tla
+../spec/proofs/ReconfigurationCore.tla
 -    /\\ Elects(q, initial[e])
 +    /\\ Elects(q, log[e])
-../spec/ZabCore.tla
+../spec/proofs/ZabCore.tla
 -Propose(e, h) ==
 -    /\\ initial[e] \\in committed[e]
 +Propose(e, h) ==
@@ -99,7 +99,7 @@ export const changingMutants: Readonly<Record<string, MutantWithRun<ChangingRun>
   },
   FormerVotersCommit: {
     ...mutant("a leader commits with a quorum of the voters with which its epoch began")`
-../spec/ReconfigurationCore.tla
+../spec/proofs/ReconfigurationCore.tla
 -    /\\ Elects(q, log[e])
 -    /\\ Commit(l, e, q)
 +    /\\ Elects(q, initial[e])
@@ -125,7 +125,7 @@ export const changingMutants: Readonly<Record<string, MutantWithRun<ChangingRun>
   },
   FollowerAdopts: {
     ...mutant("a candidate stays one while it follows a rival in the same epoch")`
-../spec/ReconfigurationCore.tla
+../spec/proofs/ReconfigurationCore.tla
 -    /\\ currentEpoch[l] < e /\\ EpochOf(history[l]) < e
 +    /\\ TRUE`,
     breaks: ["DoAdoptEpoch", "OneLeaderPerEpoch"],

@@ -43,7 +43,7 @@ export const fillsQuorum: readonly Step[] = [
 export const repairMutants: Readonly<Record<string, MutantWithRun>> = {
   LostVotes: {
     ...mutant("a server that has lost its disk votes at once")`
-../spec/RepairCore.tla
+../spec/extensions/repair/RepairCore.tla
 -    /\\ f \\notin lost
 -    /\\ IsCandidate(l)
 +    /\\ IsCandidate(l)`,
@@ -53,7 +53,7 @@ export const repairMutants: Readonly<Record<string, MutantWithRun>> = {
   },
   ReturnsEarly: {
     ...mutant("it returns as soon as it follows an established leader, before it has the data")`
-../spec/RepairCore.tla
+../spec/extensions/repair/RepairCore.tla
 -    /\\ EpochOf(h) = e /\\ h \\notin beforeLoss[s]
 -    /\\ \\E g \\in Past(log[e]) :
 -          /\\ Prefix(h, g)
@@ -64,7 +64,7 @@ export const repairMutants: Readonly<Record<string, MutantWithRun>> = {
   },
   ForgetsPromise: {
     ...mutant("it returns as soon as it has the whole log of an established leader, without a new transaction")`
-../spec/RepairCore.tla
+../spec/extensions/repair/RepairCore.tla
 -    /\\ EpochOf(h) = e /\\ h \\notin beforeLoss[s]
 +    /\\ h = log[e]`,
     breaks: ["Return", "PromisesRemembered"],
@@ -83,7 +83,7 @@ export const repairMutants: Readonly<Record<string, MutantWithRun>> = {
   },
   ReturnsBeforeCommit: {
     ...mutant("it returns with a new transaction that is not committed yet")`
-../spec/RepairCore.tla
+../spec/extensions/repair/RepairCore.tla
 -    /\\ h \\in committed[e]
 +    /\\ Prefix(h, log[e])`,
     breaks: ["Return", "ForgottenAreRefused"],
@@ -102,7 +102,7 @@ export const repairMutants: Readonly<Record<string, MutantWithRun>> = {
   },
   FollowerStaysCandidate: {
     ...mutant("a candidate keeps its promises while it takes over the history of a rival")`
-../spec/RepairCore.tla
+../spec/extensions/repair/RepairCore.tla
 -TakeHistory(f, e) /\\ EndsCandidacy(f)
 +TakeHistory(f, e) /\\ UNCHANGED supporters`,
     breaks: ["DoTakeHistory", "ForgottenAreRefused"],
@@ -121,7 +121,7 @@ export const repairMutants: Readonly<Record<string, MutantWithRun>> = {
   },
   FillsAnyQuorum: {
     ...mutant("a lost server fills a quorum whose other members do not meet every quorum")`
-../spec/RepairCore.tla
+../spec/extensions/repair/RepairCore.tla
 -    /\\ IntactMeetAll(l)
 +    /\\ TRUE`,
     breaks: ["DoAdoptEpoch", "LeadersAreElected"],
@@ -130,7 +130,7 @@ export const repairMutants: Readonly<Record<string, MutantWithRun>> = {
   },
   ResendsAfterReturn: {
     ...mutant("a leader removes a commit from a learner in order to resend it, after a server has returned with it")`
-../spec/RepairCore.tla
+../spec/extensions/repair/RepairCore.tla
 -    /\\ e \\notin repaired
 +    /\\ TRUE`,
     breaks: ["DoResendCommits", "ForgottenAreRefused"],

@@ -1,8 +1,8 @@
 /** Explains a rejected event: lists the steps that the specification allows for the same server, and their differences from the event. */
 import { nobody } from "../../src/base/ensemble.ts"
 import { loadFiles, type PlainState, type Successor } from "../../packages/tla/src/index.ts"
-import { specFolder } from "./embedded.ts"
 import type { Recorded, TraceFile } from "./reading.ts"
+import { moduleFile, specFolder, specSearchPath } from "../../src/cli/spec/files.ts"
 
 /** A field that has different values in the recorded event and in a step of the specification. */
 export type Difference = { readonly field: string; readonly spec: unknown; readonly recorded: unknown }
@@ -80,8 +80,8 @@ export const diagnose = async (
   // A decision of the fail-over depends on its view, so the steps of the election would not explain it.
   if (explainer === undefined || "view" in event.record) return null
   const { serverIn, messagesIn, taken } = explainer
-  const [module, config] = [`${specFolder}${explainer.module}.tla`, `${specFolder}traces/${explainer.config}.cfg`]
-  const { oracle } = await loadFiles({ module, config, searchPath: [specFolder], constants: { ...constants, ...event.constants } })
+  const [module, config] = [moduleFile(explainer.module), `${specFolder}traces/${explainer.config}.cfg`]
+  const { oracle } = await loadFiles({ module, config, searchPath: specSearchPath(), constants: { ...constants, ...event.constants } })
   const recorded = JSON.parse(event.text) as Json
   const server = Number(event.record["server"])
   const pairOf = (one: unknown, other: unknown): string => [Number(one), Number(other)].toSorted((a, b) => a - b).join()

@@ -1,9 +1,7 @@
 /** Checks traces with the embedded engine. It calculates the set of possible states after each event. The trace is rejected when that set is empty. */
-import { fileURLToPath } from "node:url"
 import { loadFiles, type NativeState, type Oracle, type PlainState, type Spec } from "../../packages/tla/src/index.ts"
 import type { Recorded, TraceFile } from "./reading.ts"
-
-export const specFolder = fileURLToPath(new URL("../../spec/", import.meta.url))
+import { specFolder, specSearchPath } from "../../src/cli/spec/files.ts"
 
 export type Outcome =
   | { readonly _tag: "Allowed"; readonly events: number }
@@ -32,7 +30,7 @@ const compilerOf = async (trace: TraceFile, missing: number): Promise<(events: r
   const { protocol, constants, observed } = trace
   const [module, config, chunkSize] = trace.specification
   const all = protocol === "election" ? { ...constants, Open: observed !== null, Missing: missing } : constants
-  const files = { module: `${specFolder}traces/${module}.tla`, config: `${specFolder}traces/${config}.cfg`, searchPath: [specFolder] }
+  const files = { module: `${specFolder}traces/${module}.tla`, config: `${specFolder}traces/${config}.cfg`, searchPath: specSearchPath() }
   const loading =
     parsed.get(module) ?? loadFiles({ ...files, constants: { ...all, Trace: [] } }).then((spec): Parsed => ({ spec, recent: new Map() }))
   parsed.set(module, loading)

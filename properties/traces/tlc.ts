@@ -1,14 +1,14 @@
 /** Checks traces with TLC, by the same module as the embedded engine. The events are written to a generated module. */
-import { copyFileSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs"
+import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
-import { join } from "node:path"
+import { basename, join } from "node:path"
 import * as Effect from "effect/Effect"
 import type { Model } from "../../src/cli/check-model/manifest.ts"
 import type { Engine } from "../../src/cli/engines/engine.ts"
 import { defaultMemoryMiB } from "../../src/cli/check-model/run.ts"
 import { dataText } from "../../packages/tla/src/index.ts"
-import { specFolder } from "./embedded.ts"
 import type { TraceFile } from "./reading.ts"
+import { moduleFiles } from "../../src/cli/spec/files.ts"
 
 /** The result: allowed, rejected at an event, or failed. With missing steps, TLC does not report the event. */
 type TlcOutcome =
@@ -56,12 +56,13 @@ export const checkTlc = async (engine: Engine, trace: TraceFile, missing: number
   const { module, config, events } = textsOf(trace, missing)
   const folder = mkdtempSync(join(tmpdir(), "zoocheck-trace-"))
   try {
-    for (const from of [specFolder, join(specFolder, "traces")])
-      for (const name of readdirSync(from)) if (name.endsWith(".tla")) copyFileSync(join(from, name), join(folder, name))
+    for (const file of moduleFiles()) copyFileSync(file, join(folder, basename(file)))
     writeFileSync(join(folder, `${moduleName}.tla`), module)
     writeFileSync(join(folder, `${moduleName}.cfg`), config)
     const limits = { maxStates: null, maxSeconds: null, maxMemoryMiB: defaultMemoryMiB(1) }
-    const result = await Effect.runPromise(engine.run({ model: modelOf, engine: "tlc", specDirectory: folder, limits }, () => {}))
+    const result = await Effect.runPromise(
+      engine.run({ model: modelOf, engine: "tlc", specDirectory: folder, library: ["."], limits }, () => {}),
+    )
     if (result.verdict === "violated" && result.property === "NotAllowed") return { _tag: "Allowed", events }
     if (result.verdict !== "holds") return { _tag: "Failed", reason: result.detail ?? result.verdict }
     if (missing > 0) return { _tag: "Rejected", events: null }

@@ -1,16 +1,11 @@
 /** Evaluates operators of the specification's modules, so that tests can compare the code with them. */
-import { readdirSync, readFileSync } from "node:fs"
-import { fileURLToPath } from "node:url"
+import { readFileSync } from "node:fs"
+import { basename } from "node:path"
 import type { Ensemble } from "../../src/base/ensemble.ts"
 import { type ConstantValues, loadGrammar, loadSpec, type PlainData, type Spec } from "../../packages/tla/src/index.ts"
+import { moduleFiles } from "../../src/cli/spec/files.ts"
 
-const folder = fileURLToPath(new URL("../../spec/", import.meta.url))
-
-const modules = new Map(
-  readdirSync(folder)
-    .filter((file) => file.endsWith(".tla"))
-    .map((file) => [file.slice(0, -".tla".length), readFileSync(`${folder}${file}`, "utf8")]),
-)
+const modules = new Map(moduleFiles().map((file) => [basename(file, ".tla"), readFileSync(file, "utf8")]))
 
 /** A set of numbers as TLA+ text. */
 export const setText = (elements: readonly number[]): string => `{${elements.join(", ")}}`

@@ -64,5 +64,6 @@ export const job = (of: Model = model(), engine: EngineName = "embedded", specDi
   model: of,
   engine,
   specDirectory,
+  library: ["."],
   limits: { maxStates: null, maxSeconds: null, maxMemoryMiB: 1024 },
 })

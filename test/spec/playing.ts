@@ -5,8 +5,7 @@ import { describe, expect, it } from "vitest"
 import { loadGrammar, loadSource, moduleFinder, type PlainData, type Spec } from "../../packages/tla/src/index.ts"
 import type { History, MutantWithRun, Run, Step } from "../../properties/mutants/core-runs.ts"
 import { type Edit, edited } from "../../properties/mutants/edit.ts"
-
-const spec = join(import.meta.dirname, "../../spec")
+import { moduleFile, specFolder, specSearchPath } from "../../src/cli/spec/files.ts"
 
 type Oracle = Spec["oracle"]
 type State = ReturnType<Oracle["state"]>
@@ -28,8 +27,8 @@ export const oracleFor = async (
   await loadGrammar()
   const find = (name: string) => {
     const own = edits.filter(({ file }) => basename(file, ".tla") === name)
-    if (own.length === 0) return moduleFinder([import.meta.dirname, spec])(name)
-    return { file: `${name}.tla`, text: own.reduce((text, edit) => edited(edit, text), readFileSync(join(spec, `${name}.tla`), "utf8")) }
+    if (own.length === 0) return moduleFinder([import.meta.dirname, ...specSearchPath()])(name)
+    return { file: `${name}.tla`, text: own.reduce((text, edit) => edited(edit, text), readFileSync(moduleFile(name), "utf8")) }
   }
   const root = { file: `${model.module}.tla`, text: readFileSync(join(import.meta.dirname, `${model.module}.tla`), "utf8") }
   const { oracle } = await loadSource(root, find, { file: `${model.module}.cfg`, text: `${model.config}\n${sequences}` }, undefined, {
@@ -67,7 +66,7 @@ export const playIn = async (model: Model, run: Run, edits?: readonly Edit[]) =>
 
 /** The actions in the definition `next` of a module of the specification. */
 export const actionsOf = (module: string, next: string): ReadonlySet<string> => {
-  const [definition = ""] = new RegExp(`${next} ==.*?\n\n`, "s").exec(readFileSync(join(spec, `${module}.tla`), "utf8")) ?? []
+  const [definition = ""] = new RegExp(`${next} ==.*?\n\n`, "s").exec(readFileSync(moduleFile(module), "utf8")) ?? []
   return new Set(definition.match(/\w+(?=\()/g))
 }
 
@@ -92,7 +91,7 @@ export const describeMutants = <R extends Run>(
 
     it("is in spec/proof.md", () => {
       const result = violates === "LeaderComplete" ? "a committed transaction is lost" : "two leaders in one epoch"
-      expect(readFileSync(join(spec, "proof.md"), "utf8")).toContain(`| \`${name}\` | ${description} | \`${conjunct}\` | ${result} |`)
+      expect(readFileSync(join(specFolder, "proof.md"), "utf8")).toContain(`| \`${name}\` | ${description} | \`${conjunct}\` | ${result} |`)
     })
   })
 }

@@ -19,7 +19,7 @@ const { models } = JSON.parse(read("manifest.json")) as {
     readonly expected: { readonly property: string | null }
   }[]
 }
-const specs = new Specs(folder)
+const specs = new Specs()
 
 /** These witnesses are only violated after thousands of states. `npm run report:vacuity` and the deep suite search for them. */
 const late: ReadonlySet<string> = new Set([
@@ -72,7 +72,7 @@ describe("the models in spec/vacuity.json", () => {
   })
 
   it("include one for every action of the election", async () => {
-    const election = await specs.of({ spec: "models/MCElection.tla", config: "models/crash.cfg" })
+    const election = await specs.of({ spec: "election/models/MCElection.tla", config: "election/models/crash.cfg" })
     const reached = plan.reach.flatMap(({ kind, what }) => (kind === "action" ? [what] : []))
     expect(election.actions.length).toBeGreaterThan(10)
     expect(election.actions.filter((action) => !reached.includes(action))).toEqual([])

@@ -19,7 +19,7 @@ export const benchModels: readonly BenchModel[] = [
     kind: "zoocheck's election: 15 variables, queues, faults, 8 invariants, step properties",
     module: file("packages/tla/bench/specs/BenchElection.tla"),
     config: file("packages/tla/bench/specs/BenchElection.cfg"),
-    searchPath: [file("spec/models"), file("spec")],
+    searchPath: [file("spec/election/models"), file("spec/election"), file("spec/common")],
   },
   {
     name: "broadcast",

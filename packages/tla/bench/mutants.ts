@@ -5,6 +5,7 @@ import { fileURLToPath } from "node:url"
 import * as Result from "effect/Result"
 import { parseManifest } from "../../../src/cli/check-model/manifest.ts"
 import { searchInChild } from "./embedded.ts"
+import { specSearchPath } from "../../../src/cli/spec/files.ts"
 
 const mutant = "VoteOrderNotTotal"
 const specDirectory = fileURLToPath(new URL("../../../spec", import.meta.url))
@@ -30,7 +31,7 @@ export const measureMutants = async (): Promise<readonly MutantMeasurement[]> =>
     const request = {
       module: join(specDirectory, model.spec),
       config: join(specDirectory, model.config),
-      searchPath: [specDirectory],
+      searchPath: specSearchPath(),
       expectedStates: null,
     }
     const result = await searchInChild(request)

@@ -135,5 +135,5 @@ export const serverExplainer = (servers: readonly number[], zxidAt: ZxidOf): Exp
       queue: txnsIn(own("commitQueue")).length,
     }
   }
-  return explainerWith({ module: "traces/ServerView", config: "server", serverIn }, servers, zxidAt)
+  return explainerWith({ module: "ServerView", config: "server", serverIn }, servers, zxidAt)
 }

@@ -1,11 +1,9 @@
 /** Checks with the embedded TLA+ engine if the specification allows the packets between servers. (Spec: module WireTrace.) */
-import { fileURLToPath } from "node:url"
 import type { Ensemble } from "../../base/ensemble.ts"
 import type { ObservedRun, Passed } from "../../audit/wire/observed-run.ts"
 import { type SpecifiedRun, specifiedRun } from "../../audit/wire/run-events.ts"
 import { loadFiles, type NativeState, type Oracle, type PlainData, type PlainState, type Spec } from "../../../packages/tla/src/index.ts"
-
-const specFolder = fileURLToPath(new URL("../../../spec/", import.meta.url))
+import { specFolder, specSearchPath } from "../spec/files.ts"
 
 /** The result for a run. `index` is the position of an event. */
 export type Verdict =
@@ -44,7 +42,7 @@ export const loadWireTrace = async (): Promise<WireTrace> => ({
   loaded: await loadFiles({
     module: `${specFolder}traces/WireTrace.tla`,
     config: `${specFolder}traces/wire-trace.cfg`,
-    searchPath: [specFolder],
+    searchPath: specSearchPath(),
     constants: anything,
   }),
 })

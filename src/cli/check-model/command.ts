@@ -113,6 +113,9 @@ const missingFiles = (models: readonly Model[], specDirectory: string): readonly
       .map((file) => `${module} ${model}: the file ${file} does not exist`),
   )
 
+const missingFolders = (library: readonly string[], specDirectory: string): readonly string[] =>
+  library.filter((folder) => !existsSync(`${join(specDirectory, folder)}/`)).map((folder) => `library: the folder ${folder} does not exist`)
+
 type Input = Command.Command.Config.Infer<typeof flags>
 
 /** Runs the command. Returns its exit code. */
@@ -125,10 +128,10 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
   const manifestName = relative(process.cwd(), manifestPath)
   const manifest = parseManifest(manifestName, text.success)
   if (Result.isFailure(manifest)) return yield* fail(manifest.failure.message)
-  const { models } = manifest.success
+  const { models, library = ["."] } = manifest.success
   const { chosen, error } = selectModels(models, { modules: input.module, models: input.model, deep: input.deep })
   if (error !== null) return yield* fail(error)
-  const missingFileLines = missingFiles(chosen, specDirectory)
+  const missingFileLines = [...missingFolders(library, specDirectory), ...missingFiles(chosen, specDirectory)]
   if (missingFileLines.length > 0) return yield* fail(missingFileLines.map((line) => `${manifestName}: ${line}`).join("\n"))
 
   if (input.json && input.html) return yield* fail("--json and --html exclude each other; use one of them")
@@ -152,7 +155,7 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
   // Only these outputs show expected counterexamples.
   const isExplained = input.html || input.model.length > 0
   const jobsOf = (engines: readonly Engine[]): readonly Job[] =>
-    chosen.flatMap((model) => engines.map((engine) => ({ model, engine: engine.name, specDirectory, limits, isExplained })))
+    chosen.flatMap((model) => engines.map((engine) => ({ model, engine: engine.name, specDirectory, library, limits, isExplained })))
 
   if (input.dryRun) {
     const byName = new Map(candidates.map((engine) => [engine.name, engine]))

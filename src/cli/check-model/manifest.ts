@@ -42,7 +42,11 @@ const ModelSchema = Schema.Struct({
   seconds: Schema.Finite,
 })
 
-const ManifestSchema = Schema.Struct({ models: Schema.Array(ModelSchema) })
+const ManifestSchema = Schema.Struct({
+  /** The folders with modules, relative to the folder of the manifest. The default is that folder itself. */
+  library: Schema.optionalKey(Schema.Array(Schema.NonEmptyString)),
+  models: Schema.Array(ModelSchema),
+})
 
 export type Model = typeof ModelSchema.Type
 

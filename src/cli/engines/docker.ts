@@ -26,8 +26,8 @@ const responds = (program: ContainerProgram): boolean => {
 export const containerProgram = (): ContainerProgram | undefined => (["docker", "podman"] as const).find(responds)
 
 /** The files that TLC may read for a job, and all folders above them, as paths in the folder of the specification. */
-const inputsOf = ({ specDirectory, model }: Job): { readonly folders: readonly string[]; readonly files: readonly string[] } => {
-  const modules = [".", dirname(model.spec)].flatMap((folder) =>
+const inputsOf = ({ specDirectory, library, model }: Job): { readonly folders: readonly string[]; readonly files: readonly string[] } => {
+  const modules = [...library, dirname(model.spec)].flatMap((folder) =>
     readdirSync(join(specDirectory, folder)).flatMap((name) => (name.endsWith(".tla") ? [join(folder, name)] : [])),
   )
   // The container sees nothing above its mount.

@@ -74,7 +74,7 @@ const runInThread = (job: Job, evaluator: string, idle: IdleThreads, onProgress:
       evaluator,
       module: join(specDirectory, model.spec),
       config: join(specDirectory, model.config),
-      searchPath: [specDirectory],
+      searchPath: job.library.map((folder) => join(specDirectory, folder)),
       maxStates: limits.maxStates,
       maxSeconds: limits.maxSeconds,
       maxMemoryBytes: limits.maxMemoryMiB * 2 ** 20,

@@ -30,6 +30,8 @@ export type Job = {
   readonly engine: EngineName
   /** Absolute path of the folder with the manifest and the specifications. */
   readonly specDirectory: string
+  /** The folders with modules, relative to `specDirectory`. */
+  readonly library: readonly string[]
   readonly limits: Limits
   /** True if the result should have the cause of a violation. */
   readonly isExplained?: boolean

@@ -19,6 +19,9 @@ const tlcArguments = (job: Job, specDirectory: string, scratch: string, path: Pi
   path.join(specDirectory, job.model.spec),
 ]
 
+const libraryOption = (job: Job, specDirectory: string, path: Pick<localPath.PlatformPath, "join" | "delimiter">): string =>
+  `-DTLA-Library=${job.library.map((folder) => path.join(specDirectory, folder)).join(path.delimiter)}`
+
 /**
  * The command that runs TLC with a local Java. `scratch` must be an empty folder that no other run uses, because TLC unpacks its standard
  * modules into it. TLC also names its folder for states after the current second, so two runs could choose the same name.
@@ -28,7 +31,7 @@ export const tlcCommand = (job: Job, java: string, jar: string, scratch: string)
   "-XX:+UseParallelGC",
   `-Xmx${job.limits.maxMemoryMiB}m`,
   `-Djava.io.tmpdir=${scratch}`,
-  `-DTLA-Library=${job.specDirectory}`,
+  libraryOption(job, job.specDirectory, localPath),
   "-cp",
   jar,
   ...tlcArguments(job, job.specDirectory, scratch, localPath),
@@ -75,7 +78,7 @@ export const dockerRunCommand = (job: Job, name: string, program: ContainerProgr
   dockerImage,
   "-XX:+UseParallelGC",
   ...heapInContainer(job.limits),
-  "-DTLA-Library=/spec",
+  libraryOption(job, "/spec", localPath.posix),
   "-cp",
   "/opt/tla2tools.jar",
   ...tlcArguments(job, "/spec", "/tmp", localPath.posix),

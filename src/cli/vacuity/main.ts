@@ -3,7 +3,7 @@
  * reached.
  */
 import { readFileSync, writeFileSync } from "node:fs"
-import { dirname, relative } from "node:path"
+import { relative } from "node:path"
 import process from "node:process"
 import { fileURLToPath } from "node:url"
 import { parseArgs } from "node:util"
@@ -35,7 +35,7 @@ const run = async (): Promise<number> => {
   const plan = parsePlan("spec/vacuity.json", readFileSync(path("spec/vacuity.json"), "utf8"))
   const manifest = parseManifest("spec/manifest.json", readFileSync(path("spec/manifest.json"), "utf8"))
   if (Result.isFailure(manifest)) throw new Error(manifest.failure.message)
-  const specs = new Specs(dirname(path("spec/vacuity.json")))
+  const specs = new Specs()
   const trials: Trial[] = []
   const total = plan.invariants.length + plan.steps.length + plan.reach.length
   const add = (trial: Trial): void => {

@@ -12,6 +12,7 @@ import {
   TlaError,
 } from "../../../packages/tla/src/index.ts"
 import type { Plan } from "./plan.ts"
+import { specFolder, specSearchPath } from "../spec/files.ts"
 
 /** The result of one entry. */
 export type Trial = {
@@ -31,14 +32,9 @@ type ModelFiles = { readonly spec: string; readonly config: string }
 
 const modelKey = ({ spec, config }: ModelFiles): string => `${spec} ${config}`
 
-/** The specifications of one folder, each loaded once. */
+/** The models of the specification, each loaded once. */
 export class Specs {
-  readonly #folder: string
   readonly #loaded = new Map<string, Promise<Spec>>()
-
-  constructor(folder: string) {
-    this.#folder = folder
-  }
 
   /** The specification with the properties of its configuration. */
   of(model: ModelFiles): Promise<Spec> {
@@ -61,7 +57,7 @@ export class Specs {
   }
 
   #files(model: ModelFiles): { readonly module: string; readonly config: string; readonly searchPath: readonly string[] } {
-    return { module: join(this.#folder, model.spec), config: join(this.#folder, model.config), searchPath: [this.#folder] }
+    return { module: join(specFolder, model.spec), config: join(specFolder, model.config), searchPath: specSearchPath() }
   }
 }
 

@@ -99,7 +99,7 @@ const found: readonly (readonly [mutant: ZabMutantName, rule: WireRule])[] = [
 
 describe("the rules for packets", () => {
   it("follow from properties of the specification, and are described in the documentation", () => {
-    const properties = readFileSync(new URL("../../../spec/SyncProperties.tla", import.meta.url), "utf8")
+    const properties = readFileSync(new URL("../../../spec/zab/SyncProperties.tla", import.meta.url), "utf8")
     const page = readFileSync(new URL("../../../docs/audit-wire.md", import.meta.url), "utf8")
     for (const [rule, { promise, property }] of Object.entries(wireRules)) {
       expect(properties).toMatch(new RegExp(`^${property} ==`, "m"))

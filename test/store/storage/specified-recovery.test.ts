@@ -2,7 +2,6 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { loadFiles, type PlainData } from "../../../packages/tla/src/index.ts"
-import { specFolder } from "../../../properties/traces/embedded.ts"
 import { zero, type Zxid } from "../../../src/base/zxid.ts"
 import { directoryOf, logName, oneDirectory, snapshotName } from "../../../src/store/storage/directory.ts"
 import { entryFrameBytes, headerBytes, linkOf, logHeader, writeEntry } from "../../../src/store/storage/log-entry.ts"
@@ -17,9 +16,10 @@ import type { Tree } from "../../../src/store/tree/tree.ts"
 import { encodeTxn } from "../../../src/store/tree/txn-codec.ts"
 import type { Txn } from "../../../src/store/tree/txn.ts"
 import { runs } from "../../deep.ts"
+import { specFolder, specSearchPath } from "../../../src/cli/spec/files.ts"
 
 const constants = { Operations: [], Terms: [], Mutants: { "#set": [] } }
-const spec = await loadFiles({ module: `${specFolder}traces/RecoveryOutcome.tla`, searchPath: [specFolder], constants })
+const spec = await loadFiles({ module: `${specFolder}traces/RecoveryOutcome.tla`, searchPath: specSearchPath(), constants })
 const replica = treeReplica()
 const session = 7n
 const paths = ["/", "/a", "/a/b"]

@@ -6,7 +6,7 @@ import { zoocheckTla } from "./running.ts"
 const root = fileURLToPath(new URL("../../../..", import.meta.url))
 
 it("proves the core of Zab, in the words of spec/properties.md", async () => {
-  const { code, stdout, stderr } = await zoocheckTla(["--prove", "spec/ZabCoreProof.tla"], root)
+  const { code, stdout, stderr } = await zoocheckTla(["--prove", "spec/proofs/ZabCoreProof.tla"], root)
   const [, table = ""] = /## The core of Zab.*?\n\| ---.*?\n(.*?)\n\n/s.exec(readFileSync(`${root}/spec/properties.md`, "utf8")) ?? []
   const promises = table.split("\n").map((row) => row.split("|").map((cell) => cell.trim()))
   expect([stderr, code]).toEqual(["", 0])

@@ -1,10 +1,9 @@
 // Evaluates states, steps and invariants of a specification for plain data, and checks the messages for invalid data.
 import fc from "fast-check"
-import { fileURLToPath } from "node:url"
 import { beforeAll, describe, expect, it } from "vitest"
-import { loadFiles } from "../../src/files.ts"
 import { loadGrammar, loadSpec, TlaError } from "../../src/index.ts"
 import type { Oracle, PlainState, Spec } from "../../src/index.ts"
+import { loadModelNamed } from "../../../../src/cli/spec/load.ts"
 
 const bank = `---- MODULE Bank ----
 EXTENDS Integers, Sequences
@@ -236,11 +235,8 @@ describe("invalid data for a state", () => {
 })
 
 describe("the specification of elections", () => {
-  const path = (name: string): string => fileURLToPath(new URL(`../../../../spec/${name}`, import.meta.url))
-
   it("is evaluated along a random run, and every state is unchanged after conversion to JSON and back", async () => {
-    const election = (await loadFiles({ module: path("models/MCElection.tla"), config: path("models/crash.cfg"), searchPath: [path("")] }))
-      .oracle
+    const election = (await loadModelNamed("crash")).oracle
     let state = election.initialStates()[0]
     if (state === undefined) throw new Error("the election has no initial state")
     for (let step = 0; step < 60; step++) {

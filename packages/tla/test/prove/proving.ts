@@ -1,7 +1,5 @@
 /** Proves modules in tests. */
 import { existsSync, readFileSync } from "node:fs"
-import { join } from "node:path"
-import { fileURLToPath } from "node:url"
 import { afterAll, beforeAll } from "vitest"
 import { startSolver, type RunningSolver } from "../../cli/solver.ts"
 import { loadGrammar, moduleFinder } from "../../src/files.ts"
@@ -9,19 +7,19 @@ import { loadModules } from "../../src/model/load.ts"
 import { readTheory, type Theory } from "../../src/prove/obligations.ts"
 import type { Solver } from "../../src/prove/solver.ts"
 import type { ResolvedSpec } from "../../src/resolve/resolution.ts"
-
-/** The folder of the specification. */
-export const spec = fileURLToPath(new URL("../../../../spec", import.meta.url))
+import { moduleFile, specSearchPath } from "../../../../src/cli/spec/files.ts"
 
 /** A module of `specs`, or of the specification. */
-export const textOfModule = (name: string): string =>
-  readFileSync([new URL(`specs/${name}.tla`, import.meta.url), join(spec, `${name}.tla`)].find((file) => existsSync(file)) ?? name, "utf8")
+export const textOfModule = (name: string): string => {
+  const own = new URL(`specs/${name}.tla`, import.meta.url)
+  return readFileSync(existsSync(own) ? own : moduleFile(name), "utf8")
+}
 
 /** Reads a module. `replaced` has the texts of modules that differ from those in `spec`. */
 export const modulesOf = async (text: string, replaced: ReadonlyMap<string, string> = new Map()): Promise<ResolvedSpec> => {
   await loadGrammar()
   const [, name = ""] = /MODULE (\w+)/.exec(text) ?? []
-  const find = moduleFinder([spec])
+  const find = moduleFinder(specSearchPath())
   return loadModules({ file: `${name}.tla`, text }, (module) => {
     const other = replaced.get(module)
     return other === undefined ? find(module) : { file: `${module}.tla`, text: other }

@@ -12,7 +12,8 @@ import { moduleFinder } from "../../src/files.ts"
 import { parseConfig } from "../../src/config.ts"
 import type { Oracle, PlainState } from "../../src/oracle.ts"
 import type { PlainData } from "../../src/value/plain.ts"
-import { textOfModule, solverForTests, spec, theoryOf } from "./proving.ts"
+import { textOfModule, solverForTests, theoryOf } from "./proving.ts"
+import { specSearchPath } from "../../../../src/cli/spec/files.ts"
 
 const solver = solverForTests()
 
@@ -47,7 +48,7 @@ const engineFor = async (text: string, theory: Theory, instance: Instance, const
     ...elements.map(([constant]) => `${constant} = ${constant}`),
     ...[...sorts.keys(), ...operators.map(([operator]) => operator)].map((constant) => `${constant} <- Value${constant}`),
   ].join("\n")
-  const find = moduleFinder([spec])
+  const find = moduleFinder(specSearchPath())
   const root = { file: `Finite${name}.tla`, text: module }
   const loaded = await loadModel(
     root,

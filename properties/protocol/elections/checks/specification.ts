@@ -1,5 +1,6 @@
 /** Loads specifications, and sets their constants for simulated ensembles. */
 import { readFileSync } from "node:fs"
+import { relative } from "node:path"
 import type { Ensemble } from "../../../../src/base/ensemble.ts"
 import {
   type Cause,
@@ -13,6 +14,7 @@ import {
 import { causeIn } from "../../../campaign/cause.ts"
 import { abstraction, zxidNumber } from "../abstraction/state.ts"
 import type { Stage, World } from "../world/world.ts"
+import { findModule, specFolder } from "../../../../src/cli/spec/files.ts"
 
 /** The checked invariants and step properties, as in spec/properties.md. */
 export const checks = {
@@ -35,11 +37,8 @@ type Source = { readonly file: string; readonly text: string }
 
 /** The text of a module in `spec/`; null for other modules. */
 export const specSource = (name: string): Source | null => {
-  try {
-    return { file: `spec/${name}.tla`, text: readFileSync(new URL(`../../../../spec/${name}.tla`, import.meta.url), "utf8") }
-  } catch {
-    return null
-  }
+  const file = findModule(name)
+  return file === undefined ? null : { file: `spec/${relative(specFolder, file)}`, text: readFileSync(file, "utf8") }
 }
 
 /** A specification before its constants are set. `config` has further lines of its configuration. */

@@ -1,5 +1,4 @@
 /** The state graphs of a model and of the bound with the same name, both with the specification's variables and actions. */
-import { fileURLToPath } from "node:url"
 import { abstraction } from "../../../../../properties/protocol/elections/abstraction/state.ts"
 import { type BoundName, boundNamed, firstWorld } from "../../../../../properties/protocol/elections/bounds/bounds.ts"
 import { graphOf } from "./graph.ts"
@@ -7,18 +6,13 @@ import type { Action, Event } from "../../../../../properties/protocol/elections
 import { type World, protocol } from "../../../../../properties/protocol/elections/world/world.ts"
 import { leaderOf } from "../../../../../properties/protocol/elections/world/terms.ts"
 import type { Rules } from "../../../../../properties/protocol/elections/world/quorum-peer.ts"
-import { loadFiles, type Oracle, type Spec } from "../../../../../packages/tla/src/index.ts"
-
-const folder = fileURLToPath(new URL("../../../../../spec/", import.meta.url))
+import { type Oracle, type Spec } from "../../../../../packages/tla/src/index.ts"
+import { loadModelNamed } from "../../../../../src/cli/spec/load.ts"
 
 /** Loads the model with the name of a bound. */
 export const modelOf = async (name: string): Promise<Spec> => {
   const history = boundNamed(name as BoundName).history
-  return loadFiles({
-    module: `${folder}models/${history ? "MCElectionHistory" : "MCElection"}.tla`,
-    config: `${folder}models/${name}.cfg`,
-    searchPath: [folder],
-  })
+  return loadModelNamed(name, history ? "MCElectionHistory" : "MCElection")
 }
 
 /** A state graph. Equal states have equal keys, and a step is the text `from action(parameters) to`. */

@@ -4,7 +4,6 @@
  * together with the urgent steps that follow it in the specification.
  */
 import { readFileSync } from "node:fs"
-import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
 import type { ServerMutantName } from "../../../../../properties/mutants/server.ts"
 import { abstraction } from "../../../../../properties/protocol/machine/abstraction.ts"
@@ -14,11 +13,11 @@ import { beginningOf } from "../../../../../properties/protocol/machine/explorat
 import { Packing } from "../../../../../properties/protocol/machine/packing.ts"
 import { after, possible } from "../../../../../properties/protocol/machine/running.ts"
 import { partOf, type World } from "../../../../../properties/protocol/machine/world.ts"
-import { loadFiles, type Oracle } from "../../../../../packages/tla/src/index.ts"
+import { type Oracle } from "../../../../../packages/tla/src/index.ts"
 import { deep, isSlow, quick, slow } from "../../../../deep.ts"
 import { missing } from "../../zab/explorer/spec-graph.ts"
-
-const folder = fileURLToPath(new URL("../../../../../spec/", import.meta.url))
+import { loadModelNamed } from "../../../../../src/cli/spec/load.ts"
+import { specFolder } from "../../../../../src/cli/spec/files.ts"
 
 /** The action of the specification for a step of the code, with its parameters. */
 const stepName = ({ _tag, server, other }: Event, action: string, isLeader: boolean): string => {
@@ -122,13 +121,9 @@ type Model = { readonly model: string; readonly expected: { readonly distinct: n
 
 /** The graphs of a bound and of its model. The model must be the one that the manifest has checked. */
 const graphsOf = async (bound: BoundName, model: string, mutant?: ServerMutantName): Promise<{ code: Graph; spec: Graph }> => {
-  const { oracle } = await loadFiles({
-    module: `${folder}models/MCCompositionRounds.tla`,
-    config: `${folder}models/${model}.cfg`,
-    searchPath: [folder],
-  })
+  const { oracle } = await loadModelNamed(model, "MCCompositionRounds")
   const spec = specGraph(oracle)
-  const { models } = JSON.parse(readFileSync(`${folder}manifest.json`, "utf8")) as { readonly models: readonly Model[] }
+  const { models } = JSON.parse(readFileSync(`${specFolder}manifest.json`, "utf8")) as { readonly models: readonly Model[] }
   expect.soft(spec.distinct).toBe(models.find((one) => one.model === model)?.expected.distinct)
   return { code: codeGraph(bound, oracle, mutant), spec }
 }

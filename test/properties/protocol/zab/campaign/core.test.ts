@@ -1,5 +1,4 @@
 /** Compares runs of the code with the modules ZabCore and RepairCore: by the code of the campaigns, and by the TLA+ engine. */
-import { join } from "node:path"
 import { describe, expect, it } from "vitest"
 import { runSeed } from "../../../../../properties/campaign/walk/walk.ts"
 import { runSeedOf } from "../../../../../properties/campaign/run-seed.ts"
@@ -21,6 +20,7 @@ import {
   type Spec,
 } from "../../../../../packages/tla/src/index.ts"
 import { seedsWithLosses } from "../../machine/runs.ts"
+import { specSearchPath } from "../../../../../src/cli/spec/files.ts"
 
 const options = (mutant?: string): Options => ({ about: "zab", formulas: 0, mutant, only: "none", validate: 0 })
 
@@ -129,7 +129,7 @@ const specificationOf = async (
   await loadGrammar()
   return loadSource(
     { file: "CoreOfRun.tla", text: moduleOf(proof) },
-    moduleFinder([join(import.meta.dirname, "../../../../../spec")]),
+    moduleFinder(specSearchPath()),
     { file: "CoreOfRun.cfg", text: configOf(specification) },
     undefined,
     {

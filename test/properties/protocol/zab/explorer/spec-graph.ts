@@ -1,17 +1,14 @@
 /** The state graphs of a synchronization model and of the bound with the same name, both with the specification's variables and actions. */
-import { fileURLToPath } from "node:url"
 import type { Action, Event } from "../../../../../properties/protocol/zab/world/step.ts"
 import { abstraction } from "../../../../../properties/protocol/zab/world/abstraction.ts"
 import type { Rules, World } from "../../../../../properties/protocol/zab/world/world.ts"
 import { type BoundName, boundNamed, firstWorld } from "../../../../../properties/protocol/zab/explorer/bounds.ts"
 import { graphOf } from "./graph.ts"
-import { loadFiles, type Oracle, type Spec } from "../../../../../packages/tla/src/index.ts"
-
-const folder = fileURLToPath(new URL("../../../../../spec/", import.meta.url))
+import { type Oracle, type Spec } from "../../../../../packages/tla/src/index.ts"
+import { loadModelNamed } from "../../../../../src/cli/spec/load.ts"
 
 /** Loads the model with the name of a bound. */
-export const modelOf = async (name: BoundName): Promise<Spec> =>
-  loadFiles({ module: `${folder}models/MCSync.tla`, config: `${folder}models/${name}.cfg`, searchPath: [folder] })
+export const modelOf = async (name: BoundName): Promise<Spec> => loadModelNamed(name, "MCSync")
 
 /** Actions in which a leader receives a packet of a learner. In the other actions with a packet, a learner receives it. */
 const ofLeaders: ReadonlySet<Action> = new Set<Action>(["HearFollowerInfo", "HearAckEpoch", "RefuseLearner", "HearNewLeaderAck", "HearAck"])
