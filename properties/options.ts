@@ -74,6 +74,12 @@ export const oneOf = <Name extends string, T extends Name | undefined = undefine
     given === undefined ? (usual as T) : known(`--${name}`, given, names),
   )
 
+/** The name of a mutant. There are too many of them for a help text. */
+export const mutantOption = <Name extends string>(help: string, names: readonly Name[]): Option<Name | undefined> => ({
+  ...oneOf(help, names),
+  help: `${help}; npm run campaign -- faults lists them`,
+})
+
 /** Several names, separated by commas or in several options; undefined if the option is missing. `usual` describes the default. */
 export const someOf = <Name extends string>(help: string, names: readonly Name[], usual?: string): Option<readonly Name[] | undefined> => ({
   value: "NAMES",

@@ -7,6 +7,7 @@ import {
   integer,
   jsonFlag,
   listIn,
+  mutantOption,
   oneOf,
   type Option,
   readOptions,
@@ -74,7 +75,7 @@ const optionsOf = ({ bounds, defaultBound, aboutBounds, mutants, properties, thr
       `limits the size of the ensemble, the length of the runs and the faults; ${aboutBounds} (default: ${defaultBound}, or the bound of the mutant)`,
       bounds,
     ),
-    mutant: oneOf("adds a seeded fault; npm run campaign -- faults describes them", mutants),
+    mutant: mutantOption("adds a seeded fault", mutants),
     property: {
       ...withFormerNames(property),
       help: "checks only these properties, separated by commas; spec/properties.md describes them",

@@ -4,7 +4,19 @@ import { type Counterexample, falsify } from "../campaign/falsify.ts"
 import { pathOption } from "../campaign/walk/command.ts"
 import { leasesMutants } from "../mutants/leases.ts"
 import { serviceMutants } from "../mutants/service.ts"
-import { duration, integer, jsonFlag, oneOf, randomSeed, runCommand, say, secondsOf, seedOption, UsageError } from "../options.ts"
+import {
+  duration,
+  integer,
+  jsonFlag,
+  mutantOption,
+  oneOf,
+  randomSeed,
+  runCommand,
+  say,
+  secondsOf,
+  seedOption,
+  UsageError,
+} from "../options.ts"
 import { count, table } from "../report/table.ts"
 import { simulationThreads } from "../server/loading/threads.ts"
 import { propertyNames } from "./judge.ts"
@@ -21,7 +33,7 @@ specification judges each step of leases and holds, and the replies to the clien
     seed: seedOption,
     threads: integer("number of threads", 1, 1),
     property: oneOf("checks only this property", propertyNames),
-    mutant: oneOf("adds a seeded fault; npm run campaign -- faults describes them", Object.keys({ ...leasesMutants, ...serviceMutants })),
+    mutant: mutantOption("adds a seeded fault", Object.keys({ ...leasesMutants, ...serviceMutants })),
     replay: integer("repeats the run with this seed; the report of a violation contains the complete command", 0, undefined),
     path: pathOption,
     json: jsonFlag,

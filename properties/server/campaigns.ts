@@ -123,6 +123,12 @@ export const conditionsOf = (campaign: CampaignName): readonly Condition[] => [
   ...(campaign === "service" ? (["zones"] as const) : []),
 ]
 
+/** The conditions of a campaign with their meanings, for its help text. */
+export const conditionLines = (campaign: CampaignName): string =>
+  conditionsOf(campaign)
+    .map((name) => `  ${name}: ${conditions[name]}`)
+    .join("\n")
+
 /**
  * The probability with which a run draws each condition. Of two conditions that exclude each other, it keeps the earlier one, so those that
  * exclude many others come first, and are rare.

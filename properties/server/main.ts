@@ -5,7 +5,19 @@
 import type { CampaignResult } from "../campaign/all.ts"
 import { commonOptions } from "../campaign/campaign.ts"
 import { countersOf } from "../campaign/counters.ts"
-import { exclude, flag, integer, oneOf, option, randomSeed, runCommand, secondsOf, text, UsageError, type Values } from "../options.ts"
+import {
+  exclude,
+  flag,
+  integer,
+  mutantOption,
+  option,
+  randomSeed,
+  runCommand,
+  secondsOf,
+  text,
+  UsageError,
+  type Values,
+} from "../options.ts"
 import { progressOn } from "../report/progress.ts"
 import { count, rate, table } from "../report/table.ts"
 import { sometimes, type SometimesName, sometimesNames } from "./service/sometimes.ts"
@@ -18,7 +30,7 @@ import type { Outcome, Plan } from "./plan.ts"
 import { type Player, playerOf } from "./player.ts"
 import { propertyNamed, propertyNamesOf } from "./checks/properties.ts"
 import { coveragePage, runPage } from "./pages.ts"
-import { conditionsIn, conditionsOf, readConditions, runSecondsOf, type CampaignName } from "./campaigns.ts"
+import { conditionLines, conditionsIn, readConditions, runSecondsOf, type CampaignName } from "./campaigns.ts"
 
 const about: Readonly<Record<CampaignName, string>> = {
   server: "The clients use the library zoocheck/client.",
@@ -49,23 +61,22 @@ ${about[campaign]}`,
       1,
       Number.POSITIVE_INFINITY,
     ),
-    mutant: oneOf("adds a seeded fault to the server; npm run campaign -- faults describes them", mutantNamesOf(campaign)),
-    property: option(
-      "NAME",
-      `reports only violations of this property, which docs/campaigns.md describes: ${propertyNamesOf(campaign).join(", ")}`,
-      (name) => (name === undefined ? undefined : propertyNamed(campaign, name)),
+    mutant: mutantOption("adds a seeded fault to the server", mutantNamesOf(campaign)),
+    property: option("NAME", `reports only violations of this property: ${propertyNamesOf(campaign).join(", ")}`, (name) =>
+      name === undefined ? undefined : propertyNamed(campaign, name),
     ),
     "lying-disks": flag("disks report a sync without doing it; the campaign must find the lost data"),
-    with: option(
-      "NAMES",
-      `gives all runs these conditions, separated by commas: ${conditionsOf(campaign).join(", ")}, or none (default: each run draws its own)`,
-      (names) => (names === undefined ? undefined : readConditions(campaign, names)),
+    with: option("NAMES", "gives all runs these conditions, separated by commas, or none (default: each run draws its own)", (names) =>
+      names === undefined ? undefined : readConditions(campaign, names),
     ),
     replay: text("RUN", "repeats one run; the report of a violation contains the complete command"),
     // Accepted without effect, so that old scripts work.
     ...(campaign === "members" ? { storm: flag("has no effect"), singly: flag("has no effect") } : {}),
   },
-  notes: `Exit codes: 0 no violation; 1 a violation, or an expected situation never occurred; 2 too few runs to decide, or
+  notes: `Conditions:
+${conditionLines(campaign)}
+
+Exit codes: 0 no violation; 1 a violation, or an expected situation never occurred; 2 too few runs to decide, or
 invalid usage.`,
 })
 

@@ -11,7 +11,7 @@ import {
 import { causeText } from "../cause.ts"
 import { anySafety, notNext, validateOption, validateShareOf } from "../conformance.ts"
 import { storedRunOf } from "../replay.ts"
-import { oneOf, option, seedOption, UsageError, type Values } from "../../options.ts"
+import { mutantOption, option, seedOption, UsageError, type Values } from "../../options.ts"
 import { count, rate } from "../../report/table.ts"
 import { type Finding, findingsOf } from "./finding.ts"
 import { commandOf, playRuns, searchRuns } from "./play.ts"
@@ -48,7 +48,7 @@ export const walkOptions = <Event, Constants, Mutant extends string>(
   ...commonOptions(2, [anySafety, ...properties, notNext]),
   subject: subjectOption,
   validate: validateOption(),
-  mutant: oneOf("adds a seeded fault; npm run campaign -- faults describes them", mutants),
+  mutant: mutantOption("adds a seeded fault", mutants),
   replay: option(
     "SEED",
     "repeats the run with this seed; the report of a violation contains the complete command; or the file with the run",

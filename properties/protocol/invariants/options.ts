@@ -4,7 +4,7 @@ import { storedRunOf } from "../../campaign/replay.ts"
 import { pathOption } from "../../campaign/walk/command.ts"
 import type { InvariantName } from "../../invariants.ts"
 import { machineMutantNames } from "../../mutants/machine.ts"
-import { oneOf, option, readOptions, seedOption, UsageError } from "../../options.ts"
+import { mutantOption, oneOf, option, readOptions, seedOption, UsageError } from "../../options.ts"
 import { diskMutantNames } from "../../store/disk/main.ts"
 import { type Finding, invariantNames } from "./search.ts"
 
@@ -20,7 +20,7 @@ export type Options = CampaignOptions & {
 
 export const options = {
   ...commonOptions(2, invariantNames),
-  mutant: oneOf("adds a seeded fault of the state machine, or for recovery one of the storage; npm run campaign -- faults describes them", [
+  mutant: mutantOption("adds a seeded fault of the state machine, or for recovery one of the storage", [
     ...new Set([...machineMutantNames, ...diskMutantNames]),
   ]),
   replay: option(

@@ -164,7 +164,7 @@ const takeDue = (change: Change, world: World, event: Due): void => {
 
 /**
  * False if only removed servers would know the id of the ensemble. The others then draw a second one, and refuse these servers: a limit that
- * docs/decisions.md explains.
+ * docs/limits.md lists.
  */
 const keepsId = (world: World, { members, server }: Extract<Event, { _tag: "Reconfigure" }>): boolean => {
   const hasStored = (at: Position): boolean => (serverAt(world, at).identity?.id ?? noId) !== noId

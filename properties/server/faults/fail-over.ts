@@ -1,6 +1,6 @@
 /**
  * The faults of the condition `failover`, and the property `FailOverIsBrief`. Each fault happens alone, while a client writes or syncs on each server. The
- * clients of the healthy servers must stay connected, and wait no longer than docs/campaigns.md says.
+ * clients of the healthy servers must stay connected, and wait no longer than the limit for this failure.
  */
 import { writeFileSync } from "node:fs"
 import { setTimeout as sleep } from "node:timers/promises"

@@ -1,7 +1,7 @@
 /** Checks the promises of the client's recipes after a run. */
 import type { LastTree } from "../../../src/audit/live/judging/evidence.ts"
 
-/** All properties of recipes by name. docs/campaigns.md explains them. */
+/** All properties of recipes by name. */
 export const properties = {
   LeasesExclude: "locks, leaderships, shards and permits are never held by more clients than allowed, as long as their sessions exist",
   LostInTime: "while servers have no faults, the signal of a lease is aborted before another client gets the lease",

@@ -91,7 +91,7 @@ export const expectationKey = ({ alternatives, accepted, current, loss, kept }: 
   return [...histories, accepted.told, accepted.begun, current.told, current.begun, loss, ...kept].join()
 }
 
-/** The checked properties, with their numbers in spec/properties.md if they have one. docs/campaigns.md describes them under the same names. */
+/** The checked properties, with their numbers in spec/properties.md if they have one. */
 export const properties = {
   /** I14 */
   Restartable: "a server starts on everything that a crash leaves",

@@ -7,7 +7,7 @@ import { runtimeMutants } from "../../mutants/runtime.ts"
 import { storageMutants } from "../../mutants/storage.ts"
 import { issuesText } from "../../mutation-testing/table.ts"
 import type { Listing } from "../../report/listing.ts"
-import { exclude, flag, integer, jsonFlag, oneOf, randomSeed, runCommand, say } from "../../options.ts"
+import { exclude, flag, integer, jsonFlag, mutantOption, randomSeed, runCommand, say } from "../../options.ts"
 import { count } from "../../report/table.ts"
 import { simulationThreads } from "../../server/loading/threads.ts"
 import type { Failure, Tried } from "./crashes.ts"
@@ -133,7 +133,7 @@ possible point, its files are damaged, and its disk reports errors. Random seque
     seconds: integer("time limit; the fixed sequences and 8 random ones always run", 1, 30),
     seed: integer("seed of the random choices (default: random, and printed; 1 with --mutant or --record)", 0, undefined),
     threads: integer("number of threads", 1, 2),
-    mutant: oneOf("runs a server with a seeded fault, and shows the first case that finds it", diskMutantNames),
+    mutant: mutantOption("runs a server with a seeded fault, and shows the first case that finds it", diskMutantNames),
     json: jsonFlag,
     record: flag("tests the mutant of --mutant, or all mutants, and stores the results, which npm run campaign -- faults prints"),
   },
