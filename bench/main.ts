@@ -48,7 +48,7 @@ const rounds = roundsOf("measurements, of which the median is printed", 3)
 
 const mib = (help: string, usual: number) => integer(`${help} in MiB`, 1, usual)
 
-const write = flag("replaces the measured figures in docs/performance.md or docs/benchmarks.md")
+const write = flag("replaces the measured figures and their charts in docs/performance.md")
 
 const noTable = "has no effect, because the manual has no table of this benchmark"
 
@@ -165,7 +165,7 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
       rounds: roundsOf("runs of each row, of which the range is printed, or of each schedule", 1),
       hold: integer("seconds for which a fault without a fixed length continues after all clients write again", 0, 3),
       logs: text("FOLDER", "keeps the log of each run, with the events of the clients"),
-      write: flag("replaces the measured rows in docs/failover.md"),
+      write,
     },
     (values) => {
       const { row = rowNames, server = failoverServers, seed, seeds } = values
@@ -180,9 +180,12 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
     {
       rounds: roundsOf("alternating measurements, of which the median is printed", 5),
       requests: integer("writes and sessions of each kind in each measurement", 1, 1000),
-      write,
+      write: flag(noTable),
     },
-    benchLimit,
+    (values) => {
+      if (values.write) process.stderr.write(`--write ${noTable}\n`)
+      return benchLimit(values)
+    },
   ),
   wire: benchmark(
     "writes with and without the proxy of `zoocheck audit wire`",

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { machineText } from "../machine.ts"
-import { linesOf, shown, type Table, writeTable } from "../page.ts"
+import { linesOf, shown, type Table } from "../page.ts"
 import { startCluster } from "../service/cluster.ts"
 import { fanOut, latencies, newSessions, prepare } from "../service/load.ts"
 import { zoocheck } from "../service/product.ts"
@@ -17,7 +17,6 @@ export type LimitBench = {
   /** The number of writes of each kind in a round. */
   readonly requests: number
   readonly rounds: number
-  readonly write: boolean
   readonly json: boolean
 }
 
@@ -104,7 +103,7 @@ export const tableOf = (costs: Costs): Table => {
 }
 
 /** Runs the benchmark, and prints the shares. */
-export const benchLimit = async ({ requests, rounds, write, json }: LimitBench): Promise<number> => {
+export const benchLimit = async ({ requests, rounds, json }: LimitBench): Promise<number> => {
   for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => process.exit(2))
   const folder = mkdtempSync(join(tmpdir(), "zoocheck-limit-"))
   process.once("exit", () => rmSync(folder, { recursive: true, force: true }))
@@ -162,6 +161,5 @@ export const benchLimit = async ({ requests, rounds, write, json }: LimitBench):
   }
   const table = tableOf(costs)
   process.stdout.write([...linesOf(table), "", machine, ""].join("\n"))
-  if (write) writeTable("limit", table, machine)
   return 0
 }

@@ -1,14 +1,15 @@
 /** The benchmark `service`: compares zoocheck with Apache ZooKeeper, with the same clients and configuration, in alternating rounds. */
 import { counted } from "../../src/base/plural.ts"
 import { machineText } from "../machine.ts"
-import { linesOf, writeTable } from "../page.ts"
+import { linesOf } from "../page.ts"
+import { writeTable } from "../publishing.ts"
 import { killAll } from "./cluster.ts"
 import { type ComparedRow, figureTable, type PartPause, pauseTable } from "./comparison.ts"
 import { requireResources, withinMinutes } from "./limits.ts"
 import { measurePart, type Sizes } from "./measurements.ts"
 import type { Measured } from "./measured.ts"
 import { comparedApache, type Product, zoocheck } from "./product.ts"
-import { type Figures, limitsOf, nameOf, pageTableOf, rowsOf, type ServicePart, serviceParts } from "./rows.ts"
+import { type Figures, limitsOf, nameOf, pageTableOf, publishedRows, rowsOf, type ServicePart, serviceParts } from "./rows.ts"
 import { isRepeated, measureInTurns } from "./turns.ts"
 
 export type ServiceBench = Sizes & {
@@ -16,18 +17,19 @@ export type ServiceBench = Sizes & {
   readonly rounds: number
   /** Names the functions that ran during pauses. The figures are worse than without it. */
   readonly profile: boolean
-  /** Replaces the figures of these parts on their pages. */
+  /** Replaces the figures of these parts in the manual. */
   readonly write: boolean
   readonly json: boolean
 }
 
-/** Writes the tables to their pages. The rows of parts that were not measured remain. */
+/** Writes the published rows to the manual. The rows of parts that were not measured remain. */
 const writeTables = (parts: readonly ServicePart[], table: readonly ComparedRow[], apacheName: string, machine: string): void => {
   const others = serviceParts.filter((part) => !parts.includes(part))
+  const published = table.filter(({ row }) => publishedRows.has(row.name))
   for (const page of new Set(parts.map(pageTableOf))) {
-    const rows = table.filter(({ row }) => parts.some((part) => pageTableOf(part) === page && rowsOf[part].includes(row)))
+    const rows = published.filter(({ row }) => parts.some((part) => pageTableOf(part) === page && rowsOf[part].includes(row)))
     const kept = new Set(others.flatMap((part) => rowsOf[part].map(nameOf)))
-    writeTable(page, figureTable(rows, apacheName), machine, (name) => kept.has(name))
+    if (rows.length > 0) writeTable(page, figureTable(rows, apacheName), machine, (name) => kept.has(name))
   }
 }
 

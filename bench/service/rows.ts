@@ -59,6 +59,25 @@ export const serviceParts: readonly ServicePart[] = [
 export const pageTableOf = (part: ServicePart): string =>
   part === "tls" ? "tls" : part in neighbourParts ? "neighbours" : part in largeParts ? "loads" : "service"
 
+/** The rows that docs/performance.md shows. They include loads with which zoocheck is worse. */
+export const publishedRows: ReadonlySet<string> = new Set([
+  "three servers: create, pipelined",
+  "three servers: set, pipelined",
+  "three servers: get, pipelined",
+  "three servers: mix, pipelined",
+  "three servers: a single write, p50",
+  "three servers: a single write, p99",
+  "restart with 1,000,000 znodes",
+  "resident memory with 1,000,000 znodes",
+  "three servers with TLS: mix, pipelined",
+  "10,000 sessions that ping: resident memory",
+  "five servers and an observer: a single write, p50",
+  "set of 100 KB, pipelined",
+  "a single write of 100 KB, p50",
+  "herd: longest pause",
+  "flood-large: longest pause",
+])
+
 export const limitsOf = (part: ServicePart): Limits | undefined => (part in largeParts ? largeParts[part as LargePart] : undefined)
 
 /** The percentiles of the time of a single write. */

@@ -11,11 +11,10 @@ import { auditedFiles } from "./directories.ts"
 const page = (name: string): string => readFileSync(fileURLToPath(new URL(`../../${name}`, import.meta.url)), "utf8")
 
 it("docs/audit.md lists every rule with its severity, in the order of the code", () => {
-  const listed = Array.from(
-    page("docs/audit.md").matchAll(/^\| `([a-z0-9-]+)` \| (undecided|error|warning|note) \|/gm),
-    ([, id, severity]) => [id, severity],
-  )
-  expect(listed).toEqual(rules.map(({ id, severity }) => [id, severity]))
+  for (const severity of new Set(rules.map((rule) => rule.severity))) {
+    const ids = rules.filter((rule) => rule.severity === severity).map(({ id }) => `\`${id}\``)
+    expect(page("docs/audit.md")).toContain(`| ${severity} | ${ids.join(", ")} |`)
+  }
 })
 
 it("each rule comes from a property in spec/properties.md", () => {

@@ -2,8 +2,10 @@
 import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
 import { findComparedApache } from "../../bench/apache.ts"
-import { pageWith, withTable } from "../../bench/page.ts"
-import { pageTableOf, serviceParts } from "../../bench/service/rows.ts"
+import { barChart } from "../../bench/chart.ts"
+import { tableIn, withTable } from "../../bench/page.ts"
+import { chartsOf, pageFile } from "../../bench/publishing.ts"
+import { nameOf, pageTableOf, publishedRows, rowsOf, serviceParts } from "../../bench/service/rows.ts"
 
 const page = `# Page
 <!-- figures one -->
@@ -47,7 +49,21 @@ it("refuses a page without a place for the table", () => {
   expect(() => withTable(page, "two", { head: [], rows: [] }, "", () => false)).toThrow('no "<!-- figures two -->"')
 })
 
-it("finds a place for each part on its page", () => {
-  for (const name of ["failover", "limit", ...serviceParts.map(pageTableOf)])
-    expect(readFileSync(pageWith(name), "utf8")).toContain(`<!-- figures ${name} -->\n`)
+const manual = readFileSync(pageFile, "utf8")
+
+it("finds each published row in the table of its part", () => {
+  const found = serviceParts.flatMap((part) =>
+    rowsOf[part].filter((row) => tableIn(manual, pageTableOf(part)).rows.some(([name]) => name === nameOf(row))),
+  )
+  expect(new Set(found.map(({ name }) => name))).toEqual(publishedRows)
+})
+
+it("has charts with the figures of the tables", () => {
+  for (const { file, svg } of chartsOf(manual)) expect(readFileSync(file, "utf8")).toBe(svg)
+})
+
+it("draws bars in proportion to their figures, and the upper end of a range", () => {
+  const svg = barChart({ title: "", series: ["a", "b"], groups: [{ label: "", figures: ["1,000", "0.5 to 500, until the repair"] }] })
+  const [long = 0, short] = Array.from(svg.matchAll(/width="(\d+)" height/g), ([, length]) => Number(length)).slice(-2)
+  expect(short).toBe(long / 2)
 })
