@@ -9,6 +9,7 @@ import { promisify } from "node:util"
 import { defineConfig, type Plugin } from "rolldown"
 import { builtins, commandNames, others, references, view } from "./rolldown.plugins.ts"
 import { simulation } from "./rolldown.simulation.ts"
+import { writeCopies } from "./src/cli/spec/copies.ts"
 
 const { resolve: find } = createRequire(import.meta.url)
 const root = import.meta.dirname
@@ -76,6 +77,12 @@ const client: Plugin = {
   },
 }
 
+/** `bin/prepare` sets the variable. */
+const specification: Plugin = {
+  name: "specification",
+  writeBundle: () => writeCopies(`${root}/spec`, process.env["ZOOCHECK_PACKAGE"] === "yes"),
+}
+
 export default defineConfig([
   view(root),
   {
@@ -103,7 +110,7 @@ export default defineConfig([
     // web-tree-sitter calls `eval`, and a plugin waits for the compiler. Users can change neither.
     checks: { bundlerTimings: false },
     onLog: (level, log, print) => (log.code === "EVAL" && log.message.includes("web-tree-sitter") ? undefined : print(level, log)),
-    plugins: [types, references(root, find, "zoocheck"), commands, others(find), modules, builtins],
+    plugins: [types, references(root, find, "zoocheck"), commands, others(find), modules, builtins, specification],
     output: {
       dir: "dist",
       format: "cjs",

@@ -76,7 +76,7 @@ describe("spec/properties.md", () => {
     [...text.replaceAll(/\\\*.*/g, "").matchAll(/^(?:INVARIANT|PROPERT)(?:S|Y|IES)?\b((?:\s+(?![A-Z_]+\b(?![a-z]))\w+)*)/gm)].flatMap(
       (match) => (match[1] ?? "").split(/\s+/).filter((name) => name !== ""),
     )
-  const configs = ending(".cfg").filter((file) => /^spec\/.+\/models\//.test(file))
+  const configs = ending(".cfg").filter((file) => /^spec\/.+\/(?:models|mutants)\//.test(file))
   const checked = new Set(configs.flatMap((file) => checkedBy(read(file))))
 
   it("lists every property that a model checks", () => {
@@ -104,7 +104,7 @@ describe("the manifest", () => {
 
   it("lists every configuration of a model", () => {
     const { models } = specManifest()
-    const configs = files.filter((file) => /^spec\/.+\/models\//.test(file) && file.endsWith(".cfg"))
+    const configs = files.filter((file) => /^spec\/.+\/(?:models|mutants)\//.test(file) && file.endsWith(".cfg"))
     const listed = new Set(models.map(({ config }) => join("spec", config)))
     expect(configs.length).toBeGreaterThan(0)
     expect(configs.filter((config) => !listed.has(config))).toEqual([])

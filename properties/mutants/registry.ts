@@ -1,5 +1,5 @@
 /**
- * The mutants of the election. The specification has a fault of the same name, and its constant Mutants activates this fault.
+ * The mutants of the election. The specification has a fault of the same name in `spec/election/mutants`.
  */
 import { isVoter, weightOf } from "../../src/base/ensemble.ts"
 import * as Zxid from "../../src/base/zxid.ts"
@@ -21,7 +21,7 @@ const election =
 const ordered = (beats: (challenger: Vote, current: Vote) => boolean) =>
   election(() => ({ better: (ensemble, challenger, current) => mayLead(ensemble, challenger.leader) && beats(challenger, current) }))
 
-/** All mutants, by their names in the constant Mutants of the specification. */
+/** All mutants, by their names in `spec/manifest.json`. */
 export const mutants = {
   // Each of two votes can be better than the other.
   VoteOrderNotTotal: mutant(

@@ -2,7 +2,7 @@
 import { nobody } from "../../src/base/ensemble.ts"
 import { loadFiles, type PlainState, type Successor } from "../../packages/tla/src/index.ts"
 import type { Recorded, TraceFile } from "./reading.ts"
-import { moduleFile, specFolder, specSearchPath } from "../../src/cli/spec/files.ts"
+import { traceInput } from "./embedded.ts"
 
 /** A field that has different values in the recorded event and in a step of the specification. */
 export type Difference = { readonly field: string; readonly spec: unknown; readonly recorded: unknown }
@@ -72,16 +72,13 @@ const statesMax = 50
 const faults = new Set(["Crash", "PowerLoss", "Lose", "Cut", "Heal"])
 
 /** Explains a rejected event. `possible` are the states before it. */
-export const diagnose = async (
-  { explainer, constants, servers }: TraceFile,
-  event: Recorded,
-  possible: readonly PlainState[],
-): Promise<Diagnosis | null> => {
+export const diagnose = async (trace: TraceFile, event: Recorded, possible: readonly PlainState[]): Promise<Diagnosis | null> => {
+  const { explainer, constants, servers } = trace
   // A decision of the fail-over depends on its view, so the steps of the election would not explain it.
   if (explainer === undefined || "view" in event.record) return null
   const { serverIn, messagesIn, taken } = explainer
-  const [module, config] = [moduleFile(explainer.module), `${specFolder}traces/${explainer.config}.cfg`]
-  const { oracle } = await loadFiles({ module, config, searchPath: specSearchPath(), constants: { ...constants, ...event.constants } })
+  const input = traceInput(trace, explainer.module, explainer.config)
+  const { oracle } = await loadFiles({ ...input, constants: { ...constants, ...event.constants } })
   const recorded = JSON.parse(event.text) as Json
   const server = Number(event.record["server"])
   const pairOf = (one: unknown, other: unknown): string => [Number(one), Number(other)].toSorted((a, b) => a - b).join()

@@ -1,7 +1,8 @@
 /** Checks traces with the embedded engine. It calculates the set of possible states after each event. The trace is rejected when that set is empty. */
 import { loadFiles, type NativeState, type Oracle, type PlainState, type Spec } from "../../packages/tla/src/index.ts"
 import type { Recorded, TraceFile } from "./reading.ts"
-import { specFolder, specSearchPath } from "../../src/cli/spec/files.ts"
+import { moduleFile, specFolder, specSearchPath } from "../../src/cli/spec/files.ts"
+import { configurationText } from "../../src/cli/spec/configuration.ts"
 
 export type Outcome =
   | { readonly _tag: "Allowed"; readonly events: number }
@@ -23,6 +24,12 @@ const recentMax = 8
 
 const parsed = new Map<string, Promise<Parsed>>()
 
+/** The files of a module and of a configuration in `spec/traces`, with the replacements that the header of the trace asks for. */
+export const traceInput = ({ replacements = "" }: TraceFile, module: string, name: string): Parameters<typeof loadFiles>[0] => {
+  const config = `${specFolder}traces/${name}.cfg`
+  return { module: moduleFile(module), config, configText: configurationText(config) + replacements, searchPath: specSearchPath() }
+}
+
 type Compiled = { readonly oracle: Oracle; readonly position: number }
 
 /** Returns a function that prepares the specification for a part of a trace. */
@@ -30,10 +37,14 @@ const compilerOf = async (trace: TraceFile, missing: number): Promise<(events: r
   const { protocol, constants, observed } = trace
   const [module, config, chunkSize] = trace.specification
   const all = protocol === "election" ? { ...constants, Open: observed !== null, Missing: missing } : constants
-  const files = { module: `${specFolder}traces/${module}.tla`, config: `${specFolder}traces/${config}.cfg`, searchPath: specSearchPath() }
+  const variant = module + (trace.replacements ?? "")
   const loading =
-    parsed.get(module) ?? loadFiles({ ...files, constants: { ...all, Trace: [] } }).then((spec): Parsed => ({ spec, recent: new Map() }))
-  parsed.set(module, loading)
+    parsed.get(variant) ??
+    loadFiles({ ...traceInput(trace, module, config), constants: { ...all, Trace: [] } }).then((spec): Parsed => ({
+      spec,
+      recent: new Map(),
+    }))
+  parsed.set(variant, loading)
   const loaded = await loading
   return (events) => {
     const own = { ...all, ...events[0]?.constants }

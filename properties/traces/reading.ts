@@ -26,6 +26,8 @@ export type Header = {
    * frees its values, so each part of a long trace gets a new one.
    */
   readonly specification: readonly [module: string, config: string, chunkSize: number]
+  /** Further lines of the configuration, which replace operators. */
+  readonly replacements?: string
   /** The ids of all members, in ascending order. */
   readonly servers: readonly number[]
   /** The server whose steps an open trace contains; null for a closed trace. */

@@ -72,5 +72,5 @@ export const electionExplainer = (servers: readonly number[], renamed: Renaming)
     const from = notification === undefined ? undefined : other
     return { server, other, fields: { from, notification, sent: Object.fromEntries(sent), after: memory } }
   }
-  return { module: "Election", config: "election", serverIn, messagesIn, taken }
+  return { module: "ElectionMutants", config: "election", serverIn, messagesIn, taken }
 }

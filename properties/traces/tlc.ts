@@ -34,6 +34,7 @@ const textsOf = (trace: TraceFile, missing: number): { readonly module: string; 
     "  InitialVote <- OwnVote",
     ...Object.keys(constants).map((name) => `  ${name} <- Recorded${name}`),
     "  Trace <- RecordedTrace_",
+    trace.replacements ?? "",
     "",
   ].join("\n")
   return { module, config, events: events.length }

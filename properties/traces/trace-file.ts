@@ -7,6 +7,7 @@ import * as Read from "./fields.ts"
 import { type EventReader, type EventRecord, type Header, headerFields, membersIn, traceFrom, type TraceFile } from "./reading.ts"
 import { linesOf, readBytes } from "./lines.ts"
 import { electionExplainer } from "./spec-event.ts"
+import { type Control, controlNames, replacementsFor } from "../mutants/controls.ts"
 
 /** An implementation can record this name for all actions that receive a notification. */
 const receive = "Receive"
@@ -169,10 +170,8 @@ const sendModesIn = (value: unknown): readonly string[] => {
 }
 
 /** The variants of the protocol that violate no safety property. Runs of other mutants are checked against the correct protocol. */
-const controlsIn = (value: unknown): readonly string[] =>
-  value === undefined
-    ? []
-    : Read.listIn("controls", value).map((control) => Read.among("AdoptEqualVote", "NoFinalizeWait", "LowestIdWins")("controls", control))
+const controlsIn = (value: unknown): readonly Control[] =>
+  value === undefined ? [] : Read.listIn("controls", value).map((control) => Read.among(...controlNames)("controls", control))
 
 const headerKeys = ["observed", "members", "disks", "sendModes", "remembersLast", "controls", "seed", "mutant", "bounds"]
 
@@ -199,8 +198,8 @@ const headerIn = (value: unknown, renamed: Renaming): Header => {
       // In an open trace, any notification may arrive at any time, so RemembersLast is not needed.
       RemembersLast: observed === null && remembers,
       Timely: false,
-      Mutants: { "#set": controlsIn(fields["controls"]) },
     },
+    replacements: replacementsFor(controlsIn(fields["controls"])),
     explainer: electionExplainer(servers, renamed),
   }
 }

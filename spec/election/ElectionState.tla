@@ -140,18 +140,12 @@ MaximalInSomeQuorum(s) ==
 (***************************************************************************)
 (* The voters whose entry in a table has the same vote as `note`, and TRUE *)
 (* if they are a quorum (FastLeaderElection.getVoteTracker).               *)
-(*                                                                         *)
-(*   CountObservers (ZOOKEEPER-2959): every server with the same vote      *)
-(*     counts, and the threshold is a majority of the voters.              *)
 (***************************************************************************)
 Supporting(table, note) == {t \in Server : table[t] # Unheard /\ SameVote(table[t], note)}
 SupportingInRound(table, note) ==
     {t \in Server : table[t] # Unheard /\ SameVoteInRound(table[t], note)}
 
-Suffices(set) ==
-    IF Mutant("CountObservers")
-    THEN 2 * Cardinality(set) > Cardinality(Voter)
-    ELSE IsQuorum(set)
+Suffices(set) == IsQuorum(set)
 
 (***************************************************************************)
 (* Timers. In a timely model, a timer expires only when all notifications  *)

@@ -28,16 +28,12 @@ SufficesAlone(s) == s \in Voter /\ Suffices({s})
 (* The oldest notification from s arrives at d. The loop considers only    *)
 (* notifications from voters about voters (WorkerReceiver.run and          *)
 (* FastLeaderElection.validVoter).                                         *)
-(*                                                                         *)
-(*   CountObservers (ZOOKEEPER-2959): observers count like voters.         *)
 (***************************************************************************)
 Arrived(d, s) == wire[s][d] # <<>> /\ Up(d) /\ {s, d} \notin cut
 Note(d, s)    == Head(wire[s][d])
 
 NamesVoter(d, s) == Note(d, s).leader \in Voter
-FromVoter(d, s) ==
-    \/ s \in Voter
-    \/ Mutant("CountObservers") /\ Note(d, s).state # Observing /\ NamesVoter(d, s)
+FromVoter(d, s)  == s \in Voter
 
 Considers(d, s) ==
     Arrived(d, s) /\ state[d] = Looking /\ FromVoter(d, s) /\ NamesVoter(d, s)
@@ -65,11 +61,11 @@ TakeOnly(s, d) == wire' = AfterTake(s, d) /\ UNCHANGED last
 (* itself, clears its tables and notifies all voters                       *)
 (* (FastLeaderElection.lookForLeader, called by QuorumPeer.run). Start in  *)
 (* module Election does the same with fresh memory.                        *)
-(*                                                                         *)
-(*   SameRoundAgain: the round number does not change.                     *)
 (***************************************************************************)
+NextRound(s) == clock[s] + 1
+
 LookForLeader(s) ==
-    LET round == IF Mutant("SameRoundAgain") THEN clock[s] ELSE clock[s] + 1
+    LET round == NextRound(s)
         what  == InitialVote(s)
     IN  /\ round <= MaxRound
         /\ state' = [state EXCEPT ![s] = Looking]
@@ -85,9 +81,6 @@ LookForLeader(s) ==
 (***************************************************************************)
 (* The end of a round for d: it takes the role that the vote gives it, and *)
 (* clears its tables (setPeerState, leaveInstance).                        *)
-(*                                                                         *)
-(*   MarkerEarly (ZOOKEEPER-790): a new leader labels its database with    *)
-(*     the epoch before it is established.                                 *)
 (***************************************************************************)
 TakeRole(d, what, round) ==
     /\ state' = [state EXCEPT ![d] =
@@ -98,10 +91,7 @@ TakeRole(d, what, round) ==
     /\ outside' = [outside EXCEPT ![d] = NobodyHeard]
     /\ waiting' = [waiting EXCEPT ![d] = FALSE]
     /\ entitled' = [entitled EXCEPT ![d] = @ /\ what.leader = d]
-    /\ processed' = IF what.leader = d /\ Mutant("MarkerEarly")
-                    THEN [processed EXCEPT ![d] = Zxid(epoch[d] + 1, 0)]
-                    ELSE processed
-    /\ UNCHANGED <<DiskVars, synced, faults, cut>>
+    /\ UNCHANGED <<DiskVars, processed, synced, faults, cut>>
 
 (***************************************************************************)
 (* d is LOOKING and receives the proposal of s (case LOOKING).             *)
@@ -149,14 +139,11 @@ HearOldProposal(d, s) ==
 (* A leader named by others must have said itself that it leads. A server  *)
 (* accepts its own leadership only in the round in which the others name   *)
 (* it (FastLeaderElection.checkLeader).                                    *)
-(*                                                                         *)
-(*   IgnoreRound (ZOOKEEPER-1514): the round is not compared.              *)
-(*   NoLeaderCheck: a quorum of followers is enough.                       *)
 (***************************************************************************)
 CheckLeader(d, table, note) ==
     IF note.leader = d
-    THEN clock[d] = note.round \/ Mutant("IgnoreRound")
-    ELSE table[note.leader].state = "LEADING" \/ Mutant("NoLeaderCheck")
+    THEN clock[d] = note.round
+    ELSE table[note.leader].state = "LEADING"
 
 (***************************************************************************)
 (* d is LOOKING, and s reports that it follows or leads (cases FOLLOWING   *)
@@ -192,11 +179,8 @@ HearDecision(d, s) ==
 (*                                                                         *)
 (* Votes for a server that is not a voter are always dropped; no server of *)
 (* these models sends one.                                                 *)
-(*                                                                         *)
-(*   NoFinalizeWait (a control, harmless): no notification is read during  *)
-(*     the wait.                                                           *)
 (***************************************************************************)
-Polls(d) == waiting[d] /\ ~Mutant("NoFinalizeWait")
+Polls(d) == waiting[d]
 
 Discard(d, s) ==
     /\ Arrived(d, s)
@@ -225,14 +209,14 @@ Finalize(d) ==
 (***************************************************************************)
 (* d is not LOOKING: it answers looking servers with its final vote, and   *)
 (* ignores other notifications (WorkerReceiver.run).                       *)
-(*                                                                         *)
-(*   SilentMembers: it ignores looking servers, too.                       *)
 (***************************************************************************)
+AsksForLeader(note) == note.state = Looking
+
 AnswerAsDecided(d, s) ==
     /\ Arrived(d, s)
     /\ state[d] # Looking
     /\ FromVoter(d, s)
-    /\ IF Note(d, s).state = Looking /\ ~Mutant("SilentMembers")
+    /\ IF AsksForLeader(Note(d, s))
        THEN Answer(d, s, AfterTake(s, d), Standing(d))
        ELSE TakeOnly(s, d)
     /\ UNCHANGED <<DiskVars, MemoryVars, faults, cut>>
@@ -267,11 +251,8 @@ Receive(d, s) ==
 (* A timer expired: the server sends its proposal to all voters again (the *)
 (* timeout of lookForLeader). This has no effect on a peer to which the    *)
 (* same proposal is still on its way.                                      *)
-(*                                                                         *)
-(*   NeverResends: the server waits without a timer.                       *)
 (***************************************************************************)
 Resend(s) ==
-    /\ ~Mutant("NeverResends")
     /\ state[s] = Looking
     /\ ~waiting[s]
     /\ TimerMayEnd

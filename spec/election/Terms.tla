@@ -32,12 +32,8 @@ Acceptable(l) == {f \in InTouch(l) : synced[l] # 0 \/ AtLeast(l, f)}
 (* with the marker of the epoch. Each member updates the epoch in its      *)
 (* vote, so that all members answer a newcomer with equal votes            *)
 (* (Leader.lead, Learner.syncWithLeader, QuorumPeer.updateElectionVote).   *)
-(*                                                                         *)
-(*   StaleVoteEpoch (ZOOKEEPER-1732, 1818): the votes keep the old epoch.  *)
-(*   CountObservers (ZOOKEEPER-2959): see Suffices.                        *)
 (***************************************************************************)
-RaisedVote(s, newEpoch) ==
-    IF Mutant("StaleVoteEpoch") THEN vote[s] ELSE [vote[s] EXCEPT !.epoch = newEpoch]
+RaisedVote(s, newEpoch) == [vote[s] EXCEPT !.epoch = newEpoch]
 
 Establish(l, F) ==
     LET members  == F \cup {l}

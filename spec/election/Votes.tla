@@ -6,10 +6,6 @@
 (***************************************************************************)
 EXTENDS Quorums
 
-CONSTANT Mutants    \* the active historic bugs; {} for the correct protocol
-
-Mutant(name) == name \in Mutants
-
 \* Ids break ties between equal histories. No server has id 0.
 ASSUME IdsAreNumbers == Server \subseteq Nat \ {0}
 
@@ -57,35 +53,19 @@ NotificationTypeOK(note) ==
 (* The vote order: by epoch, then by zxid, then by id. A server with       *)
 (* weight 0 cannot lead (FastLeaderElection.totalOrderPredicate).          *)
 (*                                                                         *)
-(*   VoteOrderNotTotal (ZOOKEEPER-1419): the id decides between equal      *)
-(*     zxids although the epochs differ.                                   *)
-(*   ZxidBeforeEpoch: a higher zxid beats a higher epoch. This order is    *)
-(*     total, but wrong.                                                   *)
-(*   NoTieBreak: the id does not decide between equal histories.           *)
-(*   WeightlessLeads: the check for weight 0 is missing.                   *)
-(*   AdoptEqualVote (a control, harmless): an equal vote counts as better. *)
-(*                                                                         *)
-(* Any total order of the ids is safe. LowestIdWins is the order of other  *)
-(* implementations that prefer the lowest id.                              *)
+(* Any other total order of the ids would be safe, too.                    *)
 (***************************************************************************)
-MayLead(id) == id \in Voter /\ (Weight[id] > 0 \/ Mutant("WeightlessLeads"))
+MayLead(id) == id \in Voter /\ Weight[id] > 0
 
 \* An observer's first vote names nobody, as leader 0, and is lower than any other vote.
-BreaksTie(new, old) ==
-    IF Mutant("LowestIdWins") /\ old # 0 THEN new # 0 /\ new < old ELSE new > old
+BreaksTie(new, old) == new > old
 
 Beats(new, old) ==
-    IF Mutant("ZxidBeforeEpoch") /\ new.zxid # old.zxid
-    THEN new.zxid > old.zxid
-    ELSE \/ new.epoch > old.epoch
-         \/ new.epoch = old.epoch /\ new.zxid > old.zxid
-         \/ /\ new.epoch = old.epoch \/ Mutant("VoteOrderNotTotal")
-            /\ new.zxid = old.zxid
-            /\ BreaksTie(new.leader, old.leader)
-            /\ ~Mutant("NoTieBreak")
+    \/ new.epoch > old.epoch
+    \/ new.epoch = old.epoch /\ new.zxid > old.zxid
+    \/ new.epoch = old.epoch /\ new.zxid = old.zxid /\ BreaksTie(new.leader, old.leader)
 
-Better(new, old) ==
-    MayLead(new.leader) /\ (Beats(new, old) \/ (Mutant("AdoptEqualVote") /\ new = old))
+Better(new, old) == MayLead(new.leader) /\ Beats(new, old)
 
 (***************************************************************************)
 (* While one of the senders is LOOKING, two votes are equal if all fields  *)

@@ -21,10 +21,8 @@ CONSTANTS
     Nobody,         \* no server
     MaxEpoch,
     MaxWrites,      \* the maximum number of plain transactions in a history
-    MaxChanges,     \* the maximum number of configuration changes in a history
-    Mutants         \* the active errors; {} for the correct protocol
+    MaxChanges      \* the maximum number of configuration changes in a history
 
-Mutant(name) == name \in Mutants
 Epochs == 1..MaxEpoch
 
 VARIABLES
@@ -65,16 +63,8 @@ Successors == [old \in VoterSets |-> {new \in VoterSets :
 (***************************************************************************)
 (* The voter sets of which a server needs a quorum to become leader: the   *)
 (* voters in its own last configuration. Followers need none.              *)
-(*                                                                         *)
-(*   CommittedOnly: the last configuration that the server knows to be     *)
-(*     committed. The last one in its history was not committed yet when   *)
-(*     it arrived.                                                         *)
-(*   LeadsByHearsay: the configuration of any server.                      *)
 (***************************************************************************)
-Electorates(l) ==
-    CASE Mutant("CommittedOnly")  -> {Voters(First(history[l], Max({1, LastChange(history[l])}) - 1))}
-      [] Mutant("LeadsByHearsay") -> {Voters(history[s]) : s \in Server}
-      [] OTHER                    -> {Voters(history[l])}
+Electorates(l) == {Voters(history[l])}
 
 Elected(l, set) == \E voters \in Electorates(l) : IsQuorum(set, voters)
 
@@ -169,18 +159,19 @@ Write(l) ==
 (* The new voters count from the proposal on, also for all outstanding     *)
 (* transactions. A leader can remove itself, and then does not count. It   *)
 (* should resign after the commit, but nothing here depends on that.       *)
-(*                                                                         *)
-(*   AnyChange: any set of voters can follow.                              *)
-(*   ChangesOverlap: the previous change may be uncommitted.               *)
-(*   BeforeEstablished (Raft's change of one server, as first published):  *)
-(*     the epoch need not be established.                                  *)
 (***************************************************************************)
+MayChangeVoters(l) == IsEstablished(l)
+
+QuorumsOverlap(l, voters) == voters \in Successors[Voters(history[l])]
+
+LastChangeIsCommitted(l) == Len(Decided(l)) >= LastChange(history[l])
+
 Reconfigure(l, voters) ==
-    /\ IsEstablished(l) \/ (Mutant("BeforeEstablished") /\ Leads(l))
+    /\ MayChangeVoters(l)
     /\ Cardinality(Changes(history[l])) < MaxChanges
     /\ voters # Voters(history[l])
-    /\ voters \in Successors[Voters(history[l])] \/ Mutant("AnyChange")
-    /\ Len(Decided(l)) >= LastChange(history[l]) \/ Mutant("ChangesOverlap")
+    /\ QuorumsOverlap(l, voters)
+    /\ LastChangeIsCommitted(l)
     /\ Propose(l, Change(NextZxid(l), voters))
 -----------------------------------------------------------------------------
 Init ==

@@ -33,23 +33,22 @@ Init ==
 (* Commits. A received transaction is applied when it is committed, even   *)
 (* if it is not durable on this server yet. Its operations are applied one *)
 (* by one, and the database takes its zxid after the last of them.         *)
-(*                                                                         *)
-(*   MultiLabelsEarly (ZOOKEEPER-3127): after the first.                   *)
 (***************************************************************************)
 NextToApply == IF applying.zxid # 0 THEN applying.zxid ELSE History[PositionIn(History, db.zxid) + 1]
+
+PartlyApplied(z, op) == AfterOperation(db, z, op)
 
 Apply ==
     /\ Idle /\ phase = "BROADCAST"
     /\ applying.zxid # 0 \/ PositionIn(History, db.zxid) < Smaller(Committed, Known)
     /\ LET z    == NextToApply
            ops  == SubSeq(Operations[z], applying.done + 1, Len(Operations[z]))
-           one  == AfterOperation(db, z, ops[1])
            last == Len(ops) = 1 \/ "transaction" \in Atomic
        IN  /\ promised' = [promised EXCEPT !.decided = PositionIn(History, z)]
            /\ IF last
               THEN /\ db' = AfterOperations(db, z, ops)
                    /\ applying' = NothingApplying
-              ELSE /\ db' = IF Mutant("MultiLabelsEarly") THEN [one EXCEPT !.zxid = z] ELSE one
+              ELSE /\ db' = PartlyApplied(z, ops[1])
                    /\ applying' = [zxid |-> z, done |-> applying.done + 1]
     /\ UNCHANGED <<disk, up, phase, term, plan, queue, open, taking, faults>>
 
@@ -60,21 +59,17 @@ Apply ==
 (* The snapshot can contain transactions applied meanwhile. So the log     *)
 (* must be durable up to the last of them before the snapshot gets its     *)
 (* final name.                                                             *)
-(*                                                                         *)
-(*   SnapUncommitted: the snapshot also contains transactions that were    *)
-(*     only read from the log and may be uncommitted.                      *)
-(*   RollWithoutFlush: the new log file starts before the old one is       *)
-(*     synced.                                                             *)
-(*   SnapBeforeLog: the snapshot gets its name before the log is durable.  *)
-(*   LabelAfterTraversal: the label is recorded last.                      *)
-(*   UnsyncedSnap: the snapshot gets its name without a sync.              *)
 (***************************************************************************)
+TreeIsCommitted == PositionIn(History, db.zxid) <= Committed
+
+MayRollLog == LogIsDurable(disk)
+
 TakeSnapshot ==
     /\ Idle /\ phase = "BROADCAST" /\ taking.step = "NONE"
     /\ faults.snapshot < Budget.snapshot
     /\ \A i \in DOMAIN disk.snaps : disk.snaps[i].label # db.zxid
-    /\ PositionIn(History, db.zxid) <= Committed \/ Mutant("SnapUncommitted")
-    /\ LogIsDurable(disk) \/ Mutant("RollWithoutFlush")
+    /\ TreeIsCommitted
+    /\ MayRollLog
     /\ open' = FALSE
     /\ faults' = [faults EXCEPT !.snapshot = @ + 1]
     /\ taking' = IF "traversal" \in Atomic
@@ -100,13 +95,13 @@ DurableEntries ==
         files == SelectSeq(disk.log, IsNamed)
     IN  EntriesOf([i \in DOMAIN files |-> [files[i] EXCEPT !.entries = files[i].durable]])
 
+LogCoversTree == PositionIn(DurableEntries, Larger(db.zxid, applying.zxid)) # 0
+TakenSnapshot == Snapshot([nodes |-> taking.nodes, sessions |-> taking.sessions, zxid |-> taking.label])
+
 NameSnapshot ==
     /\ Idle /\ taking.step = "NODES" /\ taking.todo = {}
-    /\ \/ PositionIn(DurableEntries, Larger(db.zxid, applying.zxid)) # 0
-       \/ Mutant("SnapBeforeLog")
-    /\ LET label == IF Mutant("LabelAfterTraversal") THEN db.zxid ELSE taking.label
-           made  == Snapshot([nodes |-> taking.nodes, sessions |-> taking.sessions, zxid |-> label])
-       IN  disk' = [disk EXCEPT !.snaps = WithSnap(@, [made EXCEPT !.synced = ~Mutant("UnsyncedSnap")])]
+    /\ LogCoversTree
+    /\ disk' = [disk EXCEPT !.snaps = WithSnap(@, TakenSnapshot)]
     /\ taking' = [taking EXCEPT !.step = "NAMED"]
     /\ UNCHANGED <<up, phase, term, db, applying, plan, queue, open, promised, faults>>
 
@@ -120,21 +115,15 @@ SyncSnapshotName ==
 (* Purge: remove old snapshots, and the log files that no remaining        *)
 (* snapshot needs because a later log file begins at or before the oldest  *)
 (* label. The server does not wait until the removals are durable.         *)
-(*                                                                         *)
-(*   PurgeTooMuch: every log file that begins at or before the oldest      *)
-(*     label is removed.                                                   *)
-(*   PurgeForNewest: the log files that only older snapshots need are      *)
-(*     removed.                                                            *)
 (***************************************************************************)
 PurgeLabel ==   \* of the oldest remaining snapshot; 0 if there are too few to purge
     LET snaps == Snaps(disk)
     IN  IF Len(snaps) < Retain \/ taking.step = "NAMED" THEN 0 ELSE snaps[Len(snaps) + 1 - Retain].label
 
-MayPurgeLog(i) ==
-    LET label == IF Mutant("PurgeForNewest") /\ PurgeLabel # 0 THEN Last(Snaps(disk)).label ELSE PurgeLabel
-    IN  /\ IsShown(disk.log[i]) /\ disk.log[i].first <= label
-        /\ \/ \E j \in DOMAIN disk.log : j > i /\ IsShown(disk.log[j]) /\ disk.log[j].first <= label
-           \/ Mutant("PurgeTooMuch")
+BeginsBy(i, label)     == IsShown(disk.log[i]) /\ disk.log[i].first <= label
+IsSuperseded(i, label) == BeginsBy(i, label) /\ \E j \in DOMAIN disk.log : j > i /\ BeginsBy(j, label)
+
+MayPurgeLog(i) == IsSuperseded(i, PurgeLabel)
 
 MayPurgeSnap(i) == IsShown(disk.snaps[i]) /\ disk.snaps[i].label < PurgeLabel
 
@@ -160,25 +149,19 @@ Purge ==
 (* and the rest of the log is applied to memory. Memory with the remains   *)
 (* of an interrupted synchronization is discarded, and rebuilt from disk   *)
 (* as after a start.                                                       *)
-(*                                                                         *)
-(*   SoftRestartKeepsTree (ZOOKEEPER-2845): memory stays as it is.         *)
-(*   KeepPartialSnap (ZOOKEEPER-3642): the remains of an interrupted       *)
-(*     synchronization stay in memory.                                     *)
-(*   LoggerOutlivesRole (ZOOKEEPER-4712): the log thread does not finish   *)
-(*     its queue.                                                          *)
 (***************************************************************************)
+MustReload   == phase = "SYNCHRONIZATION"
+ApplyingRest == <<Do("forward", "start")>>
+
 SoftRestart ==
     /\ Running /\ phase # "LOOKING" /\ applying.zxid = 0
     /\ faults.soft < Budget.soft
     /\ faults' = [faults EXCEPT !.soft = @ + 1]
     /\ phase' = "LOOKING"
     /\ taking' = NothingTaken
-    /\ LET drained == IF Mutant("LoggerOutlivesRole") THEN <<>> ELSE Appends(queue, open)
-           forward == IF Mutant("SoftRestartKeepsTree") THEN <<>> ELSE <<Do("forward", "start")>>
-       IN  plan' = IF phase = "SYNCHRONIZATION" /\ ~Mutant("KeepPartialSnap")
-                   THEN <<Do("close", "start"), Do("reload", "start")>> \o AtStart(disk)
-                   ELSE drained \o MakeDurable \o forward
-    /\ queue' = IF Mutant("LoggerOutlivesRole") THEN queue ELSE <<>>
+    /\ plan' = IF MustReload THEN <<Do("close", "start"), Do("reload", "start")>> \o AtStart(disk)
+               ELSE Appends(queue, open) \o MakeDurable \o ApplyingRest
+    /\ queue' = <<>>
     /\ UNCHANGED <<disk, up, term, db, applying, open, promised>>
 
 (***************************************************************************)
@@ -207,8 +190,6 @@ PowerLoss ==
 
 (***************************************************************************)
 (* Start.                                                                  *)
-(*                                                                         *)
-(*   AppendToOldFile: the newest log file is opened for appending.         *)
 (***************************************************************************)
 Start ==
     /\ up = "DOWN"
@@ -218,7 +199,7 @@ Start ==
            ELSE /\ up' = "RUNNING"
                 /\ db' = found.db
                 /\ plan' = AtStart(disk)
-                /\ open' = (Mutant("AppendToOldFile") /\ Logs(disk) # <<>>)
+                /\ open' = FALSE
     /\ UNCHANGED <<disk, phase, term, applying, queue, taking, promised, faults>>
 
 (***************************************************************************)

@@ -124,18 +124,6 @@ Images(d) ==
 (*     start of an epoch, by links;                                        *)
 (*   - an unreadable epoch file, or a currentEpoch or last transaction     *)
 (*     above acceptedEpoch.                                                *)
-(*                                                                         *)
-(*   EmptySnapTrusted (ZOOKEEPER-2325, 3644): without a snapshot the       *)
-(*     database is empty, and the log is ignored.                          *)
-(*   ReplayIgnoresGap: the log is replayed despite gaps.                   *)
-(*   NoLinks: the links are ignored.                                       *)
-(*   ReplayFatal (ZOOKEEPER-1573): a create without a parent is fatal.     *)
-(*   StrictEpochCheck (ZOOKEEPER-1653, 2354): a last transaction with an   *)
-(*     epoch above currentEpoch is refused.                                *)
-(*   TrustTempEpoch (ZOOKEEPER-4269): in that case, the number in          *)
-(*     currentEpoch.tmp is used if the file exists.                        *)
-(*   EmptyLogFatal: the newest log file must have a header.                *)
-(*   ReplayContained: the transaction of the label is replayed too.        *)
 (***************************************************************************)
 InOrder(zxids, after) ==
     \A i \in DOMAIN zxids : Follows(zxids[i], IF i = 1 THEN after ELSE zxids[i - 1])
@@ -151,11 +139,6 @@ AreLinked(files, last, label) ==
 \* The log contains all transactions of a snapshot with this label.
 LeadsTo(d, label) == PositionIn(Entries(d), label) # 0
 
-CurrentEpoch(d, last) ==
-    IF Mutant("TrustTempEpoch") /\ EpochOf(last) > d.current.shown /\ d.current.temp # 0
-    THEN d.current.temp
-    ELSE d.current.shown
-
 \* The snapshots and log files that a start considers.
 Replacing(d) ==
     LET IsPresent(mark) ==
@@ -167,21 +150,27 @@ Counted(d) ==
         IsNamed(s) == s.label = marks[1].label
     IN  IF marks = <<>> THEN d ELSE [d EXCEPT !.snaps = SelectSeq(d.snaps, IsNamed), !.log = <<>>]
 
+IsBlank(d) == Logs(d) = <<>> /\ Snaps(d) = <<>> /\ d.accepted.shown = 0 /\ d.current.shown = 0
+
+HasGap(d, base, tail) == ~InOrder(tail, base.zxid) \/ ~AreLinked(Logs(d), base.zxid, base.zxid)
+
+\* The reasons for which a server does not start; "" if there is none.
+HistoryRefusal(d, usable, base, tail) ==
+    CASE usable = <<>> /\ ~IsBlank(d) -> "NO_SNAPSHOT"
+      [] \E i \in DOMAIN d.snaps : LET s == d.snaps[i] IN
+            IsShown(s) /\ s.label > base.zxid /\ ~LeadsTo(d, s.label) -> "SNAPSHOT_LOST"
+      [] HasGap(d, base, tail) -> "GAP"
+      [] OTHER -> ""
+
+EpochRefusal(accepted, current, last) ==
+    CASE accepted = Unreadable \/ current = Unreadable -> "EPOCH_UNREADABLE"
+      [] current > accepted \/ EpochOf(last) > accepted -> "EPOCH_ABOVE_ACCEPTED"
+      [] OTHER -> ""
+
+OrElse(reason, other) == IF reason # "" THEN reason ELSE other
+
 Refusal(d, usable, base, tail, last) ==
-    LET nothing == Logs(d) = <<>> /\ Snaps(d) = <<>> /\ d.accepted.shown = 0 /\ d.current.shown = 0
-        current == CurrentEpoch(d, last)
-    IN  CASE usable = <<>> /\ ~nothing /\ ~Mutant("EmptySnapTrusted") -> "NO_SNAPSHOT"
-          [] \E i \in DOMAIN d.snaps : LET s == d.snaps[i] IN
-                IsShown(s) /\ s.label > base.zxid /\ ~LeadsTo(d, s.label) -> "SNAPSHOT_LOST"
-          [] ~InOrder(tail, base.zxid) /\ ~Mutant("ReplayIgnoresGap") -> "GAP"
-          [] ~AreLinked(Logs(d), base.zxid, base.zxid) /\ ~Mutant("ReplayIgnoresGap") /\ ~Mutant("NoLinks") -> "GAP"
-          [] Mutant("ReplayFatal") /\ MeetsOrphan(base, tail) -> "REPLAY_FAILED"
-          [] Mutant("EmptyLogFatal") /\ Logs(d) # <<>> /\ Last(Logs(d)).entries = <<>>
-                /\ ~Last(Logs(d)).torn -> "NO_HEADER"
-          [] d.accepted.shown = Unreadable \/ current = Unreadable -> "EPOCH_UNREADABLE"
-          [] current > d.accepted.shown \/ EpochOf(last) > d.accepted.shown -> "EPOCH_ABOVE_ACCEPTED"
-          [] Mutant("StrictEpochCheck") /\ EpochOf(last) > current -> "EPOCH_BELOW_LAST"
-          [] OTHER -> ""
+    OrElse(HistoryRefusal(d, usable, base, tail), EpochRefusal(d.accepted.shown, d.current.shown, last))
 
 \* why: the reason for a refusal, or ""; base: the label; tail: the replayed transactions.
 Restore(disk0) ==
@@ -190,19 +179,14 @@ Restore(disk0) ==
         usable == SelectSeq(d.snaps, IsUsable)
         base   == IF usable = <<>> THEN EmptyDatabase
                   ELSE [nodes |-> Last(usable).nodes, sessions |-> Last(usable).sessions, zxid |-> Last(usable).label]
-        IsLater(z) == z > base.zxid
-        tail   == IF usable = <<>> /\ Mutant("EmptySnapTrusted") THEN <<>>
-                  ELSE SelectSeq(Entries(d), IsLater)
-        again  == IF Mutant("ReplayContained") /\ LeadsTo(d, base.zxid) THEN <<base.zxid>> ELSE <<>>
+        tail   == SelectSeq(Entries(d), LAMBDA z : z > base.zxid)
     IN  [why |-> Refusal(d, usable, base, tail, IF tail = <<>> THEN base.zxid ELSE Last(tail)),
-         db |-> Replayed(base, again \o tail), base |-> base.zxid, tail |-> tail]
+         db |-> Replayed(base, tail), base |-> base.zxid, tail |-> tail]
 
 (***************************************************************************)
 (* The transactions that this server could send in a DIFF as leader: those *)
 (* that it replayed (FileTxnSnapLog, ZKDatabase.addCommittedProposal and   *)
 (* getProposalsFromTxnLog).                                                *)
-(*                                                                         *)
-(*   DiffFromHoleyLog (ZOOKEEPER-2846, 2418): all transactions in the log. *)
 (***************************************************************************)
-Window(d) == IF Mutant("DiffFromHoleyLog") THEN Entries(d) ELSE Restore(d).tail
+Window(d) == Restore(d).tail
 =============================================================================

@@ -74,13 +74,10 @@ Join(k) ==
 (* Synchronization. The leader sends everything that this server needs for *)
 (* the first n transactions of its history, then NEWLEADER. The order is:  *)
 (* make the history durable, write currentEpoch, acknowledge.              *)
-(*                                                                         *)
-(*   EpochBeforeHistory (ZOOKEEPER-4643): currentEpoch first.              *)
 (***************************************************************************)
 Adopt(n, steps) ==
     LET epoch == IF disk.current.shown = Terms[term].epoch THEN <<>> ELSE WriteEpoch("current", Terms[term].epoch)
-    IN  (IF Mutant("EpochBeforeHistory") THEN epoch \o steps ELSE steps \o epoch)
-        \o <<DoAt("acknowledge", n, "acknowledge")>>
+    IN  steps \o epoch \o <<DoAt("acknowledge", n, "acknowledge")>>
 
 \* A later leader removes transactions that it does not have. A leader that sends its tree has
 \* committed nothing beyond that tree, and ignores older acknowledgements of a reconnected
@@ -131,11 +128,6 @@ Trunc(n) ==
 (* sessions have the state after transaction i, the other nodes the state  *)
 (* after j. The transactions between them follow before NEWLEADER, and     *)
 (* this server applies them before it labels the result.                   *)
-(*                                                                         *)
-(*   NewLeaderBeforeSnap (ZOOKEEPER-3104): those transactions are not      *)
-(*     sent, and the tree of i has the label of j.                         *)
-(*   InstallStream: the received tree is written to disk immediately, with *)
-(*     its original label.                                                 *)
 (***************************************************************************)
 Zx(i) == IF i = 0 THEN 0 ELSE History[i]
 
@@ -147,10 +139,7 @@ Stream(i, j) ==
     IN  [nodes |-> [p \in paths |-> IF p = "/" THEN early.nodes[p] ELSE late.nodes[p]],
          sessions |-> early.sessions, zxid |-> Zx(i)]
 
-Loaded(i, j) ==
-    CASE Mutant("NewLeaderBeforeSnap") -> [StateAt[Zx(i)] EXCEPT !.zxid = Zx(j)]
-      [] Mutant("InstallStream")       -> Stream(i, j)
-      [] OTHER                         -> Replayed(Stream(i, j), Behind(i, j))
+Loaded(i, j) == Replayed(Stream(i, j), Behind(i, j))
 
 Snap(i, j, n) ==
     /\ Idle /\ phase = "DISCOVERY"
@@ -164,10 +153,6 @@ Snap(i, j, n) ==
 (***************************************************************************)
 (* Broadcast: a proposal arrives. The log thread writes it, flushes, and   *)
 (* acknowledges.                                                           *)
-(*                                                                         *)
-(*   AckBeforeFlush (ZOOKEEPER-4646): acknowledged before the flush.       *)
-(*   LoggerOutlivesRole (ZOOKEEPER-4712): the log thread continues after   *)
-(*     the end of the role.                                                *)
 (***************************************************************************)
 Receive ==
     /\ Idle /\ phase = "BROADCAST"
@@ -176,7 +161,7 @@ Receive ==
     /\ queue' = Append(queue, History[Known + 1])
     /\ UNCHANGED <<disk, up, phase, term, db, applying, plan, open, taking, promised, faults>>
 
-LogThreadRuns == Idle /\ (phase = "BROADCAST" \/ (Mutant("LoggerOutlivesRole") /\ queue # <<>>))
+LogThreadRuns == Idle /\ phase = "BROADCAST"
 
 LogStep(ops) == LET w == AfterAll(ops, World) IN disk' = w.disk /\ open' = w.open
 
@@ -187,9 +172,7 @@ Write ==
            ready  == open \/ "log" \in Atomic
        IN  /\ LogStep((IF open THEN <<>> ELSE <<making>>) \o (IF ready THEN <<adding>> ELSE <<>>))
            /\ queue' = IF ready THEN Tail(queue) ELSE queue
-           /\ promised' = IF ready /\ Mutant("AckBeforeFlush")
-                          THEN Acknowledged(PositionIn(History, Head(queue))) ELSE promised
-    /\ UNCHANGED <<up, phase, term, db, applying, plan, taking, faults>>
+    /\ UNCHANGED <<up, phase, term, db, applying, plan, taking, promised, faults>>
 
 SyncFile ==
     /\ LogThreadRuns

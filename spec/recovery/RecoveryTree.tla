@@ -11,11 +11,8 @@
 EXTENDS Naturals, Sequences, FiniteSets
 
 CONSTANTS
-    Mutants,        \* the active historic bugs; {} for the correct protocol
     Operations,     \* [zxid -> sequence of operations]: a multi has more than one
     Terms           \* the terms of the ensemble around this server, see below
-
-Mutant(name) == name \in Mutants
 
 Zxid(epochPart, counter) == 16 * epochPart + counter
 EpochOf(someZxid)        == someZxid \div 16
@@ -97,13 +94,8 @@ EphemeralsOf(nodes, id) == {p \in DOMAIN nodes : nodes[p].owner = id}
 
 (***************************************************************************)
 (* The ephemeral nodes that closeSession deletes.                          *)
-(*                                                                         *)
-(*   CloseRecomputes (ZOOKEEPER-3145): closeSession ignores the nodes      *)
-(*     listed in the transaction, and deletes only the session's nodes at  *)
-(*     the time it is applied.                                             *)
 (***************************************************************************)
-Doomed(nodes, op) ==
-    EphemeralsOf(nodes, op.owner) \cup (IF Mutant("CloseRecomputes") THEN {} ELSE op.paths)
+Doomed(nodes, op) == EphemeralsOf(nodes, op.owner) \cup op.paths
 
 \* The database without its zxid, which changes only with a transaction's last operation.
 AfterOperation(db, z, op) ==
@@ -123,19 +115,6 @@ RECURSIVE Replayed(_, _)
 Replayed(db, zxids) ==
     IF zxids = <<>> THEN db
     ELSE Replayed(AfterOperations(db, Head(zxids), Operations[Head(zxids)]), Tail(zxids))
-
-\* TRUE if a replay meets a create whose parent does not exist.
-RECURSIVE LacksParent(_, _, _)
-LacksParent(db, z, ops) ==
-    ops # <<>> /\
-        \/ Head(ops).type = "create" /\ ParentOf(Head(ops).path) \notin DOMAIN db.nodes
-        \/ LacksParent(AfterOperation(db, z, Head(ops)), z, Tail(ops))
-
-RECURSIVE MeetsOrphan(_, _)
-MeetsOrphan(db, zxids) ==
-    zxids # <<>> /\
-        \/ LacksParent(db, Head(zxids), Operations[Head(zxids)])
-        \/ MeetsOrphan(Replayed(db, <<Head(zxids)>>), Tail(zxids))
 
 (***************************************************************************)
 (* The terms of the ensemble around this server. The leader of term k      *)

@@ -29,7 +29,7 @@ VARIABLES
 electionVars == <<state, clock, vote, received, outside, waiting, wire>>
 serverVars == <<vars, electionVars>>
 
-V == INSTANCE Votes WITH Mutants <- {}
+V == INSTANCE Votes
 
 NoVote == [leader |-> 0, zxid |-> 0, epoch |-> 0]
 NobodyHeard == [t \in Server |-> V!Unheard]

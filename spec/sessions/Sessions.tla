@@ -53,27 +53,22 @@ Watch(c) ==
 
 (***************************************************************************)
 (* The client reads the children while earlier requests are unanswered.    *)
-(*                                                                         *)
-(*   ReadOvertakesWrite: the response does not wait for them.              *)
 (***************************************************************************)
 ReadBehind(c) ==
     /\ CanAsk(c, "readBehind") /\ queue[c] # <<>> /\ queue[c][Len(queue[c])].op # "read"
-    /\ LET request == Request("read", asked[c], 0, 0)
-       IN  IF Mutant("ReadOvertakesWrite")
-           THEN line' = [line EXCEPT ![c] = Append(@, Answer(request, tree[at[c]]))] /\ UNCHANGED queue
-           ELSE queue' = [queue EXCEPT ![c] = Append(@, request)] /\ UNCHANGED line
-    /\ UNCHANGED <<log, tree, leader, deposed, through, forwarded, at, watchers, phase, seen, watch, asked>>
+    /\ queue' = [queue EXCEPT ![c] = Append(@, Request("read", asked[c], 0, 0))]
+    /\ UNCHANGED <<log, tree, leader, deposed, through, forwarded, at, line, watchers, phase, seen, watch, asked>>
 
 (***************************************************************************)
 (* sync: later reads show at least everything that was committed at the    *)
 (* time of the sync request. The leader answers its own clients            *)
 (* immediately, without asking a quorum if it still leads.                 *)
-(*                                                                         *)
-(*   SyncStaysHere: every server does.                                     *)
 (***************************************************************************)
+IsAtLeader(c) == at[c] = leader \/ IsDeposed(at[c])
+
 Sync(c) ==
     /\ CanAsk(c, "sync") /\ IsIdle(c)
-    /\ IF at[c] = leader \/ IsDeposed(at[c]) \/ Mutant("SyncStaysHere")
+    /\ IF IsAtLeader(c)
        THEN /\ line' = [line EXCEPT ![c] = <<Answer(Request("synced", asked[c], 0, Committed), tree[at[c]])>>]
             /\ UNCHANGED <<queue, forwarded>>
        ELSE /\ queue' = [queue EXCEPT ![c] = <<Request("sync", asked[c], 0, Committed)>>]
@@ -84,9 +79,9 @@ Sync(c) ==
 (***************************************************************************)
 (* A client receives the next packet. If its session has ended, it clears  *)
 (* its state.                                                              *)
-(*                                                                         *)
-(*   WriteNotSeen: it remembers only the zxids of reads.                   *)
 (***************************************************************************)
+ShowsZxid(packet) == packet.type \notin {"begin", "event", "end"}
+
 Hear(c) ==
     /\ line[c] # <<>>
     /\ LET packet == Head(line[c])
@@ -96,9 +91,7 @@ Hear(c) ==
            /\ phase' = IF isOver THEN [phase EXCEPT ![c] = "OVER"]
                        ELSE IF packet.type = "begin" THEN [phase EXCEPT ![c] = "OPEN"] ELSE phase
            /\ seen' = IF isOver THEN [seen EXCEPT ![c] = 0]
-                      ELSE IF packet.type \in {"begin", "event", "end"} THEN seen
-                      ELSE IF Mutant("WriteNotSeen") /\ packet.type \in Writes THEN seen
-                      ELSE [seen EXCEPT ![c] = packet.zxid]
+                      ELSE IF ShowsZxid(packet) THEN [seen EXCEPT ![c] = packet.zxid] ELSE seen
            /\ watch' = IF isOver \/ packet = Event THEN [watch EXCEPT ![c] = NoWatch] ELSE watch
     /\ UNCHANGED <<log, tree, leader, deposed, through, forwarded, queue, watchers, asked>>
 
@@ -135,26 +128,18 @@ Begin(c, s) ==
 (* Then the client sets its watch again, and sends the last zxid that it   *)
 (* has seen. If the children have changed since, the watch fires           *)
 (* immediately.                                                            *)
-(*                                                                         *)
-(*   ConnectIgnoresLastZxid: no server refuses the client.                 *)
-(*   RevalidationOvertakes: the question overtakes forwarded requests.     *)
-(*   WatchLostOnReconnect: the client does not send its last zxid.         *)
-(*   WatchFiresOnReconnect: the watch always fires.                        *)
 (***************************************************************************)
-IsWelcome(c, s) ==
-    /\ tree[s].zxid >= seen[c] \/ Mutant("ConnectIgnoresLastZxid")
-    /\ Mutant("RevalidationOvertakes") \/ \A i \in DOMAIN forwarded[s] : forwarded[s][i].client # c
+HasAllSeen(c, s)      == tree[s].zxid >= seen[c]
+HasForwardedAll(c, s) == \A i \in DOMAIN forwarded[s] : forwarded[s][i].client # c
+IsWelcome(c, s)       == HasAllSeen(c, s) /\ HasForwardedAll(c, s)
 
-HasMissed(c, s) ==
-    (tree[s].pzxid > seen[c] /\ ~Mutant("WatchLostOnReconnect")) \/ Mutant("WatchFiresOnReconnect")
+HasMissed(c, s) == tree[s].pzxid > seen[c]
 
 (***************************************************************************)
 (* The sessions that the leader of s knows. The proposals of a deposed     *)
 (* leader are omitted.                                                     *)
-(*                                                                         *)
-(*   SessionCheckedHere: the server does not ask the leader.               *)
 (***************************************************************************)
-Sessions(s) == IF IsDeposed(s) \/ Mutant("SessionCheckedHere") THEN tree[s].sessions ELSE Outstanding.sessions
+Sessions(s) == IF IsDeposed(s) THEN tree[s].sessions ELSE Outstanding.sessions
 
 WatchSet(s) == Packet("setWatches", 0, tree[s].zxid, 0, 0)
 
@@ -184,17 +169,14 @@ LearnEnd(c, s) ==
 (* server has applied can be lost. A new leader starts with its whole log  *)
 (* applied, and every server that knows of it has closed its client        *)
 (* connections.                                                            *)
-(*                                                                         *)
-(*   TreeKeepsLost (as in ZOOKEEPER-5010): the tree of the old leader      *)
-(*     keeps its lost proposals.                                           *)
 (***************************************************************************)
+TreesUnder(l, kept) == [tree EXCEPT ![l] = Replayed(tree[l], SubSeq(log, tree[l].zxid + 1, kept))]
+
 FailOver(l, kept) ==
     /\ "fail" \in Faults /\ Quiet /\ kept >= Committed
     /\ leader' = l
     /\ log' = SubSeq(log, 1, kept)
-    /\ LET old == IF Mutant("TreeKeepsLost") THEN [Outstanding EXCEPT !.zxid = tree[leader].zxid] ELSE tree[leader]
-       IN  tree' = [[tree EXCEPT ![leader] = old]
-                        EXCEPT ![l] = Replayed(tree[l], SubSeq(log, tree[l].zxid + 1, kept))]
+    /\ tree' = TreesUnder(l, kept)
     /\ deposed' = [s \in Server |-> IF s = l THEN NotDeposed
                                     ELSE IF s = leader /\ Apart("leaders") THEN [last |-> kept, known |-> Committed]
                                     ELSE deposed[s]]

@@ -11,12 +11,9 @@ Quiet == Apart("lines") \/ \A c \in Client : line[c] = <<>>
 (***************************************************************************)
 (* Responses. A write waits for its transaction, a sync for the leader,    *)
 (* and any other request only for the requests before it.                  *)
-(*                                                                         *)
-(*   ReadsLeftBehind: a read that waits for another request is never       *)
-(*     answered.                                                           *)
 (***************************************************************************)
 IsReady(request, db) ==
-    \/ request.op = "read" /\ ~Mutant("ReadsLeftBehind")
+    \/ request.op = "read"
     \/ request.op = "synced" /\ db.zxid >= request.upto
 
 \* The number of oldest requests that this state can answer.
@@ -32,34 +29,26 @@ Rest(requests, db)    == SubSeq(requests, CountReady(requests, db) + 1, Len(requ
 (***************************************************************************)
 (* The leader checks a request against the state after all proposed        *)
 (* transactions.                                                           *)
-(*                                                                         *)
-(*   ClosingAcceptsCreate (ZOOKEEPER-1208): a session can write until its  *)
-(*     end is applied, instead of until its end is proposed.               *)
-(*   MovedSessionNotRefused (ZOOKEEPER-417): a session can write through a *)
-(*     server that it has left.                                            *)
-(*   CloseListsApplied: the ephemeral nodes of a closing session are       *)
-(*     listed from the applied state.                                      *)
-(*   ChecksApplied: nodes, their versions and the number of a sequential   *)
-(*     node are looked up in the applied state.                            *)
-(*   VersionIgnored: a node is set, whatever its version.                  *)
 (***************************************************************************)
-IsRefused(request, s) ==
-    /\ request.op # "begin"
-    /\ \/ request.client \notin (IF Mutant("ClosingAcceptsCreate") THEN tree[leader] ELSE Outstanding).sessions
-       \/ Apart("moves") /\ through[request.client] # s /\ ~Mutant("MovedSessionNotRefused")
+IsClosing(c)   == c \notin Outstanding.sessions
+HasMoved(c, s) == Apart("moves") /\ through[c] # s
 
-Closing(c, turn) ==
-    Txn("close", c, turn, NodesOf(IF Mutant("CloseListsApplied") THEN tree[leader] ELSE Outstanding, c), 0)
+IsRefused(request, s) == request.op # "begin" /\ (IsClosing(request.client) \/ HasMoved(request.client, s))
+
+Closing(c, turn) == Txn("close", c, turn, NodesOf(Outstanding, c), 0)
+
+CheckedTree == Outstanding
+
+HasOtherVersion(db, request) == \E p \in request.paths : db.version[p] # request.version
 
 Prepared(request, s) ==
-    LET db      == IF Mutant("ChecksApplied") THEN tree[leader] ELSE Outstanding
+    LET db      == CheckedTree
         paths   == IF request.op = "sequential" THEN {db.cversion} ELSE request.paths
         isThere == \E p \in paths : Exists(db, p)
-        isLate  == ~Mutant("VersionIgnored") /\ \E p \in paths : db.version[p] # request.version
         fails   == \/ IsRefused(request, s)
                    \/ request.op \in {"create", "sequential"} /\ isThere
                    \/ request.op \in {"delete", "set"} /\ ~isThere
-                   \/ request.op = "set" /\ isLate
+                   \/ request.op = "set" /\ HasOtherVersion(db, request)
         version == CASE request.op \in {"create", "sequential"} -> db.cversion + 1
                      [] request.op = "set" -> request.version + 1
                      [] OTHER -> 0
@@ -69,34 +58,22 @@ Prepared(request, s) ==
 
 (***************************************************************************)
 (* TRUE if the transaction is that of the client's oldest request.         *)
-(*                                                                         *)
-(*   AnswersToStrays: the result of a request from an earlier connection   *)
-(*     can answer a current request. Some clients restart their xids on    *)
-(*     each connection, so xids do not distinguish the two.                *)
 (***************************************************************************)
 Answered(c, txn) ==
     /\ queue[c] # <<>> /\ txn.client = c
     /\ Head(queue[c]).op \in Writes \cup {"begin"}
-    /\ txn.turn = Head(queue[c]).turn \/ (Mutant("AnswersToStrays") /\ txn.turn > 0)
+    /\ txn.turn = Head(queue[c]).turn
 
 Result(c, txn, zxid) == Packet(txn.type, Head(queue[c]).turn, zxid, 0, txn.turn)
 
 (***************************************************************************)
 (* The leader handles the oldest request forwarded by s.                   *)
-(*                                                                         *)
-(*   AnswersProposals: it answers its own clients before the commit.       *)
 (***************************************************************************)
 Order(s) ==
     /\ Quiet /\ ~IsDeposed(s) /\ forwarded[s] # <<>> /\ Head(forwarded[s]).op # "sync"
-    /\ LET txn == Prepared(Head(forwarded[s]), s)
-           c   == txn.client
-       IN  /\ log' = Append(log, txn)
-           /\ IF Mutant("AnswersProposals") /\ s = leader /\ at[c] = s /\ Answered(c, txn)
-              THEN /\ queue' = [queue EXCEPT ![c] = Tail(@)]
-                   /\ line' = [line EXCEPT ![c] = Append(@, Result(c, txn, Len(log) + 1))]
-              ELSE UNCHANGED <<queue, line>>
+    /\ log' = Append(log, Prepared(Head(forwarded[s]), s))
     /\ forwarded' = [forwarded EXCEPT ![s] = Tail(@)]
-    /\ UNCHANGED <<tree, leader, deposed, through, at, watchers, phase, seen, watch, asked>>
+    /\ UNCHANGED <<tree, leader, deposed, through, at, queue, line, watchers, phase, seen, watch, asked>>
 
 \* The leader answers a sync of s. The answer arrives after all current proposals.
 AnswerSync(s) ==
@@ -112,16 +89,13 @@ AnswerSync(s) ==
 
 (***************************************************************************)
 (* The leader ends a session that was inactive for too long.               *)
-(*                                                                         *)
-(*   ExpiredBeforeCommit: it forgets the session immediately.              *)
 (***************************************************************************)
 Expired == {i \in 1..Len(log) : log[i].type = "close" /\ log[i].turn = 0}
 
 Expire(c) ==
     /\ Quiet /\ Cardinality(Expired) < MaxExpired /\ c \in Outstanding.sessions
     /\ log' = Append(log, Closing(c, 0))
-    /\ tree' = IF Mutant("ExpiredBeforeCommit") THEN [tree EXCEPT ![leader].sessions = @ \ {c}] ELSE tree
-    /\ UNCHANGED <<leader, deposed, through, forwarded, at, queue, line, watchers, phase, seen, watch, asked>>
+    /\ UNCHANGED <<tree, leader, deposed, through, forwarded, at, queue, line, watchers, phase, seen, watch, asked>>
 
 (***************************************************************************)
 (* A server applies the next transaction, the leader before all others. A  *)
@@ -130,35 +104,36 @@ Expire(c) ==
 (* to the client that requested the transaction, and the responses that    *)
 (* waited behind it. If the transaction ends a session, the server closes  *)
 (* its connection.                                                         *)
-(*                                                                         *)
-(*   LeaderAppliesLate: others may apply before the leader.                *)
-(*   WatchAfterReply: the watch event is sent last.                        *)
-(*   WatchStays: the watch can fire again.                                 *)
-(*   DataFiresWatch: a change of data fires the watch for children.        *)
-(*   EndNotTold: the connection of an ended session stays open.            *)
 (***************************************************************************)
 MayApply(s) ==
     tree[s].zxid < IF IsDeposed(s) THEN deposed[s].last
-                   ELSE IF s = leader \/ Mutant("LeaderAppliesLate") THEN Len(log)
+                   ELSE IF s = leader THEN Len(log)
                    ELSE tree[leader].zxid
+
+FiresWatch(s, db) == db.pzxid # tree[s].pzxid
+
+EndOfLine(c, ended) == IF c \in ended THEN <<End>> ELSE <<>>
+
+EventsFirst(events, answers) == events \o answers
+
+SpentWatches(fired, ended) == fired \cup ended
 
 Apply(s) ==
     /\ Quiet /\ MayApply(s)
     /\ LET txn    == log[tree[s].zxid + 1]
            db     == After(tree[s], txn)
            here   == {c \in Client : at[c] = s}
-           fired  == IF db.pzxid # tree[s].pzxid \/ (Mutant("DataFiresWatch") /\ txn.type = "set") THEN here \cap watchers ELSE {}
+           fired  == IF FiresWatch(s, db) THEN here \cap watchers ELSE {}
            ended  == IF txn.type = "close" THEN here \cap {txn.client} ELSE {}
            event  == [c \in here |-> IF c \in fired THEN <<Event>> ELSE <<>>]
            reply  == [c \in here |-> IF Answered(c, txn) THEN <<Result(c, txn, db.zxid)>> ELSE <<>>]
            behind == [c \in here |-> IF c \in ended THEN <<>>
                                      ELSE IF Answered(c, txn) THEN Tail(queue[c]) ELSE queue[c]]
-           answer == [c \in here |-> reply[c] \o Answers(behind[c], db) \o IF c \in ended /\ ~Mutant("EndNotTold") THEN <<End>> ELSE <<>>]
-           sent   == [c \in here |-> IF Mutant("WatchAfterReply") THEN answer[c] \o event[c] ELSE event[c] \o answer[c]]
+           answer == [c \in here |-> reply[c] \o Answers(behind[c], db) \o EndOfLine(c, ended)]
        IN  /\ tree' = [tree EXCEPT ![s] = db]
            /\ queue' = [c \in Client |-> IF c \in here THEN Rest(behind[c], db) ELSE queue[c]]
-           /\ line' = [c \in Client |-> IF c \in here THEN line[c] \o sent[c] ELSE line[c]]
-           /\ watchers' = watchers \ (IF Mutant("WatchStays") THEN ended ELSE fired \cup ended)
+           /\ line' = [c \in Client |-> IF c \in here THEN line[c] \o EventsFirst(event[c], answer[c]) ELSE line[c]]
+           /\ watchers' = watchers \ SpentWatches(fired, ended)
     /\ UNCHANGED <<log, leader, deposed, through, forwarded, at, phase, seen, watch, asked>>
 
 (***************************************************************************)

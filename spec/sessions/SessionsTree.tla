@@ -16,10 +16,7 @@ CONSTANTS
     Path,           \* the possible ephemeral nodes, children of one parent; numbers for
                     \* sequential nodes
     Nobody,         \* no client, no server
-    Begun,          \* the sessions that exist at the start
-    Mutants         \* the active errors; {} for the correct protocol
-
-Mutant(name) == name \in Mutants
+    Begun           \* the sessions that exist at the start
 
 Larger(one, other)  == IF one >= other THEN one ELSE other
 Smaller(one, other) == IF one <= other THEN one ELSE other
@@ -55,32 +52,27 @@ ChangesChildren(txn) == txn.type # "set" /\ txn.paths # {}
 (***************************************************************************)
 (* The end of a session deletes the nodes that the leader listed, and all  *)
 (* other nodes that the session owns.                                      *)
-(*                                                                         *)
-(*   CloseRecomputes (ZOOKEEPER-3145): only the nodes that it owns.        *)
-(*   CloseTrustsList: only the nodes that the leader listed.               *)
 (***************************************************************************)
-Touched(db, txn) ==
-    IF txn.type = "set" THEN {}
-    ELSE IF txn.type # "close" THEN txn.paths
-    ELSE (IF Mutant("CloseRecomputes") THEN {} ELSE txn.paths)
-         \cup (IF Mutant("CloseTrustsList") THEN {} ELSE NodesOf(db, txn.client))
+DeletedByClose(db, txn) == txn.paths \cup NodesOf(db, txn.client)
+
+Touched(db, txn) == IF txn.type = "set" THEN {} ELSE IF txn.type = "close" THEN DeletedByClose(db, txn) ELSE txn.paths
 
 (***************************************************************************)
 (* The tree after a transaction.                                           *)
-(*                                                                         *)
-(*   VersionSurvives: a node continues with the version of a deleted node. *)
 (***************************************************************************)
+VersionAfter(db, txn, p) ==
+    IF p \in Touched(db, txn) THEN 0 ELSE IF txn.type = "set" /\ p \in txn.paths THEN txn.version ELSE db.version[p]
+
 After(db, txn) ==
     LET z       == db.zxid + 1
         touched == Touched(db, txn)
         heir    == IF Creates(txn) THEN txn.client ELSE Nobody
-        set     == IF txn.type = "set" THEN txn.paths ELSE {}
     IN  [zxid     |-> z,
          sessions |-> CASE txn.type = "begin" -> db.sessions \cup {txn.client}
                         [] txn.type = "close" -> db.sessions \ {txn.client}
                         [] OTHER -> db.sessions,
          owner    |-> [p \in Path |-> IF p \in touched THEN heir ELSE db.owner[p]],
-         version  |-> [p \in Path |-> IF p \in touched /\ ~Mutant("VersionSurvives") THEN 0 ELSE IF p \in set THEN txn.version ELSE db.version[p]],
+         version  |-> [p \in Path |-> VersionAfter(db, txn, p)],
          pzxid    |-> IF touched = {} THEN db.pzxid ELSE Larger(db.pzxid, z),
          cversion |-> IF Creates(txn) THEN Larger(db.cversion, txn.version) ELSE db.cversion]
 

@@ -31,7 +31,6 @@ Replies == UNION {Range(c.replies) : c \in Connections}
 
 \* The value for the constants and variables that the chosen formulas do not read.
 None == {}
-Mutants == {}
 
 \* A single epoch that has committed these transactions.
 Terms(txns) == <<[log |-> txns, commits |-> Len(txns)]>>

@@ -11,7 +11,7 @@
 (* them: before each event, all notifications sent by the server leave its *)
 (* wires, and the notification that the event received is put on a wire.   *)
 (***************************************************************************)
-EXTENDS ElectionExtensions, Integers
+EXTENDS ElectionExtensions, ElectionMutants, Integers
 
 CONSTANTS
     Trace,      \* the events, a sequence of records

@@ -14,8 +14,8 @@ EXTENDS Integers, Sequences
 
 CONSTANT Trace      \* the events, a sequence of records
 
-L == INSTANCE LeasesRules WITH Mutants <- {}
-H == INSTANCE HoldingRules WITH Mutants <- {}
+L == INSTANCE LeasesRules
+H == INSTANCE HoldingRules
 
 VARIABLES
     \* The present or last role, and the hold.
@@ -202,8 +202,8 @@ CloseConnection ==
 
 Applied(c) ==
     IF e.kind = "end" THEN [c EXCEPT !.hasEnded = TRUE, !.pending = <<>>, !.abandoned = <<>>]
-    ELSE IF H!Answers(e, c.abandoned, TRUE, role.isHeld) THEN [c EXCEPT !.abandoned = Tail(@)]
-    ELSE IF H!Answers(e, c.pending, e.isLater, role.isHeld)
+    ELSE IF H!Answers(e, c.abandoned, TRUE) THEN [c EXCEPT !.abandoned = Tail(@)]
+    ELSE IF H!Answers(e, c.pending, e.isLater)
          THEN [c EXCEPT !.pending = H!AfterAnswer(@), !.results = IF e.kind = "refusal" THEN @ ELSE Append(@, e.xid)]
     ELSE [c EXCEPT !.hasMoved = @ \/ (e.kind = "move" /\ e.isLater)]
 

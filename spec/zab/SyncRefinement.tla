@@ -145,7 +145,6 @@ Zab == INSTANCE Zab WITH
     MaxCounter    <- CounterLimit - 1,
     Budget        <- [txn |-> MaxTxns, crash |-> Budget.crash + Budget.power, leave |-> AnyLeaves, cut |-> Budget.cut],
     Grains        <- {"count", "sync", "log", "delivery", "links", "packets", "votes"},
-    Mutants       <- {},
     acceptedEpoch <- accepted,
     currentEpoch  <- current,
     history       <- [s \in Server |-> History(s)],

@@ -40,6 +40,8 @@ ChooseEpoch(l) ==
 \* Learners that wait for the adoption can be synchronized in the same step.
 Waiting(l) == {f \in Learners(l) : phase[f] = "DISCOVERY" /\ acceptedEpoch[f] = lead[l].epoch}
 
+WritesOwnEpoch(l) == currentEpoch' = [currentEpoch EXCEPT ![l] = lead[l].epoch] /\ UNCHANGED acceptedEpoch
+
 AdoptEpoch(l) ==
     LET alone == ~Apart("count") /\ EnoughAcks({l})
         r     == [lead[l] EXCEPT !.synced = {l},
@@ -49,9 +51,7 @@ AdoptEpoch(l) ==
         /\ phase[l] = "DISCOVERY"
         /\ lead[l].epoch # 0
         /\ EnoughPromises(lead[l].promised)
-        /\ acceptedEpoch' = IF Mutant("LeaderEpochLate")
-                            THEN [acceptedEpoch EXCEPT ![l] = Max({@, lead[l].epoch})] ELSE acceptedEpoch
-        /\ currentEpoch' = [currentEpoch EXCEPT ![l] = lead[l].epoch]
+        /\ WritesOwnEpoch(l)
         /\ \E begin \in IF Apart("packets") /\ Apart("log") THEN SUBSET Waiting(l) ELSE {{}} :
               Publishes(l, [Now(l) EXCEPT
                   !.lead = r,
@@ -73,11 +73,6 @@ Establish(l) ==
 (***************************************************************************)
 (* Broadcast. The leader proposes, and writes its own log like a learner.  *)
 (* When the counter is exhausted, it proposes nothing more and resigns.    *)
-(*                                                                         *)
-(*   PackedIncrement (ZOOKEEPER-1277): the counter overflows into the      *)
-(*     epoch.                                                              *)
-(*   DuplicateProposals (a control, harmless): outstanding transactions    *)
-(*     are proposed again.                                                 *)
 (***************************************************************************)
 Exhausted(l) ==
     LET last == LastZxid(lead[l].log)
@@ -90,25 +85,19 @@ NextZxid(l) ==
         ELSE Marker(lead[l].epoch) + 1
 
 Propose(l) ==
-    LET log == Append(lead[l].log, Txn(NextZxid(l), l))
-        n   == IF Mutant("DuplicateProposals") THEN lead[l].committed + 1 ELSE Len(log)
+    LET txn == Txn(NextZxid(l), l)
     IN  /\ Leads(l)
         /\ phase[l] = "BROADCAST"
-        /\ ~Exhausted(l) \/ Mutant("PackedIncrement")
+        /\ ~Exhausted(l)
         /\ counters.txn < Budget.txn
         /\ counters' = [counters EXCEPT !.txn = @ + 1]
-        /\ Publishes(l, [Now(l) EXCEPT !.lead.log = log, !.new = From(log, n)])
+        /\ Publishes(l, [Now(l) EXCEPT !.lead.log = Append(@, txn), !.new = <<txn>>])
         /\ UNCHANGED <<diskVars, leader, mandate>>
 
 (***************************************************************************)
 (* The log. Transactions that it already contains are not written again.   *)
-(*                                                                         *)
-(*   ApplyOnCommitInSync (ZOOKEEPER-1264): transactions applied before     *)
-(*     UPTODATE are never written.                                         *)
 (***************************************************************************)
-ToWrite(s) ==
-    Above(Goal(s), IF Mutant("ApplyOnCommitInSync")
-                   THEN Max({LastZxid(history[s]), LastZxid(tree[s])}) ELSE LastZxid(history[s]))
+ToWrite(s) == Above(Goal(s), LastZxid(history[s]))
 
 MayWrite(s) ==
     /\ ~Looks(s)
@@ -136,12 +125,10 @@ Log(s) ==
         /\ UNCHANGED <<acceptedEpoch, currentEpoch, leader, mandate, counters>>
 
 Write(s) ==
-    LET written == Append(history[s], ToWrite(s)[1])
-    IN  /\ Apart("log")
-        /\ MayWrite(s)
-        /\ SetsHistory(s, written, durable[s])
-        /\ IF Mutant("AckBeforeFlush") THEN SaysAck(s, written) ELSE UNCHANGED <<phase, tree, stream, lead>>
-        /\ UNCHANGED <<acceptedEpoch, currentEpoch, leader, mandate, counters>>
+    /\ Apart("log")
+    /\ MayWrite(s)
+    /\ SetsHistory(s, Append(history[s], ToWrite(s)[1]), durable[s])
+    /\ UNCHANGED <<acceptedEpoch, currentEpoch, leader, phase, tree, stream, lead, mandate, counters>>
 
 Flush(s) ==
     /\ durable[s] < Len(history[s])
@@ -161,11 +148,9 @@ Commit(l) ==
 
 Deliver(s) ==
     /\ Apart("delivery")
-    /\ \/ phase[s] = "BROADCAST"
-       \/ phase[s] = "ACKNOWLEDGED" /\ Mutant("ApplyOnCommitInSync") /\ stream[s].uptodate
+    /\ phase[s] = "BROADCAST"
     /\ Len(tree[s]) < Known(s)
-    /\ tree' = [tree EXCEPT ![s] =
-          IF phase[s] = "BROADCAST" THEN Append(@, Goal(s)[Len(@) + 1]) ELSE First(Goal(s), Known(s))]
+    /\ tree' = [tree EXCEPT ![s] = Append(@, Goal(s)[Len(@) + 1])]
     /\ UNCHANGED <<diskVars, leader, phase, stream, lead, mandate, counters>>
 
 (***************************************************************************)

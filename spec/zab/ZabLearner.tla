@@ -43,8 +43,6 @@ Follow(f, l) ==
 (* does not count again. While the leader waits for promises, it refuses a *)
 (* learner with a newer history (Leader.waitForEpochAck), unless it adopts *)
 (* the epoch before it reads the learner's answer.                         *)
-(*                                                                         *)
-(*   NeverRefuses: the learner is accepted, and truncates its log.         *)
 (***************************************************************************)
 MoreRecent(f, l) ==
     \/ currentEpoch[f] > currentEpoch[l]
@@ -57,8 +55,7 @@ Promises(f) ==
     /\ acceptedEpoch' = [acceptedEpoch EXCEPT ![f] = stream[f].epoch]
     /\ UNCHANGED <<currentEpoch, counters>>
 
-Refused(f) ==
-    Heard(f) /\ phase[leader[f]] = "DISCOVERY" /\ MoreRecent(f, leader[f]) /\ ~Mutant("NeverRefuses")
+Refused(f) == Heard(f) /\ phase[leader[f]] = "DISCOVERY" /\ MoreRecent(f, leader[f])
 
 AcceptEpoch(f) ==
     /\ Promises(f)
@@ -108,16 +105,8 @@ SyncStream(f) ==
 StartsSync(f) ==
     Publishes(leader[f], [Now(leader[f]) EXCEPT !.phase[f] = "SYNCHRONIZATION", !.stream[f] = SyncStream(f)])
 
-(***************************************************************************)
-(* The log after the learner has taken over `goal`.                        *)
-(*                                                                         *)
-(*   SoftRestartKeepsTree: the learner requests the transactions after its *)
-(*     tree, although its log contains more than the tree.                 *)
-(***************************************************************************)
-TakenOver(f, goal) ==
-    IF Mutant("SoftRestartKeepsTree") /\ IsPrefix(tree[f], goal)
-    THEN history[f] \o From(goal, Len(tree[f]) + 1)
-    ELSE goal
+\* The log of f after its synchronization.
+TakenOver(f) == SyncHistory(f)
 
 SetsHistory(s, new, flushed) ==
     /\ history' = [history EXCEPT ![s] = new]
@@ -133,7 +122,7 @@ TakeHistory(f) ==
     /\ Apart("sync")
     /\ ~Apart("log")
     /\ Ready(f)
-    /\ SetsHistory(f, TakenOver(f, SyncHistory(f)), Len(TakenOver(f, SyncHistory(f))))
+    /\ SetsHistory(f, TakenOver(f), Len(TakenOver(f)))
     /\ StartsSync(f)
     /\ UNCHANGED <<acceptedEpoch, currentEpoch, leader, mandate, counters>>
 
@@ -162,21 +151,12 @@ InstallSnapshot(f, n) ==
 (***************************************************************************)
 (* The learner acknowledges NEWLEADER. It need not wait until proposals    *)
 (* received meanwhile are logged; it acknowledges them after UPTODATE.     *)
-(*                                                                         *)
-(*   AckBeforeLog (ZOOKEEPER-3911): the history need not be written.       *)
-(*   AckBeforeFlush (ZOOKEEPER-4646): it must only be written.             *)
-(*   EpochBeforeHistory (ZOOKEEPER-4643): the epoch is written first.      *)
-(*   EpochAtUptodate (ZOOKEEPER-1282): the epoch is written at UPTODATE.   *)
 (***************************************************************************)
-Taken(f) ==
-    \/ Mutant("AckBeforeLog")
-    \/ /\ LastZxid(IF Mutant("AckBeforeFlush") THEN history[f] ELSE Durable(f))
-             >= LastZxid(First(stream[f].history, stream[f].initial))
-       /\ IsPrefix(history[f], stream[f].history) \/ Mutant("SoftRestartKeepsTree")
+ReachesInitial(f, h) == LastZxid(h) >= LastZxid(First(stream[f].history, stream[f].initial))
 
-Raised(f) ==
-    IF Mutant("EpochAtUptodate") THEN currentEpoch
-    ELSE [currentEpoch EXCEPT ![f] = stream[f].epoch]
+Taken(f) == ReachesInitial(f, Durable(f)) /\ IsPrefix(history[f], stream[f].history)
+
+Raised(f) == [currentEpoch EXCEPT ![f] = stream[f].epoch]
 
 \* The number of transactions of its leader's log that s has, if its own log holds `written`.
 HasOf(r, written) == Len(UpTo(r.log, LastZxid(written)))
@@ -200,10 +180,9 @@ SaysNewLeaderAck(f, now, written) ==
 TakeEpoch(f) ==
     /\ Learns(f)
     /\ phase[f] = "SYNCHRONIZATION"
+    /\ Taken(f)
     /\ currentEpoch' = Raised(f)
-    /\ IF Mutant("EpochBeforeHistory") /\ (currentEpoch[f] # stream[f].epoch \/ ~Taken(f))
-       THEN UNCHANGED <<phase, tree, stream, lead>>
-       ELSE Taken(f) /\ SaysNewLeaderAck(f, Now(leader[f]), Durable(f))
+    /\ SaysNewLeaderAck(f, Now(leader[f]), Durable(f))
     /\ UNCHANGED <<acceptedEpoch, history, durable, leader, mandate, counters>>
 
 \* Synchronization in one step.
@@ -224,8 +203,6 @@ Uptodate(f) ==
     /\ Learns(f)
     /\ phase[f] = "ACKNOWLEDGED"
     /\ stream[f].uptodate
-    /\ currentEpoch' = IF Mutant("EpochAtUptodate") THEN [currentEpoch EXCEPT ![f] = stream[f].epoch]
-                       ELSE currentEpoch
     /\ IF Heard(f)
        THEN LET r == lead[leader[f]]
             IN  Sends(leader[f], [Now(leader[f]) EXCEPT !.lead = Acks(r, f, HasOf(r, Durable(f))),
@@ -234,5 +211,5 @@ Uptodate(f) ==
     /\ phase' = [phase EXCEPT ![f] = "BROADCAST"]
     /\ \E n \in stream[f].sure..IF Apart("packets") THEN Known(f) ELSE stream[f].sure :
           tree' = [tree EXCEPT ![f] = First(stream[f].history, n)]
-    /\ UNCHANGED <<acceptedEpoch, history, durable, leader, mandate, counters>>
+    /\ UNCHANGED <<diskVars, leader, mandate, counters>>
 =============================================================================

@@ -60,13 +60,10 @@ NoGaps ==
 (* I14: a server starts from every disk that a crash can leave. The only   *)
 (* invalid history is one with a transaction of an epoch that was never    *)
 (* promised.                                                               *)
-(*                                                                         *)
-(*   StrictEpochCheck (ZOOKEEPER-1653, 2354): a start refuses a history    *)
-(*     that is newer than currentEpoch.                                    *)
 (***************************************************************************)
 Starts(accepted, current, h) ==
     /\ current <= accepted
-    /\ EpochOf(LastZxid(h)) <= IF Mutant("StrictEpochCheck") THEN current ELSE accepted
+    /\ EpochOf(LastZxid(h)) <= accepted
 
 Restartable ==
     \A s \in Server : \A kept \in durable[s]..Len(history[s]) :

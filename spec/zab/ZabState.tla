@@ -19,8 +19,7 @@ CONSTANTS
     MaxEpoch,       \* the highest epoch that is proposed
     MaxCounter,     \* the highest counter of a transaction; 2^32 - 1 on the wire
     Budget,         \* [txn, crash, leave, cut : Nat]: the maximum number of proposals and of each fault
-    Grains,         \* the kinds of steps that are separate, see below
-    Mutants         \* the active historic bugs; {} for the correct protocol
+    Grains          \* the kinds of steps that are separate, see below
 
 (***************************************************************************)
 (* Grains. A kind of step that is not in Grains happens within the step    *)
@@ -40,8 +39,7 @@ CONSTANTS
 (*   votes: separates no steps; a server with a role counts in an election *)
 (*     only with its epoch, because its vote may be old                    *)
 (***************************************************************************)
-Apart(kind)  == kind \in Grains
-Mutant(name) == name \in Mutants
+Apart(kind) == kind \in Grains
 
 ASSUME GrainsAssumption ==
     /\ Grains \subseteq {"mandate", "count", "sync", "log", "delivery", "links", "evidence", "packets", "votes"}
@@ -193,15 +191,9 @@ MayLead(s) == MaximalInSomeQuorum(s)
 
 (***************************************************************************)
 (* The quorums that a leader waits for.                                    *)
-(*                                                                         *)
-(*   CountObserversInInfo, CountObserversInPromises, CountObserversInAcks  *)
-(*     (ZOOKEEPER-2959): at this point every server counts, and the        *)
-(*     threshold is a majority of the voters.                              *)
 (***************************************************************************)
-Enough(set, at) ==
-    IF Mutant(at) THEN 2 * Cardinality(set) > Cardinality(Voter) ELSE IsQuorum(set)
-
-EnoughInfo(set)     == Enough(set, "CountObserversInInfo")
-EnoughPromises(set) == Enough(set, "CountObserversInPromises")
-EnoughAcks(set)     == Enough(set, "CountObserversInAcks")
+EnoughInfo(set)     == IsQuorum(set)
+EnoughPromises(set) == IsQuorum(set)
+EnoughAcks(set)     == IsQuorum(set)
+EnoughToCommit(set) == IsQuorum(set)
 =============================================================================

@@ -19,11 +19,8 @@ Now(l) == [lead |-> lead[l], phase |-> phase, learners |-> Learners(l), stream |
 (***************************************************************************)
 (* The messages to learner f. Proposals go to voters. An observer gets a   *)
 (* transaction when it is committed (INFORM).                              *)
-(*                                                                         *)
-(*   ProposeToAckedOnly: only learners that acknowledged NEWLEADER get     *)
-(*     proposals.                                                          *)
 (***************************************************************************)
-GetsProposals(f, p) == f \in Voter /\ ~(Mutant("ProposeToAckedOnly") /\ p = "SYNCHRONIZATION")
+GetsProposals(f, p) == f \in Voter /\ p \in Receiving
 
 StreamAfter(f, l, next) ==
     LET sent == next.stream[f]
@@ -42,7 +39,6 @@ TreeAfter(s, next) ==
     IF phase[s] = next.phase[s] THEN tree[s]
     ELSE IF next.phase[s] = "BROADCAST"
     THEN IF Leads(s) THEN next.lead.log ELSE First(next.stream[s].history, next.stream[s].sure)
-    ELSE IF next.phase[s] = "DISCOVERY" /\ Mutant("SoftRestartKeepsTree") THEN tree[s]
     ELSE <<>>
 
 \* Changes the leader's knowledge, and notifies all learners.
@@ -71,20 +67,12 @@ Says(l, r) == Publishes(l, [Now(l) EXCEPT !.lead = r])
 (* every epoch that one of these servers has promised                      *)
 (* (Leader.getEpochToPropose).                                             *)
 (*                                                                         *)
-(*   LeaderEpochLate (ZOOKEEPER-1291): the leader sends the epoch before   *)
-(*     it has promised it itself, which it does when it adopts the epoch.  *)
-(*   EpochFromLog (ZOOKEEPER-335): promised epochs are not stored; the     *)
-(*     epoch of the last logged zxid is used instead.                      *)
-(*   ResumesOwnEpoch: a leader continues its last epoch if the log ends    *)
-(*     with its own transaction.                                           *)
-(*                                                                         *)
 (* With the grain "packets", the leader may not have read all messages, or *)
 (* may have forgotten learners that are gone. So it can choose any epoch   *)
 (* that it has not promised itself. This is safe, because servers that     *)
 (* promised that epoch or a later one do not count.                        *)
 (***************************************************************************)
-SaidEpoch(s) ==
-    IF Mutant("EpochFromLog") THEN EpochOf(LastZxid(history[s])) ELSE acceptedEpoch[s]
+SaidEpoch(s) == acceptedEpoch[s]
 
 Choices(l, r) ==
     IF r.epoch # 0 \/ ~EnoughInfo(r.heard) THEN {}
@@ -92,16 +80,10 @@ Choices(l, r) ==
 Chosen(l, r, e) == [r EXCEPT !.epoch = e, !.best = 0, !.promised = {l},
                           !.heard = IF Apart("evidence") THEN @ ELSE {}]
 PromisesOwn(l, r) ==
-    acceptedEpoch' = IF r.epoch = lead[l].epoch \/ Mutant("LeaderEpochLate")
-                     THEN acceptedEpoch ELSE [acceptedEpoch EXCEPT ![l] = r.epoch]
+    acceptedEpoch' = IF r.epoch = lead[l].epoch THEN acceptedEpoch ELSE [acceptedEpoch EXCEPT ![l] = r.epoch]
 
 \* A leader hears itself first.
-Resumes(r, s) ==
-    /\ Mutant("ResumesOwnEpoch") /\ r.heard = {}
-    /\ history[s] # <<>> /\ history[s][Len(history[s])] \in {Txn(Marker(acceptedEpoch[s]) + c, s) : c \in 1..MaxCounter}
-
-Hears(r, s) ==
-    [r EXCEPT !.heard = @ \cup {s}, !.best = Max({@, IF Resumes(r, s) THEN SaidEpoch(s) - 1 ELSE SaidEpoch(s)})]
+Hears(r, s) == [r EXCEPT !.heard = @ \cup {s}, !.best = Max({@, SaidEpoch(s)})]
 HearsInfo(l, r, s) ==
     LET heard == IF r.epoch = 0 THEN Hears(r, s) ELSE r
         best  == heard.best + 1
@@ -110,14 +92,10 @@ HearsInfo(l, r, s) ==
 (***************************************************************************)
 (* A transaction is committed when a quorum has it, in order. Transactions *)
 (* known to be committed need no further acknowledgements.                 *)
-(*                                                                         *)
-(*   CommitByHeads: a majority of the voters is enough, whatever their     *)
-(*     weights are.                                                        *)
 (***************************************************************************)
 MayCommit(r, n) ==
-    LET has == {s \in Voter : r.acked[s] >= n}
-    IN  /\ n \in r.committed + 1..Len(r.log)
-        /\ IF Mutant("CommitByHeads") THEN 2 * Cardinality(has) > Cardinality(Voter) ELSE IsQuorum(has)
+    /\ n \in r.committed + 1..Len(r.log)
+    /\ EnoughToCommit({s \in Voter : r.acked[s] >= n})
 
 Forgotten(r) == [r EXCEPT !.acked = [s \in Server |-> IF @[s] <= r.committed THEN 0 ELSE @[s]]]
 
@@ -179,28 +157,19 @@ TakeOffice(s) ==
 (* has read, because its tree and its vote contain these transactions. The *)
 (* learners of a lost leader end their roles in the same step, unless they *)
 (* notice the loss later.                                                  *)
-(*                                                                         *)
-(*   StartWithoutFlush: a server votes for everything that it read,        *)
-(*     flushed or not.                                                     *)
-(*   SoftRestartKeepsTree (ZOOKEEPER-2845): a server that does not restart *)
-(*     keeps its tree, without the transactions that were only logged.     *)
 (***************************************************************************)
 Ends(s) == {s} \cup IF Leads(s) /\ ~Apart("links") THEN Learners(s) ELSE {}
 
-KeepsTree(s) == Mutant("SoftRestartKeepsTree") /\ phase[s] = "BROADCAST"
+\* The whole log is flushed and applied, whether the process has restarted (`anew`) or not.
+FlushedAfterRole(s, kept)    == Len(kept[s])
+TreeAfterRole(s, kept, anew) == kept[s]
 
 EndRoles(ended, kept, anew) ==
     /\ leader' = [s \in Server |-> IF s \in ended THEN Nobody ELSE leader[s]]
     /\ phase' = [s \in Server |-> IF s \in ended THEN "ELECTION" ELSE phase[s]]
     /\ history' = kept
-    /\ durable' = [s \in Server |->
-          IF s \notin ended THEN durable[s]
-          ELSE IF Mutant("StartWithoutFlush") THEN Min(durable[s], Len(kept[s]))
-          ELSE Len(kept[s])]
-    /\ tree' = [s \in Server |->
-          IF s \notin ended \/ (s \notin anew /\ KeepsTree(s)) THEN tree[s]
-          ELSE IF s \notin anew /\ Mutant("ApplyOnCommitInSync") /\ Len(tree[s]) > Len(kept[s])
-          THEN tree[s] ELSE kept[s]]
+    /\ durable' = [s \in Server |-> IF s \in ended THEN FlushedAfterRole(s, kept) ELSE durable[s]]
+    /\ tree' = [s \in Server |-> IF s \in ended THEN TreeAfterRole(s, kept, anew) ELSE tree[s]]
     /\ stream' = [s \in Server |->
           IF s \in ended THEN NoStream
           ELSE IF leader[s] \in ended THEN [stream[s] EXCEPT !.open = FALSE]

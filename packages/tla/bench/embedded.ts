@@ -9,6 +9,7 @@ import { run } from "./process.ts"
 export type SearchRequest = {
   readonly module: string
   readonly config: string
+  readonly configText?: string
   readonly searchPath: readonly string[]
   /** The model's number of distinct states, to measure the memory of a nearly complete search; null to omit that measurement. */
   readonly expectedStates: number | null

@@ -1,5 +1,6 @@
 /** The models of the benchmark. Their specifications have different styles, and each has more than 100,000 distinct states. */
 import { fileURLToPath } from "node:url"
+import { specSearchPath } from "../../../src/cli/spec/files.ts"
 
 const file = (path: string): string => fileURLToPath(new URL(`../../../${path}`, import.meta.url))
 
@@ -19,7 +20,7 @@ export const benchModels: readonly BenchModel[] = [
     kind: "zoocheck's election: 15 variables, queues, faults, 8 invariants, step properties",
     module: file("packages/tla/bench/specs/BenchElection.tla"),
     config: file("packages/tla/bench/specs/BenchElection.cfg"),
-    searchPath: [file("spec/election/models"), file("spec/election"), file("spec/common")],
+    searchPath: specSearchPath(),
   },
   {
     name: "broadcast",

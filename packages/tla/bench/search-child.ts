@@ -44,9 +44,9 @@ const detailOf = (outcome: CheckOutcome): string => {
 }
 
 const rssBefore = process.memoryUsage.rss()
-const { module, config, searchPath, expectedStates } = request
+const { module, config, configText, searchPath, expectedStates } = request
 const options = expectedStates === null ? {} : { onProgress: measureMemory, progressEveryMs: 0 }
-const { outcome, distinct, generated, diameter, seconds } = await checkFiles({ module, config, searchPath }, options)
+const { outcome, distinct, generated, diameter, seconds } = await checkFiles({ module, config, configText, searchPath }, options)
 const result: SearchResult = {
   outcome: outcome._tag,
   detail: detailOf(outcome),

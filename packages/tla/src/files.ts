@@ -28,6 +28,8 @@ export const grammarWasm = (): Uint8Array => {
 export type SpecFiles = {
   readonly module: string
   readonly config?: string
+  /** The text of the configuration. With it, `config` is not read, and only names the configuration in messages. */
+  readonly configText?: string | undefined
   readonly searchPath?: readonly string[]
   /** Checks that replace the invariants and properties of the configuration. */
   readonly checks?: ReplacementChecks
@@ -74,7 +76,8 @@ export const moduleFinder =
 export const loadFiles = (input: SpecFiles): Promise<Spec> =>
   withoutOptimizingParser(async () => {
     const root = readSource(input.module)
-    const config = input.config === undefined ? { file: "", text: "" } : readSource(input.config)
+    const { config: file, configText: text } = input
+    const config = file === undefined || text !== undefined ? { file: file ?? "", text: text ?? "" } : readSource(file)
     await loadGrammar()
     const find = moduleFinder([dirname(resolve(input.module)), ...(input.searchPath ?? [])])
     return loadSource(root, find, config, input.checks, input.constants, nodeHost)

@@ -113,7 +113,7 @@ export type DiskFailure = { readonly property: string; readonly lines: readonly 
 
 /** The first recovery that violates a formula. */
 export const judged = async ({ constants, recoveries }: Pick<Recoveries, "constants" | "recoveries">): Promise<DiskFailure | undefined> => {
-  const spec = await loadWith(template, { ...unused, ...constants, Mutants: setOf([]) })
+  const spec = await loadWith(template, { ...unused, ...constants })
   const { inspector } = spec
   const statesOf = ({ found, promises }: Recovered): readonly Readonly<Record<string, PlainData>>[] =>
     promises.map((promised) => ({ disk: found, promised, faults: { lost: 0 } }))

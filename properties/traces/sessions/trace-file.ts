@@ -194,7 +194,6 @@ const everything = {
   MaxExpired: Read.largest,
   Faults: set(["break", "fail"]),
   Grains: set(["lines", "moves"]),
-  Mutants: set([]),
 }
 
 const headerIn = (value: unknown): Header & { readonly cast: Cast } => {

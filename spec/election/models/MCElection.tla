@@ -2,7 +2,7 @@
 (***************************************************************************)
 (* Constants of Election that a configuration file cannot express.         *)
 (***************************************************************************)
-EXTENDS ElectionProperties
+EXTENDS ElectionProperties, ElectionMutants
 
 Disk(e, a, z) == [epoch |-> e, accepted |-> a, zxid |-> z]
 

@@ -1,5 +1,5 @@
 ---------------------------- MODULE MCVoteOrder ----------------------------
-EXTENDS VoteOrder
+EXTENDS VoteOrder, VotesMutants
 
 EveryWeightOne == [v \in Voter |-> 1]
 OneGroup       == [v \in Voter |-> 1]

@@ -15,10 +15,7 @@ CONSTANTS
     FirstLeaders,   \* the servers that can lead in the initial state
     MaxLag,         \* the number of writes that a follower can lack in the initial state
     MaxChanges, MaxWrites, MaxHandOvers,
-    SyncLimit,      \* TRUE if links can stay broken for longer than syncLimit
-    Mutants         \* the active errors; {} for the correct protocol
-
-Mutant(name) == name \in Mutants
+    SyncLimit       \* TRUE if links can stay broken for longer than syncLimit
 
 VARIABLES
     \* links[s]: s itself, and the servers with which it exchanges packets in both directions.
@@ -69,18 +66,12 @@ EndRole(s) ==
 (***************************************************************************)
 (* A free server leaves if an election can succeed, if it has missed one,  *)
 (* or if its leader has closed the connection.                             *)
-(*                                                                         *)
-(*   LeavesWithoutAsking: every free server leaves.                        *)
-(*   LeavesForOneServer: a server leaves as soon as a linked one is free.  *)
 (***************************************************************************)
-LeaveRole(s) ==
-    /\ ~Looks(s)
-    /\ \/ /\ Free(s)
-          /\ \/ \E t \in links[s] : Ready(t) \/ (~Looks(t) /\ Epoch(t) > Epoch(s))
-             \/ Linked(s, leader[s]) /\ ~Leads(leader[s])
-             \/ Mutant("LeavesWithoutAsking")
-       \/ Mutant("LeavesForOneServer") /\ \E t \in links[s] : Free(t)
-    /\ EndRole(s)
+HasReasonToLeave(s) ==
+    \/ \E t \in links[s] : Ready(t) \/ (~Looks(t) /\ Epoch(t) > Epoch(s))
+    \/ Linked(s, leader[s]) /\ ~Leads(leader[s])
+
+LeaveRole(s) == ~Looks(s) /\ Free(s) /\ HasReasonToLeave(s) /\ EndRole(s)
 
 \* After syncLimit, a server leaves without asking.
 TimeOut(s) ==
@@ -91,19 +82,16 @@ TimeOut(s) ==
 ReachesQuorum(s) == IsQuorum(links[s])
 CanLead(s)       == IsQuorum({t \in links[s] : ~Newer(t, s)})
 
-\* FitIgnoresHistory: linked servers count although their histories are newer.
-Fit(s) == IF Mutant("FitIgnoresHistory") THEN ReachesQuorum(s) ELSE CanLead(s)
+Fit(s) == CanLead(s)
 
 (***************************************************************************)
 (* The best candidate that s accepts, or None. For a fit server, this is   *)
 (* the vote at which the ordinary election arrives.                        *)
-(*                                                                         *)
-(*   UnfitVotesCount: a candidate need not be fit or linked. Its votes     *)
-(*   arrive over a one-way link, or through other servers.                 *)
 (***************************************************************************)
+Acceptable(s) == {c \in links[s] : Fit(c)}
+
 Choice(s) ==
-    LET accepted   == IF Mutant("UnfitVotesCount") THEN Voter ELSE {c \in links[s] : Fit(c)}
-        candidates == {c \in accepted : (Looks(c) \/ IsElected(c)) /\ ~Newer(s, c)}
+    LET candidates == {c \in Acceptable(s) : (Looks(c) \/ IsElected(c)) /\ ~Newer(s, c)}
     IN  IF candidates = {} THEN None ELSE CHOOSE c \in candidates : \A d \in candidates : ~Better(d, c)
 
 \* In the ordinary election, a server never votes for a candidate that is worse than itself.
@@ -112,11 +100,11 @@ VotesFor(s, c) == Choice(s) = c /\ ~Better(s, c)
 (***************************************************************************)
 (* A fit server that votes for itself becomes leader. Besides its voters,  *)
 (* it counts the servers that are not fit and have no newer history.       *)
-(*                                                                         *)
-(*   NoAppointment: only votes count.                                      *)
 (***************************************************************************)
+CountsWithoutVote(s, c) == ~Fit(s) /\ ~Newer(s, c)
+
 Lead(c) ==
-    LET Supports(s) == VotesFor(s, c) \/ (~Fit(s) /\ ~Newer(s, c) /\ ~Mutant("NoAppointment"))
+    LET Supports(s) == VotesFor(s, c) \/ CountsWithoutVote(s, c)
     IN  /\ Looks(c) /\ Choice(c) = c
         /\ IsQuorum({s \in links[c] : Looks(s) /\ Supports(s)})
         /\ leader' = [leader EXCEPT ![c] = c]
@@ -125,18 +113,10 @@ Lead(c) ==
 (***************************************************************************)
 (* A looking server follows a linked leader that is established and not    *)
 (* free, or that is its choice. It need not see a quorum itself.           *)
-(*                                                                         *)
-(*   FollowerNeedsQuorum: a fit server waits for a quorum of votes, as in  *)
-(*   the ordinary election.                                                *)
-(*   FollowsAnyLeader: a server that is not fit follows any linked leader. *)
-(*   FollowsFreeLeader: a server joins a leader that has lost its quorum.  *)
 (***************************************************************************)
 MayFollow(s, l) ==
     /\ Looks(s) /\ Leads(l) /\ Linked(s, l)
-    /\ IF l \in established THEN ~Free(l) \/ (Mutant("FollowsFreeLeader") /\ Epoch(l) >= Epoch(s))
-       ELSE Choice(s) = l \/ (Mutant("FollowsAnyLeader") /\ ~Fit(s))
-    /\ Mutant("FollowerNeedsQuorum") /\ Fit(s)
-           => IsQuorum({t \in links[s] : leader[t] = l \/ (Looks(t) /\ VotesFor(t, l))})
+    /\ IF l \in established THEN ~Free(l) ELSE Choice(s) = l
 
 Follow(s) ==
     /\ \E l \in Voter : MayFollow(s, l) /\ leader' = [leader EXCEPT ![s] = l]
@@ -174,10 +154,8 @@ Synchronize(s) ==
 (* A leader that stops takes this step with any links. At an operator's    *)
 (* request, the code first tries the connections to the successor. That    *)
 (* trial changes no variable, and only leaves out some of these steps.     *)
-(*                                                                         *)
-(*   SuccessorLacksHistory: the leader does not wait for the follower.     *)
 (***************************************************************************)
-MaySucceed(s, l) == s \in Followers(l) \ {l} /\ (history[s] = history[l] \/ Mutant("SuccessorLacksHistory"))
+MaySucceed(s, l) == s \in Followers(l) \ {l} /\ history[s] = history[l]
 
 HandOver(l) ==
     /\ l \in established /\ Spend("handOvers")

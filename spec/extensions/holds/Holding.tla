@@ -87,23 +87,21 @@ Unused == [abandoned |-> <<>>, pending |-> <<>>, mistaken |-> FALSE]
 (* pending writes open for reads, and closes it at its next write. A       *)
 (* refusal can belong to another connection with the same xid, so it       *)
 (* closes the connection, too.                                             *)
-(*                                                                         *)
-(*   RefusalAnswers: a refusal is sent as the answer.                      *)
-(*   HeldMissesEvent: a transaction causes no event in a hold.             *)
-(*   HeldMissesEnd: the end of the session closes nothing in a hold.       *)
 (***************************************************************************)
+\* A hold makes no difference here.
+AnswersPending(c, txn, position, isHeld) == Answers(txn, c.pending, position > c.after)
+
 Applied(c, txn, position, isHeld) ==
-    LET isAbandoned == Answers(txn, c.abandoned, TRUE, FALSE)
-        answers == ~isAbandoned /\ Answers(txn, c.pending, position > c.after, isHeld)
+    LET isAbandoned == Answers(txn, c.abandoned, TRUE)
+        answers == ~isAbandoned /\ AnswersPending(c, txn, position, isHeld)
         rest    == IF isAbandoned THEN [c EXCEPT !.abandoned = Tail(@)]
                    ELSE IF answers THEN [c EXCEPT !.pending = AfterAnswer(@)] ELSE c
         told    == [rest EXCEPT !.mistaken = @ \/ (answers /\ Head(WritesOf(c.pending)).number # txn.number)]
-    IN  IF txn.kind = "end" THEN (IF isHeld /\ Mutant("HeldMissesEnd") THEN c ELSE Closed(told))
+    IN  IF txn.kind = "end" THEN Closed(told)
         ELSE IF c.phase # "OPEN" \/ position <= c.after THEN rest
         ELSE IF txn.kind = "move" THEN Closed(c)
-        ELSE IF txn.kind = "refusal" THEN (IF answers /\ ~Mutant("RefusalAnswers") THEN Closed(rest) ELSE told)
+        ELSE IF txn.kind = "refusal" THEN (IF answers THEN Closed(rest) ELSE told)
         ELSE IF MayOutput(isHeld) THEN [told EXCEPT !.sent = Append(@, txn)]
-        ELSE IF Mutant("HeldMissesEvent") /\ ~answers THEN told
         ELSE [told EXCEPT !.withheld = Append(@, txn)]
 
 \* The effect of the transactions of `log` after a position, in a hold.
@@ -129,11 +127,11 @@ IsCurrent(s) == connection[s].phase = "OPEN" /\ connection[s].number = client.nu
 (***************************************************************************)
 (* The response waits for a session check, which a former leader cannot    *)
 (* answer; see AnswerProbe in module Leases.                               *)
-(*                                                                         *)
-(*   ResumesWithoutCheck: the lease of the server is enough.               *)
 (***************************************************************************)
+PassesCheck(s) == joined[s] = Epoch
+
 Confirm(s) ==
-    /\ IsCurrent(s) /\ ~client.confirmed /\ serving[s] /\ (joined[s] = Epoch \/ Mutant("ResumesWithoutCheck"))
+    /\ IsCurrent(s) /\ ~client.confirmed /\ serving[s] /\ PassesCheck(s)
     /\ client' = [client EXCEPT !.confirmed = TRUE]
     /\ overtaken' = overtaken \cup (1..client.writes \ {txn.number : txn \in Range(OfKind(Committed, {"write"}))})
     /\ UNCHANGED <<terms, roles, tree, requests, connection>>
@@ -156,15 +154,13 @@ IsNext(s, kind) == requests[s] # <<>> /\ Head(requests[s]).kind = kind
 (***************************************************************************)
 (* A leader refuses a write from another server than the owner. If it      *)
 (* knows no owner, the first write decides.                                *)
-(*                                                                         *)
-(*   WriteAfterEnd: it accepts writes until the end of the session is      *)
-(*     committed.                                                          *)
 (***************************************************************************)
+EndIsProposed == HasEnded(terms[Epoch].log)
+
 OrderWrite(s) ==
     /\ IsNext(s, "write") /\ joined[s] = Epoch
     /\ LET write   == Head(requests[s])
-           refuses == \/ terms[Epoch].owner \notin {s, Nobody}
-                      \/ HasEnded(IF Mutant("WriteAfterEnd") THEN Committed ELSE terms[Epoch].log)
+           refuses == terms[Epoch].owner \notin {s, Nobody} \/ EndIsProposed
            txn     == Entry(IF refuses THEN "refusal" ELSE "write", write.number, write.xid, Epoch)
        IN  terms' = [terms EXCEPT ![Epoch].owner = IF refuses THEN @ ELSE s, ![Epoch].log = Append(@, txn)]
     /\ requests' = [requests EXCEPT ![s] = Tail(@)]
@@ -186,13 +182,12 @@ OrderEnd ==
 (* A leader makes s the owner, and records that if the owner changes. Its  *)
 (* answer follows the COMMIT of its last proposal. So a former leader      *)
 (* answers only if it needs no record.                                     *)
-(*                                                                         *)
-(*   MovesNotRecorded: a leader only claims that it records moves.         *)
 (***************************************************************************)
+RecordsMove(e, s) == terms[e].owner # s /\ terms[e].records
+
 TakeOver(s) ==
-    LET e        == joined[s]
-        recorded == terms[e].owner # s /\ terms[e].records /\ ~Mutant("MovesNotRecorded")
-        log      == IF recorded THEN Append(terms[e].log, Entry("move", 0, 0, e)) ELSE terms[e].log
+    LET e   == joined[s]
+        log == IF RecordsMove(e, s) THEN Append(terms[e].log, Entry("move", 0, 0, e)) ELSE terms[e].log
     IN  /\ IsNext(s, "revalidate") /\ (e = Epoch \/ terms[e].owner = s) /\ ~HasEnded(log)
         /\ terms' = [terms EXCEPT ![e].owner = s, ![e].log = log]
         /\ requests' = [requests EXCEPT ![s] = Tail(@)]
@@ -215,11 +210,9 @@ Establish ==
 -----------------------------------------------------------------------------
 IsAnswered(s) == connection[s].phase = "ACCEPTED" /\ connection[s].after = Len(tree[s])
 
-\* LaterMoveIgnored: the learner takes all proposals that it has for those of earlier connections.
 OpenSession(s) ==
     /\ IsAnswered(s)
-    /\ connection' = [connection EXCEPT ![s].phase = "OPEN",
-                         ![s].after = IF Mutant("LaterMoveIgnored") THEN Len(terms[joined[s]].log) ELSE @]
+    /\ connection' = [connection EXCEPT ![s].phase = "OPEN"]
     /\ UNCHANGED <<terms, roles, tree, requests, client, overtaken>>
 
 Apply(s) ==
@@ -235,11 +228,11 @@ ApplyNext(s) == serving[s] /\ Len(tree[s]) < terms[joined[s]].commits /\ ~IsAnsw
 (* In a hold, a server applies proposals only during a synchronization: as *)
 (* a leader that sends a snapshot, or up to the point of a truncation.     *)
 (* That epoch can still fail.                                              *)
-(*                                                                         *)
-(*   AppliesTail: each server applies its whole log, as Apache's servers.  *)
 (***************************************************************************)
+MayApplyEarly == "snapshot" \in Options
+
 ApplyEarly(s) ==
-    /\ "snapshot" \in Options \/ Mutant("AppliesTail")
+    /\ MayApplyEarly
     /\ ~serving[s] /\ Len(tree[s]) < Len(terms[joined[s]].log) /\ Apply(s)
 
 \* A role ends. The leader can still get the packets that are on their way.
@@ -265,27 +258,26 @@ SendBarrier(s) ==
 
 (***************************************************************************)
 (* A server has synchronized with the newest leader, and serves again.     *)
-(*                                                                         *)
-(*   AnswersUncommitted: it keeps the connection although it has applied a *)
-(*     transaction that is lost.                                           *)
-(*   KeepsUnconfirmed: it keeps a resumed connection whose session check   *)
-(*     has no answer. A former leader may have accepted it.                *)
-(*   KeepsAbandoned: it still waits for the lost writes of closed          *)
-(*     connections, whose xids the client uses again.                      *)
 (***************************************************************************)
+HasAppliedLostTxn(s) == ~IsPrefix(tree[s], Committed)
+
+AwaitsCheck(s) == IsCurrent(s) /\ ~client.confirmed
+
+\* The writes of closed connections are committed or lost by now.
+Released(c) ==
+    [c EXCEPT !.pending = @ \o c.unread, !.unread = <<>>, !.sent = @ \o c.withheld, !.withheld = <<>>, !.abandoned = <<>>]
+
 EndHold(s) ==
-    LET closes == \/ ~IsPrefix(tree[s], Committed) /\ ~Mutant("AnswersUncommitted")
+    LET closes == \/ HasAppliedLostTxn(s)
                   \/ ~MayContinue(joined[s], Epoch, Recording = {TRUE})
-                  \/ IsCurrent(s) /\ ~client.confirmed /\ ~Mutant("KeepsUnconfirmed")
+                  \/ AwaitsCheck(s)
         c      == IF closes THEN Closed(Synced(s)) ELSE Synced(s)
     IN  /\ ~serving[s] /\ (AwaitsBarrier(s) => Len(Committed) >= barrier[s])
         /\ serving' = [serving EXCEPT ![s] = TRUE]
         /\ joined' = [joined EXCEPT ![s] = Epoch]
         /\ barrier' = [barrier EXCEPT ![s] = NoBarrier]
         /\ tree' = [tree EXCEPT ![s] = Committed]
-        /\ connection' = [connection EXCEPT ![s] =
-               [c EXCEPT !.pending = @ \o c.unread, !.unread = <<>>, !.withheld = <<>>, !.sent = @ \o c.withheld,
-                         !.abandoned = IF Mutant("KeepsAbandoned") THEN @ ELSE <<>>]]
+        /\ connection' = [connection EXCEPT ![s] = Released(c)]
         /\ requests' = [requests EXCEPT ![s] =
                IF c.phase = "ASKING" THEN <<Request("revalidate", c.number, 0)>> ELSE Repeated(c.pending) \o c.unread]
         /\ UNCHANGED <<terms, client, leaves, overtaken>>

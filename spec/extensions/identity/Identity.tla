@@ -15,10 +15,7 @@ EXTENDS Naturals, FiniteSets, Sequences
 CONSTANTS
     Server,
     Voter,
-    MaxIds,     \* the maximum number of drawn ids
-    Mutants     \* the active errors; {} for the correct protocol
-
-Mutant(name) == name \in Mutants
+    MaxIds      \* the maximum number of drawn ids
 
 NoId == 0
 Nobody == 0
@@ -68,6 +65,8 @@ Lead(l) ==
     /\ leader' = [leader EXCEPT ![l] = l]
     /\ UNCHANGED <<id, stored, learners, told, drawn, history>>
 
+AgreeAt(s, l, zxid) == zxid > 0 /\ history[s][zxid] = history[l][zxid]
+
 \* The history of s after its synchronization. DIFF and TRUNC keep its transactions up to a zxid
 \* that both servers have. It accepts them only with the leader's fingerprint at this zxid, which
 \* is the transaction itself here. Otherwise it takes a snapshot.
@@ -75,10 +74,7 @@ Continue(s, l) ==
     LET own == history[s]
         new == history[l]
         zxid == IF Len(own) < Len(new) THEN Len(own) ELSE Len(new)
-        isSame == \/ zxid > 0 /\ own[zxid] = new[zxid]
-                  \/ Mutant("TrustsZxids")
-                  \/ Mutant("TrustsIds") /\ id[s] # NoId /\ id[s] = id[l]
-    IN  IF isSame THEN SubSeq(own, 1, zxid) \o SubSeq(new, zxid + 1, Len(new)) ELSE new
+    IN  IF AgreeAt(s, l, zxid) THEN SubSeq(own, 1, zxid) \o SubSeq(new, zxid + 1, Len(new)) ELSE new
 
 \* An id passes between two servers only after this step. A crash leaves the old or the new history.
 Follow(s, l) ==
@@ -93,10 +89,12 @@ EndsRole(s) ==
     /\ learners' = [learners EXCEPT ![s] = {}]
     /\ told' = [told EXCEPT ![s] = NoId]
 
+DiskIsIdle(s) == stored[s] = id[s]
+
 \* A role ends only when the disk is idle. Otherwise the next leader could adopt an id that its only server forgets.
 Leave(s) ==
     /\ leader[s] # Nobody
-    /\ stored[s] = id[s] \/ Mutant("LeavesBeforeStore")
+    /\ DiskIsIdle(s)
     /\ EndsRole(s)
     /\ UNCHANGED <<id, stored, drawn, history>>
 
@@ -108,7 +106,7 @@ Store(s) == stored[s] # id[s] /\ stored' = [stored EXCEPT ![s] = id[s]] /\ UNCHA
 MayDraw(l) ==
     LET present == {l} \cup {c.server : c \in learners[l]}
     IN  /\ \A c \in learners[l] : c.id = NoId
-        /\ IF Mutant("QuorumDraws") THEN \E s \in Voter \ {l} : s \in present ELSE Voter \subseteq present
+        /\ Voter \subseteq present
 
 Draw(l) ==
     /\ leader[l] = l /\ id[l] = NoId /\ MayDraw(l) /\ drawn < MaxIds
@@ -121,11 +119,13 @@ Adopt(l) ==
     /\ \E c \in learners[l] : c.id # NoId /\ id' = [id EXCEPT ![l] = c.id]
     /\ UNCHANGED <<stored, leader, learners, told, drawn, history>>
 
+MayTell(l) == stored[l] = id[l]
+
 \* The leader sends only a stored id. Otherwise an observer could be the only server that keeps it.
 Tell(l, s) ==
     /\ leader[l] = l /\ leader[s] = l /\ id[l] # NoId
     /\ \E c \in learners[l] : c.server = s /\ c.id # id[l]
-    /\ stored[l] = id[l] \/ Mutant("TellsBeforeStore")
+    /\ MayTell(l)
     /\ told' = [told EXCEPT ![s] = id[l]]
     /\ UNCHANGED <<id, stored, leader, learners, drawn, history>>
 
@@ -137,11 +137,12 @@ Learn(s) ==
 
 IsQuorum(servers) == 2 * Cardinality(servers) > Cardinality(Voter)
 
+LacksQuorum(s) == leader[s] = Nobody /\ ~IsQuorum({t \in Voter : id[t] = id[s]})
+
 \* A server whose tree has always been empty gives up its id for a voter of another ensemble. If
 \* that one is empty, too, an ensemble with a quorum stays.
 StartAnew(s) ==
-    LET lacksQuorum == leader[s] = Nobody /\ ~IsQuorum({t \in Voter : id[t] = id[s]})
-        others == {t \in Voter : ~Accepts(s, t) /\ (history[t] # <<>> \/ (lacksQuorum /\ ~Mutant("DefendsEmpty")))}
+    LET others == {t \in Voter : ~Accepts(s, t) /\ (history[t] # <<>> \/ LacksQuorum(s))}
     IN  /\ history[s] = <<>> /\ others # {}
         /\ IsQuorum(others) \/ \A t \in Voter \ others : history[t] = <<>>
         /\ EndsRole(s)

@@ -79,13 +79,13 @@ SendPacket ==
                 covered |-> IF served.silence < Timeout THEN 0 ELSE sent.covered]
     /\ UNCHANGED <<leader, isCurrent, connection, served, leaseAge, probes, link>>
 
-\* ProbeWithoutReport: the server reports only when the leader asks.
+\* The report precedes the probe.
 BeginProbe(p) ==
     /\ connection # "LOST" /\ probes[p] = NoProbe
     /\ \E isCheck \in BOOLEAN :
            /\ probes' = [probes EXCEPT ![p] = [stage |-> "SENT", age |-> 0, isCheck |-> isCheck]]
-           /\ served' = Probed(IF Mutant("ProbeWithoutReport") THEN served ELSE Reported(served), p, isCheck)
-    /\ link' = Append(IF Mutant("ProbeWithoutReport") THEN link ELSE WithReport, Packet("probe", p))
+           /\ served' = Probed(Reported(served), p, isCheck)
+    /\ link' = Append(WithReport, Packet("probe", p))
     /\ UNCHANGED <<leader, isCurrent, connection, leaseAge, sent>>
 
 Renew ==
@@ -114,11 +114,13 @@ AnswerProbe ==
     /\ link' = Tail(link)
     /\ UNCHANGED <<session, tracked, isCurrent, connection, served, leaseAge, sent>>
 
-\* LeaseFromAnswer: the lease begins at the answer, not at the probe.
+\* A lease begins at the probe, not at its answer.
+NewLeaseAge(p) == Min(leaseAge, probes[p].age)
+
 ExtendLease(p) ==
     /\ probes[p].stage = "ANSWERED"
     /\ probes' = [probes EXCEPT ![p] = NoProbe]
-    /\ leaseAge' = IF Mutant("LeaseFromAnswer") THEN 0 ELSE Min(leaseAge, probes[p].age)
+    /\ leaseAge' = NewLeaseAge(p)
     /\ served' = Leased(served, p, probes[p].isCheck, leaseAge)
     /\ UNCHANGED <<leader, isCurrent, connection, link, sent>>
 -----------------------------------------------------------------------------
@@ -127,16 +129,14 @@ ExtendLease(p) ==
 (* late counts at most as much as one that is sent late, so this is one    *)
 (* step. The server is not cut off, so the promise now covers only its     *)
 (* prompt packets.                                                         *)
-(*                                                                         *)
-(*   EchoWithoutReport: the echo lacks the sessions that were heard.       *)
-(*   RestartUnnoticed: the leader takes the next process for the holder.   *)
 (***************************************************************************)
+RunningProcess == IF connection = "LOST" THEN Successor ELSE Holder
+
 EchoPoll ==
-    LET process == IF connection = "LOST" /\ ~Mutant("RestartUnnoticed") THEN Successor ELSE Holder IN
     /\ isCurrent /\ session = "OPEN" /\ \A i \in 1..Len(link) : link[i].kind # "echo"
     /\ tracked' = Polled(tracked, Poll) /\ Poll \in tracked'.polls
-    /\ served' = IF Mutant("EchoWithoutReport") THEN served ELSE Reported(served)
-    /\ link' = Append(IF Mutant("EchoWithoutReport") THEN link ELSE WithReport, Packet("echo", process))
+    /\ served' = Reported(served)
+    /\ link' = Append(WithReport, Packet("echo", RunningProcess))
     /\ sent' = [sent EXCEPT !.covered = sent.prompt]
     /\ UNCHANGED <<session, granted, isCurrent, connection, leaseAge, probes>>
 
@@ -161,13 +161,11 @@ CommitEnd ==
 (***************************************************************************)
 (* A new leader is established without the end of the session, and begins  *)
 (* the timeout again.                                                      *)
-(*                                                                         *)
-(*   TimeoutBeginsEarly: the timeout has begun during the election.        *)
 (***************************************************************************)
 ChangeLeader ==
     /\ "leader" \in Faults /\ session # "ENDED"
     /\ session' = "OPEN"
-    /\ tracked' = TrackedLater(Tracked(Timeout), IF Mutant("TimeoutBeginsEarly") THEN 1 ELSE 0)
+    /\ tracked' = Tracked(Timeout)
     /\ granted' = Timeout
     /\ isCurrent' = FALSE
     /\ link' = <<>>

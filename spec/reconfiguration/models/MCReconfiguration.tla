@@ -1,5 +1,5 @@
 ------------------------- MODULE MCReconfiguration -------------------------
-EXTENDS Reconfiguration, TLC
+EXTENDS ReconfigurationMutants, TLC
 
 \* No action compares server ids. At the start all voters are alike, and so are all other
 \* servers.

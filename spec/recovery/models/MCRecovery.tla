@@ -3,7 +3,7 @@
 (* Constants of Recovery that a configuration file cannot express:         *)
 (* transactions, histories, initial disks and budgets.                     *)
 (***************************************************************************)
-EXTENDS RecoveryProperties
+EXTENDS RecoveryProperties, RecoveryMutants
 
 Z11 == Zxid(1, 1)
 Z12 == Zxid(1, 2)

@@ -2,7 +2,7 @@
 (***************************************************************************)
 (* Constants of Sessions that a configuration file cannot express.         *)
 (***************************************************************************)
-EXTENDS SessionsProperties, TLC
+EXTENDS SessionsProperties, SessionsMutants, TLC
 
 \* No action compares servers, clients or nodes. At the start all clients with a session are
 \* alike.

@@ -2,7 +2,7 @@
 (***************************************************************************)
 (* Constants of Zab that a configuration file cannot express.              *)
 (***************************************************************************)
-EXTENDS ZabProperties, TLC
+EXTENDS ZabMutants, TLC
 
 EveryWeightOne == [v \in Voter |-> 1]
 OneGroup       == [v \in Voter |-> 1]

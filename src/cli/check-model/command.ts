@@ -22,6 +22,7 @@ import { report } from "./report.ts"
 import { defaultMemoryMiB, defaultMemoryShare, runPlan } from "./run.ts"
 import { isAssigned, reproduceCommand, selectModels, unknownNames } from "./selection.ts"
 import { jsonLine } from "./table.ts"
+import { derivedConfiguration } from "../spec/configuration.ts"
 
 const positive = Schema.Finite.check(Schema.isGreaterThan(0))
 const wholePositive = Schema.Int.check(Schema.isGreaterThan(0))
@@ -133,6 +134,12 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
   if (error !== null) return yield* fail(error)
   const missingFileLines = [...missingFolders(library, specDirectory), ...missingFiles(chosen, specDirectory)]
   if (missingFileLines.length > 0) return yield* fail(missingFileLines.map((line) => `${manifestName}: ${line}`).join("\n"))
+  const derived = new Map<Model, string | undefined>()
+  for (const model of chosen) {
+    const complete = Result.try(() => derivedConfiguration(join(specDirectory, model.config)))
+    if (Result.isFailure(complete)) return yield* fail(`${model.config}: ${(complete.failure as Error).message}`)
+    derived.set(model, complete.success)
+  }
 
   if (input.json && input.html) return yield* fail("--json and --html exclude each other; use one of them")
   const unknownEngine = unknownNames("engine", input.engine, engineNames)
@@ -155,7 +162,17 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
   // Only these outputs show expected counterexamples.
   const isExplained = input.html || input.model.length > 0
   const jobsOf = (engines: readonly Engine[]): readonly Job[] =>
-    chosen.flatMap((model) => engines.map((engine) => ({ model, engine: engine.name, specDirectory, library, limits, isExplained })))
+    chosen.flatMap((model) =>
+      engines.map((engine) => ({
+        model,
+        engine: engine.name,
+        specDirectory,
+        library,
+        configText: derived.get(model),
+        limits,
+        isExplained,
+      })),
+    )
 
   if (input.dryRun) {
     const byName = new Map(candidates.map((engine) => [engine.name, engine]))

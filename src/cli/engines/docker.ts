@@ -3,8 +3,7 @@
  */
 import { execFileSync } from "node:child_process"
 import { randomUUID } from "node:crypto"
-import { chmodSync, copyFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync } from "node:fs"
-import { tmpdir } from "node:os"
+import { chmodSync, copyFileSync, mkdirSync, readdirSync, statSync } from "node:fs"
 import { dirname, join, normalize } from "node:path"
 import * as Effect from "effect/Effect"
 import { withoutSearch } from "../../../packages/tla/report/run-result.ts"
@@ -12,6 +11,7 @@ import { runChild } from "../child.ts"
 import type { Engine, Job } from "./engine.ts"
 import { type ContainerProgram, dockerBuildCommand, dockerRunCommand, shellText } from "./tlc-command.ts"
 import { runTlc } from "./tlc.ts"
+import { scratchInShell, withScratch } from "./scratch.ts"
 
 const responds = (program: ContainerProgram): boolean => {
   try {
@@ -43,20 +43,15 @@ const isPublic = (job: Job): boolean => {
   return folders.every(allows(0o005)) && files.every(allows(0o004))
 }
 
-/** Runs a job with a copy of its files that the container can read. The folder above the copy stays private. */
-const withPublicCopy = <A>(job: Job, run: (job: Job) => Effect.Effect<A>): Effect.Effect<A> =>
-  Effect.acquireUseRelease(
-    Effect.sync(() => mkdtempSync(join(tmpdir(), "zoocheck-tlc-"))),
-    (scratch) => {
-      const specDirectory = join(scratch, "spec")
-      const { folders, files } = inputsOf(job)
-      for (const folder of folders) mkdirSync(join(specDirectory, folder), { recursive: true })
-      for (const file of files) copyFileSync(join(job.specDirectory, file), join(specDirectory, file))
-      for (const path of [...folders, ...files]) chmodSync(join(specDirectory, path), 0o755)
-      return run({ ...job, specDirectory })
-    },
-    (scratch) => Effect.sync(() => rmSync(scratch, { recursive: true, force: true })),
-  )
+/** The job with a copy of its files that the container can read. The folder above the copy stays private. */
+const publicCopy = (job: Job, scratch: string): Job => {
+  const specDirectory = join(scratch, "spec")
+  const { folders, files } = inputsOf(job)
+  for (const folder of folders) mkdirSync(join(specDirectory, folder), { recursive: true })
+  for (const file of files) copyFileSync(join(job.specDirectory, file), join(specDirectory, file))
+  for (const path of [...folders, ...files]) chmodSync(join(specDirectory, path), 0o755)
+  return { ...job, specDirectory }
+}
 
 /** Creates the engine. The image is built once, from the Dockerfile in `imageDirectory`, before the first model runs. */
 export const dockerEngine = (imageDirectory: string): Engine => {
@@ -70,7 +65,11 @@ export const dockerEngine = (imageDirectory: string): Engine => {
       found === undefined
         ? { _tag: "Missing", install: "neither Docker nor Podman responds: install one of them, and start Docker" }
         : { _tag: "Ready", description: `TLC 2.19 in a container of ${found}` },
-    commandLine: (job) => `${shellText(build)} && ${shellText(dockerRunCommand(job, "zoocheck-tlc", program))}`,
+    commandLine: (job) => {
+      const { scratch, prepare } = scratchInShell(job)
+      const run = shellText(dockerRunCommand(job, "zoocheck-tlc", program, scratch))
+      return [shellText(build), ...(job.configText === undefined ? [] : [prepare]), run].join(" && ")
+    },
     run: Effect.fnUntraced(function* (job, onProgress) {
       const built = yield* image
       if (built.code !== 0) {
@@ -79,8 +78,10 @@ export const dockerEngine = (imageDirectory: string): Engine => {
       }
       const name = `zoocheck-tlc-${randomUUID()}`
       // The client forwards SIGTERM to the container, so that interrupting the client ends TLC.
-      const run = (mounted: Job) => runTlc(job, dockerRunCommand(mounted, name, program), job.specDirectory, onProgress)
-      return yield* isPublic(job) ? run(job) : withPublicCopy(job, run)
+      return yield* withScratch(job, (scratch) => {
+        const mounted = isPublic(job) ? job : publicCopy(job, scratch)
+        return runTlc(job, dockerRunCommand(mounted, name, program, scratch), job.specDirectory, onProgress)
+      })
     }),
   }
 }

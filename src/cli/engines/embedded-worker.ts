@@ -12,6 +12,7 @@ export type EmbeddedInput = {
   readonly evaluator: string
   readonly module: string
   readonly config: string
+  readonly configText: string | undefined
   readonly searchPath: readonly string[]
   readonly maxStates: number | null
   readonly maxSeconds: number | null
@@ -30,7 +31,7 @@ const reusableMemoryShare = 0.25
 
 type Evaluator = {
   readonly checkFiles: (
-    input: { readonly module: string; readonly config: string; readonly searchPath: readonly string[] },
+    input: Pick<EmbeddedInput, "module" | "config" | "configText" | "searchPath">,
     options: CheckOptions,
     isExplained: boolean,
   ) => Promise<ExplainedResult>
@@ -103,7 +104,7 @@ const threadMemoryBytes = (): number => {
 const run = async (input: EmbeddedInput): Promise<RunResult> => {
   const evaluator = (await import(input.evaluator)) as Evaluator
   const check = await evaluator.checkFiles(
-    { module: input.module, config: input.config, searchPath: input.searchPath },
+    { module: input.module, config: input.config, configText: input.configText, searchPath: input.searchPath },
     {
       ...(input.maxStates === null ? {} : { maxStates: input.maxStates }),
       ...(input.maxSeconds === null ? {} : { maxSeconds: input.maxSeconds }),

@@ -74,6 +74,7 @@ const runInThread = (job: Job, evaluator: string, idle: IdleThreads, onProgress:
       evaluator,
       module: join(specDirectory, model.spec),
       config: join(specDirectory, model.config),
+      configText: job.configText,
       searchPath: job.library.map((folder) => join(specDirectory, folder)),
       maxStates: limits.maxStates,
       maxSeconds: limits.maxSeconds,

@@ -32,6 +32,8 @@ export type Job = {
   readonly specDirectory: string
   /** The folders with modules, relative to `specDirectory`. */
   readonly library: readonly string[]
+  /** The complete text of the configuration, if it is a derived one. */
+  readonly configText?: string | undefined
   readonly limits: Limits
   /** True if the result should have the cause of a violation. */
   readonly isExplained?: boolean

@@ -3,6 +3,9 @@ import * as localPath from "node:path"
 import { type CommandLine } from "../child.ts"
 import { type Job, leastMemoryMiB, type Limits } from "./engine.ts"
 
+/** The file in the scratch folder that has the complete text of a derived configuration. */
+export const derivedFile = "derived.cfg"
+
 /**
  * The arguments of TLC. TLC runs with a single worker, because with several workers, TLC's diameter and the length of its counterexamples
  * are not exact. Other cores check other models meanwhile.
@@ -15,7 +18,7 @@ const tlcArguments = (job: Job, specDirectory: string, scratch: string, path: Pi
   "-metadir",
   path.join(scratch, "states"),
   "-config",
-  path.join(specDirectory, job.model.config),
+  job.configText === undefined ? path.join(specDirectory, job.model.config) : path.join(scratch, derivedFile),
   path.join(specDirectory, job.model.spec),
 ]
 
@@ -60,7 +63,7 @@ const heapInContainer = ({ maxMemoryMiB, memoryShare }: Limits): readonly string
     : [`-XX:MaxRAMPercentage=${(100 * memoryShare).toFixed(1)}`, `-Xms${leastMemoryMiB}m`]
 
 /** The command that runs TLC in a container without network. The specifications are mounted read-only. */
-export const dockerRunCommand = (job: Job, name: string, program: ContainerProgram): CommandLine => [
+export const dockerRunCommand = (job: Job, name: string, program: ContainerProgram, scratch: string): CommandLine => [
   program,
   "run",
   "--rm",
@@ -73,6 +76,7 @@ export const dockerRunCommand = (job: Job, name: string, program: ContainerProgr
   "label=disable",
   "--volume",
   `${job.specDirectory}:/spec:ro`,
+  ...(job.configText === undefined ? [] : ["--volume", `${localPath.join(scratch, derivedFile)}:/tmp/${derivedFile}:ro`]),
   "--entrypoint",
   "java",
   dockerImage,

@@ -1,7 +1,4 @@
 /** The engine `tlc`: TLC with a local Java, one process per model. */
-import { mkdtempSync, rmSync } from "node:fs"
-import { tmpdir } from "node:os"
-import { join } from "node:path"
 import * as Effect from "effect/Effect"
 import { type Progress, type RunResult, withoutSearch } from "../../../packages/tla/report/run-result.ts"
 import { tlcResult } from "../../../packages/tla/tlc/result.ts"
@@ -10,6 +7,7 @@ import type { Engine, Job } from "./engine.ts"
 import { findJar, findJava } from "../../../packages/tla/tlc/installation.ts"
 import { countsOf, tlcReader } from "../../../packages/tla/tlc/output.ts"
 import { shellText, tlcCommand } from "./tlc-command.ts"
+import { scratchInShell, withScratch } from "./scratch.ts"
 
 /**
  * Reports a complete search as not finished if it found more states than the limit. TLC reports its counts only once a minute, so a short
@@ -62,14 +60,10 @@ export const tlcEngine = (environment: Readonly<Record<string, string | undefine
           ? { _tag: "Missing", install: "no Java: install a Java runtime of version 11 or later, or set JAVA_HOME" }
           : { _tag: "Ready", description: jar.description },
     commandLine: (job) => {
-      const scratch = join(tmpdir(), "zoocheck-tlc")
-      return `mkdir -p ${shellText([scratch])} && ${shellText(tlcCommand(job, java ?? "java", path, scratch))}`
+      const { scratch, prepare } = scratchInShell(job)
+      return `${prepare} && ${shellText(tlcCommand(job, java ?? "java", path, scratch))}`
     },
     run: (job, onProgress) =>
-      Effect.acquireUseRelease(
-        Effect.sync(() => mkdtempSync(join(tmpdir(), "zoocheck-tlc-"))),
-        (scratch) => runTlc(job, tlcCommand(job, java ?? "java", path, scratch), scratch, onProgress),
-        (scratch) => Effect.sync(() => rmSync(scratch, { recursive: true, force: true })),
-      ),
+      withScratch(job, (scratch) => runTlc(job, tlcCommand(job, java ?? "java", path, scratch), scratch, onProgress)),
   }
 }

@@ -1,6 +1,4 @@
 /** Checks the entries of the vacuity plan. States and steps are evaluated directly; actions and antecedents need a search. */
-import { readFileSync } from "node:fs"
-import { join } from "node:path"
 import {
   type Config,
   loadFiles,
@@ -12,7 +10,7 @@ import {
   TlaError,
 } from "../../../packages/tla/src/index.ts"
 import type { Plan } from "./plan.ts"
-import { specFolder, specSearchPath } from "../spec/files.ts"
+import { inputOf } from "../spec/load.ts"
 
 /** The result of one entry. */
 export type Trial = {
@@ -41,23 +39,18 @@ export class Specs {
     const key = modelKey(model)
     const known = this.#loaded.get(key)
     if (known !== undefined) return known
-    const loading = loadFiles(this.#files(model))
+    const loading = loadFiles(inputOf(model))
     this.#loaded.set(key, loading)
     return loading
   }
 
   config(model: ModelFiles): Config {
-    const { config } = this.#files(model)
-    return parseConfig({ file: model.config, text: readFileSync(config, "utf8") })
+    return parseConfig({ file: model.config, text: inputOf(model).configText })
   }
 
   /** The specification with other properties than those of its configuration. */
   with(model: ModelFiles, checks: ReplacementChecks): Promise<Spec> {
-    return loadFiles({ ...this.#files(model), checks })
-  }
-
-  #files(model: ModelFiles): { readonly module: string; readonly config: string; readonly searchPath: readonly string[] } {
-    return { module: join(specFolder, model.spec), config: join(specFolder, model.config), searchPath: specSearchPath() }
+    return loadFiles({ ...inputOf(model), checks })
   }
 }
 

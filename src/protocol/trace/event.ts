@@ -192,7 +192,7 @@ export type TraceHeader = {
   readonly sendModes?: readonly ("queue" | "replace")[]
   readonly remembersLast?: boolean
   /**
-   * Harmless variations of the protocol that the run used, by their names in the constant Mutants
+   * Harmless variations of the protocol that the run used, by their names in module ElectionMutants
    * of the specification.
    */
   readonly controls?: readonly ("AdoptEqualVote" | "NoFinalizeWait" | "LowestIdWins")[]

@@ -142,7 +142,7 @@ describe("the command lines of TLC", () => {
   })
 
   it("run the container without network, with the specifications mounted read-only", () => {
-    const text = shellText(dockerRunCommand(job(undefined, "docker", "/home/a/spec"), "name", "podman"))
+    const text = shellText(dockerRunCommand(job(undefined, "docker", "/home/a/spec"), "name", "podman", "/scratch"))
     expect(text).toContain("--network none --security-opt label=disable --volume /home/a/spec:/spec:ro")
     expect(text).toContain("-config /spec/models/three-servers.cfg /spec/models/MCElection.tla")
   })

@@ -39,7 +39,7 @@ describe("votes", () => {
   let spec: Spec
   beforeAll(async () => {
     const quorums = quorumConstants(ensemble)
-    spec = await ask("Votes", `${quorums.definitions}${definitions}`, `${quorums.config}\n  Mutants = {}`)
+    spec = await ask("Votes", `${quorums.definitions}${definitions}`, quorums.config)
   })
 
   it("have the same order as in module Votes", () => {

@@ -18,7 +18,7 @@ import type { Txn } from "../../../src/store/tree/txn.ts"
 import { runs } from "../../deep.ts"
 import { specFolder, specSearchPath } from "../../../src/cli/spec/files.ts"
 
-const constants = { Operations: [], Terms: [], Mutants: { "#set": [] } }
+const constants = { Operations: [], Terms: [] }
 const spec = await loadFiles({ module: `${specFolder}traces/RecoveryOutcome.tla`, searchPath: specSearchPath(), constants })
 const replica = treeReplica()
 const session = 7n

@@ -15,6 +15,7 @@ import { causeIn } from "../../../campaign/cause.ts"
 import { abstraction, zxidNumber } from "../abstraction/state.ts"
 import type { Stage, World } from "../world/world.ts"
 import { findModule, specFolder } from "../../../../src/cli/spec/files.ts"
+import { replacementsFor } from "../../../mutants/controls.ts"
 
 /** The checked invariants and step properties, as in spec/properties.md. */
 export const checks = {
@@ -84,7 +85,10 @@ export const membersAsConstants = ({ members }: Ensemble): ConstantValues => {
 
 /** The specification already names the state that Settles requires at the end of a run. Here, AllPlaced gets such a name, too. */
 const templateOf = (module: string, config: string, checked: ReplacementChecks): Template => ({
-  root: { file: "Stage.tla", text: `---- MODULE Stage ----\nEXTENDS ${module}\nEverybodyPlaced == \\A s \\in Server : Placed(s)\n====\n` },
+  root: {
+    file: "Stage.tla",
+    text: `---- MODULE Stage ----\nEXTENDS ${module}, VotesMutants\nEverybodyPlaced == \\A s \\in Server : Placed(s)\n====\n`,
+  },
   config,
   checks: checked,
 })
@@ -95,7 +99,7 @@ const withHistory = templateOf("ElectionHistory", "SPECIFICATION HistorySpec", {
   properties: checks.properties,
 })
 
-/** The allowed deviations of the tested implementation. They have names in module Votes. */
+/** The allowed deviations of the tested implementation. They have names in module VotesMutants. */
 export const controlsOf = ({ rules }: Pick<Stage, "rules">): readonly "LowestIdWins"[] =>
   rules.subject?.declared.preferredId === "lowest" ? ["LowestIdWins"] : []
 
@@ -106,7 +110,9 @@ export const specificationOf = ({ ensemble, disks, ...stage }: Stage): Promise<S
     if (disk === undefined) throw new RangeError(`the simulated ensemble has no disk at position ${position}`)
     return { epoch: disk.currentEpoch, accepted: disk.acceptedEpoch, zxid: zxidNumber(disk.lastZxid) }
   }
-  return loadWith(stage.history ? withHistory : withoutHistory, {
+  const template = stage.history ? withHistory : withoutHistory
+  const replacements = replacementsFor(controlsOf(stage))
+  return loadWith(replacements === "" ? template : { ...template, config: template.config + replacements }, {
     ...membersAsConstants(ensemble),
     InitialDisk: functionOf(ensemble.members.map(({ id }, position) => [id, diskOf(position)])),
     Late: setOf(ensemble.members.map(({ id }) => id)),
@@ -116,7 +122,6 @@ export const specificationOf = ({ ensemble, disks, ...stage }: Stage): Promise<S
     SendModes: setOf(stage.sendModes === "either" ? ["queue", "replace"] : [stage.sendModes]),
     RemembersLast: stage.remembersLast,
     Timely: stage.timely,
-    Mutants: setOf(controlsOf(stage)),
   })
 }
 

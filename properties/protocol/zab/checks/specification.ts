@@ -1,5 +1,4 @@
 /** Loads module SyncProperties with the constants and the initial state of a simulated ensemble, and checks states and steps by its formulas. */
-import { readFileSync } from "node:fs"
 import type { Cause, ConstantValues, Spec } from "../../../../packages/tla/src/index.ts"
 import type { Txn } from "../../../../src/protocol/zookeeper/zab/packet.ts"
 import { causeIn } from "../../../campaign/cause.ts"
@@ -9,6 +8,8 @@ import { stateNames, stepNames } from "./invariants.ts"
 import { Formulas, type State, stateOf } from "../../../campaign/formulas.ts"
 import { abstraction, variables } from "../world/abstraction.ts"
 import { first, noFaults, type Stage, type World } from "../world/world.ts"
+import { specManifest } from "../../../../src/cli/spec/files.ts"
+import { inputOf } from "../../../../src/cli/spec/load.ts"
 
 /** The constants of module SyncState. The rules of the stage are ignored, because the specification must reveal mutants. */
 const constantsOf = ({
@@ -52,15 +53,12 @@ StageMayLead(s) == ${anyLeader === true ? "s \\in Voter /\\ Weight[s] > 0" : "Ma
 /** Models replace these to set up their runs. All other replacements are the wrong decisions of a mutant. */
 const setUp: ReadonlySet<string> = new Set(["Weight", "Group", "InitialHistory", "InitialLog", "Budget", "MayLead"])
 
-type Model = { readonly module: string; readonly mutant: string | null; readonly config: string }
-
 /** The wrong decisions of a mutant, as lines of a configuration such as `Refuses <- NeverRefuses`. They come from the mutant's model in `spec/`. */
 const wrongDecisions = (mutant: string): readonly string[] => {
-  const read = (file: string): string => readFileSync(new URL(`../../../../spec/${file}`, import.meta.url), "utf8")
-  const { models } = JSON.parse(read("manifest.json")) as { readonly models: readonly Model[] }
+  const { models } = specManifest()
   const model = models.find(({ module, mutant: name }) => name === mutant && ["Synchronization", "SyncGrain"].includes(module))
   if (model === undefined) throw new RangeError(`module Synchronization has no model with the mutant ${mutant}`)
-  return [...read(model.config).matchAll(/^ *(\w+) <- \w+/gm)].flatMap(([line, name = ""]) => (setUp.has(name) ? [] : [line]))
+  return [...inputOf(model).configText.matchAll(/^ *(\w+) <- \w+/gm)].flatMap(([line, name = ""]) => (setUp.has(name) ? [] : [line]))
 }
 
 /** Loads the specification for runs that begin with this state. `mutants` have wrong decisions in the specification, too. */

@@ -1,5 +1,5 @@
 ---------------------------- MODULE MCPartitions ----------------------------
-EXTENDS Partitions
+EXTENDS PartitionsMutants
 
 Pairs == {pair \in SUBSET Voter : Cardinality(pair) = 2}
 

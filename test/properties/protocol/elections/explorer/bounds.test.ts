@@ -9,17 +9,23 @@ import type { PlainData, Spec } from "../../../../../packages/tla/src/index.ts"
 import { isDeep } from "../../../../deep.ts"
 import { quietly } from "../../../explorer/quietly.ts"
 import { modelOf } from "./spec-graph.ts"
+import { modelNamed } from "../../../../../src/cli/spec/files.ts"
 
 type ConfigValue = Spec["config"]["constants"][number]["value"]
 
 const plainOf = (value: ConfigValue): PlainData =>
   value.kind === "set" ? value.elements.map(plainOf) : value.kind === "modelValue" ? value.name : value.value
 
+/** All other replacements are wrong decisions. */
+const setUp = new Set(["Weight", "Group", "InitialDisk", "Budget"])
+
 /** The constants of a model, whether its configuration contains their values or the names of definitions. Sets are lists. */
 const constantsOf = (spec: Spec): ReadonlyMap<string, PlainData> =>
   new Map([
     ...spec.config.constants.map(({ name, value }) => [name, plainOf(value)] as const),
-    ...spec.config.overrides.map(({ name, definition }) => [name, spec.evaluate(definition)] as const),
+    ...spec.config.overrides
+      .filter(({ name }) => setUp.has(name))
+      .map(({ name, definition }) => [name, spec.evaluate(definition)] as const),
   ])
 
 /** The same constants, calculated from the settings of a bound. */
@@ -55,11 +61,11 @@ const { models } = JSON.parse(readFileSync(new URL("../../../../../spec/manifest
 
 describe("a bound of the exploration", () => {
   it.each(boundNames)("%s has the constants of its model", async (name) => {
-    const constants = constantsOf(await modelOf(name))
-    const { Mutants: switches, ...others } = Object.fromEntries(constants)
-    expect(others).toEqual(meantBy(name))
+    const spec = await modelOf(name)
+    expect(Object.fromEntries(constantsOf(spec))).toEqual(meantBy(name))
     const owner = mutantNames.find((mutant) => mutantNamed(mutant).bound === name && name.startsWith("mutant-"))
-    expect(switches).toEqual(owner === undefined ? [] : [owner])
+    expect(modelNamed(name).mutant).toBe(owner ?? null)
+    expect(spec.config.overrides.some((one) => !setUp.has(one.name))).toBe(owner !== undefined)
   })
 
   it.each(boundNames.filter((name) => !name.startsWith("mutant-")))("%s includes the liveness properties of its model", async (name) => {

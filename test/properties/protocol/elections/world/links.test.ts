@@ -28,7 +28,7 @@ describe("a simulated connection", () => {
   let spec: Spec
   beforeAll(async () => {
     const quorums = quorumConstants(majority([1, 2, 3]))
-    const config = `${quorums.config}\n  Mutants = {}\n  SendModes = {"queue", "replace"}\n  RemembersLast = TRUE`
+    const config = `${quorums.config}\n  SendModes = {"queue", "replace"}\n  RemembersLast = TRUE`
     spec = await ask("Links", `${quorums.definitions}${definitions}`, config)
   })
 

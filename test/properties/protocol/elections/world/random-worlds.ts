@@ -97,7 +97,6 @@ const constantsOf = (stage: Stage): ConstantValues => {
     SendModes: { "#set": stage.sendModes === "either" ? ["queue", "replace"] : [stage.sendModes] },
     RemembersLast: stage.remembersLast,
     Timely: stage.timely,
-    Mutants: { "#set": [] },
   }
 }
 

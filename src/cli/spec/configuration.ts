@@ -1,0 +1,63 @@
+/**
+ * A derived configuration has only its differences from another one. TLC has no such feature, so all engines get the complete text.
+ *
+ *     EXTENDS ../models/sync.cfg       the base, which is not derived itself
+ *     CONSTANTS                        each line replaces the base's line for this name, or is added
+ *       Refuses <- NeverRefuses
+ *     WITHOUT AcksAreSent SYMMETRY     removes checks, constants or whole sections of the base
+ *
+ * Any other section replaces the section with the same keyword.
+ */
+import { readFileSync } from "node:fs"
+import { dirname, resolve } from "node:path"
+
+/** The entries after each keyword: lines for constants, and words otherwise. */
+type Sections = Map<string, readonly string[]>
+
+const keywords =
+  /^(EXTENDS|WITHOUT|SPECIFICATION|INIT|NEXT|CONSTANTS?|INVARIANTS?|PROPERTY|PROPERTIES|(?:ACTION_)?CONSTRAINTS?|SYMMETRY|VIEW|ALIAS|POSTCONDITIONS?|CHECK_DEADLOCK)\b/m
+
+const plurals: Readonly<Record<string, string>> = { CONSTANT: "CONSTANTS", INVARIANT: "INVARIANTS", PROPERTY: "PROPERTIES" }
+
+const sectionsOf = (file: string): Sections => {
+  const [, ...parts] = readFileSync(file, "utf8")
+    .replaceAll(/\\\*.*|\(\*[^]*?\*\)/g, "")
+    .split(keywords)
+  const sections: Sections = new Map()
+  for (let at = 0; at < parts.length; at += 2) {
+    const [word = "", text = ""] = parts.slice(at)
+    const keyword = plurals[word] ?? word
+    const entries = text.match(keyword === "CONSTANTS" ? /\S.*/g : /\S+/g) ?? []
+    sections.set(keyword, [...(sections.get(keyword) ?? []), ...entries])
+  }
+  return sections
+}
+
+const nameOf = (entry: string): string => entry.replace(/\W.*/, "")
+
+/**
+ * The complete text of a derived configuration; undefined for an ordinary one.
+ *
+ * @throws Error if a file is unreadable, or if the differences do not fit the base
+ */
+export const derivedConfiguration = (file: string): string | undefined => {
+  const { EXTENDS: bases, WITHOUT: removed = [], CONSTANTS: constants = [], ...replaced } = Object.fromEntries(sectionsOf(file))
+  if (bases === undefined) return undefined
+  const [base] = bases
+  if (base === undefined || bases.length > 1) throw new Error("EXTENDS needs the path of one configuration")
+  const sections = sectionsOf(resolve(dirname(file), base))
+  if (sections.has("EXTENDS")) throw new Error(`${base} is derived itself`)
+  const known = new Set([...sections].flat(2).map(nameOf))
+  const unknown = removed.filter((name) => !known.has(name))
+  if (unknown.length > 0) throw new Error(`WITHOUT: ${base} has no ${unknown.join(", ")}`)
+
+  for (const [keyword, entries] of sections)
+    sections.set(keyword, removed.includes(keyword) ? [] : entries.filter((entry) => !removed.includes(nameOf(entry))))
+  const lastByName = new Map([...(sections.get("CONSTANTS") ?? []), ...constants].map((line) => [nameOf(line), line]))
+  return Object.entries({ ...Object.fromEntries(sections), CONSTANTS: [...lastByName.values()], ...replaced })
+    .flatMap(([keyword, entries]) => (entries.length === 0 ? [] : [`${[keyword, ...entries].join("\n  ")}\n`]))
+    .join("\n")
+}
+
+/** The complete text of any configuration. */
+export const configurationText = (file: string): string => derivedConfiguration(file) ?? readFileSync(file, "utf8")
