@@ -7,4 +7,4 @@ RUN test "$(sha256sum < /opt/tla2tools.jar)" = "936a262061c914694dfd669a543be245
  && useradd --system --uid 10001 --user-group --no-create-home --shell /usr/sbin/nologin tlc
 USER 10001:10001
 WORKDIR /tmp
-ENTRYPOINT ["java", "-XX:+UseParallelGC", "-DTLA-Library=/spec", "-cp", "/opt/tla2tools.jar", "tlc2.TLC"]
+ENTRYPOINT ["java", "-XX:+UseParallelGC", "-DTLA-Library=/spec/models", "-cp", "/opt/tla2tools.jar", "tlc2.TLC"]

@@ -56,14 +56,14 @@ Answer(s, d, current, note) ==
 
 TakeOnly(s, d) == wire' = AfterTake(s, d) /\ UNCHANGED last
 
+NextRound(s) == clock[s] + 1
+
 (***************************************************************************)
 (* A server whose role has ended starts the next round: it proposes        *)
 (* itself, clears its tables and notifies all voters                       *)
 (* (FastLeaderElection.lookForLeader, called by QuorumPeer.run). Start in  *)
 (* module Election does the same with fresh memory.                        *)
 (***************************************************************************)
-NextRound(s) == clock[s] + 1
-
 LookForLeader(s) ==
     LET round == NextRound(s)
         what  == InitialVote(s)
@@ -206,12 +206,12 @@ Finalize(d) ==
     /\ TakeRole(d, vote[d], clock[d])
     /\ UNCHANGED <<wire, last>>
 
+AsksForLeader(note) == note.state = Looking
+
 (***************************************************************************)
 (* d is not LOOKING: it answers looking servers with its final vote, and   *)
 (* ignores other notifications (WorkerReceiver.run).                       *)
 (***************************************************************************)
-AsksForLeader(note) == note.state = Looking
-
 AnswerAsDecided(d, s) ==
     /\ Arrived(d, s)
     /\ state[d] # Looking

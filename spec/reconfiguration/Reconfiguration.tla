@@ -155,17 +155,17 @@ Write(l) ==
     /\ IsEstablished(l) /\ Len(history[l]) - Cardinality(Changes(history[l])) < MaxWrites
     /\ Propose(l, Plain(NextZxid(l)))
 
-(***************************************************************************)
-(* The new voters count from the proposal on, also for all outstanding     *)
-(* transactions. A leader can remove itself, and then does not count. It   *)
-(* should resign after the commit, but nothing here depends on that.       *)
-(***************************************************************************)
 MayChangeVoters(l) == IsEstablished(l)
 
 QuorumsOverlap(l, voters) == voters \in Successors[Voters(history[l])]
 
 LastChangeIsCommitted(l) == Len(Decided(l)) >= LastChange(history[l])
 
+(***************************************************************************)
+(* The new voters count from the proposal on, also for all outstanding     *)
+(* transactions. A leader can remove itself, and then does not count. It   *)
+(* should resign after the commit, but nothing here depends on that.       *)
+(***************************************************************************)
 Reconfigure(l, voters) ==
     /\ MayChangeVoters(l)
     /\ Cardinality(Changes(history[l])) < MaxChanges

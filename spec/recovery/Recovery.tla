@@ -144,15 +144,15 @@ Purge ==
            ELSE \/ \E i \in logs : PurgeWith({i}, {})
                 \/ \E i \in snaps : PurgeWith({}, {i})
 
+MustReload   == phase = "SYNCHRONIZATION"
+ApplyingRest == <<Do("forward", "start")>>
+
 (***************************************************************************)
 (* The end of a role without a restart. The log thread finishes its queue, *)
 (* and the rest of the log is applied to memory. Memory with the remains   *)
 (* of an interrupted synchronization is discarded, and rebuilt from disk   *)
 (* as after a start.                                                       *)
 (***************************************************************************)
-MustReload   == phase = "SYNCHRONIZATION"
-ApplyingRest == <<Do("forward", "start")>>
-
 SoftRestart ==
     /\ Running /\ phase # "LOOKING" /\ applying.zxid = 0
     /\ faults.soft < Budget.soft

@@ -13,7 +13,7 @@
 (* "notifications" in Eager: notifications take no time. They arrive       *)
 (* before all other steps, at one server after the other.                  *)
 (*                                                                         *)
-(* spec/README.md lists the omissions.                                     *)
+(* README.md lists the omissions.                                          *)
 (***************************************************************************)
 EXTENDS CompositionPeers
 

@@ -59,13 +59,13 @@ ReadBehind(c) ==
     /\ queue' = [queue EXCEPT ![c] = Append(@, Request("read", asked[c], 0, 0))]
     /\ UNCHANGED <<log, tree, leader, deposed, through, forwarded, at, line, watchers, phase, seen, watch, asked>>
 
+IsAtLeader(c) == at[c] = leader \/ IsDeposed(at[c])
+
 (***************************************************************************)
 (* sync: later reads show at least everything that was committed at the    *)
 (* time of the sync request. The leader answers its own clients            *)
 (* immediately, without asking a quorum if it still leads.                 *)
 (***************************************************************************)
-IsAtLeader(c) == at[c] = leader \/ IsDeposed(at[c])
-
 Sync(c) ==
     /\ CanAsk(c, "sync") /\ IsIdle(c)
     /\ IF IsAtLeader(c)
@@ -76,12 +76,12 @@ Sync(c) ==
             /\ UNCHANGED line
     /\ UNCHANGED <<log, tree, leader, deposed, through, at, watchers, phase, seen, watch, asked>>
 
+ShowsZxid(packet) == packet.type \notin {"begin", "event", "end"}
+
 (***************************************************************************)
 (* A client receives the next packet. If its session has ended, it clears  *)
 (* its state.                                                              *)
 (***************************************************************************)
-ShowsZxid(packet) == packet.type \notin {"begin", "event", "end"}
-
 Hear(c) ==
     /\ line[c] # <<>>
     /\ LET packet == Head(line[c])
@@ -164,14 +164,14 @@ LearnEnd(c, s) ==
     /\ watch' = [watch EXCEPT ![c] = NoWatch]
     /\ UNCHANGED <<log, tree, leader, deposed, through, forwarded, at, queue, line, watchers, asked>>
 
+TreesUnder(l, kept) == [tree EXCEPT ![l] = Replayed(tree[l], SubSeq(log, tree[l].zxid + 1, kept))]
+
 (***************************************************************************)
 (* Another leader is elected, or the same one again. Transactions that no  *)
 (* server has applied can be lost. A new leader starts with its whole log  *)
 (* applied, and every server that knows of it has closed its client        *)
 (* connections.                                                            *)
 (***************************************************************************)
-TreesUnder(l, kept) == [tree EXCEPT ![l] = Replayed(tree[l], SubSeq(log, tree[l].zxid + 1, kept))]
-
 FailOver(l, kept) ==
     /\ "fail" \in Faults /\ Quiet /\ kept >= Committed
     /\ leader' = l

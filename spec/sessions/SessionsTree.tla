@@ -57,12 +57,12 @@ DeletedByClose(db, txn) == txn.paths \cup NodesOf(db, txn.client)
 
 Touched(db, txn) == IF txn.type = "set" THEN {} ELSE IF txn.type = "close" THEN DeletedByClose(db, txn) ELSE txn.paths
 
-(***************************************************************************)
-(* The tree after a transaction.                                           *)
-(***************************************************************************)
 VersionAfter(db, txn, p) ==
     IF p \in Touched(db, txn) THEN 0 ELSE IF txn.type = "set" /\ p \in txn.paths THEN txn.version ELSE db.version[p]
 
+(***************************************************************************)
+(* The tree after a transaction.                                           *)
+(***************************************************************************)
 After(db, txn) ==
     LET z       == db.zxid + 1
         touched == Touched(db, txn)

@@ -82,7 +82,6 @@ Chosen(l, r, e) == [r EXCEPT !.epoch = e, !.best = 0, !.promised = {l},
 PromisesOwn(l, r) ==
     acceptedEpoch' = IF r.epoch = lead[l].epoch THEN acceptedEpoch ELSE [acceptedEpoch EXCEPT ![l] = r.epoch]
 
-\* A leader hears itself first.
 Hears(r, s) == [r EXCEPT !.heard = @ \cup {s}, !.best = Max({@, SaidEpoch(s)})]
 HearsInfo(l, r, s) ==
     LET heard == IF r.epoch = 0 THEN Hears(r, s) ELSE r

@@ -84,12 +84,12 @@ CanLead(s)       == IsQuorum({t \in links[s] : ~Newer(t, s)})
 
 Fit(s) == CanLead(s)
 
+Acceptable(s) == {c \in links[s] : Fit(c)}
+
 (***************************************************************************)
 (* The best candidate that s accepts, or None. For a fit server, this is   *)
 (* the vote at which the ordinary election arrives.                        *)
 (***************************************************************************)
-Acceptable(s) == {c \in links[s] : Fit(c)}
-
 Choice(s) ==
     LET candidates == {c \in Acceptable(s) : (Looks(c) \/ IsElected(c)) /\ ~Newer(s, c)}
     IN  IF candidates = {} THEN None ELSE CHOOSE c \in candidates : \A d \in candidates : ~Better(d, c)
@@ -97,12 +97,12 @@ Choice(s) ==
 \* In the ordinary election, a server never votes for a candidate that is worse than itself.
 VotesFor(s, c) == Choice(s) = c /\ ~Better(s, c)
 
+CountsWithoutVote(s, c) == ~Fit(s) /\ ~Newer(s, c)
+
 (***************************************************************************)
 (* A fit server that votes for itself becomes leader. Besides its voters,  *)
 (* it counts the servers that are not fit and have no newer history.       *)
 (***************************************************************************)
-CountsWithoutVote(s, c) == ~Fit(s) /\ ~Newer(s, c)
-
 Lead(c) ==
     LET Supports(s) == VotesFor(s, c) \/ CountsWithoutVote(s, c)
     IN  /\ Looks(c) /\ Choice(c) = c

@@ -81,6 +81,9 @@ Replaced(c, number, phase) ==
 Closed(c) == Replaced(c, 0, "CLOSED")
 Unused == [abandoned |-> <<>>, pending |-> <<>>, mistaken |-> FALSE]
 
+\* A transaction answers a write in a hold as at any other time.
+AnswersPending(c, txn, position, isHeld) == Answers(txn, c.pending, position > c.after)
+
 (***************************************************************************)
 (* The effect of the transaction at a position on a connection. The record *)
 (* of a later move closes the connection. The code keeps one without       *)
@@ -88,9 +91,6 @@ Unused == [abandoned |-> <<>>, pending |-> <<>>, mistaken |-> FALSE]
 (* refusal can belong to another connection with the same xid, so it       *)
 (* closes the connection, too.                                             *)
 (***************************************************************************)
-\* A hold makes no difference here.
-AnswersPending(c, txn, position, isHeld) == Answers(txn, c.pending, position > c.after)
-
 Applied(c, txn, position, isHeld) ==
     LET isAbandoned == Answers(txn, c.abandoned, TRUE)
         answers == ~isAbandoned /\ AnswersPending(c, txn, position, isHeld)
@@ -124,12 +124,12 @@ Reconnect(s) ==
 
 IsCurrent(s) == connection[s].phase = "OPEN" /\ connection[s].number = client.number
 
+PassesCheck(s) == joined[s] = Epoch
+
 (***************************************************************************)
 (* The response waits for a session check, which a former leader cannot    *)
 (* answer; see AnswerProbe in module Leases.                               *)
 (***************************************************************************)
-PassesCheck(s) == joined[s] = Epoch
-
 Confirm(s) ==
     /\ IsCurrent(s) /\ ~client.confirmed /\ serving[s] /\ PassesCheck(s)
     /\ client' = [client EXCEPT !.confirmed = TRUE]
@@ -151,12 +151,12 @@ Submit(s) ==
 -----------------------------------------------------------------------------
 IsNext(s, kind) == requests[s] # <<>> /\ Head(requests[s]).kind = kind
 
+EndIsProposed == HasEnded(terms[Epoch].log)
+
 (***************************************************************************)
 (* A leader refuses a write from another server than the owner. If it      *)
 (* knows no owner, the first write decides.                                *)
 (***************************************************************************)
-EndIsProposed == HasEnded(terms[Epoch].log)
-
 OrderWrite(s) ==
     /\ IsNext(s, "write") /\ joined[s] = Epoch
     /\ LET write   == Head(requests[s])
@@ -178,13 +178,13 @@ OrderEnd ==
     /\ terms' = [terms EXCEPT ![Epoch].log = Append(@, Entry("end", 0, 0, Epoch))]
     /\ UNCHANGED <<roles, tree, requests, connection, client, overtaken>>
 
+RecordsMove(e, s) == terms[e].owner # s /\ terms[e].records
+
 (***************************************************************************)
 (* A leader makes s the owner, and records that if the owner changes. Its  *)
 (* answer follows the COMMIT of its last proposal. So a former leader      *)
 (* answers only if it needs no record.                                     *)
 (***************************************************************************)
-RecordsMove(e, s) == terms[e].owner # s /\ terms[e].records
-
 TakeOver(s) ==
     LET e   == joined[s]
         log == IF RecordsMove(e, s) THEN Append(terms[e].log, Entry("move", 0, 0, e)) ELSE terms[e].log
@@ -224,13 +224,13 @@ Apply(s) ==
 
 ApplyNext(s) == serving[s] /\ Len(tree[s]) < terms[joined[s]].commits /\ ~IsAnswered(s) /\ Apply(s)
 
+MayApplyEarly == "snapshot" \in Options
+
 (***************************************************************************)
 (* In a hold, a server applies proposals only during a synchronization: as *)
 (* a leader that sends a snapshot, or up to the point of a truncation.     *)
 (* That epoch can still fail.                                              *)
 (***************************************************************************)
-MayApplyEarly == "snapshot" \in Options
-
 ApplyEarly(s) ==
     /\ MayApplyEarly
     /\ ~serving[s] /\ Len(tree[s]) < Len(terms[joined[s]].log) /\ Apply(s)
@@ -256,17 +256,18 @@ SendBarrier(s) ==
     /\ requests' = [requests EXCEPT ![s] = <<>>]
     /\ UNCHANGED <<terms, joined, serving, tree, connection, client, leaves, overtaken>>
 
-(***************************************************************************)
-(* A server has synchronized with the newest leader, and serves again.     *)
-(***************************************************************************)
 HasAppliedLostTxn(s) == ~IsPrefix(tree[s], Committed)
 
+\* A former leader may have accepted a resumed connection whose session check has no answer.
 AwaitsCheck(s) == IsCurrent(s) /\ ~client.confirmed
 
 \* The writes of closed connections are committed or lost by now.
 Released(c) ==
     [c EXCEPT !.pending = @ \o c.unread, !.unread = <<>>, !.sent = @ \o c.withheld, !.withheld = <<>>, !.abandoned = <<>>]
 
+(***************************************************************************)
+(* A server has synchronized with the newest leader, and serves again.     *)
+(***************************************************************************)
 EndHold(s) ==
     LET closes == \/ HasAppliedLostTxn(s)
                   \/ ~MayContinue(joined[s], Epoch, Recording = {TRUE})

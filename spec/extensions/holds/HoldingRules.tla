@@ -13,13 +13,13 @@ EXTENDS Naturals, Sequences
 \* The requests that need a transaction: "write", and "end" of the session.
 WritesOf(pending) == SelectSeq(pending, LAMBDA request : request.kind # "sync")
 
+IsResultOf(txn, write) == write.xid = txn.xid /\ (txn.kind = "end" => write.kind = "end")
+
 (***************************************************************************)
 (* TRUE if a transaction of the session is the result of a connection's    *)
 (* oldest unanswered write. `isLater` is TRUE if the leader has proposed   *)
 (* it after it has accepted the connection.                                *)
 (***************************************************************************)
-IsResultOf(txn, write) == write.xid = txn.xid /\ (txn.kind = "end" => write.kind = "end")
-
 Answers(txn, pending, isLater) ==
     /\ isLater /\ txn.kind \in {"write", "refusal", "end"} /\ WritesOf(pending) # <<>>
     /\ IsResultOf(txn, Head(WritesOf(pending)))

@@ -124,14 +124,14 @@ ExtendLease(p) ==
     /\ served' = Leased(served, p, probes[p].isCheck, leaseAge)
     /\ UNCHANGED <<leader, isCurrent, connection, link, sent>>
 -----------------------------------------------------------------------------
+RunningProcess == IF connection = "LOST" THEN Successor ELSE Holder
+
 (***************************************************************************)
 (* The leader sends a poll, and the server echoes it. A poll that arrives  *)
 (* late counts at most as much as one that is sent late, so this is one    *)
 (* step. The server is not cut off, so the promise now covers only its     *)
 (* prompt packets.                                                         *)
 (***************************************************************************)
-RunningProcess == IF connection = "LOST" THEN Successor ELSE Holder
-
 EchoPoll ==
     /\ isCurrent /\ session = "OPEN" /\ \A i \in 1..Len(link) : link[i].kind # "echo"
     /\ tracked' = Polled(tracked, Poll) /\ Poll \in tracked'.polls

@@ -29,12 +29,12 @@ Doubted(s) == [s EXCEPT !.inDoubt = TRUE, !.checks = {}]
 
 ReportDue(s) == [s EXCEPT !.report = "DUE", !.covers = {}]
 
+WasSilent(s) == s.silence >= s.timeout
+
 (***************************************************************************)
 (* After a silence of a whole timeout, the server may have echoed a poll   *)
 (* without this session.                                                   *)
 (***************************************************************************)
-WasSilent(s) == s.silence >= s.timeout
-
 Heard(s) ==
     LET renewed == [ReportDue(s) EXCEPT !.silence = 0]
     IN  IF WasSilent(s) THEN Doubted(renewed) ELSE renewed
@@ -48,13 +48,13 @@ Probed(s, probe, isCheck) ==
     [s EXCEPT !.covers = IF s.report = "SENT" THEN @ \cup {probe} ELSE @,
               !.checks = IF isCheck /\ s.inDoubt THEN @ \cup {probe} ELSE @]
 
+HasLapsed(s, formerAge) == formerAge >= s.timeout
+
 (***************************************************************************)
 (* The answer to a probe arrives. If the former lease is a whole timeout   *)
 (* old, the leader may have stopped waiting for this server. Only the      *)
 (* answer to a check shows that the session has survived this.             *)
 (***************************************************************************)
-HasLapsed(s, formerAge) == formerAge >= s.timeout
-
 Leased(s, probe, isCheck, formerAge) ==
     LET confirmed == IF probe \in s.covers THEN [s EXCEPT !.report = "NONE", !.covers = {}] ELSE s
     IN  IF probe \in s.checks THEN [confirmed EXCEPT !.inDoubt = FALSE, !.checks = {}]

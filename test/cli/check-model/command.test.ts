@@ -4,6 +4,8 @@ import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node
 import { dirname, join } from "node:path"
 import { describe, expect, it } from "vitest"
 import { checkModel, fakeJava, manifestWith, program, scratch, toyManifest } from "../fake-program.ts"
+import { modelNamed, specFolder } from "../../../src/cli/spec/files.ts"
+import { inputOf } from "../../../src/cli/spec/load.ts"
 
 const withTlc = (directory: string, distinct?: string) => {
   const jar = join(directory, "tla2tools.jar")
@@ -232,6 +234,21 @@ describe("check:model in containers", () => {
     const { code, stdout } = checkModel(args, { PATH: `${directory}:/usr/bin:/bin` })
     expect([code, stdout]).toEqual([0, expect.stringContaining("All as expected")])
     expect(existsSync(readFileSync(log, "utf8").trim())).toBe(false)
+  })
+
+  it("mounts the complete text of a derived configuration, as the printed command does", () => {
+    const directory = scratch()
+    const log = join(directory, "log")
+    program(
+      join(directory, "docker"),
+      `for word; do case $word in *:/tmp/derived.cfg:ro) mount=\${word%%:*} ;; /tmp/derived.cfg) cat "$mount" >> ${log} ;; esac; done`,
+    )
+    const env = { PATH: `${directory}:/usr/bin:/bin`, TMPDIR: directory }
+    const args = ["--engine", "docker", "--model", "mutant-zab-never-refuses", "--manifest", join(specFolder, "manifest.json")]
+    checkModel(args, env)
+    execFileSync("sh", ["-c", checkModel([...args, "--dry-run"], env).stdout], { env })
+    const { configText } = inputOf(modelNamed("mutant-zab-never-refuses"))
+    expect(readFileSync(log, "utf8").split(/\s+/)).toEqual(configText.repeat(2).split(/\s+/))
   })
 
   it("prints the reason if the image cannot be built", () => {
