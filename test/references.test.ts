@@ -80,9 +80,9 @@ describe("the actions of the specification", () => {
       1
     >
     const { actions, variables } = await specificationOf(firstWorld(boundNamed("sync"), protocol))
-    // Only mutants take the step WrongTask, and `Connect` is the leader's part of `Follow`.
+    // `Connect` is the leader's part of `Follow`.
     const ofServers = zabActions.filter((name) => name !== "Ignore" && name !== "Connect")
-    expect(actions.toSorted()).toEqual([...ofServers, ...Object.keys(ofWorld), "WrongTask"].toSorted())
+    expect(actions.toSorted()).toEqual([...ofServers, ...Object.keys(ofWorld)].toSorted())
     expect(variables.toSorted()).toEqual(Object.keys(zabVariables).toSorted())
     expect(actions.filter((name) => effects[name] === undefined)).toEqual([])
   })

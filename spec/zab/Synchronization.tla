@@ -106,18 +106,8 @@ InstallSnapshot(s) ==
     /\ todo' = [todo EXCEPT ![s] = Tail(@)]
     /\ UNCHANGED <<accepted, current, role, phase, leader, epoch, mode, pending, commitQueue, learnerVars, channel, cut, faults, ghostVars>>
 
-\* Tasks that only mutants request.
-WrongTask(s) ==
-    \/ /\ Asked(s, "flush") /\ AllFlushed(s)
-       /\ LearnerAdopted(s)
-       /\ UNCHANGED <<diskVars, cut, faults>>
-    \/ /\ (Asked(s, "lateCurrent") \/ Asked(s, "earlyCurrent")) /\ AllFlushed(s)
-       /\ current' = [current EXCEPT ![s] = todo[s][1].epoch]
-       /\ Idle(s)
-       /\ UNCHANGED <<accepted, snap, log, flushed, cut, faults>>
-
 LogThread(s) ==
-    WriteAcceptedEpoch(s) \/ WriteCurrentEpoch(s) \/ AppendTxn(s) \/ Flush(s) \/ Truncate(s) \/ InstallSnapshot(s) \/ WrongTask(s)
+    WriteAcceptedEpoch(s) \/ WriteCurrentEpoch(s) \/ AppendTxn(s) \/ Flush(s) \/ Truncate(s) \/ InstallSnapshot(s)
 
 (***************************************************************************)
 (* The end of a role. A server that looks for a leader again has exactly   *)

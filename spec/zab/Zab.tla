@@ -80,9 +80,7 @@ Exhausted(l) ==
 
 NextZxid(l) ==
     LET last == LastZxid(lead[l].log)
-    IN  IF Exhausted(l) THEN Marker(EpochOf(last) + 1)
-        ELSE IF EpochOf(last) >= lead[l].epoch THEN last + 1
-        ELSE Marker(lead[l].epoch) + 1
+    IN  IF EpochOf(last) >= lead[l].epoch THEN last + 1 ELSE Marker(lead[l].epoch) + 1
 
 Propose(l) ==
     LET txn == Txn(NextZxid(l), l)

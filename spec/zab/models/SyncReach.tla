@@ -4,7 +4,7 @@
 (* never happens, or that a situation never occurs which a property is     *)
 (* about. For each there is a model that violates it.                      *)
 (***************************************************************************)
-EXTENDS SyncProperties
+EXTENDS SyncMutants
 
 (***************************************************************************)
 (* Actions.                                                                *)

@@ -163,4 +163,18 @@ CloseReadOnly(s) ==
     /\ UNCHANGED <<diskVars, roleVars, processed, tree, pending, commitQueue, todo, learnerVars, channel, cut, faults, ghostVars>>
 
 WindowNotMonotone == Init /\ [][Next \/ \E s \in Server : CloseReadOnly(s)]_vars
+
+\* Tasks that only mutants request.
+WrongTask(s) ==
+    \/ /\ Asked(s, "flush") /\ AllFlushed(s)
+       /\ LearnerAdopted(s)
+       /\ UNCHANGED <<diskVars, cut, faults>>
+    \/ /\ (Asked(s, "lateCurrent") \/ Asked(s, "earlyCurrent")) /\ AllFlushed(s)
+       /\ current' = [current EXCEPT ![s] = todo[s][1].epoch]
+       /\ Idle(s)
+       /\ UNCHANGED <<accepted, snap, log, flushed, cut, faults>>
+
+\* For LogThread, in the models of those mutants.
+WithWrongTasks(s) ==
+    WriteAcceptedEpoch(s) \/ WriteCurrentEpoch(s) \/ AppendTxn(s) \/ Flush(s) \/ Truncate(s) \/ InstallSnapshot(s) \/ WrongTask(s)
 =============================================================================

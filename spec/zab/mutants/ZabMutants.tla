@@ -101,7 +101,7 @@ WritesBothEpochs(l) ==
 
 \* PackedIncrement (ZOOKEEPER-1277): the counter overflows into the epoch. Replaces Propose.
 PackedIncrement(l) ==
-    LET txn == Txn(NextZxid(l), l)
+    LET txn == Txn(IF Exhausted(l) THEN Marker(lead[l].epoch + 1) ELSE NextZxid(l), l)
     IN  /\ Leads(l)
         /\ phase[l] = "BROADCAST"
         /\ counters.txn < Budget.txn
