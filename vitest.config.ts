@@ -25,7 +25,7 @@ const nightly = [
 const slow = [
   "packages/tla/test/**",
   "test/{apache,audit,bench,cli,client,clients,container,kerberos,page,platform,reconfiguration,server,testing,traces}/**",
-  "test/properties/{explorer,gallery,host,server}/**",
+  "test/properties/{explorer,gallery,host,server,tour}/**",
   "test/properties/mutation-testing/generated.test.ts",
   "test/properties/campaign/{command,mutants}.test.ts",
   "test/properties/protocol/{elections,machine}/conformance.test.ts",
