@@ -1,13 +1,9 @@
 /** Runs servers as processes on the loopback interface, and follows their roles in their logs. */
-import { type ChildProcess, spawn } from "node:child_process"
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { createInterface } from "node:readline"
-import { fileURLToPath } from "node:url"
+import { launch } from "../../properties/processes/real/launch.ts"
 import { freePort } from "../../properties/processes/real/ports.ts"
-
-const command = fileURLToPath(new URL("../../bin/zoocheck", import.meta.url))
 
 /** The last role in a server's log, and the leader that the server names. */
 export type Role = { readonly state: string; readonly leader: string }
@@ -55,53 +51,43 @@ export const realEnsemble = async (count: number): Promise<RealEnsemble> => {
     writeFileSync(join(folderOf(id), "zoo.cfg"), lines.join("\n"))
   }
 
-  const children = new Map<number, ChildProcess>()
-  const allEnded: Promise<void>[] = []
+  const started: RealServer[] = []
   const log: string[] = []
   let checkCondition = (): void => undefined
   let failed: Error | undefined
 
   const start = (id: number): RealServer => {
-    const child = spawn(command, ["server", "start-foreground", join(folderOf(id), "zoo.cfg")], { stdio: ["ignore", "pipe", "pipe"] })
-    children.set(id, child)
     let listeningAt: number | undefined
     let role: Role | undefined
     let serves = false
-    const ended = new Promise<void>((resolve) => {
-      child.once("error", (error) => {
-        failed = error
-        resolve()
-      })
-      child.once("close", () => {
-        if (children.get(id) === child) failed ??= new Error(`server ${id} ended`)
-        resolve()
-        checkCondition()
-      })
+    let isKilled = false
+    const child = launch(join(folderOf(id), "zoo.cfg"), {}, (line) => {
+      log.push(`${id}: ${line}`)
+      if (listeningLine.test(line)) listeningAt = performance.now()
+      const [, state, leader] = roleLine.exec(line) ?? []
+      if (state !== undefined && leader !== undefined) {
+        role = { state, leader }
+        serves = false
+      }
+      if (establishedLine.test(line)) serves = true
+      checkCondition()
     })
-    allEnded.push(ended)
-    for (const stream of [child.stdout, child.stderr])
-      createInterface({ input: stream }).on("line", (line) => {
-        log.push(`${id}: ${line}`)
-        if (listeningLine.test(line)) listeningAt = performance.now()
-        const [, state, leader] = roleLine.exec(line) ?? []
-        if (state !== undefined && leader !== undefined) {
-          role = { state, leader }
-          serves = false
-        }
-        if (establishedLine.test(line)) serves = true
-        checkCondition()
-      })
-    return {
+    void child.ended.finally(() => {
+      if (!isKilled) failed ??= new Error(`server ${id} ended`)
+      checkCondition()
+    })
+    const server: RealServer = {
       id,
       listeningAt: () => listeningAt,
       role: () => role,
       serves: () => serves,
-      kill: () => {
-        children.delete(id)
-        child.kill("SIGKILL")
-        return ended
+      kill: async () => {
+        isKilled = true
+        await child.end("SIGKILL")
       },
     }
+    started.push(server)
+    return server
   }
 
   const until = (goal: string, holds: () => boolean): Promise<void> =>
@@ -119,10 +105,7 @@ export const realEnsemble = async (count: number): Promise<RealEnsemble> => {
     })
 
   const end = async (): Promise<void> => {
-    const ending = [...children.values()]
-    children.clear()
-    for (const child of ending) child.kill("SIGKILL")
-    await Promise.all(allEnded)
+    await Promise.all(started.map(({ kill }) => kill()))
     rmSync(folder, { recursive: true, force: true })
   }
   return { ids, start, until, end }

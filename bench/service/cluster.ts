@@ -1,8 +1,8 @@
 /** Runs servers of a product on the loopback interface, and measures their processor time and memory. */
-import { type ChildProcess, spawn } from "node:child_process"
 import { copyFileSync, linkSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
+import { launch, type Launched } from "../../properties/processes/real/launch.ts"
 import { freePorts } from "../../properties/processes/real/ports.ts"
 import { closeSession, sendWord, type Session, tryToOpenSession } from "./connection.ts"
 import { type Pause, readPauses, writeObserver } from "./pauses.ts"
@@ -36,12 +36,12 @@ export type Cluster = {
 }
 
 /** The running servers by the folder of their cluster. They are killed and the folders removed when this process ends. */
-const running = new Map<string, ReadonlyMap<number, ChildProcess>>()
+const running = new Map<string, ReadonlyMap<number, Launched>>()
 
 /** Kills the servers of all clusters, and removes their folders. */
 export const killAll = (): void => {
   for (const [folder, children] of running) {
-    for (const child of children.values()) child.kill("SIGKILL")
+    for (const child of children.values()) child.signal("SIGKILL")
     rmSync(folder, { recursive: true, force: true })
   }
   running.clear()
@@ -64,14 +64,11 @@ export const cpuOf = (pid: number): number => {
 const residentOf = (pid: number): number => Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, "latin1"))?.[1]) / 1024
 
 /** Waits until a server opens a session. */
-const firstSession = async (port: number, child: ChildProcess, closed: Promise<void>, output: () => string): Promise<Session> => {
+const firstSession = async (port: number, child: Launched, output: () => string): Promise<Session> => {
   const began = performance.now()
   const end = began + startTimeoutMs
   while (performance.now() < end) {
-    if (child.exitCode !== null || child.signalCode !== null) {
-      await closed
-      throw new Error(`a server ended:\n${output()}`)
-    }
+    if (child.outcome() !== null) throw new Error(`a server ended:\n${output()}`)
     // Apache's server sometimes does not answer a connection that was opened during its start.
     const answerMs = Math.max(100, (performance.now() - began) / 4)
     const session = await tryToOpenSession(port, answerMs).catch(() => undefined)
@@ -117,9 +114,9 @@ export const startMixed = async (
   const ports = allPorts.slice(0, count)
   const members = ports.map((_, index) => `server.${index + 1}=127.0.0.1:${allPorts[count + index]}:${allPorts[2 * count + index]}`)
   const dataDirs = ports.map((_, index) => join(folder, `${index + 1}`))
-  const children = new Map<number, ChildProcess>()
-  /** Resolved when the server with this client port has ended and its output is complete. */
-  const closed = new Map<number, Promise<void>>()
+  const children = new Map<number, Launched>()
+  /** All processes, also the killed ones. */
+  const launched: Launched[] = []
   running.set(folder, children)
   let output = ""
   const written: string[] = []
@@ -146,7 +143,7 @@ export const startMixed = async (
   /** The files with the pauses of the servers. */
   const observers: { readonly server: number; readonly pauses: string }[] = []
   const loads: { readonly load: string; readonly since: number }[] = []
-  const launch = (port: number): Promise<Session> => {
+  const startOne = (port: number): Promise<Session> => {
     const index = ports.indexOf(port)
     const product = products[index] as Product
     const env = { ...process.env }
@@ -155,23 +152,20 @@ export const startMixed = async (
       observers.push({ server: index + 1, pauses })
       env["NODE_OPTIONS"] = `--require ${module}`
     }
-    const child = spawn(product.program, product.arguments(configs[index] as string), { stdio: ["ignore", "pipe", "pipe"], env })
-    for (const stream of [child.stdout, child.stderr]) stream.setEncoding("utf8").on("data", (text: string) => void (output += text))
+    const child = launch(configs[index] as string, { program: product, env }, (line) => void (output += `${line}\n`))
     children.set(port, child)
-    const ended = new Promise<void>((resolve) => void child.once("close", () => resolve()))
-    closed.set(port, ended)
-    return firstSession(port, child, ended, () => output)
+    launched.push(child)
+    return firstSession(port, child, () => output)
   }
   const stop = async (): Promise<void> => {
-    for (const child of children.values()) child.kill("SIGKILL")
     children.clear()
-    await Promise.all(closed.values())
+    await Promise.all(launched.map((child) => child.end("SIGKILL")))
     rmSync(folder, { recursive: true, force: true })
     running.delete(folder)
   }
   const start = async (started: readonly number[]): Promise<number> => {
     const began = performance.now()
-    const sessions = await Promise.all(started.map(launch))
+    const sessions = await Promise.all(started.map(startOne))
     const elapsedMs = performance.now() - began
     await Promise.all(sessions.map(closeSession))
     return elapsedMs
@@ -197,7 +191,7 @@ export const startMixed = async (
     kill: (port) => {
       const child = children.get(port)
       children.delete(port)
-      child?.kill("SIGKILL")
+      child?.signal("SIGKILL")
     },
     start: (port) => start([port]),
     during: (load) => void loads.push({ load, since: Date.now() }),

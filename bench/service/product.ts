@@ -1,41 +1,27 @@
 /** The command lines of zoocheck and Apache ZooKeeper for a server with a given configuration. */
 import { join } from "node:path"
-import { fileURLToPath } from "node:url"
-import { findApache, type Installation } from "../../test/apache/installation.ts"
+import { ownProgram, type Program } from "../../src/testing/spawn.ts"
+import { apacheWith, findApache, type Installation } from "../../test/apache/installation.ts"
 import { findComparedApache } from "../apache.ts"
 
 /** A program that runs a server with a `zoo.cfg`. */
-export type Product = {
+export type Product = Program & {
   readonly name: string
-  readonly program: string
-  readonly arguments: (config: string) => readonly string[]
   /** Reports the pauses of the event loop. A profiled server also reports the functions that ran, but is slower. */
   readonly pauses?: "observed" | "profiled"
 }
 
-/** zoocheck in this folder or in that of another version. */
-export const zoocheckIn = (root: string): Product => ({
-  name: "zoocheck",
-  program: join(root, "bin/zoocheck"),
-  arguments: (config) => ["server", "start-foreground", config],
-})
+export const zoocheck: Product = { ...ownProgram, name: "zoocheck" }
 
-export const zoocheck = zoocheckIn(fileURLToPath(new URL("../../", import.meta.url)))
+/** zoocheck in the folder of another version. */
+export const zoocheckIn = (root: string): Product => ({ ...zoocheck, command: join(root, "bin/zoocheck") })
 
 /** The heap size of Apache's own script. */
 const usualHeapMiB = 1000
 
-const apacheOf = (name: string, { java, classPath }: Installation, heapMiB: number): Product => ({
+const apacheOf = (name: string, installation: Installation, heapMiB: number): Product => ({
   name,
-  program: java,
-  arguments: (config) => [
-    `-Xmx${heapMiB}m`,
-    "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
-    "-cp",
-    classPath,
-    "org.apache.zookeeper.server.quorum.QuorumPeerMain",
-    config,
-  ],
+  ...apacheWith(installation, [`-Xmx${heapMiB}m`, "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn"]),
 })
 
 /** The Apache ZooKeeper of tests and campaigns, or the reason why it is missing. */

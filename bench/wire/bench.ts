@@ -28,7 +28,7 @@ const withProxy = async (
 ): Promise<readonly string[]> => {
   const port = await freePortsInRow(2 * servers)
   const options = ["--to", folder, "--port", String(port), "--accept", "ack-early", "--json"]
-  const child = spawn(zoocheck.program, ["audit", "wire", ...configs, ...options], { stdio: ["ignore", "pipe", "inherit"] })
+  const child = spawn(zoocheck.command, ["audit", "wire", ...configs, ...options], { stdio: ["ignore", "pipe", "inherit"] })
   started(child)
   const [line] = (await once(createInterface({ input: child.stdout }), "line")) as [string]
   const { files } = JSON.parse(line) as Started

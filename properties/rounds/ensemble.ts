@@ -1,11 +1,12 @@
 /** The ensemble of a round. Its servers are processes, or simulated. */
+import type { Program } from "../../src/testing/spawn.ts"
 import type { Random } from "../../src/base/random.ts"
 import type { LinkState, Proxy } from "../../src/testing/proxy/link-state.ts"
 
 export { type LinkState, noFaults, type Proxy } from "../../src/testing/proxy/link-state.ts"
 
 /** The command of another server than zoocheck, such as Apache ZooKeeper. */
-export type OtherProgram = { readonly command: string; readonly arguments: readonly string[] }
+export type OtherProgram = Program
 
 export type ServerProcess = {
   readonly isRunning: () => boolean

@@ -1,27 +1,37 @@
-/** Runs a server as a child process, through `bin/zoocheck`, which selects the fastest way to start. */
+/** Runs a server as a child process. Commands, tests, campaigns and benchmarks use it, also for the servers of other programs. */
 import { type ChildProcess, spawn, type StdioOptions } from "node:child_process"
 import { closeSync, existsSync, fstatSync, openSync, readSync } from "node:fs"
 import { delimiter, dirname } from "node:path"
 import { fileURLToPath } from "node:url"
 import type { Environment } from "../server/config/java-properties.ts"
 
-/** The script `bin/zoocheck`. Its relative path is the same from sources, compiled modules and bundles. */
-const zoocheck = fileURLToPath(new URL("../../bin/zoocheck", import.meta.url))
+/** A command that runs a server in the foreground. The path of a `zoo.cfg` follows its arguments. */
+export type Program = { readonly command: string; readonly arguments: readonly string[] }
+
+/** The script `bin/zoocheck`, which selects the fastest way to start. Its relative path is the same from sources and bundles. */
+export const ownProgram: Program = {
+  command: fileURLToPath(new URL("../../bin/zoocheck", import.meta.url)),
+  arguments: ["server", "start-foreground"],
+}
 
 /** The files to which a server appends its traces of elections and of Zab. */
 type TraceFiles = { readonly trace?: string | undefined; readonly traceZab?: string | undefined }
 
+type CommandOptions = TraceFiles & { readonly program?: Program | undefined }
+
 /** The command line that runs a server in the foreground. */
-export const foregroundCommand = (file: string, { trace, traceZab }: TraceFiles = {}): readonly [string, ...string[]] => [
-  zoocheck,
-  "server",
-  "start-foreground",
+export const foregroundCommand = (
+  file: string,
+  { program = ownProgram, trace, traceZab }: CommandOptions = {},
+): readonly [string, ...string[]] => [
+  program.command,
+  ...program.arguments,
   file,
   ...(trace === undefined ? [] : ["--trace", trace]),
   ...(traceZab === undefined ? [] : ["--trace-zab", traceZab]),
 ]
 
-type SpawnOptions = TraceFiles & {
+export type SpawnOptions = CommandOptions & {
   readonly stdio: StdioOptions
   readonly env?: Environment
   /** Gives the child its own process group, so that signals to the group of this process do not reach it. */
@@ -29,12 +39,16 @@ type SpawnOptions = TraceFiles & {
 }
 
 /** Starts a server. The Node.js of this process comes first in the child's PATH, so that both use the same version. */
-export const spawnServer = (file: string, { env = process.env, trace, traceZab, ...rest }: SpawnOptions): ChildProcess => {
-  const [program, ...args] = foregroundCommand(file, { trace, traceZab })
+export const spawnServer = (
+  file: string,
+  { env = process.env, program = ownProgram, trace, traceZab, ...rest }: SpawnOptions,
+): ChildProcess => {
+  const [command, ...args] = foregroundCommand(file, { program, trace, traceZab })
   const path = [dirname(process.execPath), ...(env["PATH"] === undefined ? [] : [env["PATH"]])].join(delimiter)
   const options = { ...rest, env: { ...env, PATH: path } }
   // Without a shell, Node.js runs the script; see bin/run-with-sh.js.
-  return existsSync("/bin/sh") ? spawn(program, args, options) : spawn(process.execPath, [program, ...args], options)
+  const needsNode = command === ownProgram.command && !existsSync("/bin/sh")
+  return needsNode ? spawn(process.execPath, [command, ...args], options) : spawn(command, args, options)
 }
 
 /** Log lines begin with a date and a time. Messages that say why a server cannot run do not begin with a date. */

@@ -1,10 +1,9 @@
 /** Runs servers as child processes, and records their output. They are killed when the process of the tests ends. */
-import { type ChildProcess, spawn } from "node:child_process"
 import { readdirSync, readFileSync } from "node:fs"
 import { setTimeout as pause } from "node:timers/promises"
-import { executable } from "../cli/zk-server/process.ts"
+import { launch, type LaunchOptions } from "../../properties/processes/real/launch.ts"
 import type { ServerFiles } from "./ensemble-files.ts"
-import type { Installation } from "./installation.ts"
+import { apacheWith, type Installation } from "./installation.ts"
 
 /** A running process. */
 export type ServerProcess = {
@@ -20,13 +19,6 @@ export type ServerProcess = {
   readonly pause: () => Promise<void>
 }
 
-const running = new Set<ChildProcess>()
-
-// Also kills the servers of an interrupted test.
-process.once("exit", () => {
-  for (const child of running) child.kill("SIGKILL")
-})
-
 /**
  * True if all threads of a process are stopped. SIGSTOP stops the thread that receives it first, and the others a little later. On a busy machine,
  * they could otherwise still read data that is sent after `pause`.
@@ -41,37 +33,18 @@ const isStopped = (pid: number): boolean => {
   }
 }
 
-/** Starts a program. */
-export const startProcess = (name: string, program: string, args: readonly string[]): ServerProcess => {
-  const child = spawn(program, args, { stdio: ["ignore", "pipe", "pipe"] })
-  running.add(child)
+/** Starts a server, by default one of zoocheck. */
+export const startProcess = (name: string, config: string, options: LaunchOptions = {}): ServerProcess => {
   let output = ""
-  for (const stream of [child.stdout, child.stderr]) stream.setEncoding("utf8").on("data", (piece: string) => void (output += piece))
-  let outcome: number | NodeJS.Signals | null = null
-  const closed = new Promise<void>((resolve) => {
-    child.once("error", (error) => {
-      output += `${error.message}\n`
-      outcome = 127
-      running.delete(child)
-      resolve()
-    })
-    child.once("close", (code, signal) => {
-      outcome = code ?? signal ?? 1
-      running.delete(child)
-      resolve()
-    })
-  })
+  const { pid = 0, outcome, signal, end } = launch(config, options, (line) => void (output += `${line}\n`))
   return {
     name,
     output: () => output,
-    ended: () => outcome,
-    end: (signal) => {
-      child.kill(signal)
-      return closed
-    },
+    ended: outcome,
+    end: async (sent) => void (await end(sent)),
     pause: async () => {
-      child.kill("SIGSTOP")
-      while (running.has(child) && !isStopped(child.pid ?? 0)) await pause(1)
+      signal("SIGSTOP")
+      while (outcome() === null && !isStopped(pid)) await pause(1)
     },
   }
 }
@@ -84,24 +57,22 @@ export const connectPauseMs = 1000
 
 /** Starts Apache's server with these Java system properties. The options of the virtual machine are for a small heap and a fast start. */
 export const startApache = (
-  { java, classPath }: Installation,
+  installation: Installation,
   { id, config }: Pick<ServerFiles, "id" | "config">,
   properties: readonly string[] = [],
 ): ServerProcess =>
-  startProcess(`Apache server ${id}`, java, [
-    ...properties.map((property) => `-D${property}`),
-    `-Dzookeeper.leaderConnectDelayDuringRetryMs=${connectPauseMs}`,
-    "-Xmx128m",
-    "-XX:+UseSerialGC",
-    "-XX:TieredStopAtLevel=1",
-    "-XX:CICompilerCount=1",
-    "-Dorg.slf4j.simpleLogger.showDateTime=true",
-    "-cp",
-    classPath,
-    "org.apache.zookeeper.server.quorum.QuorumPeerMain",
-    config,
-  ])
+  startProcess(`Apache server ${id}`, config, {
+    program: apacheWith(installation, [
+      ...properties.map((property) => `-D${property}`),
+      `-Dzookeeper.leaderConnectDelayDuringRetryMs=${connectPauseMs}`,
+      "-Xmx128m",
+      "-XX:+UseSerialGC",
+      "-XX:TieredStopAtLevel=1",
+      "-XX:CICompilerCount=1",
+      "-Dorg.slf4j.simpleLogger.showDateTime=true",
+    ]),
+  })
 
 /** Starts zoocheck's server, which appends to the trace. */
 export const startZoocheck = ({ id, config }: ServerFiles, trace: string): ServerProcess =>
-  startProcess(`zoocheck server ${id}`, executable, ["server", "start-foreground", config, "--trace", trace])
+  startProcess(`zoocheck server ${id}`, config, { trace })

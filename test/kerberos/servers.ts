@@ -7,7 +7,6 @@ import { fourLetters } from "../apache/four-letter-words.ts"
 import type { Installation } from "../apache/installation.ts"
 import { type ServerProcess, startApache, startProcess } from "../apache/server-process.ts"
 import { kept, newFolder } from "../apache/servers.ts"
-import { executable } from "../cli/zk-server/process.ts"
 import { type Kdc, linesOf, realm, section } from "./kdc.ts"
 
 /** The time limit of all waits. It only ends a failed test. */
@@ -35,12 +34,7 @@ export const launch = async (kdc: Kdc, { service = "zookeeper/localhost", settin
   const [place] = (await writeEnsembleFiles(join(newFolder(), "servers"), [1], { more: [...more, ...global] })).values()
   const files = place as ServerFiles
   const start = (): ServerProcess =>
-    kept(
-      files,
-      apache === undefined
-        ? startProcess("zoocheck", executable, ["server", "start-foreground", files.config])
-        : startApache(apache, files, linesOf(properties)),
-    ).process
+    kept(files, apache === undefined ? startProcess("zoocheck", files.config) : startApache(apache, files, linesOf(properties))).process
   const untilServing = (): Promise<void> =>
     vi.waitFor(async () => expect(await fourLetters(files.clientPort, "srvr"), server.process.output()).toMatch(/^Mode: /m), waiting)
   const server = { process: start(), start, untilServing, files, address: `localhost:${files.clientPort}` }

@@ -47,11 +47,11 @@ export const startServers = async (role: Role, properties: readonly string[] = [
   const found = apache()
   if (typeof found === "string") throw new Error(found)
   const products: Readonly<Record<"Apache" | "zoocheck", Product>> = {
-    Apache: { ...found, arguments: (config) => [...fastStart, ...common, ...found.arguments(config)] },
+    Apache: { ...found, arguments: [...fastStart, ...common, ...found.arguments] },
     zoocheck: {
       ...zoocheck,
-      program: "env",
-      arguments: (config) => [`SERVER_JVMFLAGS=${[...common, ...properties].join(" ")}`, zoocheck.program, ...zoocheck.arguments(config)],
+      command: "env",
+      arguments: [`SERVER_JVMFLAGS=${[...common, ...properties].join(" ")}`, zoocheck.command, ...zoocheck.arguments],
     },
   }
   const kinds: readonly (keyof typeof products)[] = ensembles[role]

@@ -9,7 +9,7 @@ import { setTimeout as sleep } from "node:timers/promises"
 import { statusOf } from "../../../src/audit/live/clients/status.ts"
 import { openLinks } from "../../../src/testing/proxy/links.ts"
 import { openProxy } from "../../../src/testing/proxy/proxy.ts"
-import { findApache, type Installation } from "../../../test/apache/installation.ts"
+import { apacheWith, findApache, type Installation } from "../../../test/apache/installation.ts"
 import { UsageError } from "../../options.ts"
 import { freePort } from "./ports.ts"
 import { losePower } from "./power-loss.ts"
@@ -20,16 +20,8 @@ import { type Ensemble, type EnsembleOptions, type Member, noFaults, type OtherP
 const javaOptions = ["-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"] as const
 
 /** The program of an Apache server, with these Java system properties. */
-export const apacheProgram = ({ java, classPath }: Installation, ...properties: readonly string[]): OtherProgram => ({
-  command: java,
-  arguments: [
-    ...javaOptions,
-    ...properties.map((property) => `-D${property}`),
-    "-cp",
-    classPath,
-    "org.apache.zookeeper.server.quorum.QuorumPeerMain",
-  ],
-})
+export const apacheProgram = (installation: Installation, ...properties: readonly string[]): OtherProgram =>
+  apacheWith(installation, [...javaOptions, ...properties.map((property) => `-D${property}`)])
 
 /** The program of Apache's server for each of these server ids. @throws UsageError if it is not installed */
 export const apacheServers = (ids: readonly number[]): ReadonlyMap<number, OtherProgram> => {

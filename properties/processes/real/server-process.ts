@@ -1,11 +1,8 @@
-/** Runs a server in its own process. */
-import { type ChildProcess, spawn, spawnSync } from "node:child_process"
-import { createInterface } from "node:readline"
-import { fileURLToPath } from "node:url"
-import { endWithProcess } from "../../../src/testing/cleanup.ts"
+/** A member of a campaign's ensemble as a process, with restarts and faults. */
+import { spawnSync } from "node:child_process"
 import type { OtherProgram, ServerProcess } from "../../rounds/ensemble.ts"
+import { launch, type Launched, type Outcome } from "./launch.ts"
 
-const command = fileURLToPath(new URL("../../../bin/zoocheck", import.meta.url))
 /** A URL, because Node.js splits NODE_OPTIONS at spaces, which a path can contain. */
 const recorder = new URL("sync-recorder.ts", import.meta.url).href
 
@@ -21,22 +18,20 @@ type ServerProcessOptions = {
   readonly skipsFlushes: boolean
   readonly environment?: NodeJS.ProcessEnv | undefined
   readonly onLine: (line: string) => void
-  readonly onUnexpectedEnd: (code: number | NodeJS.Signals | null) => void
+  readonly onUnexpectedEnd: (code: Outcome) => void
 }
 
 export const serverProcess = (options: ServerProcessOptions): ServerProcess => {
   const { config, other, journal, skipsFlushes, onLine, onUnexpectedEnd } = options
-  let child: ChildProcess | undefined
-  let gone: Promise<number | NodeJS.Signals | null> = Promise.resolve(0)
+  let child: Launched | undefined
+  let gone: Promise<Outcome> = Promise.resolve(0)
   /** True if the end of the process is intended. */
   let isExpected = false
   let isLoaded = false
 
-  const end = (signal: NodeJS.Signals): Promise<number | NodeJS.Signals | null> => {
+  const end = (signal: NodeJS.Signals): Promise<Outcome> => {
     isExpected = true
-    // A paused process only reacts to SIGKILL.
-    if (signal !== "SIGKILL") child?.kill("SIGCONT")
-    child?.kill(signal)
+    void child?.end(signal)
     return gone
   }
   return {
@@ -50,36 +45,27 @@ export const serverProcess = (options: ServerProcessOptions): ServerProcess => {
         ...(journal === undefined ? {} : { NODE_OPTIONS: `--import=${recorder}`, ZOOCHECK_SYNC_JOURNAL: journal }),
         ...(skipsFlushes ? { ZOOCHECK_LYING_SYNC: "1" } : {}),
       }
-      const program = other() ?? { command, arguments: ["server", "start-foreground"] }
-      const started = spawn(program.command, [...program.arguments, config], { stdio: ["ignore", "pipe", "pipe"], env: environment })
-      child = started
-      endWithProcess(started)
       isExpected = false
       isLoaded = false
-      for (const stream of [started.stdout, started.stderr])
-        createInterface({ input: stream }).on("line", (line) => {
-          isLoaded = true
-          onLine(line)
-        })
-      gone = new Promise((resolve) => {
-        const over = (code: number | NodeJS.Signals | null): void => {
-          if (child === started) child = undefined
-          if (!isExpected) onUnexpectedEnd(code)
-          resolve(code)
-        }
-        started.once("error", () => over(null))
-        started.once("close", (code, signal) => over(code ?? signal))
+      child = launch(config, { program: other(), env: environment }, (line) => {
+        isLoaded = true
+        onLine(line)
+      })
+      gone = child.ended.then((outcome) => {
+        child = undefined
+        if (!isExpected) onUnexpectedEnd(outcome)
+        return outcome
       })
     },
     kill: async () => void (await end("SIGKILL")),
     stop: async () => {
-      const timer = setTimeout(() => child?.kill("SIGKILL"), stopMaxMs)
+      const timer = setTimeout(() => child?.signal("SIGKILL"), stopMaxMs)
       const code = await end("SIGTERM")
       clearTimeout(timer)
       return code
     },
-    pause: () => void child?.kill("SIGSTOP"),
-    resume: () => void child?.kill("SIGCONT"),
+    pause: () => child?.signal("SIGSTOP"),
+    resume: () => child?.signal("SIGCONT"),
     limitFiles: (bytes) => {
       if (child?.pid === undefined) return false
       const done = spawnSync("prlimit", ["--pid", String(child.pid), `--fsize=${bytes}:`]).status === 0

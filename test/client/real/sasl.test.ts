@@ -11,7 +11,7 @@ import { askWord } from "../../../src/server/administration/word-client.ts"
 import { standalone } from "../../../src/testing/index.ts"
 import { freePorts } from "../../../properties/processes/real/ports.ts"
 import { nodeSystem } from "../../../src/server/system/system.ts"
-import { findApache } from "../../apache/installation.ts"
+import { apacheWith, findApache } from "../../apache/installation.ts"
 import { type ServerProcess, startProcess } from "../../apache/server-process.ts"
 
 const zkCli = fileURLToPath(new URL("../../../bin/zkCli.sh", import.meta.url))
@@ -49,9 +49,8 @@ const startApache = async (): Promise<SecuredServer> => {
       .map(([key, value]) => `${key}=${value}\n`)
       .join(""),
   )
-  const flags = [`-Djava.security.auth.login.config=${users}`, "-Dfile.encoding=UTF-8", "-cp", installation.classPath]
-  const start = (): ServerProcess =>
-    startProcess("Apache", installation.java, [...flags, "org.apache.zookeeper.server.quorum.QuorumPeerMain", config])
+  const flags = [`-Djava.security.auth.login.config=${users}`, "-Dfile.encoding=UTF-8"]
+  const start = (): ServerProcess => startProcess("Apache", config, { program: apacheWith(installation, flags) })
   let server = start()
   const connectString = `127.0.0.1:${port}`
   await (await connect(connectString, { connectTimeoutMs: 60_000, sasl: bob })).close()
